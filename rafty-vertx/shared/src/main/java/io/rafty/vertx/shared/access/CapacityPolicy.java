@@ -85,13 +85,13 @@ final class CapacityPolicy {
     if (option.equals("maxBytes") && bytes() < options.getMaxBytes()) {
       String where = share() < ownShare ? "another" : "this";
       return "the shared data is full: option 'maxHeapShare' allows " + share() + " bytes of heap on " + where
-        + " server; give every server a larger heap, or use less";
+        + " server; give every server a larger heap, or store less data";
     }
     long limit = switch (option) {
       case "maxItems" -> options.getMaxItems();
       case "maxBytes" -> options.getMaxBytes();
       default -> full.number();
     };
-    return "the shared data is full: option '" + option + "' is " + limit + "; raise it, or use less";
+    return "the shared data is full: option '" + option + "' is " + limit + "; raise it, or reduce usage";
   }
 }

@@ -133,7 +133,7 @@ public final class LeaseKeeper {
       if (!held.valid()) {
         held.lost();
         return Future.failedFuture(new SharedDataException(Reason.LEASE_LOST, "a lease of " + ttl
-          + " ms expired before the cluster answered: is option 'leaseMillis' too small?"));
+          + " ms expired before the cluster responded: is option 'leaseMillis' too small?"));
       }
       current = Optional.of(held);
       watch(held);

@@ -62,7 +62,7 @@ final class MapListings {
    */
   Future<Long> read(Query query, Function<List<Change>, Future<?>> taker) {
     if (waiting.size() >= Limits.REQUESTS) {
-      return Future.failedFuture(overloaded(waiting.size() + " calls wait to read a whole map"));
+      return Future.failedFuture(overloaded(waiting.size() + " calls are waiting to read a whole map"));
     }
     Listing listing = new Listing(query, taker, access.env().promise());
     waiting.add(listing);
@@ -71,7 +71,8 @@ final class MapListings {
   }
 
   private static RejectedException overloaded(String why) {
-    return new RejectedException(RejectedException.Reason.OVERLOADED, why + ": retry later, with fewer at a time");
+    return new RejectedException(RejectedException.Reason.OVERLOADED, why + ": retry later, with fewer concurrent"
+      + " calls");
   }
 
   private void beginNext() {
@@ -131,8 +132,8 @@ final class MapListings {
     }
     Promise<Void> back = access.env().promise();
     Env.Timer limit = access.env().schedule(READER_TIMEOUT_MILLIS,
-      () -> back.tryFail(overloaded("the reader of a map has"
-      + " not taken a page for " + READER_TIMEOUT_MILLIS + " ms, so its thread is blocked or too busy")));
+      () -> back.tryFail(overloaded("the reader of a map has not consumed a page for " + READER_TIMEOUT_MILLIS + " ms,"
+      + " so its thread is blocked or too busy")));
     taken.onComplete(result -> back.tryComplete(), back::tryFail);
     return back.future().andThen(over -> limit.cancel());
   }

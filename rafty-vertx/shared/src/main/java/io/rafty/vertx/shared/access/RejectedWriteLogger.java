@@ -25,7 +25,7 @@ final class RejectedWriteLogger {
     if (env.now() < quietUntil) {
       unreported++;
     } else {
-      env.log(Env.Level.WARNING, "shared data: " + target + " was refused: " + failure.getMessage()
+      env.log(Env.Level.WARNING, "shared data: " + target + " was rejected: " + failure.getMessage()
         + (unreported == 0 ? "" : " (and " + unreported + " more since the last such line)"), Optional.empty());
       quietUntil = env.now() + QUIET_MILLIS;
       unreported = 0;

@@ -82,12 +82,13 @@ final class LockRequest {
       }
     } else if (state.leaderId().isPresent() && access.turnstile().backlog() > 0) {
       fail(new SharedDataException(Reason.FULL, overdue.orElseThrow() + access.turnstile().backlog() + " requests of"
-        + " this server wait to be sent to the leader; retry later, with fewer at a time"));
+        + " this server are waiting to be sent to the leader; retry later, with fewer concurrent requests"));
     } else {
-      fail(new SharedDataException(Reason.NO_MAJORITY, overdue.orElseThrow() + "no majority of the voters "
-        + state.configuration().voters() + " has answered, and "
+      fail(new SharedDataException(Reason.NO_MAJORITY, overdue.orElseThrow() + "no quorum of the voters "
+        + state.configuration().voters() + " has responded, and "
         + state.leaderId().map(id -> "the leader is '" + id + "'").orElse("no leader is known")
-        + trouble.map(last -> " (" + last + ")").orElse("") + "; check that they run and reach each other"));
+        + trouble.map(last -> " (" + last + ")").orElse("") + "; check that the voters are running and can reach each"
+        + " other"));
     }
   }
 
@@ -196,7 +197,7 @@ final class LockRequest {
         }
       }
       case CONDITION_FAILED -> fail(new SharedDataException(Reason.PERMITS_DIFFER, "'" + name + "' is in use with "
-        + reply.number() + " permits, not " + permits + ": all callers must name the same number"));
+        + reply.number() + " permits, not " + permits + ": all callers must specify the same number"));
       case RELEASED -> {
         current = Optional.empty();
         attempt.held.removeUser(attempt.onLost);

@@ -60,7 +60,7 @@ public final class MapWatch implements Watch {
       return begin();
     }
     end(new SharedDataException(Reason.FULL, "this server has " + Limits.WATCHES + " watches, which is the limit:"
-      + " close some, or watch a shorter prefix in place of many long ones"));
+      + " close some, or replace many watches by one watch on a shorter prefix"));
     return this;
   }
 

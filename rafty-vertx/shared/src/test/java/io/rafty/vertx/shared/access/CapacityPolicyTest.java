@@ -170,9 +170,9 @@ class CapacityPolicyTest {
     solo.clock.pass(RejectedWriteLogger.QUIET_MILLIS);
     map.put("k", "four");
 
-    String refused = "WARNING shared data: a write to 'map/sessions' was refused: ";
+    String refused = "WARNING shared data: a write to 'map/sessions' was rejected: ";
     String large = refused + "a value has 4 bytes, but option 'maxValueBytes' is 3; raise it, or store less";
-    assertEquals(List.of(large, refused + "the shared data is full: option 'maxItems' is 1; raise it, or use less",
+    assertEquals(List.of(large, refused + "the shared data is full: option 'maxItems' is 1; raise it, or reduce usage",
       large + " (and 99 more since the last such line)"), solo.logged);
   }
 
