@@ -81,7 +81,7 @@ final class CommandHistory {
       throw DetectedBug.of(machine.describe("open()") + " has returned " + index
         + " after a crash, but sync() had returned"
         + " " + promised + " before it. sync() must write all changes and their index to the files, since the node then"
-        + " deletes those entries from its log. A crash loses what only close() writes.");
+        + " deletes those entries from its log. Data that only close() writes is lost in a crash.");
     }
   }
 

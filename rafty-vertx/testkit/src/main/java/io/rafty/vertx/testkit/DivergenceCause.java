@@ -23,7 +23,7 @@ enum DivergenceCause {
       + " changes an earlier outcome."),
   FOLDER("after a crash, the state in the folder does not match its stored index",
     "Store the index of the last command in one atomic write with its changes, also in restore(), and return it from"
-      + " open() or lastApplied(). A crash loses what only close() writes.");
+      + " open() or lastApplied(). Data that only close() writes is lost in a crash.");
 
   private final String what;
   private final String advice;

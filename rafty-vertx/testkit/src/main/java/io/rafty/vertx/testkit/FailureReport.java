@@ -11,8 +11,8 @@ record FailureReport(MachineHost host, World world, CommandHistory history, Stri
   private static final int MAX_HISTORY_LINES = 10;
   private static final String UNKNOWN = "Cause: not found, since instances outside the cluster agree with each other."
     + " Look for results that depend on the server, on a coarse clock, or on an earlier query or snapshot.";
-  private static final String SAME_BYTES = "\n\nIf equal states can have snapshots with other bytes, as those of a"
-    + " database do, implement stateDigest(), or use queries and TestOptions.setCompareSnapshots(false).";
+  private static final String SAME_BYTES = "\n\nIf equal states can produce snapshots with different bytes, as"
+    + " databases do, implement stateDigest(), or use queries and TestOptions.setCompareSnapshots(false).";
 
   StateMachineError of(DetectedBug bug, List<Input> queries) {
     String what = bug.getMessage() + bug.differing().map(name -> "\n\n" + cause(name, queries)).orElse("");
@@ -31,7 +31,7 @@ record FailureReport(MachineHost host, World world, CommandHistory history, Stri
         .or(() -> new ReplayExperiments(host, commands, queries, world.split("replays")).explain(history.resumptions()))
         .orElse(UNKNOWN);
     } catch (DetectedBug another) {
-      return "The search for the cause has met another mistake. " + another.getMessage();
+      return "The search for the cause found another bug. " + another.getMessage();
     }
   }
 }

@@ -126,11 +126,12 @@ final class MachineHost implements AutoCloseable {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       stuck = true;
-      throw DetectedBug.of(what.get() + " had not ended when the test was interrupted.", e);
+      throw DetectedBug.of(what.get() + " had not completed when the test was interrupted.", e);
     }
     stuck = true;
-    throw DetectedBug.of(what.get() + " has not ended after " + options.getCallTimeout() + " ms. Complete its Future on"
-      + " every path, and do not wait for a later call. If it is only slow, raise TestOptions.setCallTimeout.");
+    throw DetectedBug.of(what.get() + " has not completed after " + options.getCallTimeout() + " ms. Complete its"
+      + " Future on every path, and do not wait for a later call. If it is only slow, raise"
+      + " TestOptions.setCallTimeout.");
   }
 
   /** True once a call has not ended: it may hold the event loop, so nothing should wait for that any more. */

@@ -158,7 +158,7 @@ final class MachineUnderTest {
     if (end.failed()) {
       throw DetectedBug.of(what.get() + " has failed: " + end.cause()
         + "\nA server stops applying commands after such a"
-        + " failure. To refuse a command, " + (takesBatches() ? "use CommandBatch.applyEach, and " : "")
+        + " failure. To reject a command, " + (takesBatches() ? "use CommandBatch.applyEach, and " : "")
         + "throw a CommandFailedException before changing anything.", end.cause());
     }
     if (!all.stream().allMatch(CommandInProgress::hasOutcome)) {
@@ -236,7 +236,7 @@ final class MachineUnderTest {
     Map<String, MachineResponse> views = new LinkedHashMap<>();
     // the snapshot of a transactional service shows all, and its queries may read a clock
     queries.stream().filter(query -> query.machine().equals(name) && !isTransactional())
-      .forEach(query -> views.put("the answer to the query " + query, answer(query)));
+      .forEach(query -> views.put("the result of the query " + query, answer(query)));
     OptionalLong digest = call("stateDigest()", StateMachine::stateDigest);
     // the digest of a service covers only the beginning of its state, and its snapshot shows more
     boolean service = isTransactional() || isReplayingService();

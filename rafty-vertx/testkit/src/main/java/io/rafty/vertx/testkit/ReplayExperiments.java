@@ -71,7 +71,7 @@ final class ReplayExperiments {
           Input.of(machine.name(), Buffer.buffer("{}")))));
         Optional<MachineResponse> before = machine.serviceState();
         if (apply(machine, at).refused() && before.isPresent() && !before.equals(machine.serviceState())) {
-          return Optional.of("The handler has refused " + command + ", after it had changed the state:"
+          return Optional.of("The handler has rejected " + command + ", after it had changed the state:"
             + before.get().beside("before", machine.serviceState().orElseThrow(), "after") + "\nService.of undoes"
             + " nothing. Check before you change anything, or move to Service.create.");
         }
@@ -258,7 +258,8 @@ final class ReplayExperiments {
       long last = machine.open();
       return follow(machine, position(last))
         .map(difference -> DivergenceCause.FOLDER.shownBy("The first instance applied every"
-        + " command; a second one crashed " + when + ", and then said that it had entry " + last, difference));
+        + " command; a second one crashed " + when + ", and then reported entry " + last + " as its last applied"
+        + " entry", difference));
     }
   }
 

@@ -188,7 +188,7 @@ sealed class SimulatedMachine implements StateMachine permits SimulatedBatchMach
       long index = machine.open();
       history().opened(machine, index);
       if (index > 0) {
-        resumed(index, "had started with its own state, which it said to end with entry " + index);
+        resumed(index, "had started from its own stored state, with last applied entry " + index);
       }
       return Future.succeededFuture(index);
     });

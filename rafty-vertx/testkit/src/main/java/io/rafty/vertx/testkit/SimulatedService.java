@@ -59,7 +59,7 @@ final class SimulatedService extends SimulatedMachine implements TransactionalMa
       .ifPresent(bug -> simulation.handlerFailed(DetectedBug.of("On " + machine().server() + ", the handler of "
       + bug.command() + " has failed: " + bug.cause() + command.map(bytes -> "\nIt got the command "
         + history().command(machine().name(), 0, 0, 0, bytes).input() + ".").orElse("")
-      + "\nNothing was changed, and its caller gets the status 500. To refuse a command, throw a"
+      + "\nNothing was changed, and its caller gets the status 500. To reject a command, throw a"
       + " CommandFailedException.", bug.cause())));
     return outcome;
   }

@@ -76,7 +76,7 @@ public final class TestCluster implements AutoCloseable {
    * @throws IllegalStateException if too many servers have crashed or are isolated
    */
   public String leader() {
-    simulation.demand("there is no leader, which needs a majority", () -> simulation.leader().isPresent());
+    simulation.demand("there is no leader (an election needs a quorum)", () -> simulation.leader().isPresent());
     return simulation.leader().orElseThrow().id();
   }
 
@@ -107,7 +107,7 @@ public final class TestCluster implements AutoCloseable {
 
   private static <T> T result(Future<T> call) {
     if (!call.isComplete()) {
-      throw new IllegalStateException("the node has not answered within twelve request timeouts");
+      throw new IllegalStateException("the node did not respond within 12 request timeouts");
     }
     return call.await();
   }

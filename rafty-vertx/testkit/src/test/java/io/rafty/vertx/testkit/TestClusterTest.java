@@ -200,7 +200,7 @@ class TestClusterTest {
       cluster.request(buffer("a 1"));
 
       says(StateMachineError.class, () -> cluster.assertSameState(buffer("a")),
-        "the replicas differ in the answer to the query a\n  s1: 1\n  s3: 0", "depend on the server", "Seed 1.");
+        "the replicas differ in the result of the query a\n  s1: 1\n  s3: 0", "depend on the server", "Seed 1.");
     }
   }
 
@@ -228,7 +228,7 @@ class TestClusterTest {
     cluster.crash("s1");
     cluster.isolate("s2");
 
-    says(IllegalStateException.class, cluster::leader, "needs a majority", "s1 has crashed; s2 is isolated");
+    says(IllegalStateException.class, cluster::leader, "needs a quorum", "s1 has crashed; s2 is isolated");
     says(RejectedException.class, () -> old.request(buffer("a 1")).await(), "get the new one with node(\"s1\")");
     says(IllegalArgumentException.class, () -> cluster.crash("s4"), "the cluster has [s1, s2, s3]");
     cluster.close();

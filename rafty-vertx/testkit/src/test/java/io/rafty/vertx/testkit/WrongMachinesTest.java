@@ -266,7 +266,7 @@ class WrongMachinesTest {
       public Future<Buffer> query(Buffer query) {
         return answer(last);
       }
-    }).queries(Codec.text(), random -> "last"), "the answer to the query last", "lose a part of the state");
+    }).queries(Codec.text(), random -> "last"), "the result of the query last", "lose a part of the state");
   }
 
   @Test
@@ -284,7 +284,7 @@ class WrongMachinesTest {
       public Future<Buffer> apply(long index, Buffer command) {
         return Promise.<Buffer>promise().future();
       }
-    }).options(new TestOptions().setCallTimeout(200)), "has not ended after 200 ms");
+    }).options(new TestOptions().setCallTimeout(200)), "has not completed after 200 ms");
   }
 
   @Test
