@@ -85,7 +85,7 @@ class HttpHostTest {
   void aNodeOutsideTheListLearnsItsAddressFromAMember() throws IOException {
     List<Integer> ports = FreePorts.take(2);
     RaftClusterOptions options = new RaftClusterOptions().setPeers(List.of("localhost:" + ports.get(0)));
-    refused(options.setPort(ports.get(1)), "only a node at one of these addresses can found one");
+    refused(options.setPort(ports.get(1)), "only a node at one of these addresses can bootstrap a cluster");
     Vertx listed = nodes.start(options.setPort(ports.get(0)));
     talk(listed, nodes.start(options.setPort(ports.get(1))), HERE + ":" + ports.get(1));
     assertEquals("localhost", RaftClusterManager.of(listed).getNodeInfo().host());
@@ -144,7 +144,7 @@ class HttpHostTest {
   @Tag("full")
   void withFoldersTheYoungerClusterNamesTheFolderToMove() throws IOException {
     assertOlderGoesOn(merged(node -> folder.resolve("data" + node).toString()),
-      folder.resolve("data1") + " has other shared data than the cluster");
+      folder.resolve("data1") + " contains different shared data than the cluster");
   }
 
   private void assertOlderGoesOn(List<Vertx> both, String advice) {
@@ -247,7 +247,7 @@ class HttpHostTest {
   void theAdviceBesideAnotherApplicationWithASecretWorks() throws IOException {
     RaftClusterOptions options = loopback(2);
     nodes.start(options.setSecurity(secret("bank")));
-    refused(options.setSecurity(secret("mail")), "set another option 'clusterName' here");
+    refused(options.setSecurity(secret("mail")), "set a different 'clusterName' on this node");
 
     Vertx mail = nodes.start(options.setClusterName("mail"));
 
@@ -307,7 +307,7 @@ class HttpHostTest {
       .setOnLostMajority(OnLostMajority.CONTINUE)
       .setPeers(List.of(HERE + ":" + (own - 1), HERE + ":" + own, HERE + ":" + web, "typo:7700")), withDns()));
     for (String warning : List.of("the node at " + HERE + ":" + (own - 1) + " is ignored: its option 'clusterName'",
-      "the server at " + HERE + ":" + web + " is not a cluster manager", "DNS does not know the host of typo:7700")) {
+      "the server at " + HERE + ":" + web + " is not a cluster manager", "DNS cannot resolve the host of typo:7700")) {
       until(warning, () -> !log.with("WARNING cluster manager: " + warning).isEmpty());
       assertEquals(1, log.with(warning).size());
     }

@@ -75,7 +75,7 @@ class ComebackTest {
     String early = next.await(node -> fleet.data.lock(node, 100)).cause().getMessage();
     FencedLock second = next.await(node -> fleet.data.lock(node, 3 * LEASE)).await();
 
-    assertTrue(early.startsWith("Timed out waiting to get lock") && early.contains("leases have run out"), early);
+    assertTrue(early.startsWith("Timed out waiting to get lock") && early.contains("leases have expired"), early);
     assertFalse(first.isHeld());
     assertTrue(second.token() > first.token());
   }
@@ -184,8 +184,8 @@ class ComebackTest {
 
     Future<FencedLock> early = newcomer.await(node -> node.manager.lock("lock", 100));
 
-    assertTrue(Stories.last(200, fleet.world).contains("it begins empty"));
-    assertTrue(early.failed() && early.cause().getMessage().contains("leases have run out"), early::toString);
+    assertTrue(Stories.last(200, fleet.world).contains("starting with empty shared data"));
+    assertTrue(early.failed() && early.cause().getMessage().contains("leases have expired"), early::toString);
   }
 
   @Test

@@ -148,7 +148,7 @@ class DataGroupTest {
       SimNode empty = start(1).get(0);
       old.get(1).leave();
       pass(2);
-      refuses("all nodes that have it are away", empty);
+      refuses("all nodes that have the data are unreachable", empty);
       old.forEach(node -> fleet.startAt(node.address));
       counts(2, empty);
     });

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Simulated
 class DeclareDeadTest {
 
-  private static final String ADVICE = "make sure that these have stopped";
+  private static final String ADVICE = "make sure that these nodes have stopped";
 
   private Fleet fleet = new Fleet(1);
 

@@ -174,7 +174,7 @@ class FoundingTest {
 
     assertEquals(1, two.get(0).await(fleet.data::count).await());
     assertTrue(fleet.now() > DEFAULT_JOIN_TIMEOUT / 2);
-    assertTrue(Stories.last(100, fleet.world).contains("founds a cluster without [c:7700]"));
+    assertTrue(Stories.last(100, fleet.world).contains("is bootstrapping a cluster without [c:7700]"));
   }
 
   @Test

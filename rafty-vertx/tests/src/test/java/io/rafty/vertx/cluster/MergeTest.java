@@ -77,7 +77,7 @@ class MergeTest {
     meet();
 
     assertEquals(List.of(oldCount + newCount + 1L, oldCount + newCount + 2L), List.of(count(old), count(young)));
-    assertFalse(Stories.last(1000, fleet.world).contains("keeps its own unused"));
+    assertFalse(Stories.last(1000, fleet.world).contains("keeping its own data without using it"));
     fleet.settle();
   }
 
@@ -297,7 +297,7 @@ class MergeTest {
 
     meet();
     assertEquals(List.of(1, 1), List.of(older.told.size(), younger.told.size()));
-    assertTrue(Stories.last(100, fleet.world).contains("only one of the two has option 'dataFolder'"));
+    assertTrue(Stories.last(100, fleet.world).contains("only one of the two clusters has option 'dataFolder'"));
   }
 
   @Test

@@ -102,7 +102,7 @@ class NodeLocksTest {
     fleet.run(1100);
 
     assertTrue(next.succeeded());
-    assertTrue(Stories.last(100, fleet.world).contains("may get it: this node leaves"));
+    assertTrue(Stories.last(100, fleet.world).contains("may get it: this node is leaving"));
   }
 
   @Test

@@ -144,7 +144,7 @@ final class SimNode implements View.Observer {
 
   /** True if the node tells its operator to choose between its data and the cluster's. */
   boolean setAside() {
-    return manager.overview().trouble().contains("keeps its own unused");
+    return manager.overview().trouble().contains("keeping its own data without using it");
   }
 
   boolean joined() {

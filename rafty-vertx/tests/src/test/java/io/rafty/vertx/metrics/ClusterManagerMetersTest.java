@@ -58,7 +58,7 @@ class ClusterManagerMetersTest {
     ManagedNodes.whileFrozen(first, () -> {
       until("it is down", () -> !health(second).isOk());
       shows("ready", 0);
-      until("it says why", () -> health(second).getData().getString("reason", "").contains("not reach a majority"));
+      until("it says why", () -> health(second).getData().getString("reason", "").contains("cannot reach a quorum"));
     });
     until("this is counted", () -> registry.get("rafty.cluster.isolations").functionCounter().count() > 0);
     until("it is up", () -> health(second).isOk());

@@ -68,7 +68,8 @@ class ClusterManagerPageTest {
     assertEquals(415, post(node, open, Map.of("X-Operator", "yes", "Content-Type", "text/plain"), own).statusCode());
     assertEquals(403, post(node, open, Map.of("X-Operator", "yes", "Content-Type", "application/json", "Origin",
       "https://other.example"), own).statusCode());
-    Map.of(own, "nodes respond", "{\"addresses\": [\"typo:7700\"]}", "that this node knows", "{\"addresses\": []}",
+    Map.of(own, "nodes are responding", "{\"addresses\": [\"typo:7700\"]}", "that this node knows", "{\"addresses\":"
+      + " []}",
       "one or more", "{\"addresses\": \"a\"}", "write the body as", "[", "write the body as").forEach((body, why) -> {
         HttpResponse<Buffer> refusal = post(node, open, operator, body);
         assertEquals(400, refusal.statusCode());
@@ -89,7 +90,7 @@ class ClusterManagerPageTest {
 
     ManagedNodes.whileFrozen(silent, () -> {
       until("the survivor asks for a declaration", () -> ManagedNodes.overview(survivor).trouble()
-        .startsWith("make sure that these have stopped before you declare them dead: [" + address + "]"));
+        .startsWith("make sure that these nodes have stopped before you declare them dead: [" + address + "]"));
       assertEquals(200, post(survivor, server, Map.of("Content-Type", "application/json"),
         "{\"addresses\": [\"" + address + "\"]}").statusCode());
       until("the survivor is ready", () -> ManagedNodes.overview(survivor).ready());

@@ -104,7 +104,7 @@ class SharedLimitsTrial {
     assertEquals(3, all("held", "ok").get("ok"), "locks that are still held");
     all("lock 1 1", "ok");
     assertEquals(List.of(), nodes.stream().flatMap(node -> node.log.stream())
-      .filter(line -> line.matches(".*(is isolated|has left|for dead|OutOfMemory).*")).toList());
+      .filter(line -> line.matches(".*(is isolated|has left|considered this node dead|OutOfMemory).*")).toList());
   }
 
   @AfterEach

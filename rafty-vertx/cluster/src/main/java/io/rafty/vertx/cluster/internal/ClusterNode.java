@@ -66,7 +66,7 @@ public final class ClusterNode implements Group.Owner<Directory> {
   private Optional<String> lastMet = Optional.empty();
   private long nextMeeting = Long.MIN_VALUE;
   private String discoveryFailure = "";
-  private String obstacle = "discovery has not answered";
+  private String obstacle = "discovery has not responded";
   /** Ticks have come late, so this machine is short of processor time. */
   private long busyUntil = Long.MIN_VALUE;
   private int ticksWithoutMajority;
@@ -136,8 +136,8 @@ public final class ClusterNode implements Group.Owner<Directory> {
       return discoveryFailure.isEmpty() ? obstacle : discoveryFailure;
     }
     return listedSince.isPresent() || group.note().isEmpty() ? CommonFailures.noMajority().getMessage()
-      : "a cluster answers, but has not admitted this node: check the firewall, and that it is reached at "
-        + self.address() + ", or set options 'publicHost' and 'publicPort' (" + group.note() + ")";
+      : "a cluster responds, but has not admitted this node: check the firewall, and that the other nodes can reach"
+        + " this node at " + self.address() + ", or set options 'publicHost' and 'publicPort' (" + group.note() + ")";
   }
 
   private void tick() {
@@ -172,7 +172,7 @@ public final class ClusterNode implements Group.Owner<Directory> {
     if (ticksInDoubt == options.getNodeTimeout() / self.timing().tick() && (doubt.isPresent() || warnedOfDoubt)) {
       warnedOfDoubt = doubt.isPresent();
       host.log(warnedOfDoubt ? Env.Level.WARNING : Env.Level.INFO,
-        doubt.orElse("no other cluster can be running, so shared data and HA verticles wait no longer"));
+        doubt.orElse("a split brain is ruled out, so shared data and HA verticles are no longer waiting"));
     }
   }
 
@@ -181,9 +181,9 @@ public final class ClusterNode implements Group.Owner<Directory> {
     ticksWithTwoNodes = view.directory().nodes().size() == 2 ? ticksWithTwoNodes + 1 : 0;
     if (ticksWithTwoNodes == options.getNodeTimeout() / self.timing().tick()
       && !self.continues() && !self.binding().onLoopback()) {
-      host.log(Env.Level.WARNING, "the cluster has two nodes. If one dies, shared data and HA verticles wait until it"
-        + " is restarted at its address, or declared dead. Start a third, if only as a witness: a clustered"
-        + " Vert.x instance without verticles");
+      host.log(Env.Level.WARNING, "the cluster has two nodes. If either dies, shared data and HA verticles are"
+        + " unavailable until that node is restarted at its address, or declared dead. Start a third node, if only as a"
+        + " witness (a clustered Vert.x instance without verticles)");
     }
   }
 
@@ -233,8 +233,8 @@ public final class ClusterNode implements Group.Owner<Directory> {
   }
 
   private void disconnect() {
-    host.log(Env.Level.WARNING, "node " + self.id() + " is isolated: until it is back, only the event bus works,"
-      + " between the nodes that answer");
+    host.log(Env.Level.WARNING, "node " + self.id() + " is isolated: until it rejoins, only the event bus works, and"
+      + " only between nodes that can reach each other");
     isolations++;
     view.disconnect();
   }
@@ -253,8 +253,8 @@ public final class ClusterNode implements Group.Owner<Directory> {
     Replica<Directory> own = group.replica().orElseThrow();
     return Future.join(own.machine().nodes().stream().map(Directory.Listing::enrolled)
       .filter(node -> memberIds.contains(node.memberId())).toList().stream().map(dead -> {
-        host.log(Env.Level.WARNING, "node " + dead.nodeId() + " at " + dead.address() + " has not answered for "
-          + options.getNodeTimeout() + " ms, and is removed with its registrations");
+        host.log(Env.Level.WARNING, "node " + dead.nodeId() + " at " + dead.address() + " has not responded for "
+          + options.getNodeTimeout() + " ms, and is being removed with its registrations");
         return new Command.Remove(dead.nodeId(), dead.epoch()).sendThrough(own);
       }).toList());
   }
@@ -319,8 +319,8 @@ public final class ClusterNode implements Group.Owner<Directory> {
       .toList();
     if (listedSince.isEmpty() && !members.isEmpty()
       && members.stream().allMatch(other -> other.durable() != self.durable())) {
-      joined.tryFail(new ClusterException(Reason.DATA_FOLDER, "set option 'dataFolder' on all nodes or on none: here it"
-        + " is '" + options.getDataFolder() + "', unlike in the cluster"));
+      joined.tryFail(new ClusterException(Reason.DATA_FOLDER, "set option 'dataFolder' on all nodes or on none: it is '"
+        + options.getDataFolder() + "' on this node, which does not match the cluster"));
     } else if (group.vacant() && !left) {
       self.addressProblem().or(() -> founding.obstacle(roll, listedSince.isPresent() || data.seat().isPresent()))
         .ifPresentOrElse(why -> obstacle = why, () -> found(roll));
@@ -329,8 +329,9 @@ public final class ClusterNode implements Group.Owner<Directory> {
 
   private void found(RollCall roll) {
     if (!roll.unknown().isEmpty()) {
-      host.log(Env.Level.WARNING, "this node founds a cluster without " + roll.unknown() + ", from where no answer has"
-        + " come. If a cluster runs there, each has its own event bus until they meet");
+      host.log(Env.Level.WARNING, "this node is bootstrapping a cluster without " + roll.unknown() + ", which did not"
+        + " respond. If another cluster is running there, the two have separate event buses until they can reach each"
+        + " other");
     }
     ClusterId cluster = ClusterId.create(host, ClusterId.newOrigin(host));
     // A former member that finds no cluster may merely be cut off.

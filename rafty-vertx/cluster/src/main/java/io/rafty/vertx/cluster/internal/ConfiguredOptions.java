@@ -116,8 +116,8 @@ public final class ConfiguredOptions {
       String prefix = whole.endsWith(end) ? whole.substring(0, whole.length() - end.length()) : "";
       if ((Settings.nearly(prefix, plain(PROPERTY)) && prefix.chars().noneMatch(Character::isDigit))
         || (open && prefix.equals("rafty") && option.startsWith("security."))) {
-        throw new IllegalArgumentException("unknown setting " + name + ": to set '" + option + "', begin a variable"
-          + " with " + VARIABLE + ", or a property with " + PROPERTY);
+        throw new IllegalArgumentException("unknown setting " + name + ": to set '" + option + "', use an environment"
+          + " variable with the prefix " + VARIABLE + ", or a system property with the prefix " + PROPERTY);
       }
     }
   }

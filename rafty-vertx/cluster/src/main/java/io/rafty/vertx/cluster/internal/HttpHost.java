@@ -299,13 +299,13 @@ public final class HttpHost implements Host {
     if (answer.succeeded()) {
       return answer.result().reasonToIgnore(options).map(why -> "the node at " + address + " is ignored: " + why);
     } else if (answer.cause() instanceof UnknownHostException) {
-      return Optional.of("DNS does not know the host of " + address + ": check option 'peers', unless that node is"
+      return Optional.of("DNS cannot resolve the host of " + address + ": check option 'peers', unless that node is"
         + " not running (" + answer.cause().getMessage() + ")");
     } else if (answer.cause() instanceof MalformedMessageException) {
       return Optional.of("the server at " + address + " is not a cluster manager: check the port");
     } else if (hungUpOnNewcomer(answer.cause())) {
       // not a refusal that keeps this node from founding: a proxy does the same for a node that is not running
-      return Optional.of(address + " has closed the connection without an answer: unless that node is stopping, check"
+      return Optional.of(address + " has closed the connection without a response: unless that node is stopping, check"
         + " that all nodes use TLS or none");
     }
     return Optional.of(answer.cause()).filter(RejectedException.class::isInstance).map(Throwable::getMessage);

@@ -40,17 +40,17 @@ public final class Founding {
       unchangedSince = now;
     }
     if (roll.seats(Directory.GROUP).findAny().isPresent()) {
-      return Optional.of("the cluster at " + roll.answers().keySet() + " has no majority: see the logs of its nodes");
+      return Optional.of("the cluster at " + roll.answers().keySet() + " has no quorum: see the logs of its nodes");
     }
     // A node that most others refuse probably has the wrong keys. A few that refuse count as silent.
     if (!roll.refusals().isEmpty() && roll.refusals().size() >= present.size()) {
       return Optional.of(roll.refusals().values().iterator().next() + ". If that is another application, "
-        + (options.getSecurity().isTls() ? "" : "set another option 'clusterName' here; if this message stays, ")
-        + "keep its nodes out of 'dns' and 'peers', and off this node's ports");
+        + (options.getSecurity().isTls() ? "" : "set a different 'clusterName' on this node; if this message"
+        + " persists, ") + "keep its nodes out of 'dns' and 'peers', and off this node's ports");
     }
     if (!present.contains(self.id())) {
-      return Optional.of("no cluster answers at " + roll.asked() + ", and only a node at one of these addresses can"
-        + " found one. " + (options.getDns().isEmpty() ? "This node listens on port " + self.host().port()
+      return Optional.of("no cluster responds at " + roll.asked() + ", and only a node at one of these addresses can"
+        + " bootstrap a cluster. " + (options.getDns().isEmpty() ? "This node listens on port " + self.host().port()
         + ": check options 'port' and 'publicPort', or add this node to 'peers'"
         : "In Kubernetes, the Service must be headless, with publishNotReadyAddresses"));
     }
@@ -59,8 +59,9 @@ public final class Founding {
     founder = smaller.filter(address -> present.size() > Group.FEW_NODES);
     trustedUntil = now + options.getNodeTimeout();
     return unexpected(roll, wasMember).or(() -> silence(roll))
-      .or(() -> smaller.map(address -> "the node at " + address + " has not founded the cluster: see its log"))
-      .or(() -> Optional.of("nodes keep coming and going").filter(why -> now - unchangedSince < patience(roll)));
+      .or(() -> smaller.map(address -> "the node at " + address + " has not bootstrapped the cluster: see its log"))
+      .or(() -> Optional.of("the set of responding nodes keeps"
+        + " changing").filter(why -> now - unchangedSince < patience(roll)));
   }
 
   /** The address of the node that is about to found the cluster, if there are many. */
@@ -77,23 +78,24 @@ public final class Founding {
   private Optional<String> unexpected(RollCall roll, boolean wasMember) {
     RaftClusterOptions options = self.options();
     if (present.size() < options.getExpectedNodes()) {
-      return Optional.of("only the nodes at " + roll.answers().keySet() + " answer, and option 'expectedNodes' is "
+      return Optional.of("only the nodes at " + roll.answers().keySet() + " respond, but option 'expectedNodes' is "
         + options.getExpectedNodes());
     }
     int silent = roll.unknown().size();
     boolean starts = wasMember || self.continues() || areTooFewToMatter(options, silent, present.size())
       || (options.getExpectedNodes() == 0 && silent < present.size());
-    return Optional.of("it waits for " + roll.unknown() + ", where a cluster may be: check the firewall or network"
-      + " policy, and that options 'port' and 'security' are the same there. If you are sure that all those nodes have"
-      + " stopped, take them out of discovery, or set option 'expectedNodes' to 1 for this start only")
+    return Optional.of("waiting for " + roll.unknown() + ", where a cluster may be running: check the firewall or"
+      + " network policy, and that options 'port' and 'security' are the same there. If you are sure that all those"
+      + " nodes have stopped, remove them from 'dns' or 'peers', or set option 'expectedNodes' to 1 for this start"
+      + " only")
       .filter(why -> !starts);
   }
 
   private Optional<String> silence(RollCall roll) {
     long wait = Math.min(self.options().getJoinTimeout() / 2,
       self.continues() ? self.timing().nodeTimeout() : self.timing().silence());
-    return Optional.of("it waits for " + roll.silent() + ", where a cluster may be: check the firewall or network"
-        + " policy. The event bus starts when these have been silent for " + wait + " ms")
+    return Optional.of("waiting for " + roll.silent() + ", where a cluster may be running: check the firewall or"
+        + " network policy. The event bus starts once these addresses have been unreachable for " + wait + " ms")
       .filter(why -> !self.fates().silentFor(roll.silent(), wait));
   }
 

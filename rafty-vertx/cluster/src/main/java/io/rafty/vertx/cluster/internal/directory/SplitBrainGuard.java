@@ -25,7 +25,7 @@ public final class SplitBrainGuard {
 
   private static final String MAP = "__rafty.certain";
   private static final String KEY = "cluster";
-  private static final String UNSETTLED = "shared data and HA verticles wait until all nodes are in one cluster";
+  private static final String UNSETTLED = "shared data and HA verticles are waiting until all nodes are in one cluster";
 
   private final Self self;
   private final Enrollment enrollment;

@@ -105,7 +105,7 @@ public final class View {
     directory.node(nodeId).filter(node -> isGone ? gone.add(nodeId) : gone.remove(nodeId))
       .ifPresent(node -> {
         self.host().log(Env.Level.INFO, "node " + nodeId + " at " + node.enrolled().address()
-          + (isGone ? " cannot be reached there, and gets no messages" : " answers again"));
+          + (isGone ? " is unreachable, so no messages are sent to it" : " is reachable again"));
         touch(node.registrations());
       });
   }

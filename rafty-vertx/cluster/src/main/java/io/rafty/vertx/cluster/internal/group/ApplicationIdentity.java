@@ -64,8 +64,8 @@ public record ApplicationIdentity(String clusterName, String dns, String program
     }
     if (!other.program.isEmpty() && !other.program.equals(program.isEmpty() ? thisProgram : program)
       && (bare || other.program.contains(TESTS))) {
-      return Optional.of("it was started by another command line, and one of the two runs tests or has a data folder."
-        + " To form one cluster, set the same option 'clusterName' on all nodes");
+      return Optional.of("it was started by another command line, and one of the two nodes runs tests or has a data"
+        + " folder. To form one cluster, set the same option 'clusterName' on all nodes");
     }
     boolean same = !WrittenText.visible(clusterName).equals(RaftClusterOptions.DEFAULT_CLUSTER_NAME)
       || mayBeShortFor(dns, other.dns) || mayBeShortFor(other.dns, dns);

@@ -10,8 +10,8 @@ public final class CommonFailures {
   }
 
   public static ClusterException noMajority() {
-    return new ClusterException(Reason.NO_MAJORITY, "this node does not reach a majority of the cluster's voters:"
-      + " retry later, and check the network and the other nodes");
+    return new ClusterException(Reason.NO_MAJORITY, "this node cannot reach a quorum (a majority of the cluster's"
+      + " voters): retry later, and check the network and the other nodes");
   }
 
   public static ClusterException left() {

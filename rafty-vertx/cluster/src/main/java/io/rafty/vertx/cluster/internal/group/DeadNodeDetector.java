@@ -244,10 +244,9 @@ public final class DeadNodeDetector {
   /** Why a cluster may run where this node cannot see it, with advice; empty if none can. */
   public Optional<String> splitBrainRisk(RollCall roll, boolean exceptClosed) {
     return Optional.of(addressesToAwait(roll, exceptClosed)).filter(silent -> !silent.isEmpty())
-      .map(silent -> "make sure"
-      + " that these have stopped before you declare them dead: " + silent + ". Shared data and HA verticles wait,"
-      + " because a cluster may run there. If any of them runs, or any other node that this node cannot reach, leave it"
-      + " running, and repair the network, firewall or network policy. Otherwise pass the addresses to"
-      + " RaftClusterManager.declareDead on this node, or to the route /dead of its page");
+      .map(silent -> "make sure that these nodes have stopped before you declare them dead: " + silent + ". Shared data"
+      + " and HA verticles are waiting, to prevent a split brain. If any of these nodes, or any other unreachable node,"
+      + " is still running, leave it running and fix the network, firewall or network policy. Otherwise pass the"
+      + " addresses to RaftClusterManager.declareDead on this node, or to the route /dead of its cluster page");
   }
 }

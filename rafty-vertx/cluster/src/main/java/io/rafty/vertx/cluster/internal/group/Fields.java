@@ -59,7 +59,7 @@ public record Fields(JsonObject json) {
 
   private static <T> T as(Class<T> type, String name, Object value) {
     if (!type.isInstance(value)) {
-      throw new IllegalArgumentException("field '" + name + "' needs a " + type.getSimpleName());
+      throw new IllegalArgumentException("field '" + name + "' must be of type " + type.getSimpleName());
     }
     return type.cast(value);
   }

@@ -283,7 +283,7 @@ public final class Group<M extends StateMachine> {
   }
 
   private void foundAnew(Replica<M> own, RollCall roll, String why) {
-    host.log(Env.Level.WARNING, "this node founds group '" + name + "' anew from its log: " + why);
+    host.log(Env.Level.WARNING, "this node is bootstrapping group '" + name + "' again from its own log: " + why);
     ClusterId next = lostMajority.next(own, roll);
     sought = Optional.of(next);
     refounding = true;
@@ -296,7 +296,7 @@ public final class Group<M extends StateMachine> {
   /** Gives up a replica in memory. The next roll call finds the cluster to join. */
   public void abandon(String why) {
     replica.filter(own -> !durable && !closed).ifPresent(own -> {
-      host.log(Env.Level.WARNING, "this node joins group '" + name + "' anew: " + why);
+      host.log(Env.Level.WARNING, "this node is rejoining group '" + name + "' as a new member: " + why);
       replica = Optional.empty();
       change(() -> depart(own, timing.answer()));
     });
@@ -348,7 +348,7 @@ public final class Group<M extends StateMachine> {
       return;
     }
     if (event instanceof RaftEvent.Removed) {
-      abandon("the others took it for dead. If it was only slow, raise option 'nodeTimeout'");
+      abandon("the other nodes considered this node dead. If it was only slow, raise option 'nodeTimeout'");
     } else if (event instanceof RaftEvent.StateMachineFailed failed) {
       abandon("its state machine has failed: " + failed.cause());
     } else if (event instanceof RaftEvent.LeaderChanged) {

@@ -61,7 +61,7 @@ final class LostMajority {
     List<ReplicaInfo> fellows = fellows(own, roll);
     if (fellows.stream().anyMatch(ReplicaInfo::hasLeader)) {
       // Raft reports a removal sooner, unless all members that this replica knew are gone.
-      return Optional.of("the leader no longer lists it").filter(why -> lasts() && fellows.stream()
+      return Optional.of("the leader no longer lists this node as a member").filter(why -> lasts() && fellows.stream()
         .anyMatch(seat -> seat.hasLeader() && !seat.members().isEmpty() && !seat.members().contains(own.id())));
     }
     if (!own.counts()) {
@@ -130,7 +130,7 @@ final class LostMajority {
       return Optional.empty();
     }
     ReplicaInfo seat = own.seat(group);
-    return Optional.of("the voters at " + addresses + (doubt.isEmpty() ? " are gone" : " do not answer")
+    return Optional.of("the voters at " + addresses + (doubt.isEmpty() ? " are gone" : " do not respond")
         + (expendable ? "" : ". THE LAST WRITES TO THE SHARED DATA MAY BE MISSING, and all locks are lost"))
       .filter(why -> seat.hasNewerLogThan(fellows));
   }

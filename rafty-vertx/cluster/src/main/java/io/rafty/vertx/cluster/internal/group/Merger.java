@@ -26,8 +26,8 @@ final class Merger {
     alike.values().removeIf(other -> other.durable() != self.durable());
     roll.answers().keySet().stream()
       .filter(address -> !alike.containsKey(address) && roll.answers().get(address).replicaIn(group).isPresent())
-      .findFirst().ifPresent(address -> warn(address, "only one of the two has option 'dataFolder': set it on all"
-        + " nodes or on none"));
+      .findFirst().ifPresent(address -> warn(address, "only one of the two clusters has option 'dataFolder': set it on"
+        + " all nodes or on none"));
     return new RollCall(roll.begin(), roll.asked(), alike, roll.strangers(), roll.refusals(), roll.silent());
   }
 
@@ -44,8 +44,9 @@ final class Merger {
     return self.host().atMost(self.timing().answer(), reached).map(over -> self.id().equals(reached.result()))
       .onSuccess(proved -> {
         if (!proved) {
-          warn(leader, "that node and this one at " + self.address() + " do not reach each other: check the firewall,"
-            + " and options 'publicHost', 'publicPort' and 'security' of both. The clusters merge once they do");
+          warn(leader, "that node and this node at " + self.address() + " cannot reach each other: check the firewall,"
+            + " and options 'publicHost', 'publicPort' and 'security' on both. The clusters merge once the nodes can"
+            + " connect");
         }
       });
   }

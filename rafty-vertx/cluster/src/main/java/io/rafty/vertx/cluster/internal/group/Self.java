@@ -126,11 +126,12 @@ public final class Self {
   public Future<Void> declareDead(Set<String> dead) {
     String refusal = "cannot declare " + dead + " dead: ";
     if (dead.isEmpty() || !fates.addresses().containsAll(dead)) {
-      return Future.failedFuture(new IllegalArgumentException(refusal + "name one or more of the addresses that this"
-        + " node knows, " + fates.addresses()));
+      return Future.failedFuture(new IllegalArgumentException(refusal + "specify one or more of the addresses that this"
+        + " node knows: " + fates.addresses()));
     }
     return RollCall.take(this, dead, any -> false).compose(roll -> roll.answers().isEmpty()
       ? Future.<Void>succeededFuture().andThen(checked -> fates.declareDead(dead))
-      : Future.failedFuture(new IllegalArgumentException(refusal + "nodes respond at " + roll.answers().keySet())));
+      : Future.failedFuture(new IllegalArgumentException(refusal + "nodes are responding at "
+      + roll.answers().keySet())));
   }
 }

@@ -220,7 +220,7 @@ public final class DataGroup implements Group.Owner<SharedStateMachine> {
     }
     if (waiting.size() >= MOST_WAITING) {
       return Future.failedFuture(new RejectedException(RejectedException.Reason.OVERLOADED, MOST_WAITING
-        + " calls wait for this node's copy of the shared data: retry later"));
+        + " calls are waiting for this node's copy of the shared data: retry later"));
     }
     // A verticle that uses the data in its start must not fail shortly before the options allow that: its node would
     // exit, and be one more silent address for which the others wait.
@@ -253,15 +253,16 @@ public final class DataGroup implements Group.Owner<SharedStateMachine> {
   /** Only a person can tell which data to keep. */
   private ClusterException setAside() {
     if (durable) {
-      return new ClusterException(Reason.DATA_FOLDER, self.options().getDataFolder() + " has other shared data"
-        + " than the cluster. To keep the cluster's, move this folder away; to keep this, stop all nodes and move the"
-        + " folders with the other data away");
+      return new ClusterException(Reason.DATA_FOLDER, self.options().getDataFolder() + " contains different shared data"
+        + " than the cluster. To keep the cluster's data, move this folder away; to keep this folder's data instead,"
+        + " stop all nodes and move away the folders with the other data");
     }
     return new ClusterException(Reason.DATA_SET_ASIDE, !obstacle.isEmpty()
-      ? obstacle + ". Two clusters with shared data have merged, and this node keeps its own unused until then"
-      : "two clusters with shared data have merged, and this node keeps its own unused. To discard it, restart the"
-      + " nodes that say this while others are ready; to discard the other data instead, close the nodes that are"
-      + " ready, and start no new nodes");
+      ? obstacle + ". Two clusters with shared data have merged, and until then this node is keeping its own data"
+      + " without using it"
+      : "two clusters with shared data have merged, and this node is keeping its own data without using it. To discard"
+      + " that data, restart the nodes that report this message while others are ready; to discard the other data"
+      + " instead, close the nodes that are ready, and start no new nodes");
   }
 
   private String trouble() {
@@ -278,9 +279,10 @@ public final class DataGroup implements Group.Owner<SharedStateMachine> {
     if (own.hasMajority() || members.voters().isEmpty() || isCopying()) {
       return UNAVAILABLE + "it is still being copied between the nodes; retry later";
     }
-    return group.obstacle().orElseGet(() -> UNAVAILABLE + "this node reaches no majority of its voters, last seen at "
+    return group.obstacle().orElseGet(() -> UNAVAILABLE + "this node cannot reach a quorum of its voters, last seen at "
       + members.everybody().stream().filter(member -> members.isVoter(member.id())).map(Replica::nodeAddress).toList()
-      + "; check the network, and " + (durable ? "start the nodes that have their folders" : "retry later"));
+      + "; check the network, and " + (durable ? "start the nodes that have those voters' data folders"
+      : "retry later"));
   }
 
   public void tick() {
@@ -370,7 +372,7 @@ public final class DataGroup implements Group.Owner<SharedStateMachine> {
     if (proposal.isComplete()) {
       proposal = own.confirm().onSuccess(current -> host.env().execute(() -> group.replica()
         .filter(same -> same.equals(own) && state() == State.YIELDING)
-        .ifPresent(empty -> group.abandon("the cluster has other shared data, and that of this node is empty"))));
+        .ifPresent(empty -> group.abandon("the cluster has different shared data, and this node's data is empty"))));
     }
   }
 
@@ -380,8 +382,8 @@ public final class DataGroup implements Group.Owner<SharedStateMachine> {
       return;
     }
     if (!durable && self.continues()) {
-      group.abandon("the cluster has other shared data, and option 'onLostMajority' is CONTINUE: this node discards"
-        + " its own");
+      group.abandon("the cluster has different shared data, and option 'onLostMajority' is CONTINUE: this node is"
+        + " discarding its own data");
     } else if (!used.isEmpty() && !warnedOf.equals(plan.origin())) {
       // A node that is starting fails with this message instead.
       warnedOf = plan.origin();
@@ -391,7 +393,7 @@ public final class DataGroup implements Group.Owner<SharedStateMachine> {
 
   private void takePart(Replica<Directory> nodes, boolean news) {
     if (held().filter(origin -> !origin.equals(plan.origin())).isPresent()) {
-      group.abandon("the cluster has other shared data, and that of this node was never in use");
+      group.abandon("the cluster has different shared data, and this node's data was never in use");
     } else if (plan.wasBegunBy(mark()) && group.vacant()) {
       mark = ClusterId.newOrigin(host);
       ClusterId cluster = ClusterId.create(host, plan.origin());
@@ -488,7 +490,7 @@ public final class DataGroup implements Group.Owner<SharedStateMachine> {
     obstacle = nowhere ? certainty.splitBrainRisk().orElseGet(() -> reasonNotToBegin(roll)) : asksAll() ? obstacle : "";
     if (nowhere && obstacle.isEmpty() && (plan.open() || needsNewData())) {
       if (plan.open()) {
-        host.log(Env.Level.WARNING, "all nodes that had the shared data are gone: it begins empty");
+        host.log(Env.Level.WARNING, "all nodes that had the shared data are gone: starting with empty shared data");
       }
       propose(plan, DataPlan.begin(directory.get().orElseThrow().cluster(), mark()));
     }
@@ -499,8 +501,8 @@ public final class DataGroup implements Group.Owner<SharedStateMachine> {
     RaftClusterOptions options = self.options();
     boolean founderAway = durable && addresses().size() < nodesAtPlan;
     if (founderAway || plan.open() && durable) {
-      return UNAVAILABLE + "all nodes that have it are away. If they are gone for good, stop all others and start them"
-        + " again";
+      return UNAVAILABLE + "all nodes that have the data are unreachable. If they are gone for good, stop all remaining"
+        + " nodes, and then start the remaining nodes again";
     }
     if (plan.open() && !self.continues()) {
       return self.fates().splitBrainRisk(roll, true).orElse("");
@@ -508,7 +510,8 @@ public final class DataGroup implements Group.Owner<SharedStateMachine> {
     int needed = options.getExpectedNodes() > 0 ? options.getExpectedNodes()
       : Quorum.majority(options.getPeers().size());
     return !durable || addresses().size() >= needed ? "" : UNAVAILABLE + "the data folders of the running nodes are"
-      + " empty, but those of others may not be. Start " + needed + " nodes, or lower option 'expectedNodes'";
+      + " empty, but the folders of other nodes may contain data. Start " + needed + " nodes, or lower option"
+      + " 'expectedNodes'";
   }
 
   @Override

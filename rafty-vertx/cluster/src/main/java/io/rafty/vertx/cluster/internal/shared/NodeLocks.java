@@ -51,8 +51,9 @@ public final class NodeLocks {
       }
       return Future.<Void>future(over -> host.env().schedule(Math.max(1, Math.min(barred, timeoutMillis)),
         over::complete)).compose(over -> barred <= timeoutMillis ? request(name, timeoutMillis - barred)
-        : Future.failedFuture(new SharedDataException(Reason.TIMEOUT, "most voters have died, and may have granted it;"
-        + " retry in " + (barred - timeoutMillis) + " ms, when their leases have run out")));
+        : Future.failedFuture(new SharedDataException(Reason.TIMEOUT, "a majority of the voters has died, and may have"
+        + " granted this lock to another holder; retry in " + (barred - timeoutMillis) + " ms, when the old leases have"
+        + " expired")));
     });
   }
 
@@ -67,7 +68,7 @@ public final class NodeLocks {
     held.add(lock);
     lock.lost().onComplete(lost -> {
       host.log(Env.Level.WARNING, "lock '" + name + "' with token " + lock.token() + " is lost, and another node may"
-        + " get it: " + (closing ? "this node leaves the cluster" : "its lease has ended. Look for a pause or an"
+        + " get it: " + (closing ? "this node is leaving the cluster" : "its lease has expired. Look for a pause or an"
         + " outage, or raise option 'sharedData.leaseMillis'"));
       ended(lock);
     });

@@ -145,7 +145,8 @@ final class HighAvailability {
       vertx.abortFailover();
     }
     return Future.failedFuture(new ClusterException(ClusterException.Reason.NO_MAJORITY, "HA deployment " + deployment
-      + " is undone, because this node was isolated: the cluster runs the verticle where there is a majority"));
+      + " was rolled back, because this node was isolated: the cluster runs the verticle on the side that has a"
+      + " quorum"));
   }
 
   private Future<Void> added(String key, String deployment) {
@@ -154,7 +155,7 @@ final class HighAvailability {
     duty.pending = Pending.LISTING;
     Future<Void> listed = node.cluster().isPresent() ? node.write(duty.ownedBy(Optional.of(id)))
       : Future.failedFuture(new ClusterException(ClusterException.Reason.NO_MAJORITY, "HA deployment " + deployment
-      + " is undone: " + node.overview().trouble()));
+      + " was rolled back: " + node.overview().trouble()));
     return listed.onFailure(failure -> {
       // by its key, since it may have been undeployed and forgotten meanwhile
       duty(key).pending = Pending.WITHDRAWAL;
@@ -211,7 +212,7 @@ final class HighAvailability {
     for (Duty duty : duties(each -> !mayRun(each) && !each.stopping)) {
       duty.deployment.filter(vertx.deployments()::contains).ifPresent(deployment -> {
         host.log(Env.Level.INFO, "HA deployment " + deployment + " is undeployed, because this node "
-          + (node.cluster().isPresent() ? "does not own it" : "has no certain majority"));
+          + (node.cluster().isPresent() ? "does not own it" : "has no quorum, or cannot rule out a split brain"));
         duty.stopping = true;
         vertx.undeploy(deployment).onSuccess(byThisCall -> {
           duty.stopping = false;

@@ -115,7 +115,7 @@ public final class Serialization {
         case JSON -> Json.decodeValue(body);
         case CLUSTER_SERIALIZABLE -> clusterSerializable(body);
         case SERIALIZABLE -> new BoundedInput(body.getBytes()).readObject();
-        default -> throw new IOException("there is no form with the number " + bytes.getByte(0));
+        default -> throw new IOException("unknown encoding type " + bytes.getByte(0));
       };
       return (T) Objects.requireNonNull(value, "it is null");
     } catch (IOException | ReflectiveOperationException | RuntimeException | LinkageError | StackOverflowError e) {
