@@ -21,7 +21,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Options from outside the program: a file, over that the environment, and over both the system properties. */
+/**
+ * Reads the cluster options from a file, environment variables and system properties. Variables override the file, and
+ * properties override both.
+ */
 public final class ConfiguredOptions {
 
   static final String PROPERTY = "rafty.cluster.";
@@ -31,14 +34,14 @@ public final class ConfiguredOptions {
   private static final Pattern WORD = Pattern.compile("_([a-z])");
 
   /** {@code source} is the name of the property or variable. */
-  private record Setting(String source, Settings among) {
+  private record Setting(String source, Settings settingsOfSource) {
 
     String text() {
-      return among.text(source).orElseThrow();
+      return settingsOfSource.text(source).orElseThrow();
     }
   }
 
-  /** By the names of the options, with dots between the levels. */
+  /** Keyed by option name, with dots between nesting levels. */
   private final Map<String, Setting> settings = new LinkedHashMap<>();
   private final List<EmptySetting> empty = new ArrayList<>();
   private final List<String> allNames;
@@ -49,13 +52,13 @@ public final class ConfiguredOptions {
     Settings given = Settings.of(properties);
     given.names(PROPERTY).forEach(name -> settings.put(name.substring(PROPERTY.length()), new Setting(name, given)));
     allNames = Stream.concat(variables.names("").stream(), given.names("").stream()).toList();
-    // an empty setting contradicts only the sources that it would override
+    // an empty setting conflicts only with the sources that it would override
     variables.emptyNames(VARIABLE).stream().filter(name -> !settings.containsKey(optionOf(name)))
       .forEach(name -> empty.add(new EmptySetting(name, optionOf(name), Optional.empty())));
     for (String name : given.emptyNames(PROPERTY)) {
       String option = name.substring(PROPERTY.length());
       Optional<Setting> used = Optional.ofNullable(settings.get(option));
-      if (used.isEmpty() || used.get().among() == variables) {
+      if (used.isEmpty() || used.get().settingsOfSource() == variables) {
         empty.add(new EmptySetting(name, option, used.map(Setting::source)));
       }
     }
@@ -73,10 +76,11 @@ public final class ConfiguredOptions {
   }
 
   /**
-   * Throws an {@link IllegalArgumentException} that names the wrong option, and the sources of the options.
+   * Reads and validates the options.
    *
-   * @param warn is told of each empty setting that contradicts another source. That happens before the options are
-   *             checked, since it may explain why they are refused
+   * @param warn receives a warning for each empty setting that conflicts with another source. It is called before
+   *     validation, since the warning may explain why the options are rejected
+   * @throws IllegalArgumentException if an option is invalid; the message names the option and all sources
    */
   public RaftClusterOptions read(ClassLoader loader, Consumer<String> warn) {
     String file = Optional.ofNullable(settings.get(FILE)).map(Setting::text).orElse("");
@@ -89,7 +93,7 @@ public final class ConfiguredOptions {
       empty.forEach(setting -> setting.warning(file.isEmpty() ? RESOURCE : file, json, defaults).ifPresent(warn));
       single.forEach((name, setting) -> put(json, defaults, name, setting.text()));
       Stream.concat(unset("", json, defaults), Stream.of(FILE).filter(name -> file.isEmpty()))
-        .forEach(option -> refuseMisspelt(option, !json.containsKey("security")));
+        .forEach(option -> rejectMisspelt(option, !json.containsKey("security")));
       return new RaftClusterOptions(json).validate();
     } catch (IOException | RuntimeException e) {
       List<String> places = Stream.concat(Stream.of(file.isEmpty() ? RESOURCE : file),
@@ -106,15 +110,16 @@ public final class ConfiguredOptions {
   }
 
   /**
-   * Refuses a name that would set this option but for its prefix. One with a digit there is the program's own, and so
-   * may be one without the word 'cluster': that counts only if it would have closed a port that is open.
+   * Rejects a variable or property that would set this option, except that its prefix is misspelt. A prefix with a
+   * digit is assumed to belong to the application. So may a prefix without the word 'cluster', which is therefore
+   * rejected only if the setting would have secured an unprotected port.
    */
-  private void refuseMisspelt(String option, boolean open) {
-    String end = plain(option);
+  private void rejectMisspelt(String option, boolean open) {
+    String end = normalize(option);
     for (String name : allNames) {
-      String whole = plain(name);
+      String whole = normalize(name);
       String prefix = whole.endsWith(end) ? whole.substring(0, whole.length() - end.length()) : "";
-      if ((Settings.nearly(prefix, plain(PROPERTY)) && prefix.chars().noneMatch(Character::isDigit))
+      if ((Settings.nearly(prefix, normalize(PROPERTY)) && prefix.chars().noneMatch(Character::isDigit))
         || (open && prefix.equals("rafty") && option.startsWith("security."))) {
         throw new IllegalArgumentException("unknown setting " + name + ": to set '" + option + "', use an environment"
           + " variable with the prefix " + VARIABLE + ", or a system property with the prefix " + PROPERTY);
@@ -122,7 +127,7 @@ public final class ConfiguredOptions {
     }
   }
 
-  private static String plain(String name) {
+  private static String normalize(String name) {
     return name.toLowerCase(Locale.ROOT).replace("_", "").replace(".", "").replace("-", "");
   }
 
@@ -137,15 +142,15 @@ public final class ConfiguredOptions {
     }
   }
 
-  /** Text that does not fit the type of the default stays text: it is a duration or a size, or will be refused. */
-  private static Object typed(String text, @Nullable Object usual) {
-    if (usual instanceof JsonArray) {
+  /** Converts text to the type of the default. Other text is kept: it is a duration or a size, or fails validation. */
+  private static Object typed(String text, @Nullable Object defaultValue) {
+    if (defaultValue instanceof JsonArray) {
       return new JsonArray(Settings.list(text));
-    } else if (usual instanceof Boolean && text.matches("(?i)true|false")) {
+    } else if (defaultValue instanceof Boolean && text.matches("(?i)true|false")) {
       return Boolean.valueOf(text);
-    } else if (usual instanceof Number && text.matches("-?\\d{1,18}(\\.0)?")) {
+    } else if (defaultValue instanceof Number && text.matches("-?\\d{1,18}(\\.0)?")) {
       return Long.valueOf(text.replace(".0", ""));
     }
-    return usual instanceof Number && text.matches("\\d+\\.(?!000$)\\d+") ? Double.valueOf(text) : text;
+    return defaultValue instanceof Number && text.matches("\\d+\\.(?!000$)\\d+") ? Double.valueOf(text) : text;
   }
 }

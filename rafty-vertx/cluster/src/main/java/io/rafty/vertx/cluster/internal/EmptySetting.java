@@ -8,34 +8,34 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A variable or property that is empty, and so counts as not set. Its author may have meant to switch the option off,
- * or a script may have lost the value. The warning serves both, and never shows a value.
+ * A variable or property that is empty, and so counts as not set. The user may have meant to switch the option off, or
+ * a script may have lost the value. The warning covers both cases, and never shows a value.
  *
- * @param source   the name of the variable or property
- * @param option   the name of its option, with dots between the levels
+ * @param source the name of the variable or property
+ * @param option the name of its option, with dots between the levels
  * @param variable for an empty property, the variable that sets the same option
  */
 record EmptySetting(String source, String option, Optional<String> variable) {
 
-  /** Empty unless the variable, or the file with these contents, gives the option a value. */
+  /** Returns the warning, or empty if neither the variable nor the file gives the option a value. */
   Optional<String> warning(String file, JsonObject contents, JsonObject defaults) {
-    Object usual = valueIn(defaults, option);
+    Object defaultValue = valueIn(defaults, option);
     Object inFile = valueIn(contents, option);
     // compared as text, because the same number may be an Integer or a Long
-    boolean setInFile = !isNothing(inFile) && !String.valueOf(inFile).equals(String.valueOf(usual));
+    boolean setInFile = !isUnset(inFile) && !String.valueOf(inFile).equals(String.valueOf(defaultValue));
     if (variable.isEmpty() && !setInFile) {
       return Optional.empty();
     }
     List<String> steps = new ArrayList<>();
     variable.ifPresent(name -> steps.add("without " + name));
     if (setInFile) {
-      // not the file itself, which other nodes may need as it is
+      // advise a copy, since other nodes may need the file unchanged
       steps.add("with -D" + ConfiguredOptions.PROPERTY + ConfiguredOptions.FILE + " naming a copy of file '" + file
         + "' that lacks the option");
     }
     return Optional.of(source + " is empty, so it counts as not set, and option '" + option + "' keeps its value from "
       + variable.orElse("file '" + file + "'") + ". If that is right, remove " + source + ". If you mean to "
-      + (isNothing(usual) ? "switch the option off" : "use the default")
+      + (isUnset(defaultValue) ? "switch the option off" : "use the default")
       + risk() + ", start the node " + String.join(", and ", steps) + ".");
   }
 
@@ -48,7 +48,7 @@ record EmptySetting(String source, String option, Optional<String> variable) {
     };
   }
 
-  private static boolean isNothing(@Nullable Object value) {
+  private static boolean isUnset(@Nullable Object value) {
     return value == null || value.equals("") || (value instanceof JsonArray list && list.isEmpty());
   }
 

@@ -9,12 +9,12 @@ import io.vertx.core.buffer.Buffer;
 import java.util.Optional;
 
 /**
- * The chunks of a snapshot, with pauses in which Raft's thread answers heartbeats. A store in memory answers at once,
- * so without them the thread would write or read a whole snapshot in one go.
+ * Inserts pauses between the chunks of a snapshot, so that the Raft thread can respond to heartbeats. An in-memory
+ * store completes immediately, so without pauses the thread would write or read a whole snapshot in one go.
  */
 final class PacedChunks implements ChunkSource {
 
-  /** A few milliseconds of JSON. */
+  /** Processing this much JSON takes a few milliseconds. */
   static final int BYTES_PER_SLICE = 128 << 10;
 
   private final ChunkSource chunks;
@@ -26,7 +26,7 @@ final class PacedChunks implements ChunkSource {
     this.env = env;
   }
 
-  /** Pauses on the current Vert.x context, and not at all without one. */
+  /** Adds pauses on the current Vert.x context. Without a context, returns the chunks unchanged. */
   static ChunkSource of(ChunkSource chunks) {
     Context context = Vertx.currentContext();
     return context == null ? chunks : new PacedChunks(chunks, Env.of(context.owner()));

@@ -9,13 +9,13 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * Finds the listed nodes whose process has ended, long before the leader removes them. It keeps a question open at each
- * node: the end of the process breaks that connection, and the next one is refused. Only the choice of consumers
- * depends on this, since a firewall can refuse connections too.
+ * Detects listed nodes whose process has exited, long before the leader removes them. It keeps a long poll open to each
+ * node: when the process exits, that connection breaks, and the next connection is refused. The result is used only to
+ * choose event bus consumers, since a firewall can refuse connections too.
  */
 public final class ProcessExitWatcher {
 
-  /** The least milliseconds between two questions to one node, unless the node timeout is short. */
+  /** The minimum interval between two polls of one node. A short node timeout lowers it. */
   private static final long MIN_POLL_INTERVAL_MILLIS = 500;
 
   private final Self self;
@@ -47,10 +47,10 @@ public final class ProcessExitWatcher {
   private Future<?> ask(String nodeId, String address) {
     boolean gone = view.isGone(nodeId);
     Future<RollCallResponse> response = (gone ? host.ask(address) : host.watch(address, nodeId))
-      .andThen((there, failure) -> {
+      .andThen((remote, failure) -> {
         if (failure == null) {
-          self.fates().onResponse(address, there, 0);
-          view.setGone(nodeId, !there.nodeId().equals(nodeId));
+          self.fates().onResponse(address, remote, 0);
+          view.setGone(nodeId, !remote.nodeId().equals(nodeId));
         } else if (failure instanceof ConnectException) {
           view.setGone(nodeId, true);
         }

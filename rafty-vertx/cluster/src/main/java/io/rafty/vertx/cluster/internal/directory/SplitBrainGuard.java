@@ -17,9 +17,10 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Knows whether this cluster is the only one of its application. A directory that was founded or continued beside
- * silent addresses is in doubt: its event bus works, but it begins no shared data and runs no HA verticle. The doubt
- * ends for good with an entry in the directory, which any member writes that has seen the proof.
+ * Tracks whether this cluster is the only cluster of its application. A directory that was bootstrapped or continued
+ * while some addresses were unreachable is <em>in doubt</em>: its event bus works, but it starts no shared data and
+ * runs no HA verticles. Any member that can rule out a split brain writes a directory entry, which ends the doubt
+ * permanently.
  */
 public final class SplitBrainGuard {
 
@@ -30,11 +31,11 @@ public final class SplitBrainGuard {
   private final Self self;
   private final Enrollment enrollment;
   private Optional<Replica<Directory>> replica = Optional.empty();
-  /** The members of the last cluster of this node that was not in doubt. They may go on without it. */
-  private Configuration former = Configuration.NONE;
+  /** The members of this node's last cluster that was not in doubt. They may still be running without this node. */
+  private Configuration formerMembers = Configuration.NONE;
   private boolean accounted;
   private boolean resolvesBeforeTimeout;
-  /** The cluster in doubt that only waits for nodes which answer to join it. */
+  /** The cluster in doubt, if it is only waiting for reachable nodes to join it. */
   private Optional<ClusterId> gathering = Optional.empty();
   private String reason = UNSETTLED;
 
@@ -50,45 +51,48 @@ public final class SplitBrainGuard {
       .filter(own -> own.cluster().text().equals(own.machine().maps().getOrDefault(MAP, Map.of()).get(KEY)))
       .ifPresent(Replica::endDoubt);
     current.filter(own -> !own.inDoubt() && own.counts()).ifPresent(own -> {
-      former = own.configuration();
+      formerMembers = own.configuration();
       accounted = false;
       reason = UNSETTLED;
     });
   }
 
-  /** A closing node votes and admits others until it is removed. A first start waits for no node that it removed. */
+  /**
+   * Records the nodes that have been removed. A closing node votes and admits other nodes until its removal. On a first
+   * start, this node does not wait for any node that its cluster has removed.
+   */
   public void noteRemovals(Replica<Directory> own) {
     Set<String> removed = new HashSet<>(own.nodesEver());
     own.configuration().everybody().forEach(member -> removed.remove(Replica.nodeId(member.id())));
     own.machine().closedNodes().filter(removed::contains).forEach(id -> self.fates().restoreMissing(id, ""));
-    removed.stream().filter(id -> former.members().isEmpty() && own.weight() == 0).forEach(self.fates()::forget);
+    removed.stream().filter(id -> formerMembers.members().isEmpty() && own.weight() == 0).forEach(self.fates()::forget);
   }
 
-  /** Why another cluster may be running, with advice; empty if none can. */
+  /** Returns why another cluster may be running, with advice; empty if that is ruled out. */
   public Optional<String> splitBrainRisk() {
     return replica.filter(Replica::inDoubt).map(own -> reason);
   }
 
-  /** True if the options end the doubt within half of the join timeout. */
+  /** True if, with the current options, the doubt ends within half of the join timeout. */
   public boolean resolvesBeforeTimeout() {
     return splitBrainRisk().isPresent() && (resolvesBeforeTimeout || reason.equals(UNSETTLED));
   }
 
-  /** True if nothing but nodes that answer, and are in another cluster, keeps this one in doubt. */
+  /** True if this cluster is in doubt only because reachable nodes are still in another cluster. */
   public boolean isGathering() {
     return gathering.isPresent() && gathering.equals(replica.map(Replica::cluster));
   }
 
   public LastCertainCluster lastCertainCluster() {
-    if (splitBrainRisk().isEmpty() || former.members().isEmpty()) {
+    if (splitBrainRisk().isEmpty() || formerMembers.members().isEmpty()) {
       return LastCertainCluster.NEW;
     }
     List<String> here = replica.orElseThrow().nodesWithAddress();
-    return Quorum.of(former, id -> here.contains(Replica.nodeId(id))) ? LastCertainCluster.MAJORITY
+    return Quorum.of(formerMembers, id -> here.contains(Replica.nodeId(id))) ? LastCertainCluster.MAJORITY
       : accounted ? LastCertainCluster.ACCOUNTED : LastCertainCluster.MINORITY;
   }
 
-  /** Ends the doubt, if this roll call allows it. */
+  /** Ends the doubt if this roll call rules out a split brain. */
   public void onRollCall(RollCall roll) {
     replica.filter(Replica::inDoubt).ifPresent(own -> obstacle(own, roll).ifPresentOrElse(why -> reason = why,
       () -> enrollment.write(new Change.Put(MAP, KEY, Optional.of(own.cluster().text())))));
@@ -96,12 +100,12 @@ public final class SplitBrainGuard {
 
   private Optional<String> obstacle(Replica<Directory> own, RollCall roll) {
     accounted = self.fates().missing(roll).isEmpty();
-    List<RollCallResponse> alike = roll.answers().values().stream().filter(there -> there.durable() == self.durable())
+    List<RollCallResponse> alike = roll.answers().values().stream().filter(remote -> remote.durable() == self.durable())
       .toList();
     Set<LastCertainCluster> standings = EnumSet.of(lastCertainCluster());
-    alike.stream().filter(there -> !there.nodeId().equals(self.id()))
-      .forEach(there -> standings.add(there.lastCertain()));
-    // Former voters that are here have given up their votes there. If they are a majority, nobody else has one.
+    alike.stream().filter(remote -> !remote.nodeId().equals(self.id()))
+      .forEach(remote -> standings.add(remote.lastCertain()));
+    // Former voters that joined this cluster no longer vote in the old one. If they are a majority, it has no quorum.
     boolean outvoted = standings.contains(LastCertainCluster.MAJORITY)
       && !standings.contains(LastCertainCluster.ACCOUNTED);
     Set<String> silent = self.fates().addressesToAwait(roll, false);
@@ -113,11 +117,11 @@ public final class SplitBrainGuard {
     Optional<String> hidden = self.fates().splitBrainRisk(roll, false);
     gathering = Optional.of(own.cluster())
       .filter(cluster -> !standings.contains(LastCertainCluster.MINORITY) && (waived || hidden.isEmpty()));
-    // A node that brings shared data must offer it first, or the cluster would begin other data.
+    // A node that brings shared data must offer it first, or the cluster would start with different data.
     DataPlan plan = own.machine().dataPlan();
     boolean settled = !standings.contains(LastCertainCluster.MINORITY) && own.hasMajority()
       && own.nodesWithAddress().stream().allMatch(id -> id.equals(self.id()) || roll.present().contains(id))
-      && alike.stream().flatMap(there -> there.replicas().stream())
+      && alike.stream().flatMap(remote -> remote.replicas().stream())
         .allMatch(replica -> replica.group().equals(Directory.GROUP)
       ? replica.cluster().equals(own.cluster()) : plan.open() || replica.cluster().origin().equals(plan.origin()));
     return settled ? hidden.filter(why -> !waived) : hidden.or(() -> Optional.of(UNSETTLED));

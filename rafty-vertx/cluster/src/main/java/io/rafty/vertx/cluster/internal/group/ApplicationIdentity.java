@@ -7,11 +7,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Pattern;
 
 /**
- * What tells the nodes of one application from those of another. A pod may have got the address of one that has
- * stopped, and the programs on a developer's machine share its ports.
+ * Distinguishes the nodes of one application from those of another. This is needed because a pod may inherit the
+ * address of a stopped pod, and because the programs on a developer's machine share its ports.
  *
- * @param program a hash of the command line, if the node keeps to its own program; otherwise empty
- * @param bare    true if this node has no option that tells applications apart. It is not sent to other nodes
+ * @param program a hash of the command line, if the node clusters only with instances of the same program; otherwise
+ *     empty
+ * @param bare true if this node sets no option that distinguishes applications. Not sent to other nodes
  */
 public record ApplicationIdentity(String clusterName, String dns, String program, boolean bare) {
 
@@ -28,7 +29,7 @@ public record ApplicationIdentity(String clusterName, String dns, String program
     return of(options, thisProgram);
   }
 
-  /** Programs on one machine form one cluster, except tests, and programs whose folders each have their own data. */
+  /** Programs on one machine form one cluster, except for tests and for programs with their own data folders. */
   static ApplicationIdentity of(RaftClusterOptions options, String program) {
     boolean bare = new PortBinding(options).onLoopback() && options.getPort() == RaftClusterOptions.DEFAULT_PORT
       && options.getClusterName().equals(RaftClusterOptions.DEFAULT_CLUSTER_NAME);
@@ -36,7 +37,7 @@ public record ApplicationIdentity(String clusterName, String dns, String program
     return new ApplicationIdentity(options.getClusterName(), options.getDns(), separate ? program : "", bare);
   }
 
-  /** A JVM that has run several nodes at once, and closed them all, runs tests, whatever its command line is. */
+  /** Counts open nodes. A JVM that ran several nodes at once and closed them all is treated as a test run. */
   public static void countOpenNodes(int change) {
     int open = OPEN_NODES.addAndGet(change);
     if (open > 1) {
@@ -47,8 +48,8 @@ public record ApplicationIdentity(String clusterName, String dns, String program
   }
 
   /**
-   * The instances of one program differ in flags and numbers, such as a port; a launcher's first words name its
-   * verticle. Each run of tests is a program of its own.
+   * Hashes the stable part of a command line. Instances of one program differ in flags and numbers, such as a port,
+   * while a launcher's first words name its verticle. Each test run counts as a separate program.
    */
   static String program(String commandLine, long pid) {
     String start = commandLine.split(" -", 2)[0];
@@ -57,7 +58,7 @@ public record ApplicationIdentity(String clusterName, String dns, String program
     return Integer.toHexString(words.hashCode()) + (tests ? TESTS + pid : "");
   }
 
-  /** Why a node of that application is ignored, if it is. */
+  /** Returns why a node with the other identity is ignored; empty if it belongs to this application. */
   public Optional<String> reasonToIgnore(ApplicationIdentity other) {
     if (!hasNameOf(other)) {
       return Optional.of("its option 'clusterName' is not '" + clusterName + "'");
@@ -73,7 +74,10 @@ public record ApplicationIdentity(String clusterName, String dns, String program
       + " for one application, set option 'clusterName' on all nodes");
   }
 
-  /** For a caller of another application, who may lack the secret: shows what differs, and nothing of this one. */
+  /**
+   * Returns the identity to show to a caller from another application, which may not know the secret. It shows which
+   * fields differ, but none of their values.
+   */
   public ApplicationIdentity maskedFor(ApplicationIdentity caller) {
     return new ApplicationIdentity(hasNameOf(caller) ? caller.clusterName : "not " + caller.clusterName, "?",
       caller.program.isEmpty() ? "" : "?", false);
@@ -83,7 +87,7 @@ public record ApplicationIdentity(String clusterName, String dns, String program
     return WrittenText.visible(clusterName).equals(WrittenText.visible(other.clusterName));
   }
 
-  /** Search domains complete a short name. */
+  /** DNS search domains may expand a short name to the longer one. */
   private static boolean mayBeShortFor(String name, String longer) {
     return name.isEmpty() || (longer + ".").regionMatches(true, 0, name + ".", 0, name.length() + 1);
   }

@@ -3,7 +3,7 @@ package io.rafty.vertx.cluster.internal.group;
 import io.rafty.vertx.cluster.ClusterException;
 import io.rafty.vertx.cluster.ClusterException.Reason;
 
-/** The failures that all parts of a node share. */
+/** Creates the exceptions that several parts of a node report. */
 public final class CommonFailures {
 
   private CommonFailures() {

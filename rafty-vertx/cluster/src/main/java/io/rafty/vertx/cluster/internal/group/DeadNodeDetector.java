@@ -16,23 +16,24 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * Knows which nodes are gone. A node is gone if it has closed, if another process has its address or its data folder,
- * or if an operator has declared it dead. Silence proves nothing, and neither does absence from DNS.
+ * Tracks which nodes are known to be dead ("gone"). A node is gone if it has closed, if another process has taken over
+ * its address or its data folder, or if an operator has declared it dead. Being unreachable or absent from DNS is not
+ * proof.
  */
 public final class DeadNodeDetector {
 
   private static final int MAX_NODES = 2_000;
 
-  /** The last roll call that has asked an address, and for how long roll calls have found it silent. */
+  /** The time of the last roll call that included an address, and how long the address has been unresponsive. */
   private record LastRollCall(long time, boolean silent, long silentMillis) {
   }
 
-  /** A node that may have had a vote since this node was last healthy. */
+  /** A node that may have been a voter since this node was last healthy. */
   private final class Node {
 
     private final long knownSince = env.now();
     private final String address;
-    /** It has closed, or was replaced at its address. */
+    /** True if the node has closed, or another node has taken over its address. */
     private boolean ended;
     private Optional<String> folderId = Optional.empty();
 
@@ -44,16 +45,16 @@ public final class DeadNodeDetector {
   private final Self self;
   private final Env env;
   private final long retentionMillis;
-  /** By node id, the oldest first. */
+  /** Keyed by node id, oldest first. */
   private final Map<String, Node> nodes = new LinkedHashMap<>();
   private final Set<String> declaredDead = new TreeSet<>();
   private long declaredAt;
   private Map<String, String> lastMissing = Map.of();
   private final Map<String, LastRollCall> calls = new HashMap<>();
   private Set<String> discoveredAddresses = Set.of();
-  /** The addresses at which this node has answered itself, or is a member. */
-  private final Set<String> own = new TreeSet<>();
-  private long slowestAnswer;
+  /** The addresses at which this node has reached itself, or is listed as a member. */
+  private final Set<String> ownAddresses = new TreeSet<>();
+  private long slowestResponseMillis;
 
   DeadNodeDetector(Self self) {
     this.self = self;
@@ -68,14 +69,14 @@ public final class DeadNodeDetector {
 
   private void know(String nodeId, String address) {
     if (nodeId.equals(self.id())) {
-      own.add(address);
+      ownAddresses.add(address);
     } else if (!address.isEmpty() && nodes.putIfAbsent(nodeId, new Node(address)) == null) {
       declaredDead.remove(address);
       nodes.remove(nodes.size() > MAX_NODES ? nodes.keySet().iterator().next() : "");
     }
   }
 
-  /** Takes an entry of {@link #lastMissing()}. A node without an address has ended. */
+  /** Adopts an entry of {@link #lastMissing()}. An empty address means that the node has ended. */
   public void restoreMissing(String nodeId, String address) {
     know(nodeId, address);
     if (address.isEmpty() && nodes.containsKey(nodeId)) {
@@ -87,7 +88,10 @@ public final class DeadNodeDetector {
     nodes.remove(nodeId);
   }
 
-  /** This node is healthy with these members, so no other node matters. Others get time to read a declaration. */
+  /**
+   * Forgets all nodes outside these groups, in which this node is healthy. Declarations of death are kept for a while,
+   * so that other nodes have time to read them.
+   */
   public void keepOnly(Stream<Configuration> groups) {
     nodes.keySet().retainAll(new TreeSet<>(groups.flatMap(members -> members.everybody().stream())
       .map(member -> Replica.nodeId(member.id())).toList()));
@@ -95,7 +99,7 @@ public final class DeadNodeDetector {
     lastMissing = Map.of();
   }
 
-  /** Lasts until a node responds or joins at the address, or this node is healthy again. */
+  /** The declaration lasts until a node responds or joins at the address, or this node is healthy again. */
   void declareDead(Collection<String> addresses) {
     self.host().log(Env.Level.WARNING, "an operator has declared the nodes at " + addresses + " dead");
     declaredDead.addAll(addresses);
@@ -106,7 +110,7 @@ public final class DeadNodeDetector {
     return List.copyOf(declaredDead);
   }
 
-  /** A declaration counts for all nodes that reach the node on which it was made. */
+  /** A declaration applies on every node that can reach the node where it was made. */
   private boolean isDeclaredDead(String address, RollCall roll) {
     return declaredDead.contains(address)
       || roll.answers().values().stream().anyMatch(there -> there.declaredDead().contains(address));
@@ -122,8 +126,9 @@ public final class DeadNodeDetector {
   }
 
   /**
-   * Only silence that was observed counts: this process may have stood still between two roll calls. A node also
-   * waits for the nodes that others miss, so that it cannot outlive them and then take their side for the cluster.
+   * Records a roll call. Only observed silence counts, since this process may have been paused between two roll calls.
+   * This node also waits for the nodes that others report as missing. Otherwise it could outlive those others, and then
+   * mistake its own side of a partition for the whole cluster.
    */
   void called(RollCall roll, boolean askedAll) {
     long now = env.now();
@@ -134,7 +139,7 @@ public final class DeadNodeDetector {
       calls.put(address, new LastRollCall(now, silent, !silent || last == null || !last.silent ? 0
         : last.silentMillis + Math.min(now - last.time, self.timing().nodeTimeout())));
     }
-    own.addAll(roll.addressesOf(self.id()));
+    ownAddresses.addAll(roll.addressesOf(self.id()));
     if (askedAll) {
       new LinkedHashMap<>(nodes).forEach((id, node) -> Optional.ofNullable(roll.answers().get(node.address))
         .filter(there -> !there.nodeId().equals(id) && node.knownSince < roll.begin()).ifPresent(successor -> {
@@ -147,9 +152,9 @@ public final class DeadNodeDetector {
     roll.answers().values().forEach(there -> there.missing().forEach(this::restoreMissing));
   }
 
-  /** A response has come after so many milliseconds, perhaps too late for its roll call. Slow is not dead. */
+  /** Records a response that took {@code millis}, even if it was too late for its roll call: a slow node is alive. */
   public void onResponse(String address, RollCallResponse there, long millis) {
-    slowestAnswer = Math.max(slowestAnswer, millis);
+    slowestResponseMillis = Math.max(slowestResponseMillis, millis);
     calls.computeIfPresent(address, (same, call) -> new LastRollCall(call.time, false, 0));
     declaredDead.remove(address);
     Optional.ofNullable(nodes.get(there.nodeId())).filter(node -> there.founds()).ifPresent(node -> {
@@ -158,14 +163,14 @@ public final class DeadNodeDetector {
     });
   }
 
-  /** The milliseconds of the slowest answer since the last call of this method. */
+  /** Returns the longest response time since the last call of this method, in milliseconds. */
   long takeSlowestAnswer() {
-    long slowest = slowestAnswer;
-    slowestAnswer = 0;
+    long slowest = slowestResponseMillis;
+    slowestResponseMillis = 0;
     return slowest;
   }
 
-  /** A node has called from this host. It is alive, even if a firewall keeps this one from calling back. */
+  /** Records a request from that host. Its node is alive, even if a firewall blocks the opposite direction. */
   public void heardFrom(String callerHost) {
     String prefix = Hosts.address(callerHost, 0).replaceFirst("0$", "");
     if (calls.entrySet().stream().noneMatch(call -> !call.getValue().silent && call.getKey().startsWith(prefix))) {
@@ -173,24 +178,24 @@ public final class DeadNodeDetector {
     }
   }
 
-  /** A group with members at these addresses has its majority back. Roll calls do not ask them any more. */
+  /** Called when a group with members at these addresses has regained its quorum. Roll calls no longer poll them. */
   void reached(Set<String> addresses) {
     calls.keySet().removeAll(addresses);
   }
 
-  /** True if nothing has been heard from any of these addresses for so long. */
+  /** True if all these addresses have been unresponsive for at least {@code millis}. */
   public boolean silentFor(Collection<String> addresses, long millis) {
     return addresses.stream().map(calls::get).allMatch(call -> call != null && call.silentMillis >= millis);
   }
 
-  /** Where a roll call must ask before anything is concluded from it. */
+  /** The addresses that a roll call must poll before any conclusion is drawn from it. */
   public Set<String> addresses() {
     Set<String> all = new TreeSet<>(discoveredAddresses);
     nodes.values().stream().filter(node -> !node.ended).forEach(node -> all.add(node.address));
     return all;
   }
 
-  /** A member has no address if a leader has found another server there. */
+  /** A member has no address if a leader has found a different server at its address. */
   boolean isGone(Member member, RollCall roll) {
     return member.address().isEmpty() || isGone(Replica.nodeId(member.id()), Replica.nodeAddress(member), roll);
   }
@@ -206,13 +211,13 @@ public final class DeadNodeDetector {
       || roll.answers().values().stream().anyMatch(there -> there.folderId().equals(folder));
   }
 
-  /** If all nodes are on this machine, the operating system tells that a process has ended. */
+  /** If all nodes are on this machine, a closed port proves that the process has exited. */
   private boolean isPortClosed(String address, RollCall roll) {
     return self.binding().onLoopback() && roll.asked().contains(address) && !roll.unknown().contains(address)
       && silentFor(List.of(address), self.options().getSharedData().getLeaseMillis() + self.timing().answer());
   }
 
-  /** The addresses, by node id, of the known nodes that neither have responded nor are gone. */
+  /** The addresses, by node id, of the known nodes that have not responded and are not known to be gone. */
   public Map<String, String> missing(RollCall roll) {
     Map<String, String> missing = new TreeMap<>();
     nodes.forEach((id, node) -> missing.put(id, node.address));
@@ -221,27 +226,28 @@ public final class DeadNodeDetector {
     return missing;
   }
 
-  /** For other nodes: the missing nodes, and with an empty address the ended nodes. Empty while healthy. */
+  /** Sent to other nodes: the missing nodes, and the ended nodes with an empty address. Empty while healthy. */
   public Map<String, String> lastMissing() {
     return lastMissing;
   }
 
   /**
-   * The addresses at which a cluster may run: those of missing nodes, and the silent ones that discovery lists. The
-   * nodes that this one knew may have passed their votes on before they went.
+   * Returns the addresses at which another cluster may be running: those of missing nodes, and unresponsive addresses
+   * that discovery lists. The latter matter because known nodes may have passed their votes on to new nodes before they
+   * ended.
    *
    * @param exceptClosed skips the addresses of closed nodes; only safe while the directory would list new nodes there
    */
   public Set<String> addressesToAwait(RollCall roll, boolean exceptClosed) {
     Set<String> awaited = new TreeSet<>(discoveredAddresses);
-    awaited.removeIf(address -> own.contains(address) || isDeclaredDead(address, roll)
+    awaited.removeIf(address -> ownAddresses.contains(address) || isDeclaredDead(address, roll)
       || (roll.asked().contains(address) && !roll.unknown().contains(address))
       || (exceptClosed && nodes.values().stream().anyMatch(node -> node.ended && node.address.equals(address))));
     awaited.addAll(missing(roll).values());
     return awaited;
   }
 
-  /** Why a cluster may run where this node cannot see it, with advice; empty if none can. */
+  /** Returns why a cluster may be running out of this node's reach, with advice; empty if that is ruled out. */
   public Optional<String> splitBrainRisk(RollCall roll, boolean exceptClosed) {
     return Optional.of(addressesToAwait(roll, exceptClosed)).filter(silent -> !silent.isEmpty())
       .map(silent -> "make sure that these nodes have stopped before you declare them dead: " + silent + ". Shared data"

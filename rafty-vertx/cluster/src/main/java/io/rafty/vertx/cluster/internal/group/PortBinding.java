@@ -6,7 +6,7 @@ import io.rafty.vertx.options.Hosts;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** What follows from the options for the port of a node. */
+/** Derives from the options where a node listens, and how other nodes reach it. */
 public record PortBinding(RaftClusterOptions options) {
 
   private static final String LOOPBACK = "127.0.0.1";
@@ -16,7 +16,7 @@ public record PortBinding(RaftClusterOptions options) {
     return LOOPBACK_ADDRESS.matcher(address).matches();
   }
 
-  /** True if nodes are looked for on this machine only. */
+  /** True if discovery is limited to this machine. */
   public boolean onLoopback() {
     return options.getDns().isEmpty() && options.getPeers().isEmpty();
   }
@@ -25,7 +25,7 @@ public record PortBinding(RaftClusterOptions options) {
     return !options.getHost().isEmpty() ? options.getHost() : onLoopback() ? LOOPBACK : "0.0.0.0";
   }
 
-  /** The host at which others reach this node, if the options tell. */
+  /** The host at which other nodes reach this node, if the options determine it. */
   public Optional<String> knownHost() {
     return Optional.of(options.getPublicHost().isEmpty() ? bindHost() : options.getPublicHost())
       .filter(name -> !Hosts.isAllInterfaces(name)).or(() -> Optional.of(LOOPBACK).filter(own -> onLoopback()));
@@ -36,7 +36,7 @@ public record PortBinding(RaftClusterOptions options) {
       .setSecurity(options.getSecurity()).setMaxCommandBytes(maxCommandBytes());
   }
 
-  /** A conditional write has two values. Half of the default is plenty for its key and all the rest. */
+  /** A conditional write carries two values. Half of the default limit is plenty for its key and other fields. */
   int maxCommandBytes() {
     int usual = RaftOptions.DEFAULT_MAX_COMMAND_BYTES;
     return Math.max(usual, usual / 2 + 2 * options.getSharedData().getMaxValueBytes());

@@ -9,25 +9,25 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What a node answers in a {@link RollCall}.
+ * A node's response to a {@link RollCall}.
  *
- * @param callerHost the IP address from which the question came
- * @param founds     whether the node would found a cluster if it finds none
- * @param durable    whether the node has a data folder
- * @param aside      whether the node keeps other shared data than its cluster, and so takes no copy of that
- * @param missing    as {@link DeadNodeDetector#lastMissing()}
+ * @param callerHost the IP address from which the request came
+ * @param founds whether the node would bootstrap a cluster if it finds none
+ * @param durable whether the node has a data folder
+ * @param aside whether the node holds different shared data than its cluster, and so does not replicate the cluster's
+ * @param missing see {@link DeadNodeDetector#lastMissing()}
  */
 public record RollCallResponse(ApplicationIdentity application, String nodeId, String callerHost, boolean founds,
                                boolean durable, boolean aside, LastCertainCluster lastCertain,
                                List<ReplicaInfo> replicas, Map<String, String> missing, List<String> declaredDead) {
 
-  /** What a node in a cluster in doubt knows of its last cluster that was not. */
+  /** For a node whose cluster is in doubt: the status of its last cluster that was not in doubt. */
   public enum LastCertainCluster {
-    /** There is no doubt, or no such cluster. */
+    /** The current cluster is not in doubt, or there was no earlier cluster. */
     NEW,
-    /** Most voters of that cluster are in this one. */
+    /** A majority of that cluster's voters is in the current cluster. */
     MAJORITY,
-    /** Each of its members answers, or is gone. */
+    /** Each of its members responds, or is known to be gone. */
     ACCOUNTED,
     /** It may still be running. */
     MINORITY
@@ -36,17 +36,18 @@ public record RollCallResponse(ApplicationIdentity application, String nodeId, S
   /**
    * The node's replica in a group.
    *
-   * @param size     the number of members; in doubt, that of the cluster which it continues
-   * @param leader   the address of the leader's node; empty without a majority
-   * @param lastTerm of the last entry; 0 with a majority, on disk, and from release 590f2758
-   * @param members  the ids of all members, if this replica leads; otherwise empty
+   * @param size the number of members; for a cluster in doubt, the size of the cluster that it continues
+   * @param leader the address of the leader's node; empty without a quorum
+   * @param lastTerm the term of the last entry; 0 if the replica has a quorum, is stored on disk, or runs release
+   *     590f2758
+   * @param members the ids of all members, if this replica leads; otherwise empty
    */
   public record ReplicaInfo(String group, ClusterId cluster, long size, String memberId, String leader,
                             long commitIndex, long lastIndex, long lastTerm, boolean inDoubt, List<String> members) {
 
     static final Comparator<ReplicaInfo> BY_AGE = Comparator.comparing(ReplicaInfo::cluster, ClusterId.OLDEST_FIRST);
 
-    /** Of two clusters that meet, the larger one stays, so that a stray node cannot harm it; or else the older one. */
+    /** When two clusters meet, the larger one survives, so that a stray node cannot harm it. Ties go to the older. */
     static final Comparator<ReplicaInfo> BY_RANK = Comparator.comparingLong(ReplicaInfo::size)
       .reversed().thenComparing(BY_AGE);
 
@@ -55,7 +56,7 @@ public record RollCallResponse(ApplicationIdentity application, String nodeId, S
     private static final Comparator<ReplicaInfo> BY_LOG = Comparator.comparingLong(ReplicaInfo::lastTerm)
       .thenComparingLong(ReplicaInfo::lastIndex).thenComparing(ReplicaInfo::memberId);
 
-    /** The seat of a replica that is not running yet. */
+    /** A placeholder for a replica that is not running yet. */
     public static ReplicaInfo reserved(String group, ClusterId cluster) {
       return new ReplicaInfo(group, cluster, 0, "", "", 0, 0, 0, false, List.of());
     }
@@ -65,17 +66,20 @@ public record RollCallResponse(ApplicationIdentity application, String nodeId, S
         && (supersedes(other) || BY_RANK.compare(this, other) < 0);
     }
 
-    /** True if the other is a splinter of this cluster, whatever their sizes: HA verticles run only here. */
+    /** True if the other cluster split off from this cluster. Sizes do not matter, since HA verticles run only here. */
     boolean supersedes(ReplicaInfo other) {
       return !inDoubt && other.inDoubt && isKinOf(other.cluster);
     }
 
-    /** True if one of the two clusters continues the other, or both a third. */
+    /** True if one of the two clusters continues the other, or both continue the same third cluster. */
     boolean isKinOf(ClusterId other) {
       return !cluster.equals(other) && cluster.origin().equals(other.origin());
     }
 
-    /** As in an election (Raft paper, section 5.4.1), if all terms are known. With two orders, none might win. */
+    /**
+     * Compares logs as an election does (Raft paper, section 5.4.1) if all terms are known, and otherwise by commit
+     * index. All replicas are compared in one order, since with mixed orders there might be no winner.
+     */
     boolean hasNewerLogThan(List<ReplicaInfo> others) {
       Comparator<ReplicaInfo> order = lastTerm == 0 || others.stream().anyMatch(other -> other.lastTerm == 0)
         ? BY_COMMIT
@@ -84,9 +88,9 @@ public record RollCallResponse(ApplicationIdentity application, String nodeId, S
     }
 
     /**
-     * For a node of release 590f2758, which knows no doubt, and would run HA verticles in any cluster that it joins. It
-     * does not join one without a leader, nor leave a majority for one without a size. So it also keeps its data, if
-     * others have taken it for gone.
+     * Adapts this information for a node of release 590f2758, which is unaware of clusters in doubt and would run HA
+     * verticles in any cluster that it joins. Such a node neither joins a cluster without a leader, nor leaves a quorum
+     * for a cluster of size 0. It therefore also keeps its data if other nodes have considered it gone.
      */
     public ReplicaInfo forOlderRelease(boolean mayJoin) {
       return !inDoubt && cluster.gap().isEmpty() ? this : new ReplicaInfo(group, cluster, 0, memberId,
@@ -114,13 +118,13 @@ public record RollCallResponse(ApplicationIdentity application, String nodeId, S
     }
   }
 
-  /** All that a node of another application is told. */
+  /** The response to a node of another application, which reveals nothing else. */
   public static RollCallResponse forOtherApplication(ApplicationIdentity masked) {
     return new RollCallResponse(masked, "", "", false, false, false, LastCertainCluster.NEW, List.of(), Map.of(),
       List.of());
   }
 
-  /** Why the node belongs to another application, if so. */
+  /** Returns why the node is ignored; empty if it belongs to this application. */
   public Optional<String> reasonToIgnore(RaftClusterOptions own) {
     return ApplicationIdentity.of(own).reasonToIgnore(application);
   }

@@ -4,7 +4,7 @@ import io.rafty.vertx.shared.FencedLock;
 import io.vertx.core.Future;
 import java.util.function.Supplier;
 
-/** A lock with other ways to release it, and to learn of its loss. Any thread may ask whether it is held. */
+/** Wraps a lock, replacing how it is released and how its loss is reported. {@link #isHeld} is thread-safe. */
 public final class WrappedLock implements FencedLock {
 
   private final FencedLock lock;

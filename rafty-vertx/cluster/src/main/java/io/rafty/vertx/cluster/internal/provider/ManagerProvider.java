@@ -5,8 +5,8 @@ import io.vertx.core.internal.VertxBootstrap;
 import io.vertx.core.spi.VertxThreadFactory;
 
 /**
- * Offers the cluster manager to Vert.x 5, and does no harm to Vert.x 4. Every Vert.x creates all providers on the class
- * path, clustered or not, and the manager itself cannot even be loaded beside Vert.x 4.
+ * Registers the cluster manager with Vert.x 5, without breaking Vert.x 4. Every Vert.x instance creates all providers
+ * on the class path, clustered or not, and the manager itself cannot even be loaded with Vert.x 4.
  *
  * <p>Vert.x 4 calls another {@code init}, whose parameter is of a class that Vert.x 5 lacks. This class inherits that
  * method from {@link VertxThreadFactory}, where it installs the default factory unless one is set.

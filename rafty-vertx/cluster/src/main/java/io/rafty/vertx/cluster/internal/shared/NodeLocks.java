@@ -15,7 +15,9 @@ import java.util.Set;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
-/** The locks that this node holds. Logs those that are lost, and lets a closing node wait for their holders. */
+/**
+ * Tracks the locks that this node holds. Logs lost locks, and lets a closing node wait until its locks are released.
+ */
 public final class NodeLocks {
 
   private final Host host;
@@ -25,7 +27,7 @@ public final class NodeLocks {
   private final Promise<Void> allReleased = Promise.promise();
   private boolean closing;
 
-  /** {@code barredFor} tells for how many more milliseconds the data must grant no lock. */
+  /** {@code barredFor} returns the remaining milliseconds during which no lock may be granted. */
   public NodeLocks(Host host, Supplier<Future<RaftSharedData>> data, LongSupplier barredFor) {
     this.barredFor = barredFor;
     this.host = host;
@@ -40,7 +42,7 @@ public final class NodeLocks {
         return Future.failedFuture(CommonFailures.left());
       }
       return Future.succeededFuture(hold(name, lock));
-    }, failure -> Future.failedFuture(inTheWordsOfVertx(name, failure)));
+    }, failure -> Future.failedFuture(withVertxTimeoutMessage(name, failure)));
   }
 
   private Future<FencedLock> request(String name, long timeoutMillis) {
@@ -57,8 +59,8 @@ public final class NodeLocks {
     });
   }
 
-  /** Vert.x has no type for a busy lock, so applications know it by these words. */
-  private static Throwable inTheWordsOfVertx(String name, Throwable failure) {
+  /** Vert.x has no exception type for a lock timeout, so applications recognize it by this message. */
+  private static Throwable withVertxTimeoutMessage(String name, Throwable failure) {
     return failure instanceof SharedDataException busy && busy.reason() == Reason.TIMEOUT
       ? new SharedDataException(Reason.TIMEOUT, "Timed out waiting to get lock " + name + ": " + busy.getMessage())
       : failure;
@@ -89,8 +91,8 @@ public final class NodeLocks {
   }
 
   /**
-   * Grants no more locks, and waits a while for those that are held. Code that works under a lock can outlast its
-   * verticle: for example, if the lock was granted while Vert.x undeployed that.
+   * Stops granting locks, and waits up to {@code millis} for the held locks to be released. Code that holds a lock can
+   * outlive its verticle, for example if the lock was granted while Vert.x was undeploying the verticle.
    */
   public Future<Void> close(long millis) {
     closing = true;

@@ -14,18 +14,18 @@ import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** Knows which nodes have yet to take a copy of shared data in memory, and lets a closing node wait for them. */
+/** Tracks which nodes still need a copy of the in-memory shared data, and lets a closing node wait for them. */
 final class SharedDataHandover {
 
   private final Self self;
   private final Host host;
   private final Group<?> group;
   private final Supplier<Optional<Replica<Directory>>> directory;
-  /** The nodes without a replica that have answered when this one began to close. */
+  /** The nodes without a replica that responded when this node began to close. */
   private final Set<String> alive = new HashSet<>();
-  /** Those of them that were not in this cluster then: they are starting, or come back from behind a cut. */
-  private final Set<String> coming = new HashSet<>();
-  /** The nodes that hold other data, and so take no copy. */
+  /** The subset of {@link #alive} that was outside this cluster: nodes that are starting, or were partitioned. */
+  private final Set<String> joining = new HashSet<>();
+  /** The nodes that hold different data, and so take no copy. */
   private final Set<String> aside = new HashSet<>();
 
   SharedDataHandover(Self self, Group<?> group, Supplier<Optional<Replica<Directory>>> directory) {
@@ -35,11 +35,11 @@ final class SharedDataHandover {
     this.directory = directory;
   }
 
-  void heard(RollCallResponse there) {
-    if (there.aside()) {
-      aside.add(there.nodeId());
+  void heard(RollCallResponse remote) {
+    if (remote.aside()) {
+      aside.add(remote.nodeId());
     } else {
-      aside.remove(there.nodeId());
+      aside.remove(remote.nodeId());
     }
     directory.get().ifPresent(nodes -> aside.removeIf(id -> nodes.machine().node(id).isEmpty()));
   }
@@ -51,23 +51,23 @@ final class SharedDataHandover {
       .count();
   }
 
-  /** Runs {@code leave} when all nodes have entered the group, or at the deadline. */
+  /** Runs {@code leave} when all nodes have joined the group, or at the deadline. */
   void await(long deadline, Runnable leave) {
     Set<String> holders = group.replica().map(Replica::nodeAddresses).orElse(Set.of());
     Stream<String> all = Stream.concat(self.fates().discoveredAddresses().stream().sorted(), directory.get().stream()
       .flatMap(nodes -> nodes.machine().nodes().stream()).map(node -> node.enrolled().address()));
     host.atMost(self.timing().tick(), Future.join(all.distinct()
       .filter(address -> !holders.isEmpty() && !holders.contains(address))
-      .map(address -> host.ask(address).onSuccess(this::answered)).toList()))
+      .map(address -> host.ask(address).onSuccess(this::onResponse)).toList()))
       .onComplete(asked -> awaitCopies(deadline, leave));
   }
 
-  private void answered(RollCallResponse there) {
-    alive.add(there.nodeId());
-    heard(there);
-    if (there.founds() && !there.aside() && !there.durable() && there.reasonToIgnore(self.options()).isEmpty()
-      && directory.get().filter(nodes -> nodes.nodesWithAddress().contains(there.nodeId())).isEmpty()) {
-      coming.add(there.nodeId());
+  private void onResponse(RollCallResponse remote) {
+    alive.add(remote.nodeId());
+    heard(remote);
+    if (remote.founds() && !remote.aside() && !remote.durable() && remote.reasonToIgnore(self.options()).isEmpty()
+      && directory.get().filter(nodes -> nodes.nodesWithAddress().contains(remote.nodeId())).isEmpty()) {
+      joining.add(remote.nodeId());
     }
   }
 
@@ -80,11 +80,11 @@ final class SharedDataHandover {
     }
   }
 
-  /** A node that the group has removed is dead or leaving, unless it answers: then it may be on its way back. */
+  /** A node that the group has removed is dead or leaving, unless it responds: then it may be about to rejoin. */
   private boolean lacksCopies() {
     List<String> listed = directory.get().map(Replica::nodesWithAddress).orElse(List.of());
     return group.replica().filter(own -> own.counts() && own.inContact())
-      .filter(own -> !Stream.concat(listed.stream(), coming.stream()).filter(id -> !aside.contains(id))
+      .filter(own -> !Stream.concat(listed.stream(), joining.stream()).filter(id -> !aside.contains(id))
         .allMatch(id -> (alive.contains(id) ? own.nodesWithAddress() : own.nodesEver()).contains(id))).isPresent();
   }
 }

@@ -8,14 +8,15 @@ import io.rafty.vertx.shared.SharedDataOptions;
 import io.vertx.core.Future;
 
 /**
- * This node's use of one history of shared data. Its lease, and with that its locks, pass from one replica to the next.
+ * This node's session with one history of shared data. The session's lease, and with it the locks, survive the
+ * replacement of the local replica.
  */
 final class SharedDataSession {
 
-  /** More than a cluster can use, and few enough that tokens stay exact in JavaScript. */
+  /** More than a cluster can use, but few enough that fencing tokens stay exact as JavaScript numbers. */
   private static final long TOKENS_PER_MILLI = 1000;
 
-  /** Wall clocks may differ by this many milliseconds, and a node still knows that a gap is recent. */
+  /** The wall clock skew up to which a node still recognizes a gap in the log as recent. */
   private static final long MAX_CLOCK_SKEW_MILLIS = 60_000;
 
   private final Self self;
@@ -24,7 +25,7 @@ final class SharedDataSession {
   private final RaftSharedData data;
   private final long locksFrom;
   private Replica<?> replica;
-  private Future<Void> raised;
+  private Future<Void> tokensRaised;
 
   /** {@code opened} is called when the data has become usable. */
   SharedDataSession(Self self, Replica<?> first, Runnable opened) {
@@ -37,13 +38,13 @@ final class SharedDataSession {
       options.setHolderName(self.id() + " at " + self.address());
     }
     this.data = RaftSharedData.acrossNodes(self.host().env(), () -> replica.node(), options);
-    this.raised = raiseTokens();
+    this.tokensRaised = raiseTokens();
     long lease = options.getLeaseMillis();
     this.locksFrom = self.host().env().now() + cluster.gap()
       .map(gap -> Math.min(lease, gap + lease + MAX_CLOCK_SKEW_MILLIS - self.host().wallClock())).orElse(0L);
   }
 
-  /** The milliseconds until locks have run out that were granted or renewed in entries which are missing. */
+  /** The milliseconds until all locks have expired that were granted or renewed in lost log entries. */
   long locksBarredFor() {
     return Math.max(0, locksFrom - self.host().env().now());
   }
@@ -57,18 +58,18 @@ final class SharedDataSession {
   }
 
   boolean usable() {
-    return raised.succeeded()
+    return tokensRaised.succeeded()
       && (replica.hasMajority() || (replica.hadMajorityLately() && replica.node().state().leaderId().isPresent()));
   }
 
   /**
-   * Moves to a replica if its log has all that was acknowledged so far. Under {@code WAIT}, each log of the same origin
-   * has, unless there is a gap between them; so the lease is renewed while a new replica still copies. Under {@code
-   * CONTINUE}, only the same cluster has.
+   * Switches to another replica if its log has everything that was acknowledged so far. With {@code WAIT}, that is true
+   * of every log of the same origin, unless there is a gap between the two, so the lease is renewed while a new replica
+   * is still catching up. With {@code CONTINUE}, it is true only within the same cluster.
    */
-  boolean moveTo(Replica<?> next, ClusterId its) {
+  boolean moveTo(Replica<?> next, ClusterId nextCluster) {
     boolean continues = self.continues() ? next.cluster().equals(cluster)
-      : its.origin().equals(cluster.origin()) && its.gap().equals(cluster.gap());
+      : nextCluster.origin().equals(cluster.origin()) && nextCluster.gap().equals(cluster.gap());
     replica = continues ? next : replica;
     return continues;
   }
@@ -78,12 +79,12 @@ final class SharedDataSession {
   }
 
   void tick() {
-    raised = raised.failed() ? raiseTokens() : raised;
+    tokensRaised = tokensRaised.failed() ? raiseTokens() : tokensRaised;
   }
 
   /**
-   * A database remembers the tokens of earlier clusters: from before a full stop, or from the other side of a cut. It
-   * would refuse all holders of this one, unless tokens follow the wall clock.
+   * Raises the fencing tokens to the wall clock. An external database remembers the tokens of earlier clusters, from
+   * before a full outage or from the other side of a partition, and would otherwise reject all lock holders.
    */
   private Future<Void> raiseTokens() {
     return data.raiseTokens(self.host().wallClock() * TOKENS_PER_MILLI)

@@ -8,14 +8,14 @@ import io.rafty.vertx.spi.SnapshotStore;
 import io.vertx.core.Future;
 
 /**
- * Keeps the log and the snapshot of the shared data small beside the data. A snapshot in memory keeps what has been
- * removed since, and the log is cut only at a snapshot, which an idle node would never take.
+ * Keeps the log and the snapshot of the shared data small relative to the data. An in-memory snapshot retains data that
+ * has since been removed, and the log is compacted only at a snapshot, which an idle node would never take.
  */
 final class SnapshotRefresh {
 
   private Future<?> taking = Future.succeededFuture();
 
-  /** The bytes of commands between two snapshots. Each snapshot visits all entries, so more of them call for fewer. */
+  /** The bytes of commands between two snapshots. It grows with the capacity, since a snapshot visits all entries. */
   static long logBytes(SharedDataOptions options) {
     return Math.min(options.getMaxBytes(), (long) (HeapShare.heap() * options.getMaxHeapShare())) / 8;
   }

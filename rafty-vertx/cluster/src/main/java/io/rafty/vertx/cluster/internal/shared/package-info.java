@@ -1,2 +1,2 @@
-/** The Raft group of maps, counters and locks; not API. It begins at {@code DataGroup}. */
+/** The Raft group of maps, counters and locks; not API. {@code DataGroup} is the entry point. */
 package io.rafty.vertx.cluster.internal.shared;

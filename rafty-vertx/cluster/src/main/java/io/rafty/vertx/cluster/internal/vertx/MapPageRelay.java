@@ -6,10 +6,11 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
- * Takes the pages of a map from Raft's thread to the caller's context, where they are decoded one by one. So the bytes
- * of a large map are never copied whole, and the next large map is read only when this one is decoded.
+ * Passes the pages of a map from the Raft thread to the caller's context, where they are decoded one by one. The bytes
+ * of a large map are thus never copied all at once, and the next large map is read only after this map is decoded.
  *
- * <p>It stays one page behind, and the last one travels with the result: a small map never waits for a busy caller.
+ * <p>The relay stays one page behind, and the last page is delivered with the result, so that reading a small map never
+ * waits for a busy caller.
  */
 final class MapPageRelay<T> {
 
@@ -22,7 +23,7 @@ final class MapPageRelay<T> {
     this.decode = decode;
   }
 
-  /** Called on Raft's thread. Completes when there is room for the next page. */
+  /** Called on the Raft thread. Completes when there is room for the next page. */
   Future<Void> pass(List<T> page) {
     List<T> earlier = latest;
     latest = page;
