@@ -1,6 +1,6 @@
 package io.rafty.vertx.client;
 
-/** @deprecated has no function: {@link RaftClientOptions} reads and writes its JSON itself */
+/** @deprecated unused: {@link RaftClientOptions} reads and writes its JSON itself */
 @Deprecated
 public class RaftClientOptionsConverter {
 

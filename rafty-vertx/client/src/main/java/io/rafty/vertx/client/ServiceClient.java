@@ -9,8 +9,9 @@ import io.vertx.core.buffer.Buffer;
 import java.util.function.Function;
 
 /**
- * A {@link RaftClient} for the commands and queries of a {@link Service}. A method throws an {@link
- * IllegalArgumentException} if the service lacks the command or query, or if a field of it is null.
+ * A {@link RaftClient} for the commands and queries of a {@link Service}. A method throws an
+ * {@link IllegalArgumentException} if the service does not define the command or query, or if one of its fields is
+ * null.
  *
  * @see RaftClient#service
  */
@@ -24,42 +25,42 @@ public final class ServiceClient {
     this.service = service;
   }
 
-  /** As {@link RaftClient#request(Buffer)}. */
+  /** Sends a command, like {@link RaftClient#request(Buffer)}. */
   public <R> Future<R> request(Command<R> command) {
     return send(command, client::request);
   }
 
-  /** As {@link RaftClient#request(String, Buffer)}. */
+  /** Sends a command with an idempotency key, like {@link RaftClient#request(String, Buffer)}. */
   public <R> Future<R> request(String key, Command<R> command) {
     return send(command, bytes -> client.request(key, bytes));
   }
 
-  /** As {@link RaftClient#request(String, long, Buffer)}. */
+  /** Sends a command with an idempotency key, like {@link RaftClient#request(String, long, Buffer)}. */
   public <R> Future<R> request(String key, long since, Command<R> command) {
     return send(command, bytes -> client.request(key, since, bytes));
   }
 
-  /** As {@link RaftClient#read}. */
+  /** Runs a linearizable query, like {@link RaftClient#read}. */
   public <A> Future<A> read(Query<A> query) {
     return ask(query, client::read);
   }
 
-  /** As {@link RaftClient#readStale}. */
+  /** Runs a query with bounded staleness, like {@link RaftClient#readStale}. */
   public <A> Future<A> readStale(Query<A> query, long maxAgeMillis) {
     return ask(query, bytes -> client.readStale(bytes, maxAgeMillis));
   }
 
-  /** As {@link RaftClient#readLocal}. */
+  /** Runs a query on one server's local state, like {@link RaftClient#readLocal}. */
   public <A> Future<A> readLocal(Query<A> query) {
     return ask(query, client::readLocal);
   }
 
-  private <R> Future<R> send(Command<R> command, Function<Buffer, Future<Buffer>> way) {
-    return way.apply(service.commands().encode(command)).map(service.resultOf(command)::decode);
+  private <R> Future<R> send(Command<R> command, Function<Buffer, Future<Buffer>> transport) {
+    return transport.apply(service.commands().encode(command)).map(service.resultOf(command)::decode);
   }
 
-  private <A> Future<A> ask(Query<A> query, Function<Buffer, Future<Buffer>> way) {
-    return way.apply(QueryBytes.askingForAllFields(service.queries().encode(query)))
+  private <A> Future<A> ask(Query<A> query, Function<Buffer, Future<Buffer>> transport) {
+    return transport.apply(QueryBytes.askingForAllFields(service.queries().encode(query)))
       .map(service.answerTo(query)::decode);
   }
 }

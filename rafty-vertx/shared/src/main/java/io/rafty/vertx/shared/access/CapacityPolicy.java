@@ -10,35 +10,35 @@ import io.vertx.core.buffer.Buffer;
 import java.util.Optional;
 
 /**
- * Chooses the {@link Capacity} that a command carries, from the options, this server's heap and its copy of the state.
- * So the sender alone knows of heaps, and all servers decide alike.
+ * Chooses the {@link Capacity} that a command carries, based on the options, this server's heap and its copy of the
+ * state. Only the sender considers heap sizes, so all servers apply the command identically.
  *
- * <p>Maps end at the limits. Beyond them, or beyond what the maps hold if that is more, there is a reserve: counters
- * may use half of it, and locks and services all.
+ * <p>Maps can grow up to the limits. Above the limits, or above the current size of the maps if that is larger, there
+ * is a reserve: counters may use half of it, and locks and services all of it.
  *
- * <p>The server with the smallest heap may not be the one that writes. So once the state has some size, that server
- * names its share in an ordinary entry, which expires when it is gone.
+ * <p>The server with the smallest heap is not necessarily the writer. Once the state has grown, that server therefore
+ * publishes its heap share in a <em>notice</em>: an ordinary map entry, which expires when the server is gone.
  */
 final class CapacityPolicy {
 
   static final long NOTICE_MILLIS = 60_000;
 
-  /** A server gives notice when the state takes this fraction of its share. */
+  /** A server publishes a notice when the state takes this fraction of its heap share. */
   private static final int NOTICE_DIVISOR = 4;
 
-  /** The reserve is this fraction of the limits, but no less than the two numbers below. */
+  /** The reserve is this fraction of the limits, but at least the two minimums below. */
   private static final int RESERVE_DIVISOR = 8;
   private static final int MIN_RESERVED_ITEMS = 128;
   private static final long MIN_RESERVED_BYTES = 64 << 10;
 
-  /** A usage that is out of date still leaves this fraction of the heap's share. */
+  /** Even with outdated usage figures, this fraction of the heap share remains available. */
   private static final int MIN_SHARE_DIVISOR = 16;
 
   private final SharedDataOptions options;
   private final long ownShare;
   private StateUsage usage = StateUsage.NONE;
 
-  /** For a JVM that may have {@code heap} bytes of heap. */
+  /** {@code heap} is the maximum heap size of the JVM, in bytes. */
   CapacityPolicy(SharedDataOptions options, long heap) {
     this.options = options;
     this.ownShare = (long) (heap * options.getMaxHeapShare());
@@ -48,7 +48,7 @@ final class CapacityPolicy {
     usage = latest;
   }
 
-  /** The command that tells the others of this server's share, if they need to know it and do not, or not for long. */
+  /** The command that publishes this server's heap share, if a notice is needed and is missing or about to expire. */
   Optional<Command> notice() {
     boolean unknown = ownShare < usage.noticedShare()
       || (ownShare == usage.noticedShare() && usage.noticedMillis() < NOTICE_MILLIS / 2);
@@ -62,7 +62,7 @@ final class CapacityPolicy {
     return Math.min(ownShare, usage.noticedShare());
   }
 
-  /** The size of all items at which the state takes its share of the heap, or reaches option {@code maxBytes}. */
+  /** The total item size at which the state fills its heap share, or reaches option {@code maxBytes}. */
   private long bytes() {
     return Math.min(options.getMaxBytes(),
       Math.max(share() - Math.max(0, usage.uncounted()), share() / MIN_SHARE_DIVISOR));
@@ -79,7 +79,7 @@ final class CapacityPolicy {
       Math.max(bytes(), usage.entryBytes()) + moreBytes, options.getMaxWaiting());
   }
 
-  /** Says which option has led to an answer with the status {@code FULL}. */
+  /** Explains which option caused a reply with the status {@code FULL}. */
   String explain(SharedReply full) {
     String option = full.value().map(Buffer::toString).orElse("");
     if (option.equals("maxBytes") && bytes() < options.getMaxBytes()) {

@@ -6,8 +6,8 @@ import java.util.Deque;
 import java.util.function.Supplier;
 
 /**
- * Lets the commands of lock requests through to the node, a limited number at a time. Thousands of requests may begin,
- * time out or end in the same moment, and renewals of leases must not queue up behind them in the log.
+ * Limits how many commands of lock requests are in flight. Thousands of requests may begin, time out or end at the same
+ * moment, and lease renewals must not queue up behind them in the log.
  */
 public final class LockRequestThrottle {
 
@@ -15,41 +15,41 @@ public final class LockRequestThrottle {
 
   private final Deque<Runnable> releases = new ArrayDeque<>();
   private final Deque<Runnable> claims = new ArrayDeque<>();
-  private int open;
-  private boolean turning;
+  private int inFlight;
+  private boolean draining;
 
-  /** Runs {@code send} in its turn. The next may pass when its Future is complete. */
+  /** Queues {@code send}. Its slot is freed when its Future completes. */
   public void claim(Supplier<Future<?>> send) {
-    enter(claims, send);
+    enqueue(claims, send);
   }
 
-  /** The same, but ahead of all claims. */
+  /** Like {@link #claim}, but runs ahead of all claims. */
   public void release(Supplier<Future<?>> send) {
-    enter(releases, send);
+    enqueue(releases, send);
   }
 
-  /** The number of commands that wait for their turn. */
+  /** The number of queued commands. */
   public int backlog() {
     return releases.size() + claims.size();
   }
 
-  private void enter(Deque<Runnable> queue, Supplier<Future<?>> send) {
+  private void enqueue(Deque<Runnable> queue, Supplier<Future<?>> send) {
     queue.add(() -> Future.succeededFuture().compose(turn -> send.get()).onComplete(over -> {
-      open--;
+      inFlight--;
       turn();
     }));
     turn();
   }
 
-  /** A loop, since thousands of commands in a row may be refused at once. */
+  /** Loops instead of recursing, since thousands of consecutive commands may be rejected synchronously. */
   private void turn() {
-    if (!turning) {
-      turning = true;
-      while (open < MAX_OPEN_COMMANDS && backlog() > 0) {
-        open++;
+    if (!draining) {
+      draining = true;
+      while (inFlight < MAX_OPEN_COMMANDS && backlog() > 0) {
+        inFlight++;
         (releases.isEmpty() ? claims : releases).remove().run();
       }
-      turning = false;
+      draining = false;
     }
   }
 }

@@ -20,26 +20,26 @@ import java.util.Set;
 import java.util.function.Function;
 
 /**
- * Reads the entries or keys of maps from {@link MapPager}, with pauses. A few listings begin at a time, and only one
- * goes beyond its first page at a time: several copies of a large map may not fit into the heap.
+ * Reads the entries or keys of maps from {@link MapPager}, with pauses. A limited number of listings run concurrently,
+ * and only one at a time reads beyond its first page, because several copies of a large map may not fit into the heap.
  */
 final class MapListings {
 
   static final int MAX_CONCURRENT_LISTINGS = 32;
 
-  /** A reader may take so long for a page. Other listings wait for it. */
+  /** The maximum time that a reader may take for one page, during which other listings wait. */
   static final long READER_TIMEOUT_MILLIS = 10_000;
 
   private static final class Listing {
 
     private final Query query;
-    private final Function<List<Change>, Future<?>> taker;
+    private final Function<List<Change>, Future<?>> reader;
     private final Promise<Long> done;
     private long cursor;
 
-    private Listing(Query query, Function<List<Change>, Future<?>> taker, Promise<Long> done) {
+    private Listing(Query query, Function<List<Change>, Future<?>> reader, Promise<Long> done) {
       this.query = query;
-      this.taker = taker;
+      this.reader = reader;
       this.done = done;
     }
   }
@@ -48,7 +48,7 @@ final class MapListings {
   private final WorkSlicer slicer;
   private final Deque<Listing> waiting = new ArrayDeque<>();
   private final Set<Listing> begun = new LinkedHashSet<>();
-  /** Those that need more than one page. The first is being read. */
+  /** The listings that need more than one page. The first is being read. */
   private final Deque<Listing> unfinished = new ArrayDeque<>();
 
   MapListings(StateAccess access) {
@@ -57,14 +57,14 @@ final class MapListings {
   }
 
   /**
-   * Passes on the pages of one moment, which is after this call, each when the taker is done with the one before.
-   * Completes with the revision of that moment.
+   * Passes the pages of a consistent view, taken after this call, to {@code reader}. Each page follows when the reader
+   * has finished the previous page. Completes with the revision of that view.
    */
-  Future<Long> read(Query query, Function<List<Change>, Future<?>> taker) {
+  Future<Long> read(Query query, Function<List<Change>, Future<?>> reader) {
     if (waiting.size() >= Limits.REQUESTS) {
       return Future.failedFuture(overloaded(waiting.size() + " calls are waiting to read a whole map"));
     }
-    Listing listing = new Listing(query, taker, access.env().promise());
+    Listing listing = new Listing(query, reader, access.env().promise());
     waiting.add(listing);
     beginNext();
     return listing.done.future();
@@ -79,12 +79,12 @@ final class MapListings {
     if (begun.size() < MAX_CONCURRENT_LISTINGS && !waiting.isEmpty()) {
       Listing listing = waiting.remove();
       begun.add(listing);
-      // those that wait would meet the same trouble, each after a timeout of its own
-      take(listing, access.read(listing.query).onFailure(this::failWaiting)).onComplete(more -> {
+      // the waiting listings would hit the same failure, each after its own timeout
+      deliver(listing, access.read(listing.query).onFailure(this::failWaiting)).onComplete(more -> {
         if (more.succeeded() && more.result()) {
           unfinished.add(listing);
           if (unfinished.size() == 1) {
-            readOn(listing);
+            readNextPage(listing);
           }
         } else {
           end(listing);
@@ -93,20 +93,20 @@ final class MapListings {
     }
   }
 
-  private void readOn(Listing listing) {
-    take(listing, access.local(new Query.More(listing.cursor, true))).onComplete(more -> {
+  private void readNextPage(Listing listing) {
+    deliver(listing, access.local(new Query.More(listing.cursor, true))).onComplete(more -> {
       if (more.succeeded() && more.result()) {
-        readOn(listing);
+        readNextPage(listing);
       } else {
         unfinished.remove();
-        Optional.ofNullable(unfinished.peek()).ifPresent(this::readOn);
+        Optional.ofNullable(unfinished.peek()).ifPresent(this::readNextPage);
         end(listing);
       }
     });
   }
 
-  /** Takes a page, and completes the listing if it is the last. Succeeds with true if there are more. */
-  private Future<Boolean> take(Listing listing, Future<SharedReply> answer) {
+  /** Delivers a page, and completes the listing after the last page. Succeeds with true if there are more pages. */
+  private Future<Boolean> deliver(Listing listing, Future<SharedReply> answer) {
     return answer.compose(page -> {
       if (page.status() == Status.LOST) {
         throw overloaded("more than " + MapPager.MAX_OPEN_CURSORS + " large maps are being read on this server");
@@ -116,7 +116,7 @@ final class MapListings {
         return Future.succeededFuture(false);
       }
       int bytes = (int) page.changes().stream().mapToLong(Change::size).sum();
-      return inTime(listing.taker.apply(page.changes())).compose(taken -> {
+      return withReaderTimeout(listing.reader.apply(page.changes())).compose(taken -> {
         if (page.status() == Status.OK) {
           listing.done.tryComplete(page.number());
         }
@@ -125,8 +125,8 @@ final class MapListings {
     }).onFailure(listing.done::tryFail);
   }
 
-  /** Brings a taker's answer back to this context, or fails without it. */
-  private Future<?> inTime(Future<?> taken) {
+  /** Brings the reader's result back to this context, or fails after the timeout. */
+  private Future<?> withReaderTimeout(Future<?> taken) {
     if (taken.succeeded()) {
       return Future.succeededFuture();
     }

@@ -4,8 +4,8 @@ import io.rafty.vertx.node.Env;
 import java.util.Optional;
 
 /**
- * Logs writes that a limit has refused, since some callers drop the failure: the session handler of Vert.x Web does.
- * A flood of them gives one line in ten seconds.
+ * Logs writes that were rejected by a limit, since some callers ignore the failure, such as the session handler of
+ * Vert.x Web. Logs at most one line every ten seconds.
  */
 final class RejectedWriteLogger {
 

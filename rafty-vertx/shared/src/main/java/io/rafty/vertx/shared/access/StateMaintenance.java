@@ -7,19 +7,19 @@ import io.rafty.vertx.shared.format.SharedReply;
 import io.vertx.core.Future;
 
 /**
- * Measures the state when others have changed it, so that this server can give notice of a small heap. It also stands
- * in for a leader that ignores the alarms of the state: one of an older release, or whose state machine is wrapped by
- * one that does not pass them on.
+ * Measures the state after other servers have changed it, so that this server can publish a small heap share. It also
+ * sends clock ticks if the leader ignores the state machine's alarms, either because it runs an older release, or
+ * because a wrapper does not forward them.
  */
 public final class StateMaintenance {
 
-  /** It looks once in so many ticks, and stands in once something is overdue by that time. */
+  /** The interval between checks. This server sends a tick once an alarm is overdue by the same interval. */
   private static final int INTERVAL_TICKS = 5;
 
   private final StateAccess access;
   private final long millis;
   private long time = -1;
-  /** When this server first saw that cluster time. */
+  /** The local time at which this server first saw the cluster time in {@link #time}. */
   private long since;
 
   public StateMaintenance(StateAccess access, long tickMillis) {

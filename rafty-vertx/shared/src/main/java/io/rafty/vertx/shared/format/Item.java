@@ -1,6 +1,6 @@
 package io.rafty.vertx.shared.format;
 
-/** Something in the state that counts against its limits. Items never change, so snapshots share them. */
+/** An element of the state that counts against its limits. Items are immutable, so snapshots share them. */
 public interface Item {
 
   /** The {@link #size()} of an item with this name and value: 64 bytes, and two for each character of the name. */
@@ -8,9 +8,9 @@ public interface Item {
     return 64 + 2L * name.length() + valueBytes;
   }
 
-  /** The bytes that count against a {@link Capacity}. Logs rely on these numbers, so they must stay as they are. */
+  /** The bytes that count against a {@link Capacity}. Log replay relies on these numbers: never change them. */
   long size();
 
-  /** The bytes that it takes of a heap below 32 GiB, with its place in each index. They decide no result. */
+  /** The heap usage on a heap below 32 GiB, including index entries. It never affects the result of a command. */
   long heapBytes();
 }

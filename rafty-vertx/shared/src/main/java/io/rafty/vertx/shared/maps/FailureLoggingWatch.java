@@ -8,30 +8,33 @@ import io.rafty.vertx.shared.access.StateAccess;
 import io.vertx.core.Future;
 import java.util.Optional;
 
-/** A watch as the application gets it. Logs its failure if nobody has asked for its end, or a copy would go stale. */
+/**
+ * The watch that the application receives. Logs a failure unless the application has called {@link #ended}, since its
+ * copy of the data would otherwise go stale unnoticed.
+ */
 public final class FailureLoggingWatch implements Watch {
 
-  /** A watch may fail before its caller has had the time to ask. */
+  /** A watch may fail before its caller has had time to call {@link #ended}. */
   private static final long GRACE_MILLIS = 100;
 
   private final Watch watch;
-  private volatile boolean heeded;
+  private volatile boolean endObserved;
 
   private FailureLoggingWatch(Watch watch) {
     this.watch = watch;
   }
 
-  /** The watch ends with the caller's verticle. {@code subject} is what it watches, in words for the log. */
+  /** The watch ends with the caller's verticle. {@code subject} describes the watched data for the log. */
   public static Watch of(StateAccess access, Caller caller, String subject, Watch watch) {
-    FailureLoggingWatch handed = new FailureLoggingWatch(caller.closing(watch));
-    // no timer runs once the RaftSharedData is closed, which is no news
+    FailureLoggingWatch wrapper = new FailureLoggingWatch(caller.closing(watch));
+    // no timer runs once the RaftSharedData is closed, and that failure is not worth logging
     watch.ended().onFailure(why -> access.later(GRACE_MILLIS, () -> {
-      if (!handed.heeded) {
+      if (!wrapper.endObserved) {
         access.env().log(Env.Level.WARNING, Printable.of("a watch of " + subject + " has ended, and reports no more"
           + " changes: " + why + ". To notice this, handle ended()"), Optional.empty());
       }
     }));
-    return handed;
+    return wrapper;
   }
 
   @Override
@@ -41,7 +44,7 @@ public final class FailureLoggingWatch implements Watch {
 
   @Override
   public Future<Void> ended() {
-    heeded = true;
+    endObserved = true;
     return watch.ended();
   }
 

@@ -48,7 +48,7 @@ public final class ResyncingWatch<K, V> implements Watch {
     ended.tryFail(StateAccess.closedFailure());
   }
 
-  /** An outage passes, but a value that the codec refuses stays. */
+  /** Retries after an outage, which is temporary, but not if the codec rejects a value, which is permanent. */
   private void read() {
     if (!ended.future().isComplete()) {
       map.state(prefix).onSuccess(this::from).onFailure(failure -> {

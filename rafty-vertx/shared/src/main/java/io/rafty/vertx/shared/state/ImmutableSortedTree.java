@@ -10,9 +10,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A sorted set that never changes: a change gives a new tree, which shares all but one path with the old one. So a
- * snapshot or a listing keeps a moment of the state without copying anything. The tree is balanced by weight (Adams,
- * with the parameters of Hirai and Yamamoto), and each operation takes logarithmic time.
+ * A persistent sorted set: each change returns a new tree, which shares all but one path with the old tree. A snapshot
+ * or a listing can thus keep a consistent view of the state without copying. The tree is weight-balanced (Adams, with
+ * the parameters of Hirai and Yamamoto), and each operation takes logarithmic time.
  *
  * <p>A position is given by a predicate that is true for exactly the elements before it.
  */
@@ -44,7 +44,7 @@ public final class ImmutableSortedTree<T> implements Iterable<T> {
     return node == null ? 0 : node.size;
   }
 
-  /** Adds an element, or replaces the one that has its place in the order. */
+  /** Adds an element, or replaces the element that compares equal to it. */
   ImmutableSortedTree<T> with(T element) {
     return new ImmutableSortedTree<>(order, with(root, element));
   }
@@ -61,7 +61,7 @@ public final class ImmutableSortedTree<T> implements Iterable<T> {
       : balanced(node.left, node.element, with(node.right, element));
   }
 
-  /** Removes the element that has this one's place in the order, if there is one. */
+  /** Removes the element that compares equal to the argument, if any. */
   ImmutableSortedTree<T> without(T element) {
     return new ImmutableSortedTree<>(order, without(root, element));
   }
@@ -86,7 +86,7 @@ public final class ImmutableSortedTree<T> implements Iterable<T> {
     return new Node<>(left, element, right, size(left) + 1 + size(right));
   }
 
-  /** Joins two trees that were in balance before one element came or went. */
+  /** Joins two trees that were in balance before one element was added or removed. */
   private static <T> Node<T> balanced(@Nullable Node<T> left, T element, @Nullable Node<T> right) {
     if (right != null && right.size + 1 > MAX_WEIGHT_RATIO * (size(left) + 1)) {
       Node<T> inner = right.left;

@@ -15,15 +15,15 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Answers queries for the entries or keys of a map, a page at a time. All pages show the moment of the query: its
- * cursor keeps the entries as they were then. Cursors are not part of the replicated state.
+ * Serves queries for the entries or keys of a map, one page at a time. All pages show the state at the time of the
+ * query, because the cursor retains the entries of that time. Cursors are not part of the replicated state.
  */
 public final class MapPager {
 
-  /** A page takes no further entries when it has so many bytes. */
+  /** A page is full once it has this many bytes. */
   static final int PAGE_BYTES = 64 << 10;
 
-  /** The most cursors that are open. Each may keep entries in memory that are gone from the state. */
+  /** The maximum number of open cursors. Each may retain entries that have been removed from the state. */
   public static final int MAX_OPEN_CURSORS = 256;
 
   private record Cursor(String map, String prefix, boolean values, long revision, Iterator<Entry> rest) {
@@ -38,7 +38,7 @@ public final class MapPager {
       state.maps().all().from(entry -> entry.compareTo(map, prefix) < 0)));
   }
 
-  /** The next page, as the first; {@code LOST} if the cursor had to make room for others. */
+  /** The next page, in the same format as the first; {@code LOST} if the cursor was evicted. */
   public SharedReply next(Query.More query) {
     Cursor cursor = cursors.remove(query.cursor());
     return cursor == null || !query.wanted() ? SharedReply.of(Status.LOST) : page(cursor);

@@ -8,17 +8,17 @@ import java.util.Optional;
 /**
  * How full this server's copy of the state is.
  *
- * @param heapBytes     the heap that the state takes
- * @param uncounted     the part of it beyond the size of the items; may be negative
- * @param entries       the number of entries of maps, without those of leases
- * @param entryBytes    their size
- * @param noticedShare  the share of a heap that a server has named in a notice; without one, the most
- * @param noticedMillis how long that notice still lasts
+ * @param heapBytes the heap that the state takes
+ * @param uncounted the heap usage minus the size of the items; may be negative
+ * @param entries the number of map entries, excluding entries bound to a lease
+ * @param entryBytes their size
+ * @param noticedShare the heap share that a server has published in a notice; {@code Long.MAX_VALUE} without a notice
+ * @param noticedMillis the time until that notice expires
  */
 public record StateUsage(long heapBytes, long uncounted, int entries, long entryBytes, long noticedShare,
                          long noticedMillis) {
 
-  /** The map of the notice, whose key is empty. The names of the application's maps have a prefix. */
+  /** The map that holds the notice, under the empty key. It cannot clash, since application maps have a prefix. */
   public static final String NOTICES = "heap";
 
   public static final StateUsage NONE = new StateUsage(0, 0, 0, 0, Long.MAX_VALUE, 0);

@@ -10,7 +10,7 @@ import java.util.function.Supplier;
 
 /**
  * Cuts long work on the node's thread into slices of a few milliseconds, with a pause between them in which the node
- * answers heartbeats. Work is counted in units of about a microsecond. A pause changes no result.
+ * responds to heartbeats. Work is counted in units of about a microsecond. Pauses never affect results.
  */
 public final class WorkSlicer {
 
@@ -22,7 +22,7 @@ public final class WorkSlicer {
   private final Supplier<Optional<Env>> env;
   private long spent;
 
-  /** Pauses in the environment that is given at that time, and not at all without one. */
+  /** Pauses in the environment that {@code env} returns at the time, and not at all if it returns none. */
   public WorkSlicer(Supplier<Optional<Env>> env) {
     this.env = env;
   }
@@ -37,14 +37,14 @@ public final class WorkSlicer {
     return items + bytes / BYTES_PER_UNIT;
   }
 
-  /** Counts work that was done. Completes at once, unless that has used up the slice. */
+  /** Records completed work. Completes immediately, or after a pause if the slice is used up. */
   public Future<Void> spend(int units) {
     spent += units;
     if (spent < UNITS_PER_SLICE) {
       return Future.succeededFuture();
     }
     spent = 0;
-    // Netty runs all tasks before it looks at its sockets, so only a timer lets messages in.
+    // Netty runs all tasks before it polls its sockets, so only a timer lets messages in.
     return env.get().map(thread -> Future.<Void>future(rested -> thread.schedule(1, rested::complete)))
       .orElse(Future.succeededFuture());
   }
@@ -54,7 +54,7 @@ public final class WorkSlicer {
     spent -= units;
   }
 
-  /** A pace of its own, with the same pauses. */
+  /** Returns a slicer with its own budget, which pauses in the same environment. */
   public WorkSlicer newSlicer() {
     return new WorkSlicer(env);
   }
