@@ -25,20 +25,23 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Supplier;
 
-/** What both kinds of services do alike: versions, the check of commands, queries, alarms and events. */
+/**
+ * The logic shared by {@code Service.create} and {@code Service.of}: versions, command validation, queries, alarms and
+ * events.
+ */
 abstract sealed class AbstractServiceMachine<S, E> implements StateMachine permits ServiceMachine, TransactionMachine {
 
-  /** As a command, it only brings the time. As a query, it asks for the number of the last event. */
+  /** As a command, only advances the time. As a query, returns the number of the last event. */
   static final Buffer NOTHING = Buffer.buffer(BackgroundWork.NO_COMMAND);
 
   static final Shape LEDGER = Shapes.withoutVersions(ServiceLedger.class);
 
-  /** So much of the state's JSON is in its digest, which commands wait for: about a millisecond. */
+  /** The digest covers this much of the state's JSON. Commands wait while it is computed, for about a millisecond. */
   private static final int DIGEST_BYTES = 128 << 10;
   private static final int MAX_SHOWN_CHARS = 200;
 
   final Service<S, E> service;
-  /** For commands in the version that all members have reached. */
+  /** The codec for commands in the version that all members have reached. */
   final Codec<Command<?>> logged;
   ServiceLedger ledger = new ServiceLedger();
 
@@ -64,7 +67,7 @@ abstract sealed class AbstractServiceMachine<S, E> implements StateMachine permi
       InputCheck.ofCommand(service.isTransactional()));
   }
 
-  /** True while timers that have met a migration must wait. */
+  /** True while timers that were blocked by a migration must wait. */
   boolean isMigrating() {
     return false;
   }
@@ -74,7 +77,7 @@ abstract sealed class AbstractServiceMachine<S, E> implements StateMachine permi
     return handler.get();
   }
 
-  /** Old clients expect the status 422 from {@code Service.of} for a request that it has never been able to read. */
+  /** Old clients expect status 422 from {@code Service.of} for requests that earlier releases could not read either. */
   private CommandFailedException refusal(Exception failure) {
     String why = "the command cannot be read: " + failure.getMessage();
     if (failure instanceof InvalidInputException invalid && (invalid.kind() == InvalidInputException.Kind.UNSAFE
@@ -151,7 +154,7 @@ abstract sealed class AbstractServiceMachine<S, E> implements StateMachine permi
     }
   }
 
-  /** The results of scheduled commands are left out, since another version may give other ones. */
+  /** The results of scheduled commands are left out, since another version may produce different results. */
   @Override
   public Future<OptionalLong> stateDigest() {
     return Guard.call(() -> Future.succeededFuture(OptionalLong.of(ledger.digest(ledger.version() == service.version())
@@ -178,7 +181,7 @@ abstract sealed class AbstractServiceMachine<S, E> implements StateMachine permi
     return Printable.of(text.substring(0, Math.min(text.length(), MAX_SHOWN_CHARS)));
   }
 
-  /** The leader's check before the log. What it accepts means the same in the next version. */
+  /** Validates a command on the leader, before it is logged. An accepted command means the same in later versions. */
   private final class Admission implements Codec<Object> {
 
     @Override

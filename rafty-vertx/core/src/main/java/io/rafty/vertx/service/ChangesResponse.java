@@ -19,9 +19,9 @@ import java.util.regex.Pattern;
 /** Streams the events of a service to one browser. */
 final class ChangesResponse {
 
-  /** Keeps proxies from closing a quiet stream, and shows when the browser is gone. */
+  /** Keeps proxies from closing an idle stream, and detects a browser that has disconnected. */
   private static final long COMMENT_MILLIS = 15_000;
-  /** The number of an event and, unless an application has given it, the history to which it belongs. */
+  /** The event number, followed by a hash of the cluster id, which an id from the application may omit. */
   private static final Pattern ID = Pattern.compile("([0-9]{1,18})(-[0-9a-f]{1,8})?");
 
   private final RoutingContext context;
@@ -31,7 +31,7 @@ final class ChangesResponse {
   private ChangesResponse(RoutingContext context, String cluster) {
     this.context = context;
     this.browser = new ServerSentEvents(context.response());
-    // a restored backup has another cluster id, and uses numbers again; the id itself is not for the public
+    // a restored backup has a new cluster id, and reuses event numbers; the id itself must not be exposed
     this.history = "-" + Integer.toHexString(cluster.hashCode());
   }
 

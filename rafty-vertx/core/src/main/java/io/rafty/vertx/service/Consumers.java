@@ -21,17 +21,19 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 
-/** The consumers of a service on one server: which event each gets next, and when their backlog is full. */
+/** Tracks a service's consumers on one server: which event each gets next, and whether their backlog is full. */
 final class Consumers<E> {
 
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_-]{1,40}");
-  /** No class has this name. */
+  /** Cannot clash with an application's command, since no class has this name. */
   private static final String REMOVAL = "{\"rafty.removeConsumer\":\"";
   private static final int BACKLOG_PER_KEPT_BYTE = 8;
-  /** The most events that a consumer handles ahead of its replicated position, and so again under a new leader. */
+  /**
+   * The maximum number of events that a consumer handles beyond its replicated position. A new leader redelivers them.
+   */
   private static final int MAX_UNSTORED_EVENTS = 1000;
 
-  /** The library's command that removes a position. */
+  /** The built-in command that removes a consumer's position. */
   record Removal(String consumer) implements Command<Boolean> {
 
     Buffer encode() {
@@ -50,7 +52,7 @@ final class Consumers<E> {
 
   private final Service<?, E> service;
   private final long maxBacklogBytes;
-  /** The last event that each has handled on this server. That stays true whoever leads. */
+  /** The last event that each consumer has handled on this server. It remains valid across leader changes. */
   private final Map<String, Long> handled = new HashMap<>();
   /** For each consumer, completes when its last call has returned its Future. */
   private final Map<String, Future<?>> invocations = new HashMap<>();
@@ -72,20 +74,21 @@ final class Consumers<E> {
     return name;
   }
 
-  /** True if an event would be kept for a consumer. */
+  /** True if events must be retained for at least one consumer. */
   boolean exist(ServiceLedger ledger) {
     return !service.consumers().isEmpty() || !ledger.positions().consumers().isEmpty();
   }
 
-  /** The effects that must precede an event, so that no consumer of this code misses it. */
+  /** The effects that must precede an event, so that no consumer defined in this code misses the event. */
   List<LedgerEffect> registrations(ServiceLedger ledger) {
     return service.consumers().keySet().stream().filter(name -> !ledger.positions().consumers().containsKey(name))
       .<LedgerEffect>map(LedgerEffect.AddConsumer::new).toList();
   }
 
   /**
-   * Whether there is no room for the events of a command, after events of that weight that are not applied yet. A
-   * consumer that needs a command to finish its event could otherwise never shrink the backlog.
+   * Whether the backlog is too full for the events of a command, counting {@code evaluatedBytes} of events that are not
+   * applied yet. A command that a running consumer needs gets twice the limit, since the consumer could otherwise never
+   * finish its event and shrink the backlog.
    */
   boolean rejects(Command<?> command, ServiceLedger ledger, long evaluatedBytes) {
     long bytes = ledger.backlogBytes() + evaluatedBytes;
@@ -93,7 +96,7 @@ final class Consumers<E> {
       || latestCalls.values().stream().allMatch(Future::isComplete));
   }
 
-  /** The effects that store the progress of this server. */
+  /** The effects that replicate the progress of the consumers on this server. */
   List<LedgerEffect> progress(ServiceLedger ledger) {
     return ledger.positions().consumers().entrySet().stream()
       .filter(stored -> handled.getOrDefault(stored.getKey(), 0L) > stored.getValue())
@@ -101,7 +104,7 @@ final class Consumers<E> {
         new LedgerEffect.Consumed(stored.getKey(), handled.getOrDefault(stored.getKey(), 0L))).toList();
   }
 
-  /** Throws while the code of the leader has the consumer, since it would miss events. */
+  /** Throws if the leader's code still defines the consumer, which would then miss events. */
   LedgerEffect remove(String name) {
     if (service.consumers().containsKey(name)) {
       throw new CommandFailedException(409, "", "the leader still has the consumer '" + name + "': first deploy a"
@@ -124,7 +127,7 @@ final class Consumers<E> {
     return states;
   }
 
-  /** Calls the consumer on a worker thread: one that blocks an event loop would stop each leader in turn. */
+  /** Calls the consumer on a worker thread. On an event loop, a blocking consumer would stall each leader in turn. */
   Future<?> call(String name, String event, String idempotencyKey) {
     if (!invocations.getOrDefault(name, Future.succeededFuture()).isComplete()) {
       return Future.failedFuture(new IllegalStateException("the consumer's previous call has not returned yet"));
@@ -148,7 +151,7 @@ final class Consumers<E> {
     }
   }
 
-  /** A consumer gets no event with a field dropped, since it could not get that event again. */
+  /** Throws instead of dropping an unknown field, since the consumer would not get the event a second time. */
   @SuppressWarnings("unchecked") // the shape is that of E
   private E decode(String event) {
     try {

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** Tells the shapes of a service about its annotations and codecs. */
+/** Provides a service's annotations and codecs to {@link Shapes}. */
 record DeclaredTypes(boolean isReplaying, List<ValueCodec> codecs) implements TypeSettings {
 
   DeclaredTypes {

@@ -19,14 +19,14 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Runs the handlers of a leader on one state, and turns what they do into the writes of entries. Each evaluation is
- * applied on trial for the next, until {@link #discard} undoes them all.
+ * Runs command handlers on the leader, and turns their changes into the writes of log entries. Each evaluation is
+ * applied tentatively ("on trial"), so that the next evaluation sees it, until {@link #discard} undoes them all.
  */
 final class HandlerEvaluator<S, E> {
 
   private static final Buffer NO_RESULT = Buffer.buffer();
 
-  /** A handler may throw a {@link RejectedException} of its own, which is a bug like any other exception. */
+  /** Distinct from {@link RejectedException}, which is treated as a bug if a handler throws it. */
   private static final class RetryLater extends RuntimeException {
 
     private RetryLater(String why) {
@@ -39,9 +39,9 @@ final class HandlerEvaluator<S, E> {
   private final ServiceLedger ledger;
   private final Consumers<E> consumers;
   private final Migrations<S, E> migrations;
-  /** Undoes what the evaluations have done to the ledger, in reverse order. */
+  /** Undoes the evaluations' changes to the ledger, in reverse order. */
   private final Deque<Runnable> ledgerUndo = new ArrayDeque<>();
-  /** The weight of the events of the evaluations, if consumers will need them. */
+  /** The size of the events that the evaluations have emitted, if consumers will need them. */
   private long eventBytes;
 
   HandlerEvaluator(Service<S, E> service, StateStore store, ServiceLedger ledger, Consumers<E> consumers,
@@ -63,7 +63,7 @@ final class HandlerEvaluator<S, E> {
     ledger.advance(clusterMillis);
   }
 
-  /** Evaluates a command, which the timer with that key may have held. */
+  /** Evaluates a command. For a scheduled command, {@code timer} is its key. */
   Evaluation command(Supplier<Command<?>> decoder, Optional<String> timer, int maxBytes) {
     int mark = store.mark();
     long lastId = ledger.lastId();
@@ -101,7 +101,7 @@ final class HandlerEvaluator<S, E> {
     Object state = store.state();
     Buffer result;
     try {
-      result = store.handle(() -> besideMigration(() -> service.apply(state, command, step), RetryLater::new));
+      result = store.handle(() -> withMigrationLocks(() -> service.apply(state, command, step), RetryLater::new));
     } finally {
       step.end();
     }
@@ -114,24 +114,25 @@ final class HandlerEvaluator<S, E> {
     }
     Buffer logged = timer.isPresent() ? NO_RESULT : result;
     // encoding copies a collection that the handler has stored in a second place
-    byte[] writes = besideMigration(() -> encode(mark, lastId, effects, maxBytes - logged.length()), RetryLater::new);
+    byte[] writes = withMigrationLocks(() -> encode(mark, lastId, effects, maxBytes - logged.length()),
+      RetryLater::new);
     return new Evaluation(logged, Optional.empty(), applyOnTrial(mark, writes), Optional.empty());
   }
 
-  /** Runs a handler, and throws a rejection if it uses the collections of a migration. */
-  private <T> T besideMigration(Supplier<T> handler, Function<String, RuntimeException> rejection) {
+  /** Runs a handler, and throws a rejection if it uses a collection that is being migrated. */
+  private <T> T withMigrationLocks(Supplier<T> handler, Function<String, RuntimeException> rejection) {
     int version = migrations.current(ledger);
     return version == 0 ? handler.get() : store.locks().without(migrations.locked(store, ledger), handler,
       () -> rejection.apply("the request uses data that is being migrated to version " + version + ": retry later"));
   }
 
-  /** Runs a query. An index that awaits its migration is empty, so it would give a wrong answer. */
+  /** Runs a query. Rejects it if it uses a collection that a later migration fills, since the result would be wrong. */
   Buffer query(Supplier<Buffer> handler) {
     Function<String, RuntimeException> rejection =
       why -> new RejectedException(RejectedException.Reason.OVERLOADED, why);
     Set<String> unfilled = ledger.version() < service.version() ? migrations.unfilled(store, ledger) : Set.of();
     if (unfilled.isEmpty() || migrations.current(ledger) > 0) {
-      return besideMigration(handler, rejection);
+      return withMigrationLocks(handler, rejection);
     }
     return store.locks().without(unfilled, handler, () -> rejection.apply("the query uses data that a migration fills"
       + " once all members are upgraded: retry later"));
@@ -148,7 +149,7 @@ final class HandlerEvaluator<S, E> {
         : Stream.concat(consumers.registrations(ledger).stream(), effects.stream()).toList(), maxBytes);
   }
 
-  /** Replaces the writes since a mark by what every server will decode. */
+  /** Replaces the writes since a mark by their decoded form, which is what every server will apply. */
   private byte[] applyOnTrial(int mark, byte[] writes) {
     store.undo(mark);
     List<LedgerEffect> decoded = EncodedWrites.apply(writes, store, ledger);
@@ -189,7 +190,7 @@ final class HandlerEvaluator<S, E> {
       return new Evaluation(NO_RESULT, Optional.of(new CommandFailedException(Service.UNKNOWN_COMMAND,
         String.valueOf(tooNew.getMessage()))), writes, Optional.empty());
     }
-    // the text of an exception may contain anything, and the caller may be anyone
+    // hide the exception's message: it may contain sensitive data, and the caller may be untrusted
     String why = thrown instanceof UnstorableException ? thrown.getMessage() : "the leader has logged the exception";
     String origin = timer.map(key -> ", scheduled as '" + AbstractServiceMachine.shown(key) + "',").orElse("");
     return new Evaluation(NO_RESULT, Optional.of(new CommandFailedException(CommandFailedException.HANDLER_FAILED,
@@ -201,7 +202,7 @@ final class HandlerEvaluator<S, E> {
   Evaluation background(int maxBytes, BooleanSupplier hasTime) {
     List<LedgerEffect> progress = consumers.progress(ledger);
     Optional<Evaluation.Bug> bug = Optional.empty();
-    // after a slow step that has failed, the next entry tries a smaller step
+    // if a failed step has used up the time, the next entry retries with a smaller step
     for (boolean first = true; migrations.isStepDue(ledger, ledger.time()) && (first || hasTime.getAsBoolean());
          first = false) {
       int mark = store.mark();
@@ -230,7 +231,7 @@ final class HandlerEvaluator<S, E> {
     } finally {
       step.end();
     }
-    // exempt from the limit of the backlog, since a consumer may wait for the collections that the migration holds
+    // exempt from the backlog limit, since a consumer may be waiting for the collections that the migration locks
     effects.addAll(step.effects());
     byte[] writes = applyOnTrial(mark, encode(mark, lastId, effects, maxBytes));
     migrations.succeeded(writes.length, maxBytes);

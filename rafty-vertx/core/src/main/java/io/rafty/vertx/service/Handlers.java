@@ -5,7 +5,7 @@ import io.rafty.vertx.service.json.SubtypeShape;
 import java.util.HashMap;
 import java.util.Map;
 
-/** The commands of a service, or its queries. Immutable. */
+/** The command handlers or the query handlers of a service, by request class. Immutable. */
 record Handlers<F>(SubtypeShape shape, Map<Class<?>, Handlers.Entry<F>> byType) {
 
   /** The function for one class, and the type that it returns. */
@@ -16,7 +16,7 @@ record Handlers<F>(SubtypeShape shape, Map<Class<?>, Handlers.Entry<F>> byType) 
     return new Handlers<>(new SubtypeShape(), Map.of());
   }
 
-  /** Adds a class, or all classes of a sealed type; {@code marker} is the interface that names their results. */
+  /** Adds a class, or all classes of a sealed type; {@code marker} is the interface that declares their result type. */
   Handlers<F> with(Shapes shapes, Class<?> type, Class<?> marker, F function) {
     SubtypeShape more = shape;
     Map<Class<?>, Entry<F>> all = new HashMap<>(byType);

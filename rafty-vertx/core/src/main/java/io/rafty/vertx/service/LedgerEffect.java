@@ -10,17 +10,17 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * What a transaction does to the {@link ServiceLedger}, if it succeeds. In the log it is an array that begins with a
- * name.
+ * A change that a successful transaction makes to the {@link ServiceLedger}. It is logged as a JSON array that begins
+ * with the name of the effect.
  */
 sealed interface LedgerEffect {
 
   void applyTo(ServiceLedger ledger, long keptBytes);
 
-  /** Its name, and then its texts and numbers. */
+  /** The name, followed by the arguments. */
   List<Object> operation();
 
-  /** Reads the texts and numbers after a name; empty if that is not the name of an effect. */
+  /** Reads the arguments that follow a name; empty if that is not the name of an effect. */
   static Optional<LedgerEffect> read(String name, JsonParser in) throws IOException {
     return Optional.ofNullable(switch (name) {
       case Emit.NAME -> new Emit(EncodedWrites.text(in));
@@ -84,7 +84,7 @@ sealed interface LedgerEffect {
     }
   }
 
-  /** Lets a consumer begin with the next event, unless it has a position. */
+  /** Registers a consumer, starting at the next event, unless it already has a position. */
   record AddConsumer(String name) implements LedgerEffect {
 
     private static final String NAME = "addConsumer";
@@ -133,7 +133,7 @@ sealed interface LedgerEffect {
     }
   }
 
-  /** A migration has come to a position. */
+  /** Records the progress of a migration. */
   record Migrating(TaskPositions.Migration migration) implements LedgerEffect {
 
     private static final String NAME = "migrating";

@@ -13,7 +13,9 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** The migrations of a service on one server: which is next, what it locks, and its steps. */
+/**
+ * Runs a service's migrations on one server: selects the next migration, locks its collections, and executes its steps.
+ */
 final class Migrations<S, E> {
 
   private static final int FIRST_STEP_ELEMENTS = 128;
@@ -22,7 +24,7 @@ final class Migrations<S, E> {
   private static final int SMALL_STEPS_PER_ENTRY = 8;
   private static final long RETRY_DELAY_MILLIS = 10_000;
 
-  /** A migration as the application has declared it. */
+  /** A migration as declared by the application. */
   record Definition<S, E>(int version, Function<S, ? extends Collection<?>> source,
                           Service.Migrator<S, Object, E> function) {
 
@@ -54,7 +56,7 @@ final class Migrations<S, E> {
       .filter(each -> each.version <= ledger.version() && !ledger.positions().migrated().contains(each.version));
   }
 
-  /** The version whose migration runs, or is next; 0 if there is none. */
+  /** The version whose migration is running or is next; 0 if there is none. */
   int current(ServiceLedger ledger) {
     if (ledger.positions().running().isPresent()) {
       return ledger.positions().running().get().version();
@@ -62,7 +64,7 @@ final class Migrations<S, E> {
     return service.migrations().isEmpty() ? 0 : unfinished(ledger).findFirst().map(Definition::version).orElse(0);
   }
 
-  /** A failure is over once any leader has made progress. */
+  /** A failure is cleared once any leader has made progress. */
   private Optional<Failure> failure(ServiceLedger ledger) {
     return failure.filter(last -> last.version == current(ledger) && last.at.equals(ledger.positions().running()));
   }
@@ -138,14 +140,14 @@ final class Migrations<S, E> {
     }
   }
 
-  /** A failed step may have been too large. Returns false if it had only one element, and so has really failed. */
+  /** Reduces the step size, in case a failed step was too large. Returns false if the step had only one element. */
   boolean shrinkStep() {
     boolean shrinks = stepElements > 1;
     stepElements = Math.max(1, stepElements / SMALL_STEPS_PER_ENTRY);
     return shrinks;
   }
 
-  /** The text of an exception may contain the application's data, so only the library's own text is kept. */
+  /** An exception's message may contain application data, so only the library's own messages are kept. */
   void failed(ServiceLedger ledger, Throwable cause) {
     String why = cause instanceof UnstorableException ? String.valueOf(cause.getMessage()) : cause.getClass().getName();
     failure =

@@ -7,9 +7,9 @@ import io.vertx.core.buffer.Buffer;
 import java.lang.reflect.Type;
 
 /**
- * The type of a result, an answer or an event.
+ * The type of a command result, a query result or an event.
  *
- * @param differsInHttp true if annotations give it other names or fields in responses
+ * @param differsInHttp true if annotations rename or hide its fields in HTTP responses
  */
 record OutputType(Shape shape, boolean isVoid, boolean differsInHttp) {
 
@@ -19,7 +19,7 @@ record OutputType(Shape shape, boolean isVoid, boolean differsInHttp) {
       shape.contains(Shape::differsInHttp));
   }
 
-  /** Turns the stored JSON into that of a response. */
+  /** Converts the stored JSON to the JSON of an HTTP response. */
   Buffer forHttp(Buffer stored) {
     return !differsInHttp ? stored
       : Json.encode(shape, Json.decode(shape, stored, Shape.Rules.LENIENT), Shape.Rules.LENIENT.in(Shape.View.HTTP));

@@ -6,7 +6,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The cause of a rejection for overload. It tells {@link Consumers} which command a consumer needs. */
+/**
+ * Attached as the cause of an overload rejection, so that {@link Consumers} can tell which command a consumer needs.
+ */
 final class RejectedCommand extends RuntimeException {
 
   /** Causes may form a cycle. */
@@ -19,7 +21,7 @@ final class RejectedCommand extends RuntimeException {
     this.type = type;
   }
 
-  /** The failure of a command, with this cause if it is a rejection for overload. */
+  /** Returns the failure of a command, with this cause attached if it is an overload rejection. */
   static Throwable mark(Throwable failure, Command<?> command) {
     // a copy, since several requests may share a rejection
     return failure instanceof RejectedException rejected && rejected.reason() == RejectedException.Reason.OVERLOADED

@@ -7,9 +7,9 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Names the fields that a class has lost, so that their values in old commands and snapshots are discarded. Any other
- * unknown field there is refused. Remove a field only when no running version uses it, and raise the {@link
- * Service#version(int)} with that.
+ * Lists the fields that have been removed from a class, so that their values in old commands and snapshots are
+ * discarded. Any other unknown field there is rejected. Remove a field only when no running version uses it, and raise
+ * {@link Service#version(int)} in the same change.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)

@@ -17,7 +17,7 @@ import io.vertx.ext.web.RoutingContext;
 import io.vertx.ext.web.handler.HttpException;
 import java.util.Optional;
 
-/** The responses of an application's routes, whose callers may be anyone. */
+/** Writes the responses of an application's routes, whose callers may be untrusted. */
 final class Responses {
 
   private static final Buffer NULL = Buffer.buffer("null");
@@ -26,7 +26,7 @@ final class Responses {
   private Responses() {
   }
 
-  /** Responds with a result. Unless {@code withStatuses}, as for {@code Service.of}, a missing result is just null. */
+  /** Responds with a result. Without {@code withStatuses}, as for {@code Service.of}, a missing result is JSON null. */
   static void respond(RoutingContext context, Future<Buffer> stored, OutputType output, boolean withStatuses) {
     stored.map(output::forHttp).onComplete(json -> {
       if (withStatuses && output.isVoid()) {
@@ -39,7 +39,7 @@ final class Responses {
     }, failure -> fail(context, failure));
   }
 
-  /** Keeps the status and the codes, but replaces each reason that is meant for operators. */
+  /** Keeps the status and the error codes, but hides any reason that is meant for operators. */
   static void fail(RoutingContext context, Throwable failure) {
     Optional<Throwable> replacement = replacement(failure);
     if (replacement.isPresent()) {
@@ -48,7 +48,7 @@ final class Responses {
     Statuses.fail(context, replacement.orElse(failure));
   }
 
-  /** Logs a reason that the caller does not get. The library's own failures are routine, or logged by the node. */
+  /** Logs a reason that is hidden from the caller. Library failures are routine, or already logged by the node. */
   static void log(RoutingContext context, Throwable failure) {
     boolean routine = failure instanceof RaftException || failure instanceof InvalidInputException;
     Env.of(context.vertx()).log(routine ? Env.Level.DEBUG : Env.Level.WARNING, "the request " + Printable.of(

@@ -23,8 +23,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The definition of a state machine in memory: a state, and a handler for each command and query. Transactions,
- * snapshots, JSON, scheduled commands, events and upgrades come with it. It is immutable: keep it in a constant.
+ * Defines an in-memory state machine by its state, and a handler for each command and query. The library provides
+ * transactions, snapshots, JSON encoding, scheduled commands, events and rolling upgrades. A service is immutable, so
+ * keep it in a constant.
  *
  * <pre>{@code
  * record Book(List<String> guests) { }
@@ -41,65 +42,69 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * <p>Each command is a transaction. The leader runs its handler, and the log carries the result and the writes. A
- * command that throws changes nothing, and no later code changes an outcome. A handler must not block, and must have no
- * side effects, because it may run more than once.
+ * command that throws changes nothing, and later code changes never alter the outcome of a logged command. A handler
+ * must not block, and must have no side effects, because it may run more than once.
  *
- * <p>All types consist of records, Kotlin data classes, enums, sealed interfaces, primitives, {@code String}, {@code
- * BigDecimal}, {@code BigInteger}, {@code UUID}, {@code URI}, the values of {@code java.time}, {@code byte[]}, {@code
- * Buffer}, {@code JsonObject}, {@code JsonArray}, {@code Optional}, {@link Cell}, {@code List}, {@code Deque}, sets and
- * maps. Any other type needs a {@link ValueCodec}, or is refused with an {@link IllegalArgumentException} when it is
- * added. A request must have each field that is neither optional nor {@linkplain Since new}. An unknown field is
- * ignored in results and events; elsewhere it is refused, unless it is null or {@link Removed}.
+ * <p>The state, commands, queries, results and events may consist of records, Kotlin data classes, enums, sealed
+ * interfaces, primitives, {@code String}, {@code BigDecimal}, {@code BigInteger}, {@code UUID}, {@code URI}, the values
+ * of {@code java.time}, {@code byte[]}, {@code Buffer}, {@code JsonObject}, {@code JsonArray}, {@code Optional},
+ * {@link Cell}, {@code List}, {@code Deque}, sets and maps. Any other type needs a {@link ValueCodec}, or is rejected
+ * with an {@link IllegalArgumentException} when it is added. A request must have each field that is neither optional
+ * nor {@linkplain Since new}. An unknown field is ignored in results and events; elsewhere it is rejected, unless it is
+ * null or {@link Removed}.
  *
  * @param <S> the type of the state: a record of collections and cells, which the commands change
  * @param <E> the type of the events
  */
 public final class Service<S, E> {
 
-  /** The code with which a command is refused if some member does not know all of it: see {@link Since}. */
+  /** The error code of a command that uses a type or field that some member does not know: see {@link Since}. */
   public static final String UNKNOWN_COMMAND = "UNKNOWN_COMMAND";
 
   private static final long DEFAULT_KEPT_BYTES = 4 << 20;
 
-  /** What a command does. It must not block, and must have no side effects. */
+  /** A command handler. It must not block, and must have no side effects. */
   @FunctionalInterface
   public interface Applier<S, C, R, E> {
 
     /**
      * Changes the state, and returns the result.
      *
-     * @throws CommandFailedException to refuse the command; its changes are undone, unless the service is of {@code
-     *     Service.of}
+     * @throws CommandFailedException to reject the command. Its changes are undone, unless the service was created with
+     *     {@code Service.of}
      */
     @Nullable R apply(S state, C command, Step<E> step);
   }
 
-  /** What a query answers. It cannot change the state, and must not block. */
+  /** A query handler. It cannot change the state, and must not block. */
   @FunctionalInterface
   public interface Answerer<S, Q, A> {
 
-    /** Returns the answer. What it throws goes to the caller. */
+    /** Returns the result of the query. An exception is passed to the caller. */
     @Nullable A answer(S state, Q query, Moment now);
   }
 
-  /** What a consumer does with an event, such as sending an email. */
+  /** A consumer's handler, which performs a side effect for an event, such as sending an email. */
   @FunctionalInterface
   public interface EventHandler<E> {
 
     /**
      * Handles an event. The leader calls it on a worker thread, one call at a time.
      *
-     * @param idempotencyKey the same whenever this consumer gets this event, and never that of another event
-     * @return a Future that succeeds when the work is done. After a failure or a minute, the event comes again
+     * @param idempotencyKey unique to this event, and the same each time it is delivered to this consumer
+     * @return a Future that succeeds when the work is done. The event is redelivered if the Future fails, or does not
+     *     complete within a minute
      */
     Future<?> handle(E event, String idempotencyKey);
   }
 
-  /** What a migration does with one element. The rules of an {@link Applier} hold. */
+  /** Migrates one element. Like an {@link Applier}, it must not block, and must have no side effects. */
   @FunctionalInterface
   public interface Migrator<S, T, E> {
 
-    /** Changes the state. In the source, it may only replace this element, or remove it from a map or set. */
+    /**
+     * Changes the state. In the source collection, it may only replace this element, or remove it from a map or set.
+     */
     void migrate(S state, T element, Step<E> step);
   }
 
@@ -141,33 +146,36 @@ public final class Service<S, E> {
       shapes.newest(), DEFAULT_KEPT_BYTES, List.copyOf(shapes.warnings()));
   }
 
-  /** A service without events. Otherwise as {@link #create(String, Class, Class)}. */
+  /** Creates a service without events: see {@link #create(String, Class, Class)}. */
   public static <S> Service<S, Void> create(String name, Class<S> state) {
     return create(name, state, Void.class);
   }
 
   /**
-   * A service that has no commands yet.
+   * Creates a service that has no commands yet.
    *
-   * @param name  its {@link StateMachine#application()}, which must never change
+   * @param name its {@link StateMachine#application()}, which must never change
    * @param state a record whose fields are declared as {@code Map}, {@code Set}, their sorted and navigable interfaces,
-   *              {@code List}, {@code Deque} or {@link Cell}. These may contain records with further collections
+   *     {@code List}, {@code Deque} or {@link Cell}. These may contain records with further collections
    * @throws IllegalArgumentException if a type cannot be stored; the message names the field
    */
   public static <S, E> Service<S, E> create(String name, Class<S> state, Class<E> events) {
     return create(name, state, events, new ValueCodec[0]);
   }
 
-  /** The same with codecs for further types. For a service without events, pass {@code Void.class}. */
+  /**
+   * Like {@link #create(String, Class, Class)}, with codecs for further types. For a service without events, pass
+   * {@code Void.class}.
+   */
   public static <S, E> Service<S, E> create(String name, Class<S> state, Class<E> events, ValueCodec... codecs) {
     DeclaredTypes declared = new DeclaredTypes(false, List.of(codecs));
-    // refuses a state whose changes could not be replicated
+    // rejects a state whose changes could not be replicated
     declared.newStore(state);
     return empty(name, state, events, declared);
   }
 
   /**
-   * A service without events. Otherwise as {@link #of(String, Class, Class)}.
+   * Creates a service without events: see {@link #of(String, Class, Class)}.
    *
    * @deprecated use {@link #create(String, Class)}, for the reasons at {@link #of(String, Class, Class)}
    */
@@ -177,15 +185,16 @@ public final class Service<S, E> {
   }
 
   /**
-   * A service whose handlers run on every server, and again when a server replays its log. They must be deterministic,
-   * and must refuse a command before they change anything. The state may also be a final class with fields. No object
-   * that can change may be in two places, and sets and maps must be {@code TreeSet} and {@code TreeMap} without a
-   * comparator. Otherwise snapshots fail, and name the field. A field that a request lacks is zero, false or empty.
+   * Creates a service whose handlers run on every server, and again when a server replays its log. They must be
+   * deterministic, and must reject a command before they change anything. The state may also be a final class with
+   * fields. A mutable object must not be referenced from two places, and sets and maps must be {@code TreeSet} and
+   * {@code TreeMap} without a comparator. Otherwise snapshots fail with a message that names the field. A field that a
+   * request lacks is zero, false or empty.
    *
    * @param name its {@link StateMachine#application()}, which must never change
-   * @deprecated a refusal undoes nothing, an exception stops all servers, and a changed handler rewrites the past. Use
-   *     {@link #create(String, Class, Class)}. Existing data moves to it by a backup and a restore: see Upgrades in the
-   *     manual
+   * @deprecated rejecting a command undoes nothing, an exception stops all servers, and a changed handler changes the
+   *     outcome of past commands on replay. Use {@link #create(String, Class, Class)}. Move existing data with a backup
+   *     and a restore: see Upgrades in the manual
    */
   @Deprecated
   public static <S, E> Service<S, E> of(String name, Class<S> state, Class<E> events) {
@@ -194,12 +203,12 @@ public final class Service<S, E> {
       throw new IllegalArgumentException("no command could change a state of " + state.getName() + ": use a record with"
         + " collections, or a final class with fields");
     }
-    // refuses an initial value that cannot be stored
+    // rejects an initial value that cannot be stored
     service.newState();
     return service;
   }
 
-  /** This service with another command, or with all commands of a sealed interface. */
+  /** Returns a copy of this service with a handler for a command, or for all commands of a sealed interface. */
   public <C extends Command<R>, R> Service<S, E> command(Class<C> type, Applier<S, C, R, E> apply) {
     Objects.requireNonNull(apply, "apply");
     Shapes shapes = types.declared.newShapes();
@@ -207,7 +216,7 @@ public final class Service<S, E> {
       (state, command, step) -> apply.apply(state, type.cast(command), step)), queries, shapes);
   }
 
-  /** This service with another query, or with all queries of a sealed interface. */
+  /** Returns a copy of this service with a handler for a query, or for all queries of a sealed interface. */
   public <Q extends Query<A>, A> Service<S, E> query(Class<Q> type, Answerer<S, Q, A> answer) {
     Objects.requireNonNull(answer, "answer");
     Shapes shapes = types.declared.newShapes();
@@ -222,16 +231,16 @@ public final class Service<S, E> {
   }
 
   /**
-   * This service with a consumer, which gets each event in order, at least once, on the leader. It begins with the
-   * first event that a leader with this code emits. After a change of the leader, recent events come again, and a call
-   * on the old leader may overlap the calls on the new leader.
+   * Returns a copy of this service with a consumer, which receives each event in order, at least once, on the leader.
+   * It begins with the first event that a leader with this code emits. After a leader change, recent events are
+   * redelivered, and a call on the old leader may overlap the calls on the new leader.
    *
-   * <p>No event is dropped before all consumers have handled it. When such events take eight times {@link
-   * #keepChanges}, commands that emit events are rejected. That also holds for a consumer that the code no longer has,
-   * until {@link ServiceNode#removeConsumer} is called.
+   * <p>No event is dropped before all consumers have handled it. When unhandled events take eight times
+   * {@link #keepChanges}, commands that emit events are rejected. This also applies to a consumer that has been removed
+   * from the code, until {@link ServiceNode#removeConsumer} is called.
    *
    * @param name 1 to 40 letters, digits, hyphens and underscores. Its position is stored under that name
-   * @throws IllegalStateException for a service of {@code Service.of}, or without events
+   * @throws IllegalStateException if the service was created with {@code Service.of}, or has no events
    */
   public Service<S, E> consumer(String name, EventHandler<E> handler) {
     requireTransactions("consumers");
@@ -247,22 +256,24 @@ public final class Service<S, E> {
   }
 
   /**
-   * This service in at least that version, with a migration that runs once when all members have reached it. The leader
-   * passes each element of the source to the function, in a series of short transactions. A transaction that fails is
-   * rolled back, reported, and tried again, so corrected code resumes there.
+   * Returns a copy of this service with a migration, and with its version raised to at least {@code inVersion}. The
+   * migration runs once, when all members have reached that version. The leader passes each element of the source to
+   * the function, in a series of short transactions. A transaction that fails is rolled back, reported, and retried, so
+   * a fixed version of the code resumes at the same element.
    *
-   * <p>Until the end, the migration has its collections to itself: the source, the fields of the state that are new in
-   * this version, and any field that it has changed. Requests that use them are rejected, and timers wait.
+   * <p>Until it finishes, the migration has exclusive access to its collections: the source, the fields of the state
+   * that are new in this version, and any field that it has changed. Requests that use them are rejected, and timers
+   * wait.
    *
    * @param source returns a set, list or queue in a field of the state, or the {@code keySet()}, {@code values()} or
-   *               {@code entrySet()} of a map there
+   *     {@code entrySet()} of a map there
    * @throws IllegalArgumentException if the source is anything else, or the version has a migration already
-   * @throws IllegalStateException    for a service of {@code Service.of}
+   * @throws IllegalStateException if the service was created with {@code Service.of}
    */
   public <T> Service<S, E> migration(int inVersion, Function<S, Collection<T>> source, Migrator<S, T, E> migrate) {
     requireTransactions("migrations");
     Migrations.Definition<S, E> migration = Migrations.Definition.of(inVersion, source, migrate);
-    // refuses a wrong source
+    // rejects an invalid source
     migration.traverse(newStore(), this);
     SortedMap<Integer, Migrations.Definition<S, E>> more = new TreeMap<>(tasks.migrations);
     if (inVersion < 1 || more.put(inVersion, migration) != null) {
@@ -280,20 +291,23 @@ public final class Service<S, E> {
     }
   }
 
-  /** This service in that version, or in the highest that a {@link Since} names: for a change that needs no type. */
+  /**
+   * Returns a copy of this service with at least that version. {@link Since} raises the version automatically, so this
+   * is for changes that add no type or field.
+   */
   public Service<S, E> version(int atLeast) {
     return new Service<>(types, commands, queries, tasks, Math.max(version, atLeast), keptBytes, warnings);
   }
 
-  /** Its {@link StateMachine#machineVersion()}; 0 at first. */
+  /** Returns the service's {@link StateMachine#machineVersion()}; 0 by default. */
   public int version() {
     return version;
   }
 
   /**
-   * This service with another limit for the latest events, which the state keeps for readers that are behind.
+   * Returns a copy of this service with another limit for the recent events that are retained for lagging readers.
    *
-   * @param bytes each event counts with its JSON and 100 more; by default 4 MiB
+   * @param bytes the limit, 4 MiB by default. Each event counts as the size of its JSON plus 100 bytes
    */
   public Service<S, E> keepChanges(long bytes) {
     if (bytes < 1) {
@@ -307,17 +321,20 @@ public final class Service<S, E> {
     return types.name();
   }
 
-  /** A state machine with a new state, for one start of one node. Pass it on as it is, without a wrapper. */
+  /** Creates a state machine with an empty state, for one start of one node. Do not wrap it. */
   public StateMachine newMachine() {
     return isTransactional() ? new TransactionMachine<>(this) : new ServiceMachine<>(this);
   }
 
-  /** The requests to this service, on a node that runs it, or on its {@link RaftNode#machine} of that name. */
+  /**
+   * Returns a typed interface to this service on a node that runs it. For a named state machine, pass
+   * {@link RaftNode#machine}.
+   */
   public ServiceNode<E> on(ReplicatedMachine machine) {
     return new ServiceNode<>(this, machine);
   }
 
-  /** The codec of the commands, for the test kit and for requests of bytes. */
+  /** The codec of the commands, for the test kit and for raw requests. */
   public Codec<Command<?>> commands() {
     return codec(commands.shape(), Shape.Rules.STRICT);
   }
@@ -337,7 +354,7 @@ public final class Service<S, E> {
     return codec(outputOf(command).shape(), Shape.Rules.LENIENT);
   }
 
-  /** The codec of a query's answer. */
+  /** The codec of a query's result. */
   public <A> Codec<A> answerTo(Query<A> query) {
     return codec(outputOf(query).shape(), Shape.Rules.LENIENT);
   }
@@ -395,7 +412,7 @@ public final class Service<S, E> {
     return types.declared.newStore(types.state);
   }
 
-  /** The highest version in which a part of the state is new. */
+  /** The highest version that added a part of the state. */
   int stateVersion() {
     return types.stateVersion();
   }

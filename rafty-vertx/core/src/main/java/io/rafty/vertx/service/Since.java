@@ -7,17 +7,20 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Marks what is new in a version of a {@link Service}. Until all members have that version, each server does what the
- * old ones do. It refuses a new command with the code {@link Service#UNKNOWN_COMMAND}, and likewise one with a new
- * subtype or constant in it, or with a new field that is not empty. It leaves a new field out of events, scheduled
- * commands and snapshots, and neither emits nor schedules what has a new kind or constant. A new field of the state
- * begins empty when the version is reached, whatever was put into it before.
+ * Marks a type, field or enum constant as new in a version of a {@link Service}. Until all members have reached that
+ * version, upgraded servers behave like the old servers.
+ *
+ * <p>During that time, a command is rejected with the code {@link Service#UNKNOWN_COMMAND} if it is new, or contains a
+ * new subtype, a new constant, or a non-empty new field. New fields are omitted from events, scheduled commands and
+ * snapshots. Events and scheduled commands that use a new type or constant are dropped.
+ *
+ * <p>A new field of the state is reset to empty when the version is reached, whatever was stored in it before.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)
 @Target({ElementType.TYPE, ElementType.FIELD})
 public @interface Since {
 
-  /** The version, from 1 on. */
+  /** The version, starting at 1. */
   int value();
 }

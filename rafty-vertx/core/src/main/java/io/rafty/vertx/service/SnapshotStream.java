@@ -17,12 +17,12 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Parses a snapshot on a thread of its own, which fetches one chunk at a time. That thread may wait for the disk, and
- * has the stack for a deeply nested state.
+ * Parses a snapshot on a dedicated thread, fetching one chunk at a time. That thread may block on the disk, and has a
+ * stack large enough for a deeply nested state.
  */
 final class SnapshotStream extends InputStream {
 
-  /** Only reserved: the operating system provides the pages that are used. */
+  /** Only address space is reserved: the operating system allocates pages as they are used. */
   private static final long STACK_BYTES = 256L << 20;
 
   private final Context context;
@@ -37,7 +37,10 @@ final class SnapshotStream extends InputStream {
     this.chunks = chunks;
   }
 
-  /** Reads the whole snapshot, and completes on the caller's context. A simulation has none, and needs no thread. */
+  /**
+   * Reads the whole snapshot, and completes on the caller's context. Without a context, as in a simulation, no thread
+   * is started.
+   */
   static Future<Object> read(ChunkSource chunks, Json.Reading reading) {
     Context context = Vertx.currentContext();
     if (context == null) {

@@ -11,11 +11,11 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
- * How far the consumers and migrations of a service have come. It is a value of each snapshot, so the names of its
- * fields are a format.
+ * The progress of a service's consumers and migrations. It is stored in each snapshot, so its field names are part of
+ * the snapshot format.
  *
  * @param consumers the number of the last event that each consumer has handled
- * @param migrated  the versions whose migrations have finished
+ * @param migrated the versions whose migrations have finished
  */
 record TaskPositions(Map<String, Long> consumers, Set<Integer> migrated, Optional<Migration> running) {
 
@@ -23,10 +23,10 @@ record TaskPositions(Map<String, Long> consumers, Set<Integer> migrated, Optiona
   static final Shape SHAPE = Shapes.withoutVersions(TaskPositions.class);
 
   /**
-   * A migration that has begun.
+   * A migration in progress.
    *
    * @param source the path of the collection whose elements it visits
-   * @param after  the key or index of the last visited element, as JSON
+   * @param after the key or index of the last visited element, as JSON
    * @param locked the paths of its collections
    */
   record Migration(int version, String source, String after, Set<String> locked) {
@@ -50,7 +50,7 @@ record TaskPositions(Map<String, Long> consumers, Set<Integer> migrated, Optiona
     return new TaskPositions(consumers, more, Optional.empty());
   }
 
-  /** The same on each JVM; 0 without any position, so that the digest of {@code Service.of} keeps its value. */
+  /** Identical on every JVM. It is 0 without any position, so that the digest of {@code Service.of} is unchanged. */
   long digest() {
     return equals(NONE) ? 0 : Json.encode(SHAPE, this, Shape.Rules.LENIENT).toString().hashCode();
   }

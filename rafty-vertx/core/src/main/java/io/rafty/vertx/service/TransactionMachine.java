@@ -19,7 +19,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The state of a service of {@link Service#create} on one server. */
+/** The state machine of {@link Service#create}: holds the service's state on one server. */
 final class TransactionMachine<S, E> extends AbstractServiceMachine<S, E> implements TransactionalMachine {
 
   private final Consumers<E> consumers;
@@ -30,7 +30,7 @@ final class TransactionMachine<S, E> extends AbstractServiceMachine<S, E> implem
   private boolean conversionAllowed;
   private boolean converted;
   private boolean restoring;
-  /** The leader checks a command just before it evaluates it, and need not decode it twice. */
+  /** Caches the last decoded command, since the leader validates a command just before evaluating it. */
   private @Nullable Buffer checkedBytes;
   private @Nullable Command<?> checkedCommand;
 
@@ -86,7 +86,7 @@ final class TransactionMachine<S, E> extends AbstractServiceMachine<S, E> implem
     return Future.succeededFuture(0L);
   }
 
-  /** The log has a command instead of its writes. */
+  /** Always throws: the log contains a command instead of its writes, so another kind of state machine wrote it. */
   @Override
   public Future<Buffer> apply(long index, Buffer command) {
     requireAttached();
@@ -199,7 +199,7 @@ final class TransactionMachine<S, E> extends AbstractServiceMachine<S, E> implem
     return converted;
   }
 
-  /** Releases the old state first, so that the heap never holds two. After a failure, the node stops. */
+  /** Releases the old state first, so that the heap never holds two states. After a failure, the node stops. */
   @Override
   public Future<Void> restore(long index, ChunkSource chunks) {
     requireAttached();

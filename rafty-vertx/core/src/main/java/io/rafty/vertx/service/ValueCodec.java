@@ -6,9 +6,9 @@ import java.util.Objects;
 import java.util.function.Function;
 
 /**
- * Lets a {@link Service} use a class that it does not know, as a string in JSON. Both functions must be thread-safe,
- * and the parser must accept every text that any version has stored. The class may be mutable: like an array of bytes,
- * a value is copied on each way into and out of the state.
+ * Lets a {@link Service} store a class that it has no built-in support for, as a JSON string. Both functions must be
+ * thread-safe, and the parser must accept every text that any version has stored. The class may be mutable: like a byte
+ * array, a value is copied whenever it is put into the state or read from it.
  *
  * <pre>{@code
  * ValueCodec.create(Currency.class, Currency::getCurrencyCode, Currency::getInstance)
@@ -25,9 +25,10 @@ public final class ValueCodec {
   }
 
   /**
-   * A codec for the fields that are declared with that class.
+   * Creates a codec for the fields that are declared with that class.
    *
-   * @param parse throws an {@link IllegalArgumentException} for an invalid text, which gives a request the status 400
+   * @param parse throws an {@link IllegalArgumentException} for an invalid text, which fails the request with status
+   *     400
    * @throws IllegalArgumentException if the library has its own format for the class
    */
   public static <T> ValueCodec create(Class<T> type, Function<T, String> format, Function<String, T> parse) {

@@ -4,10 +4,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a service has to do besides commands, as its applied state tells.
+ * The pending work of a service's consumers and migrations, according to its applied state.
  *
  * @param needsEntry true if the leader should send {@link #NO_COMMAND}, whose entry stores the positions of consumers,
- *                   and has the next step of a migration
+ *     and carries the next step of a migration
  */
 public record BackgroundWork(List<ConsumerState> consumers, Optional<MigrationState> migration, boolean needsEntry) {
 
@@ -22,17 +22,17 @@ public record BackgroundWork(List<ConsumerState> consumers, Optional<MigrationSt
   /**
    * A consumer that has a replicated position.
    *
-   * @param defined false if the code of this server lacks it
-   * @param lag     the number of events after that position
-   * @param next    the number of the event that it can get now; 0 if there is none
+   * @param defined false if this server's code does not define the consumer
+   * @param lag the number of events after that position
+   * @param next the number of the next event that can be delivered now; 0 if there is none
    */
   public record ConsumerState(String name, boolean defined, long lag, long next, Backlog backlog) {
   }
 
   /**
-   * The migration that runs, or is next.
+   * The migration that is running or is next.
    *
-   * @param failure why its last step on this server has failed; empty if it has not
+   * @param failure why its last step on this server has failed; empty if it did not fail
    */
   public record MigrationState(int version, Optional<String> failure) {
   }

@@ -3,8 +3,9 @@ package io.rafty.vertx.transaction;
 import io.vertx.core.buffer.Buffer;
 
 /**
- * The answer to a query lacks the fields with {@code JsonIgnore}, except for Java callers, which may write it back.
- * They put a tab before the query. Servers of earlier releases skip that as white space, and send all fields.
+ * Marks queries whose result must include all fields. A query result normally omits the fields with {@code JsonIgnore},
+ * but Java callers need them, since they may write the value back. They prefix the query with a tab. Servers of earlier
+ * releases skip the tab as white space, and always send all fields.
  */
 public final class QueryBytes {
 
@@ -13,7 +14,7 @@ public final class QueryBytes {
   private QueryBytes() {
   }
 
-  /** The query for an answer with all fields. */
+  /** Returns the query with the marker that requests all fields. */
   public static Buffer askingForAllFields(Buffer query) {
     return Buffer.buffer(1 + query.length()).appendByte(ALL_FIELDS).appendBuffer(query);
   }

@@ -6,9 +6,9 @@ import java.util.List;
 /** The state machine of {@code Service.of}, whose handlers run on every server. */
 public interface ReplayingService extends StateMachine {
 
-  /** Looks at a bounded sample of the state, and returns true if a snapshot will probably fail. */
+  /** Inspects a bounded sample of the state, and returns true if a snapshot will probably fail. */
   boolean mayBeUnsavable();
 
-  /** What {@code Service.create} would have refused in its definition. */
+  /** The problems in the service's definition that {@code Service.create} would have rejected. */
   List<String> warnings();
 }

@@ -12,7 +12,7 @@ import java.util.function.BooleanSupplier;
  */
 public interface TransactionalMachine extends StateMachine {
 
-  /** A node calls this first. Without that call, the state machine is hidden in a wrapper, and refuses to work. */
+  /** A node calls this first. If the call never arrives, the state machine has been wrapped, and fails when used. */
   void attach();
 
   /** Whether a scheduled command or the first step of a migration is due at that time, after the evaluations so far. */
@@ -22,13 +22,13 @@ public interface TransactionalMachine extends StateMachine {
    * Runs the handler of a command on the applied state and the writes of the evaluations so far. Throws only if the
    * state can no longer be trusted.
    *
-   * @param command  empty for the work that {@link #hasDueTimer} has announced
+   * @param command empty for the work that {@link #hasDueTimer} has announced
    * @param maxBytes the limit for the result and the writes together
-   * @param hasTime  false once the step of a migration should end
+   * @param hasTime returns false once a migration step should end
    */
   Evaluation evaluate(long clusterMillis, Optional<Buffer> command, int maxBytes, BooleanSupplier hasTime);
 
-  /** Undoes all evaluations. Called before the turn ends in which they were made. */
+  /** Undoes all evaluations. Called before the end of the event loop task that made them. */
   void discardEvaluations();
 
   /** Applies the writes of a committed entry. Throws an {@link IllegalArgumentException} if they cannot be read. */
@@ -40,10 +40,10 @@ public interface TransactionalMachine extends StateMachine {
   /** Passes an event to a consumer. The Future may complete on any thread. */
   Future<?> consume(String consumer, long number, String idempotencyKey);
 
-  /** The consumer has handled that event. A later entry stores its position. */
+  /** Records that the consumer has handled that event. A later entry replicates its position. */
   void consumed(String consumer, long number);
 
-  /** Sets whether {@link #restore} converts a snapshot of {@code Service.of}, instead of refusing it. */
+  /** Sets whether {@link #restore} converts a snapshot of {@code Service.of}, instead of rejecting it. */
   void allowConversion(boolean allowed);
 
   /** Whether the last {@link #restore} has converted a snapshot. */

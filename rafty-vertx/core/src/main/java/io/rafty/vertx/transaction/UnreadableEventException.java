@@ -1,6 +1,6 @@
 package io.rafty.vertx.transaction;
 
-/** The code of this server lacks a field or the class of a stored event. The message has no data of the event. */
+/** This server's code lacks the class of a stored event, or one of its fields. The message contains no event data. */
 public final class UnreadableEventException extends RuntimeException {
 
   public UnreadableEventException(String message) {

@@ -1,2 +1,2 @@
-/** What a node and a service of {@code Service.create} know of each other. Not for applications. */
+/** The interface between a node and a service of {@code Service.create}. Not API. */
 package io.rafty.vertx.transaction;

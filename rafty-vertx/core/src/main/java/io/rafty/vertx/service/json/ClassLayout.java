@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /** The stored fields of a class, and how to create an instance from their values. */
 final class ClassLayout {
 
-  /** A field. Only Kotlin declares that it may be null, or has a default value. */
+  /** A field. Only Kotlin classes declare whether it is nullable, or has a default value. */
   record Property(Field field, boolean nullable, boolean hasDefault) {
   }
 
@@ -102,7 +102,7 @@ final class ClassLayout {
     } else if (!kotlin) {
       return List.of();
     }
-    // only a class file for Java 17 lists them
+    // only class files for Java 17 or later list the permitted subclasses
     requireKotlinReflect(type);
     return KotlinClasses.subclasses(type);
   }
@@ -158,7 +158,7 @@ final class ClassLayout {
     }
   }
 
-  /** Calls the constructor with the given values, and lets it choose all others. */
+  /** Calls the constructor with the given values, and with default values for all other parameters. */
   Object constructWithDefaults(@Nullable Object[] values, boolean[] given) {
     try {
       return defaults.orElseThrow().create(values, given);

@@ -13,7 +13,7 @@ final class EnumShape implements TextShape {
   private final List<Constant> constants;
   private final JsonNames.Index<Constant> index = new JsonNames.Index<>();
 
-  /** The constants must be in their order. */
+  /** The constants must be in declaration order. */
   EnumShape(Class<?> type, List<Constant> constants) {
     this.constants = constants;
     constants.forEach(constant -> index.add(constant.names, constant).ifPresent(other -> {

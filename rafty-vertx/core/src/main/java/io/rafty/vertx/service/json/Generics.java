@@ -8,7 +8,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Replaces type variables by their arguments. Equal types are equal objects afterwards. */
+/** Replaces type variables by their arguments. The results can be compared with {@code equals}. */
 final class Generics {
 
   private record Parameterized(Class<?> raw, List<Type> arguments) implements ParameterizedType {
@@ -52,7 +52,7 @@ final class Generics {
     return 1 + arguments(type).stream().mapToInt(Generics::depth).max().orElse(0);
   }
 
-  /** A type that is declared within {@code owner}, with the arguments of that. A wildcard becomes its upper bound. */
+  /** Resolves a type declared within {@code owner}, using the owner's arguments. A wildcard becomes its upper bound. */
   static Type resolve(Type type, Type owner) {
     if (type instanceof WildcardType wildcard) {
       return resolve(wildcard.getUpperBounds()[0], owner);
@@ -63,7 +63,7 @@ final class Generics {
     return position < 0 || arguments(owner).isEmpty() ? type : arguments(owner).get(position);
   }
 
-  /** The arguments with which a type extends a generic class or interface; empty if it names none. */
+  /** The arguments with which a type extends a generic class or interface; empty if it declares none. */
   static List<Type> argumentsFor(Type type, Class<?> parent) {
     Class<?> raw = raw(type);
     return raw == parent ? arguments(type)

@@ -9,21 +9,21 @@ import java.math.BigDecimal;
 import java.math.BigInteger;
 
 /**
- * The checks of one new request. They only ever reject more than the plain rules do, so every server can read what the
+ * Validates one new request. These checks are strictly tighter than normal decoding, so every server can read what the
  * leader has accepted, and entries of earlier releases still replay.
  */
 public final class InputCheck {
 
-  /** Far less than Jackson allows, so that what a command brings still fits into a snapshot. */
+  /** Far less than Jackson allows, so that a command's values can still be nested within a snapshot. */
   static final int MAX_RECORD_DEPTH = 100;
   /** Leaves room for the collections of the deepest record. */
   static final int MAX_DEPTH = 128;
 
-  /** Arithmetic needs time and memory for each digit, including the zeros that an exponent stands for. */
+  /** Arithmetic needs time and memory for each digit, including the zeros that an exponent implies. */
   private static final int MAX_DIGITS = 1000;
   /** A sign, a point, leading zeros and an exponent. */
   private static final int MAX_NUMBER_CHARS = MAX_DIGITS + 20;
-  /** Fields that the text lacks take memory too. This limits their JSON. */
+  /** Omitted fields take memory too, once they are filled with defaults. This limits the size of their JSON. */
   private static final int MAX_FILLED_BYTES = 1 << 20;
   private static final int FIELD_OVERHEAD_BYTES = 5;
   private static final int MAX_PATH_CHARS = 200;
@@ -42,7 +42,7 @@ public final class InputCheck {
     return new InputCheck(requiresFields, true);
   }
 
-  /** The checks of a query, whose range may be infinite. */
+  /** The checks of a query, which may use infinity as the bound of a range. */
   public static InputCheck ofQuery(boolean requiresFields) {
     return new InputCheck(requiresFields, false);
   }
@@ -71,7 +71,7 @@ public final class InputCheck {
       + " levels deep");
   }
 
-  /** Rejects a field or key that a new request has for the second time. */
+  /** Rejects a duplicate field or key in a new request. */
   static void duplicate(JsonParser in, Shape.Rules rules) {
     if (rules.input() != null) {
       throw unsafe(in, "is given twice");
@@ -82,7 +82,7 @@ public final class InputCheck {
     return new InvalidInputException(InvalidInputException.Kind.UNSAFE, path(in.getParsingContext()) + " " + fault);
   }
 
-  /** Counts a field that the text lacks. */
+  /** Counts an omitted field against the limit. */
   void fill(String field) {
     filledBytes += field.length() + FIELD_OVERHEAD_BYTES;
     if (filledBytes > MAX_FILLED_BYTES) {
@@ -98,7 +98,7 @@ public final class InputCheck {
     }
   }
 
-  /** Rejects a number that would pass a check of its range, or stall the arithmetic. Other values pass. */
+  /** Rejects a number that could slip through a range check, such as NaN, or stall arithmetic. Other values pass. */
   void requireSafe(JsonParser in, Object value) {
     if ((value instanceof Double || value instanceof Float) && requiresFinite
       && !Double.isFinite(((Number) value).doubleValue())) {
@@ -116,7 +116,7 @@ public final class InputCheck {
       + MAX_DIGITS);
   }
 
-  /** Jackson's own messages advise its options, which no caller can set. */
+  /** Replaces Jackson's messages, which recommend options that no caller can set. */
   static InvalidInputException notJson(JsonParser in, IOException failure) {
     if (failure instanceof StreamConstraintsException) {
       return in.getParsingContext().getNestingDepth() > MAX_DEPTH ? tooDeep(MAX_DEPTH) : beyondLimits(in);

@@ -1,6 +1,6 @@
 package io.rafty.vertx.service.json;
 
-/** A request cannot be accepted. The message names the path of the field. */
+/** A request is invalid. The message contains the path of the field. */
 public final class InvalidInputException extends IllegalArgumentException {
 
   /** What is wrong with the request. */
@@ -22,7 +22,7 @@ public final class InvalidInputException extends IllegalArgumentException {
     this(kind, message, "");
   }
 
-  /** The same with advice that only the developer of the application can follow. */
+  /** Creates an exception with advice that only the developer of the application can follow. */
   InvalidInputException(Kind kind, String fact, String advice) {
     super(advice.isEmpty() ? fact : fact + ": " + advice);
     this.kind = kind;

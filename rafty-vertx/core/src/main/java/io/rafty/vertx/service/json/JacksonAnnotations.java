@@ -11,11 +11,11 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Reads the annotations of Jackson by their names, so the library does not depend on them. They never change what is
- * stored. An annotation without an effect could show what it was meant to hide, so all others are reported.
+ * Reads Jackson annotations by name, so that the library does not depend on them. They never change what is stored.
+ * Unsupported annotations are reported, since ignoring one could expose a field that it was meant to hide.
  *
- * @param replaying   true for {@code Service.of}, whose bodies and responses keep the names that they have had
- * @param unsupported gets a sentence for each annotation that has no effect
+ * @param replaying true for {@code Service.of}, whose request bodies and responses keep their existing field names
+ * @param unsupported receives a message for each annotation that has no effect
  */
 record JacksonAnnotations(boolean replaying, Consumer<String> unsupported) {
 
@@ -58,7 +58,7 @@ record JacksonAnnotations(boolean replaying, Consumer<String> unsupported) {
       .anyMatch(prefix -> method.getName().equalsIgnoreCase(prefix + field.getName()));
   }
 
-  /** Checks the annotations of a class, and of its methods that read no field. */
+  /** Checks the annotations of a class, and of its methods that are not field accessors. */
   void check(Class<?> type, List<Field> fields) {
     ofJackson(withParents(type).flatMap(each -> Stream.of(each.getDeclaredAnnotations())))
       .forEach(annotation -> report(annotation, type.getName()));

@@ -4,7 +4,9 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.zip.CRC32C;
 
-/** A checksum of the beginning of a document. It ends the writing there, so a large value takes no longer. */
+/**
+ * A checksum of the beginning of a JSON document. Writing is aborted there, so the cost is bounded for large values.
+ */
 public final class JsonPrefixDigest extends OutputStream {
 
   private final CRC32C sum = new CRC32C();
@@ -14,7 +16,7 @@ public final class JsonPrefixDigest extends OutputStream {
     this.left = bytes;
   }
 
-  /** The checksum of the first so many bytes of a value's JSON. */
+  /** The checksum of the first {@code bytes} bytes of a value's JSON. */
   public static long of(Shape shape, Object value, Shape.Rules rules, int bytes) {
     JsonPrefixDigest digest = new JsonPrefixDigest(bytes);
     try {

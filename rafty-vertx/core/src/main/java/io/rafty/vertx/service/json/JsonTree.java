@@ -17,10 +17,11 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A {@code JsonObject} or a {@code JsonArray}. In the state it is a string, because each array there is a collection
- * with an id.
+ * A {@code JsonObject} or a {@code JsonArray}. In the state it is stored as a string, because each array there
+ * represents a collection with an id.
  *
- * @param sortsOutput true if replicas compare their results, so that the order of a {@code HashMap} must not show
+ * @param sortsOutput true if replicas compare their results, so that the order of a {@code HashMap} must not affect the
+ *     output
  */
 record JsonTree(boolean isArray, boolean sortsOutput) implements Shape {
 
@@ -47,7 +48,7 @@ record JsonTree(boolean isArray, boolean sortsOutput) implements Shape {
     return bytes.toString(StandardCharsets.UTF_8);
   }
 
-  /** The getters of Vert.x turn maps, lists, instants, bytes and enums into what they are in JSON. */
+  /** The getters of Vert.x turn maps, lists, instants, bytes and enums into their JSON representation. */
   private static void writeNode(JsonGenerator out, @Nullable Object node, boolean sorted, int depth)
     throws IOException {
     if (depth > MAX_DEPTH) {

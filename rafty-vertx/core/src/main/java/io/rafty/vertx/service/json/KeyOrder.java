@@ -39,7 +39,7 @@ public final class KeyOrder {
     return comparator == null ? ((Comparable<Object>) one).compareTo(other) : comparator.compare(one, other);
   }
 
-  /** The order in which these keys have been written, if that is the reverse; otherwise the standard order. */
+  /** Returns the reverse order if the keys were written in descending order, and otherwise the standard order. */
   @Nullable Comparator<Object> directionOf(Collection<Object> keys) {
     Object previous = null;
     for (Object key : keys) {

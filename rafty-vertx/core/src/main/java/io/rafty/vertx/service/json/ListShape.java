@@ -38,7 +38,7 @@ record ListShape(Shape element, Supplier<Collection<Object>> create) implements 
     return to;
   }
 
-  /** Compares as a dictionary orders words. */
+  /** Compares lexicographically. */
   static int compareAll(Shape element, Collection<?> one, Collection<?> other) {
     Iterator<?> left = one.iterator();
     Iterator<?> right = other.iterator();

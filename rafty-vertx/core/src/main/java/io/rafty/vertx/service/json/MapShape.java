@@ -16,14 +16,15 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A map, whose order is that of a {@link SetShape}. It is an object if its keys have a text, and otherwise an array of
- * objects with a key and a value.
+ * A map, ordered like a {@link SetShape}. It is written as a JSON object if its keys are a {@link TextShape}, and
+ * otherwise as an array of objects with a key and a value.
  */
 record MapShape(Shape key, Shape element, KeyOrder order, boolean sortedType, boolean sortsOutput) implements Shape {
 
   /**
-   * Jackson writes a key with half of a surrogate pair, but refuses to read it, and a snapshot must always be readable.
-   * So such a half is written as U+FFFF, which is no character, and four digits. So is U+FFFF itself.
+   * Jackson writes a key with an unpaired surrogate, but cannot read it back, and a snapshot must always be readable.
+   * An unpaired surrogate is therefore escaped as the noncharacter U+FFFF followed by four hex digits. U+FFFF itself is
+   * escaped in the same way.
    */
   private static final char ESCAPE = 0xFFFF;
   private static final Pattern UNREADABLE = Pattern.compile("[\\p{Cs}\\x{FFFF}]");

@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** An {@code Optional}, which is its content or null. */
+/** An {@code Optional}, which is written as its content or as null. */
 record OptionalShape(Shape element) implements Shape {
 
   private static @Nullable Object content(Object optional) {

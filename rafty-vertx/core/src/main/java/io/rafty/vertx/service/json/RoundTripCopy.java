@@ -20,24 +20,28 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One copy of a value, as a restore would give it. It notes where commands could tell that from the original: servers
- * that have restored a snapshot would then differ from those that have not.
+ * Copies a value as a snapshot and restore would. It records any place where a command could tell the copy from the
+ * original, since servers that have restored a snapshot would then diverge from those that have not.
  */
 public final class RoundTripCopy {
 
-  /** Where these cannot do what their copies can, a command throws. That stops a server, but lets none differ. */
+  /**
+   * If these types lack an operation that their copies have, the command throws. That stops a server, but cannot make
+   * replicas diverge.
+   */
   private static final Set<Class<?>> SEQUENCES = Set.of(ArrayList.class, ArrayDeque.class, LinkedList.class,
     Arrays.<Object>asList().getClass());
-  private static final Set<Class<?>> FROZEN = Set.copyOf(List.of(List.of(), List.of(1), Set.of(), Set.of(1), Map.of(),
-    Map.of(1, 1), Collections.emptyList(), Collections.emptySet(), Collections.emptyMap(), Collections.singletonList(1),
-    Collections.singleton(1), Collections.singletonMap(1, 1)).stream().map(Object::getClass).toList());
+  private static final Set<Class<?>> IMMUTABLE = Set.copyOf(List.of(List.of(), List.of(1), Set.of(), Set.of(1),
+    Map.of(), Map.of(1, 1), Collections.emptyList(), Collections.emptySet(), Collections.emptyMap(),
+    Collections.singletonList(1), Collections.singleton(1), Collections.singletonMap(1, 1))
+    .stream().map(Object::getClass).toList());
 
   private static final int SAMPLED_ELEMENTS_PER_END = 250;
   private static final int MAX_SAMPLED_OBJECTS = 5_000;
 
   private final int version;
   private final boolean initial;
-  /** Each object that can change, and the field in which it was first met. */
+  /** Each mutable object, and the field in which it was first found. */
   private final IdentityHashMap<Object, String> seen = new IdentityHashMap<>();
   private String field;
   private Optional<String> flaw = Optional.empty();
@@ -50,7 +54,7 @@ public final class RoundTripCopy {
     this.field = field;
   }
 
-  /** A copy in which the fields that are newer than that version are as if missing. */
+  /** A copy in which fields that are newer than that version are treated as missing. */
   public static RoundTripCopy in(int version) {
     return new RoundTripCopy(version, false, "the state");
   }
@@ -85,7 +89,7 @@ public final class RoundTripCopy {
     return ends;
   }
 
-  /** No command has seen an initial value, so a collection that promises no order may become a tree. */
+  /** Copies an initial value. No command has seen it, so an unordered collection may become a sorted collection. */
   static @Nullable Object ofInitial(String field, Shape shape, @Nullable Object value) {
     RoundTripCopy copy = new RoundTripCopy(Integer.MAX_VALUE, true, field);
     Object copied = copy.element(shape, value);
@@ -93,64 +97,64 @@ public final class RoundTripCopy {
     return copied;
   }
 
-  /** Copies a value. It is of no use unless {@link #requireFaithful} passes. */
+  /** Copies a value. The copy is valid only if {@link #requireFaithful} passes. */
   public @Nullable Object of(Shape shape, @Nullable Object value) {
     if (value == null || !shape.needsCopy(this) || flaw.isPresent() || (sample && seen.size() > MAX_SAMPLED_OBJECTS)) {
       return value;
     }
     boolean changes = !(value instanceof Record || value instanceof Optional || value instanceof Enum
-      || shape instanceof SubtypeShape || !shape.isMutable() || isFrozen(value.getClass()));
+      || shape instanceof SubtypeShape || !shape.isMutable() || isImmutable(value.getClass()));
     String first = changes ? seen.put(value, field) : null;
     if (first != null) {
-      note("holds an object that " + first + " holds too, and a restore would make two of it: keep it in one place, and"
-        + " its id or a copy in the other");
+      recordFlaw("holds an object that " + first + " holds too, and a restore would make two of it: keep it in one"
+        + " place, and its id or a copy in the other");
       return value;
     }
     try {
       return shape.copyValue(value, this);
     } catch (RuntimeException e) {
-      note("cannot be restored (" + e + "): look for a null key or element, and a constructor that refuses it");
+      recordFlaw("cannot be restored (" + e + "): look for a null key or element, and a constructor that refuses it");
       return value;
     }
   }
 
-  /** The same for a value that no constructor can replace. */
+  /** Like {@link #of}, for a value that no constructor can replace. */
   @Nullable Object element(Shape shape, @Nullable Object value) {
     Object copied = of(shape, value);
     compare(value, copied);
     return copied;
   }
 
-  /** Sets the field that is being copied, and returns the one before. */
+  /** Sets the field that is being copied, and returns the previous field. */
   String at(String next) {
     String before = field;
     field = next;
     return before;
   }
 
-  /** Notes a collection whose copy has another order, or no longer is a view of another one. */
+  /** Records a flaw if the copy of a collection has a different order, or is no longer a view of another collection. */
   void compare(@Nullable Object value, @Nullable Object copied) {
     if (copied == null || !(value instanceof Collection || value instanceof Map)) {
       return;
     }
     Class<?> type = value.getClass();
     int size = value instanceof Map<?, ?> map ? map.size() : ((Collection<?>) value).size();
-    boolean harmless = SEQUENCES.contains(type) || (isFrozen(type) && (value instanceof List || size < 2))
-      || (initial && (isFrozen(type) || type == HashMap.class || type == HashSet.class));
+    boolean harmless = SEQUENCES.contains(type) || (isImmutable(type) && (value instanceof List || size < 2))
+      || (initial && (isImmutable(type) || type == HashMap.class || type == HashSet.class));
     if (harmless) {
       return;
     }
     if (!order(value).equals(order(copied))) {
-      note("has an order that a restore would lose: use a TreeMap or TreeSet without a comparator, and keys"
+      recordFlaw("has an order that a restore would lose: use a TreeMap or TreeSet without a comparator, and keys"
         + " that are Comparable");
     } else if (type != copied.getClass()) {
-      note("holds a " + type.getName() + ", which a restore would turn into a " + copied.getClass().getName()
+      recordFlaw("holds a " + type.getName() + ", which a restore would turn into a " + copied.getClass().getName()
         + ": create it as that");
     }
   }
 
-  private static boolean isFrozen(Class<?> type) {
-    return FROZEN.contains(type) || type.getName().startsWith("kotlin.collections.Empty");
+  private static boolean isImmutable(Class<?> type) {
+    return IMMUTABLE.contains(type) || type.getName().startsWith("kotlin.collections.Empty");
   }
 
   private static Optional<Class<?>> order(Object collection) {
@@ -158,7 +162,7 @@ public final class RoundTripCopy {
       : collection instanceof SortedSet<?> set ? set.comparator() : null).map(Object::getClass);
   }
 
-  private void note(String what) {
+  private void recordFlaw(String what) {
     if (flaw.isEmpty()) {
       flaw = Optional.of(field + " " + what);
     }
@@ -177,7 +181,7 @@ public final class RoundTripCopy {
     return emptied;
   }
 
-  /** Throws an {@link IllegalArgumentException} that names the field, if the copy is not as good as the original. */
+  /** Throws an {@link IllegalArgumentException} that names the field, if the copy is not equivalent to the original. */
   public void requireFaithful() {
     if (flaw.isPresent()) {
       throw new IllegalArgumentException(flaw.get());

@@ -14,34 +14,34 @@ import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** How the values of one declared type are written, read and copied. Equal values have equal bytes. */
+/** Describes how the values of one declared type are written, read and copied. Equal values have equal bytes. */
 public interface Shape {
 
-  /** What a value is. */
+  /** What a value is used for. */
   enum Use {
-    /** A command or query, in which null and unknown fields are refused. */
+    /** A command or query, in which null and unknown fields are rejected. */
     REQUEST,
-    /** The state, in which unknown fields are refused. */
+    /** The state, in which unknown fields are rejected. */
     STATE,
-    /** A result, answer or event, whose reader may be older than its writer. */
+    /** A result or an event, whose reader may be older than its writer. */
     OUTPUT
   }
 
-  /** For whom a value is written, or from whom it comes. */
+  /** Which fields and names the reader or writer of a value sees. */
   enum View {
     /** All fields, under their stored names. */
     STORED,
-    /** The same without the fields that responses must not have. */
+    /** Like {@link #STORED}, but without the fields that are hidden from responses. */
     REDACTED,
-    /** A body or a response of the application's routes. */
+    /** A request body or a response of the application's routes. */
     HTTP
   }
 
   /**
-   * The rules of one reading or writing.
+   * The rules for reading or writing one value.
    *
-   * @param version what is newer than this is unknown, as it is to an older server
-   * @param input   the further checks of a new request; null for a value that has already been accepted
+   * @param version types and fields that are newer than this are treated as unknown, as on an older server
+   * @param input the additional checks of a new request; null for a value that has already been accepted
    */
   record Rules(int version, Use use, View view, @Nullable InputCheck input) {
 
@@ -69,10 +69,10 @@ public interface Shape {
 
   void writeValue(JsonGenerator out, Object value, Rules rules) throws IOException;
 
-  /** Reads from the current token, which is not null, to the last one of the value. */
+  /** Reads from the current token, which is not null, to the last token of the value. */
   @Nullable Object readValue(JsonParser in, Rules rules) throws IOException;
 
-  /** What a missing field of this type is; null if the type has no such value. */
+  /** The value of a missing field of this type; null if the type has no empty value. */
   default @Nullable Object empty() {
     return null;
   }
@@ -87,19 +87,19 @@ public interface Shape {
     return isMutable() || newest() > copy.version();
   }
 
-  /** For a value that cannot change, the highest version in which one of its fields is new. */
+  /** For an immutable value, the highest version that added one of its fields. */
   default int newest() {
     return 0;
   }
 
-  /** A value that shares nothing with this one that can change. */
+  /** Returns a copy that shares no mutable part with the value. */
   Object copyValue(Object value, RoundTripCopy copy);
 
   /** Passes each collection or cell in a value, with its shape, unless another collection contains it. */
   default void forEachContainer(Object value, BiConsumer<Shape, Object> action) {
   }
 
-  /** Creates the records of a value again, around the same collections. Throws if a constructor rejects them. */
+  /** Recreates the records of a value around the same collections. Throws if a constructor rejects them. */
   default Object reconstruct(Object value) {
     return value;
   }
@@ -107,7 +107,7 @@ public interface Shape {
   /** The order of keys that are not {@code Comparable}. It depends only on what is stored. */
   int compare(Object one, Object other);
 
-  /** The same with null, which comes first. */
+  /** Like {@link #compare}, with null first. */
   default int compareNullable(@Nullable Object one, @Nullable Object other) {
     return one == null || other == null ? Boolean.compare(one != null, other != null) : compare(one, other);
   }
@@ -136,7 +136,9 @@ public interface Shape {
     return false;
   }
 
-  /** A value in which each {@linkplain #isMutableValue mutable value} is a copy; the argument if it has none. */
+  /**
+   * Returns the value with each {@linkplain #isMutableValue mutable value} copied; the argument itself if it has none.
+   */
   default Object isolate(Object value) {
     return value;
   }

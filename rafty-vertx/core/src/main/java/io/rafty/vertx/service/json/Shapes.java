@@ -26,10 +26,10 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/** Finds the shapes of declared types. A type that cannot be stored is refused here, before any command needs it. */
+/** Finds the shapes of declared types. A type that cannot be stored is rejected here, before any command needs it. */
 public final class Shapes {
 
-  /** Adds generic types, or stores them in another way. */
+  /** Adds support for generic types, or changes how they are stored. */
   public interface Extension {
 
     Extension NONE = (type, field, shapes) -> Optional.empty();
@@ -37,7 +37,7 @@ public final class Shapes {
     /** The shape for a type of that field; empty for the usual shape. */
     Optional<Shape> shapeOf(ParameterizedType type, String field, Shapes shapes);
 
-    /** Called for a class whose fields can be assigned. Throws an {@link IllegalArgumentException} to refuse it. */
+    /** Called for a class whose fields can be assigned. Throws an {@link IllegalArgumentException} to reject it. */
     default void checkMutable(Class<?> type, String field) {
     }
 
@@ -59,7 +59,7 @@ public final class Shapes {
   private final JacksonAnnotations jackson;
   private final Map<Type, Shape> known = new HashMap<>();
   private final Set<String> warnings = new LinkedHashSet<>();
-  /** They need complete shapes, so they wait until the outermost type has been examined. */
+  /** Checks that need complete shapes, and so are deferred until the outermost type has been examined. */
   private final List<Runnable> pendingChecks = new ArrayList<>();
   private int openTypes;
   private int newest;
@@ -67,11 +67,11 @@ public final class Shapes {
   private String currentField = "the state";
   private boolean inKotlinClass;
 
-  /** Knows no shapes yet. */
+  /** Creates an instance with an empty cache of shapes. */
   public Shapes(TypeSettings settings, Extension extension) {
     this.settings = settings;
     this.extension = extension;
-    this.jackson = new JacksonAnnotations(settings.isReplaying(), this::refuseOrWarn);
+    this.jackson = new JacksonAnnotations(settings.isReplaying(), this::rejectOrWarn);
   }
 
   /** The shape of a class of the library, which has no annotations. */
@@ -79,26 +79,26 @@ public final class Shapes {
     return new Shapes(new TypeSettings() { }, Extension.NONE).of(type);
   }
 
-  /** True if the library has a format of its own for the class, which a codec must not replace. */
+  /** True if the library has a built-in format for the class, which a codec must not replace. */
   public static boolean isBuiltIn(Class<?> type) {
     return ScalarShape.of(type).isPresent() || JsonTree.of(type, false).isPresent() || type == Optional.class
       || Stream.of(LISTS, QUEUES, SETS, MAPS).anyMatch(types -> types.contains(type));
   }
 
-  /** A released program must still start. */
-  private void refuseOrWarn(String fault) {
+  /** Only warns for {@code Service.of}, since programs written for earlier releases must still start. */
+  private void rejectOrWarn(String fault) {
     if (!settings.isReplaying()) {
       throw new IllegalArgumentException(fault);
     }
     warnings.add(fault);
   }
 
-  /** What {@code Service.create} would have refused in the types so far. */
+  /** The problems in the types examined so far that {@code Service.create} would have rejected. */
   public Set<String> warnings() {
     return warnings;
   }
 
-  /** The highest version that any type so far has named. */
+  /** The highest {@code Since} version in the types examined so far. */
   public int newest() {
     return newest;
   }
@@ -174,7 +174,7 @@ public final class Shapes {
     } else if (LISTS.contains(raw) || QUEUES.contains(raw)) {
       return new ListShape(of(first), LISTS.contains(raw) ? ArrayList::new : ArrayDeque::new);
     } else if (!SETS.contains(raw) && !MAPS.contains(raw)) {
-      throw unfit(type);
+      throw unsupportedType(type);
     }
     Shape key = of(first);
     return SETS.contains(raw) ? new SetShape(key, order(first, key), raw != Set.class, settings.isReplaying())
@@ -219,14 +219,14 @@ public final class Shapes {
 
   private Shape composite(Type type) {
     Class<?> raw = Generics.raw(type);
-    ClassLayout layout = ClassLayout.of(raw, settings.isReplaying()).orElseThrow(() -> unfit(type));
+    ClassLayout layout = ClassLayout.of(raw, settings.isReplaying()).orElseThrow(() -> unsupportedType(type));
     if (!layout.isImmutable()) {
       extension.checkMutable(raw, currentField);
     }
     jackson.check(raw, layout.properties().stream().map(ClassLayout.Property::field).toList());
     ObjectShape composite = new ObjectShape(layout, settings.removedFields(raw), extension);
     known.put(type, composite);
-    // only the parameters of a constructor have an order that all JVMs keep
+    // only constructor parameters have the same order on all JVMs
     composite.complete(layout.properties().stream()
       .sorted(Comparator.comparing(property -> layout.setsFields() ? storedName(property.field()) : ""))
       .map(property -> part(type, layout, property)).toList());
@@ -256,7 +256,7 @@ public final class Shapes {
       jackson.names(field, storedName(field), layout.parameterAnnotations(property)), shape, since);
   }
 
-  private IllegalArgumentException unfit(Type type) {
+  private IllegalArgumentException unsupportedType(Type type) {
     return new IllegalArgumentException(type.getTypeName() + " cannot be stored" + (openTypes > 1 ? " in "
       + currentField : "") + ": use a record, a Kotlin data class, an enum, a sealed interface, a primitive, String,"
       + " BigDecimal, BigInteger, UUID, URI, a value of java.time, byte[], Buffer, JsonObject, JsonArray, Optional,"

@@ -4,12 +4,14 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import java.io.IOException;
 
-/** A value that has a text. In JSON, only these can be the names in the object of a map. */
+/**
+ * A type whose values can be written as a string. Only such types can be the keys of a map written as a JSON object.
+ */
 interface TextShape extends Shape {
 
   String text(Object value, Rules rules);
 
-  /** Parses a text; the parser only tells its position. */
+  /** Parses a string. The parser is used only for the position in error messages. */
   Object parse(String text, JsonParser in, Rules rules);
 
   @Override

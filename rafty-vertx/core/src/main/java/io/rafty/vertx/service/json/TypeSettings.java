@@ -5,10 +5,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** What a service decides about all its types. The defaults are those of the library's own classes. */
+/** A service's settings for all its types. The defaults apply to the library's own classes. */
 public interface TypeSettings {
 
-  /** How an application writes a class of its own. */
+  /** An application's conversion of a class to and from a string. */
   record TextForm(Function<Object, String> format, Function<String, Object> parser) {
   }
 
@@ -27,7 +27,7 @@ public interface TypeSettings {
     return Optional.empty();
   }
 
-  /** The fields that a class has lost. */
+  /** The fields that have been removed from a class. */
   default List<String> removedFields(Class<?> type) {
     return List.of();
   }

@@ -1,6 +1,6 @@
 package io.rafty.vertx.service.json;
 
-/** A text names a command, subtype, constant or field that this version lacks, or that not all members have yet. */
+/** The JSON names a command, subtype, constant or field that this version lacks, or that not all members have yet. */
 public final class UnknownKindException extends IllegalArgumentException {
 
   private static final int MAX_SHOWN_CHARS = 100;

@@ -2,7 +2,9 @@ package io.rafty.vertx.service.state;
 
 import java.util.function.Supplier;
 
-/** A cell of the state, as handlers see it. Its subclass adds the public interface, which this package cannot name. */
+/**
+ * A cell of the state, as handlers see it. Its subclass adds the public interface, which this package cannot depend on.
+ */
 @SuppressWarnings("NullAway") // a cell may contain null
 public abstract class CellView implements Supplier<Object>, StoredCollection.View {
 

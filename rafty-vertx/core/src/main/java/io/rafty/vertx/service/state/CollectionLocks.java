@@ -12,15 +12,15 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps a handler away from some of the outermost collections of the state, and so from all that they contain. These
- * are named by paths of stored field names, which no rename changes.
+ * Prevents a handler from using certain top-level collections of the state, including everything that they contain. The
+ * collections are identified by paths of stored field names, which are stable across renames.
  */
 public final class CollectionLocks {
 
   private record Outermost(String path, int since, StoredCollection collection) {
   }
 
-  /** A handler may catch it, so {@link #without} has the last word. */
+  /** A handler may catch this exception, so {@link #without} also checks a flag afterwards. */
   private static final class LockedException extends RuntimeException {
 
     private LockedException() {

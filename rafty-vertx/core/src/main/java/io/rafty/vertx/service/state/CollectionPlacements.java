@@ -10,10 +10,13 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 
-/** Finds the places of collections after the writes of one command, which may have moved, shared or removed them. */
+/**
+ * Determines where nested collections are after the writes of one command, which may have moved, shared or removed
+ * them.
+ */
 final class CollectionPlacements {
 
-  /** A place in an element of {@code owner}, after that had been cleared so many times by the command. */
+  /** A location in an element of {@code owner}, after the command had cleared the owner {@code clears} times. */
   record Place(StoredCollection owner, int clears, Object slot) {
   }
 
@@ -23,7 +26,7 @@ final class CollectionPlacements {
   private final Map<StoredCollection, List<Place>> places = new LinkedHashMap<>();
   private final Map<StoredCollection, Integer> clears = new HashMap<>();
 
-  /** Follows the writes. If {@code decoded}, they are those of an entry, and otherwise those of a handler. */
+  /** Follows the writes, which come from a log entry if {@code decoded}, and otherwise from a handler. */
   CollectionPlacements(StateStore store, List<CollectionWrite> writes, boolean decoded) {
     this.store = store;
     this.decoded = decoded;
@@ -108,7 +111,7 @@ final class CollectionPlacements {
     return live;
   }
 
-  /** A collection that was moved into its own element forms a cycle. */
+  /** {@code visited} is needed because a collection that was moved into its own element forms a cycle. */
   private boolean isLive(Place start, Set<StoredCollection> visited) {
     for (Optional<Place> next = Optional.of(start); next.isPresent(); next = placeBefore(next.get().owner)) {
       StoredCollection owner = next.get().owner;

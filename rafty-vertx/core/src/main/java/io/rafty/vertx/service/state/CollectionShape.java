@@ -26,8 +26,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The type of one collection or cell in the state. It is stored as an array: its id, then its elements, or its keys and
- * values in turn. A number instead of the array is the id of a collection that an entry moves.
+ * The type of one collection or cell in the state. It is stored as an array: its id, then its elements, or its
+ * alternating keys and values. A number instead of the array is the id of a collection that an entry moves.
  */
 final class CollectionShape implements Shape {
 
@@ -44,15 +44,15 @@ final class CollectionShape implements Shape {
   /** The keys of a map, or the elements of a set. */
   private final Shape key;
   private final Shape element;
-  /** The same type as {@code Service.of} stores it. */
+  /** The shape of the same type in the format of {@code Service.of}. */
   private final Shape plain;
   /** Null unless it is a map or a set. */
   private final @Nullable KeyOrder order;
-  /** True if Kotlin has declared it, whose usual maps and sets are linked. */
+  /** True if declared in a Kotlin class. Kotlin's default maps and sets keep insertion order. */
   private final boolean ofKotlin;
   /** Whether its keys or elements contain a mutable value; null until the first use, when all shapes are complete. */
   private @Nullable Boolean copiesValues;
-  /** Whether the constructor around this field has last kept its argument. It affects only what a leader logs. */
+  /** Whether the enclosing record's constructor kept its argument last time. It affects only what a leader logs. */
   private boolean keptByConstructor;
 
   /** Creates the shape; {@code parts} are the shapes of the type arguments. */
@@ -113,7 +113,7 @@ final class CollectionShape implements Shape {
     return copiesValues;
   }
 
-  /** An element as it passes between the state and a handler: nothing that can change unnoticed is shared. */
+  /** Copies an element as needed when it passes between the state and a handler, so that no mutable value is shared. */
   @Nullable Object isolatedElement(@Nullable Object value) {
     return value == null || !copiesValues() ? value : element.isolate(value);
   }
@@ -122,7 +122,7 @@ final class CollectionShape implements Shape {
     return value == null || !copiesValues() ? value : key.isolate(value);
   }
 
-  /** A view copies its elements itself, but the immutable collection of a constructor does not. */
+  /** A view copies its elements itself, but an immutable collection that a constructor has created does not. */
   @Override
   public Object isolate(Object value) {
     if (!copiesValues() || value instanceof StoredCollection.View || !isImmutable(value)) {
@@ -161,7 +161,7 @@ final class CollectionShape implements Shape {
     return stored != null && stored.shape.store == store && stored.shape.fits(this) ? stored : null;
   }
 
-  /** True if a constructor may have made this value, so that a snapshot could not name its id. */
+  /** True if a constructor may have made this value, so that a snapshot could not store its id. */
   boolean mayBeConstructorCopy(Object value) {
     return !keptByConstructor && isImmutable(value);
   }
@@ -184,7 +184,7 @@ final class CollectionShape implements Shape {
     };
   }
 
-  /** Creates a collection with the content of a new object of the JDK, or with the value of a cell. */
+  /** Creates a collection with the content of a new JDK collection, or with the value of a cell. */
   @SuppressWarnings("unchecked") // plain has created it
   StoredCollection create(long id, @Nullable Object content) {
     if (kind == Kind.CELL) {

@@ -9,7 +9,10 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Visits the elements of one outermost collection in one transaction, from a position that outlives it. */
+/**
+ * Visits the elements of one top-level collection within one transaction. Its position can be stored, and resumed in a
+ * later transaction.
+ */
 public final class CollectionTraversal {
 
   /** A view whose elements a migration can visit. */
@@ -79,7 +82,7 @@ public final class CollectionTraversal {
     return following() != null;
   }
 
-  /** Passes the next element. Throws if the action makes another element be visited twice, or never. */
+  /** Passes the next element to the action. Throws if the action's writes could repeat or skip another element. */
   public void visitNext(Consumer<@Nullable Object> action) {
     Object current = Objects.requireNonNull(following());
     position = current;

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
  * One change of a collection.
  *
  * @param key the key in a map or set; the index in a sequence, or the {@code BitSet} of several
- * @param old what undoes the change: the previous value or {@link #ABSENT}, or all previous content
+ * @param old the data needed to undo the change: the previous value or {@link #ABSENT}, or all previous content
  */
 record CollectionWrite(Operation operation, StoredCollection target, Object key, @Nullable Object value,
                        @Nullable Object old)

@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * A set or map gets a copy of each new element or key that contains a collection or a cell. If the handler could
- * change an element within the tree, the order would break, and its write could not be undone.
+ * Copies each new set element or map key that contains a collection or a cell. If a handler could modify an element
+ * that is already in the tree, the order would break, and the write could not be undone.
  */
 final class ElementCopies {
 
@@ -27,7 +27,7 @@ final class ElementCopies {
     this.store = store;
   }
 
-  /** The key or element that the tree of that collection may keep. */
+  /** Returns the key itself if the collection's tree can safely keep it, and otherwise a copy. */
   Object safeKey(CollectionShape shape, Object key) {
     if (shape.order().compare(key, key) != 0) {
       throw new UnstorableException(shape.field() + " got an element that could never be found again: its compareTo"

@@ -41,7 +41,7 @@ final class ListView extends AbstractList<Object> implements RandomAccess, Store
     return stored.shape.isolatedElement(element);
   }
 
-  /** A sort sets every element, and only those that it has moved belong into the log. */
+  /** Ignores a write of the same element: a sort sets every element, but only moved elements need to be logged. */
   @Override
   public Object set(int index, Object element) {
     stored.requireWritable();
@@ -99,7 +99,7 @@ final class ListView extends AbstractList<Object> implements RandomAccess, Store
       .filter(index -> isSame(element, stored.get(index))).findFirst().orElse(-1);
   }
 
-  /** An array equals only itself, so a handler could not find the copy that it has read. */
+  /** Compares mutable values by content. Arrays use identity, so a handler could not find the copy that it has read. */
   private boolean isSame(Object wanted, Object element) {
     return Objects.equals(wanted, element) || (stored.shape.copiesValues() && wanted != null && element != null
       && wanted.getClass() == element.getClass() && stored.shape.element().compare(wanted, element) == 0);

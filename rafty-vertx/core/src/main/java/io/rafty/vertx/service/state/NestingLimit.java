@@ -9,8 +9,8 @@ final class NestingLimit {
   }
 
   /**
-   * Notes that a collection has a new place in the state. If {@code checked}, throws if it is too deep there. Only then
-   * is its exact height needed.
+   * Updates the heights after a collection has been placed in the state. If {@code checked}, throws if it is nested too
+   * deeply. The exact height is computed only if the upper bound exceeds the limit.
    */
   static void placed(StoredCollection collection, boolean checked) {
     int depth = 0;

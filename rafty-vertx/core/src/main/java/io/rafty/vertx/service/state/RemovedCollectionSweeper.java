@@ -32,7 +32,7 @@ final class RemovedCollectionSweeper {
     }
   }
 
-  /** Visits at most so many elements. */
+  /** Visits at most {@code steps} elements. */
   void sweep(int steps) {
     for (int step = 0; step < steps && !pending.isEmpty(); step++) {
       Elements next = pending.element();

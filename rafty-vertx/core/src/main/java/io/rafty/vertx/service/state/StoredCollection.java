@@ -9,11 +9,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The content of a map, set, list, queue or cell in the state, and its place in the tree of collections. Handlers see
- * it through a view that implements the interface of the JDK.
+ * it through a view that implements the JDK interface.
  */
 abstract sealed class StoredCollection permits StoredMap, StoredSequence {
 
-  /** The id of a collection that no entry has named yet, such as that of a field which older data lacks. */
+  /** The id of a collection that no entry has assigned an id yet, such as that of a field which older data lacks. */
   static final long NO_ID = 0;
 
   /** A view of a collection. */
@@ -24,19 +24,19 @@ abstract sealed class StoredCollection permits StoredMap, StoredSequence {
   }
 
   final CollectionShape shape;
-  /** The same on all servers, and never used again. */
+  /** The same on all servers, and never reused. */
   final long id;
   /** The collection with the element that contains this collection; null for the root, and once it is removed. */
   @Nullable StoredCollection owner;
   /** The key of that element if the owner is a map, and otherwise the element itself. */
   @Nullable Object slot;
-  /** The {@link #epoch} of the owner when it got this collection. */
+  /** The {@link #epoch} of the owner when this collection was attached to it. */
   int ownerEpoch;
   /** Counts how often this collection was cleared, which removes all nested collections without visiting them. */
   int epoch;
   /** An upper bound of the levels of collections within this collection. */
   int height;
-  /** The last snapshot that needs nothing more of this collection. */
+  /** The number of the last snapshot that has finished with this collection. */
   int doneInSnapshot;
   /** True while a handler runs that must not use this collection. */
   boolean locked;
@@ -47,7 +47,7 @@ abstract sealed class StoredCollection permits StoredMap, StoredSequence {
     this.doneInSnapshot = shape.store().snapshotNumber();
   }
 
-  /** True if the collection is part of the state. During a handler: if it was when the handler began. */
+  /** True if the collection is part of the state. While a handler runs, true if it was when the handler began. */
   final boolean isLive() {
     StoredCollection current = this;
     for (StoredCollection next = owner; next != null && current.ownerEpoch == next.epoch; next = next.owner) {
@@ -74,7 +74,7 @@ abstract sealed class StoredCollection permits StoredMap, StoredSequence {
     slot = newSlot;
   }
 
-  /** Passes each element that is not null, after its slot. */
+  /** Passes the slot and value of each non-null element. */
   abstract void forEachElement(BiConsumer<Object, Object> action);
 
   /** The elements. The collection must not change any more. */
@@ -94,7 +94,7 @@ abstract sealed class StoredCollection permits StoredMap, StoredSequence {
 
   abstract void undo(CollectionWrite write);
 
-  /** The content as it is now, whatever is written later. */
+  /** Returns a view of the current content that later writes do not affect. */
   abstract Frozen freeze();
 
   /** The content of a collection when a snapshot began. */

@@ -36,7 +36,7 @@ final class StoredMap extends StoredCollection {
     return old;
   }
 
-  /** A write that is never undone, and moves no collection, needs neither a record nor the previous value. */
+  /** A put that is never undone and moves no collection, and so needs neither an undo record nor the previous value. */
   void putForGood(Object key, @Nullable Object value) {
     saveForSnapshot(key);
     entries.put(key, value);
@@ -47,7 +47,7 @@ final class StoredMap extends StoredCollection {
     return remove(key, () -> entries.remove(key));
   }
 
-  /** The same for an iterator, which must remove the key itself to stay valid. */
+  /** Removes a key for an iterator, which must perform the removal itself to stay valid. */
   @Nullable Object remove(Object key, Runnable removal) {
     Map.Entry<Object, @Nullable Object> old = entries.floorEntry(Objects.requireNonNull(key));
     if (old == null || shape.order().compare(old.getKey(), key) != 0) {
@@ -74,7 +74,7 @@ final class StoredMap extends StoredCollection {
       store.record(write);
       change.run();
     } catch (StackOverflowError | OutOfMemoryError interruption) {
-      // no call here: the stack may be full
+      // no method call here: the stack may be exhausted
       store.interrupted = this;
       throw interruption;
     }

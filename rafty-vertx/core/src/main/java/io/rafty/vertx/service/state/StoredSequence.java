@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The content of a list, a queue or a cell, in a ring buffer. Once a write has been recorded, it calls no method until
- * it is complete, so that not even a full stack can interrupt it.
+ * it is complete, so that not even a stack overflow can interrupt it.
  */
 final class StoredSequence extends StoredCollection {
 
@@ -75,7 +75,7 @@ final class StoredSequence extends StoredCollection {
   void deleteAll(BitSet indexes) {
     Objects.checkFromToIndex(0, indexes.length(), size);
     int count = indexes.cardinality();
-    // at an end, to remove an element moves no others
+    // removing an element at either end moves no other elements
     if (count <= 2 || indexes.nextSetBit(0) == size - count || indexes.length() == count) {
       int removed = 0;
       boolean fromFront = indexes.length() == count;

@@ -10,7 +10,7 @@ public final class UnstorableException extends IllegalArgumentException {
     super(message);
   }
 
-  /** The same failure if it says enough, and otherwise a failure that names the field. */
+  /** Returns the failure itself if it is descriptive enough, and otherwise a failure that names the field. */
   static RuntimeException naming(String field, RuntimeException failure) {
     if (failure instanceof UnstorableException || failure instanceof UnknownKindException
       || failure instanceof CommandFailedException) {

@@ -25,7 +25,7 @@ import java.util.TreeSet;
  */
 final class WriteEncoder implements CollectionWriter {
 
-  /** It claims to have an order. */
+  /** Its spliterator reports an order, which is meaningless for one element. */
   private static final Class<?> SINGLETON = Collections.singleton(0).getClass();
 
   private final StateStore store;
@@ -51,7 +51,7 @@ final class WriteEncoder implements CollectionWriter {
     }
   }
 
-  /** Only the last write of a key or a cell counts, and none before its collection is cleared. */
+  /** Keeps only the last write of each key or cell, and drops writes that precede a clear of their collection. */
   private List<CollectionWrite> withoutOverwritten() {
     Map<StoredCollection, Set<Object>> keys = new HashMap<>();
     Set<StoredCollection> cleared = new HashSet<>();
