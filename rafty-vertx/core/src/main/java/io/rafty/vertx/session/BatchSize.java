@@ -1,12 +1,13 @@
 package io.rafty.vertx.session;
 
 /**
- * How many commands the next batch may have. Its results stay in memory until it ends, and their size is not known
- * before. So batches grow only as far as they were tried, and shrink to what their last results have left room for.
+ * Adapts the number of commands per batch. A batch's results stay in memory until it ends, and their size is not known
+ * in advance. The limit therefore grows gradually from sizes that were tried, and shrinks if the last results were
+ * large.
  */
 final class BatchSize {
 
-  /** The results of so many commands fit into a heap of 256 MiB, if each has half a megabyte. */
+  /** This many results of half a megabyte each fit into a heap of 256 MiB. */
   private static final int INITIAL_COMMANDS = 16;
   private static final int GROWTH_FACTOR = 4;
   private static final int MAX_COMMANDS = 1024;
@@ -27,10 +28,10 @@ final class BatchSize {
     return room;
   }
 
-  /** A batch of so many entries has ended, with so many bytes of results. */
+  /** Adjusts the limit after a batch has ended. */
   void ended(int entries, long resultBytes) {
     long tried = Math.max(commands, (long) entries * GROWTH_FACTOR);
-    // half of the room is left for results that are larger than the last ones
+    // leave half of the room for results that are larger than in the last batch
     long fitting = room / 2 / Math.max(1, resultBytes / entries);
     commands = (int) Math.max(1, Math.min(MAX_COMMANDS, Math.min(tried, fitting)));
   }

@@ -11,9 +11,9 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Keeps commands that cannot be decoded out of the log. The first entry of a term names the state machines for which
- * its leader does so. From that entry, every server knows whether a command that it cannot decode is garbage, or comes
- * from a newer version. A later entry of the same kind names the versions that all members have reached.
+ * Keeps undecodable commands out of the log. The first entry of each term lists the state machines whose commands its
+ * leader validates. From that entry, every server knows whether a command that it cannot decode is garbage, or comes
+ * from a newer version. Later entries of the same type record the versions that all members have reached.
  */
 public final class CommandCheck {
 
@@ -23,7 +23,7 @@ public final class CommandCheck {
 
   private final Machines machines;
   private final Supplier<SessionTable> sessions;
-  /** The state machines that name a codec. */
+  /** The state machines that provide a command codec. */
   private final List<String> checked;
   private final EnvelopeHead head = new EnvelopeHead();
   private long openedTerm;
@@ -44,26 +44,26 @@ public final class CommandCheck {
     return checked.isEmpty() ? Buffer.buffer() : names.toBuffer();
   }
 
-  /** The data for an entry which says that all members have these versions, by name. Older releases ignore that. */
+  /** The data for an entry which says that all members have these versions, by name. Older releases ignore it. */
   public Buffer versionsReachedData(JsonObject versions) {
     return read(firstEntryData()).put(REACHED, versions).toBuffer();
   }
 
-  /** The first entry of a term is being applied, or another one without a command. */
+  /** Called when the first entry of a term, or any other entry without a command, is applied. */
   public void onEntryWithoutCommand(LogEntry first) {
     openedTerm = first.term();
     openedIndex = first.index();
-    JsonObject said = read(first.data());
-    JsonArray byLeader = said.getValue(CHECKED) instanceof JsonArray names ? names : new JsonArray();
+    JsonObject entryData = read(first.data());
+    JsonArray byLeader = entryData.getValue(CHECKED) instanceof JsonArray names ? names : new JsonArray();
     machines.names().forEach(name -> machines.get(name).checked(byLeader.contains(name)));
-    if (said.getValue(REACHED) instanceof JsonObject versions) {
+    if (entryData.getValue(REACHED) instanceof JsonObject versions) {
       machines.reach(versions);
     }
   }
 
-  static JsonObject read(Buffer opening) {
+  static JsonObject read(Buffer data) {
     try {
-      return opening.length() > 0 && opening.toJsonValue() instanceof JsonObject json ? json : new JsonObject();
+      return data.length() > 0 && data.toJsonValue() instanceof JsonObject json ? json : new JsonObject();
     } catch (DecodeException e) {
       return new JsonObject();
     }
@@ -74,7 +74,7 @@ public final class CommandCheck {
     return openedTerm == term;
   }
 
-  /** The answer that keeps an envelope out of the log, because its command cannot be decoded; empty if it can. */
+  /** Returns the failure response for an envelope whose command cannot be decoded; empty if it can be logged. */
   public Optional<Answer> refusal(Envelope envelope) {
     Optional<CommandFailedException> why = checked.isEmpty() || !machines.has(envelope.machine()) ? Optional.empty()
       : machines.get(envelope.machine()).check(envelope.command());
@@ -82,7 +82,7 @@ public final class CommandCheck {
       : Optional.of(earlierAnswer(envelope.toBuffer()).orElse(Answer.failed(why.get())));
   }
 
-  /** The answer to a command that a leader with a newer version may have applied already. Changes no session. */
+  /** Returns the stored response if a leader with a newer version has already applied the command. Read-only. */
   private Optional<Answer> earlierAnswer(Buffer data) {
     if (head.of(data).kind() == Envelope.PLAIN || (head.kind() == Envelope.NUMBERED && head.since() >= openedIndex)) {
       return Optional.empty();

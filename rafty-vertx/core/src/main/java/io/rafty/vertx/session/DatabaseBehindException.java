@@ -1,6 +1,6 @@
 package io.rafty.vertx.session;
 
-/** A database lacks what it had synced, and the newest snapshot relies on. */
+/** A state machine's database has lost entries that it had synced, and on which the newest snapshot relies. */
 public final class DatabaseBehindException extends IllegalStateException {
 
   DatabaseBehindException(String message) {

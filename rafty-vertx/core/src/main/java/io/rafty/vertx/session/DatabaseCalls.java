@@ -13,12 +13,12 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * The open calls of a database, which is replaced or closed only when none uses it any more. A native database that is
- * closed under a query crashes the process.
+ * Tracks the pending calls to a state machine's database, so that it is restored or closed only when no call is using
+ * it. Closing a native database during a query crashes the process.
  */
 final class DatabaseCalls {
 
-  /** Calls complete on any thread, so the node's thread looks for those that have: when at least so many are noted. */
+  /** Calls complete on any thread, so the node's thread prunes completed calls once the list has at least this size. */
   private static final int MIN_CALLS_TO_PRUNE = 16;
 
   private final DiskStateMachine database;
@@ -66,7 +66,7 @@ final class DatabaseCalls {
     });
   }
 
-  /** Snapshot stores may answer on any thread, so this may be called on any. The next restore follows it. */
+  /** May be called on any thread, since snapshot stores may complete on any. Runs after all pending calls. */
   Future<Void> restore(long index, ChunkSource chunks) {
     Promise<Void> done = Promise.promise();
     onContext.accept(() -> call("restore()", () -> afterAllCalls("restore()", () -> database.restore(index, chunks)))

@@ -11,12 +11,13 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 
 /**
- * A leader's batch of transactions: turns commands into entries with their outcomes, each on the writes of those before
- * it. It must begin when all earlier entries are applied, and must be closed in the same turn.
+ * A leader's batch of transactions. It turns commands into entries that carry their outcomes, and each command sees the
+ * writes of the commands before it. The batch must begin when all earlier entries are applied, and must be closed in
+ * the same event loop task.
  */
 public final class EvaluationBatch implements AutoCloseable {
 
-  /** An entry for the log, and the exception of its handler. With a rejection, the entry must not be used. */
+  /** An entry for the log, and the exception from its handler, if any. After a rejection, do not use the entry. */
   public record Evaluated(Envelope entry, Optional<Evaluation.Bug> bug, Optional<RejectedException> rejection) {
   }
 
@@ -56,14 +57,16 @@ public final class EvaluationBatch implements AutoCloseable {
   /** Evaluates a command, as the entry at {@code index}. No handler runs for a duplicate. */
   public Evaluated command(Envelope command, long index) {
     MachineSlot slot = sessions.machines().get(command.machine());
-    // a server that is too old for the reached version fails at the entry, as it does at any other
+    // a server that is too old for the reached version fails when it applies this entry, like any other entry
     if (!slot.acceptsVersion() || isDuplicate(command)) {
       return new Evaluated(entry(command, 0, Optional.empty(), NO_WRITES), Optional.empty(), Optional.empty());
     }
     return evaluate(command, Optional.of(command.command()), index);
   }
 
-  /** Predicts the decision of the session table, without changing it. A wrong prediction only makes entries void. */
+  /**
+   * Predicts the decision of the session table, without changing it. A wrong prediction only turns entries into no-ops.
+   */
   private boolean isDuplicate(Envelope command) {
     if (command.isPlain()) {
       return false;
@@ -94,7 +97,7 @@ public final class EvaluationBatch implements AutoCloseable {
     return command.replacedBy(sessions.machines().get(command.machine()).entryWriter(), bytes);
   }
 
-  /** Undoes all evaluations: queries, snapshots and a lost election never see uncommitted writes. */
+  /** Undoes all evaluations, so that uncommitted writes never reach a query or snapshot, or survive a lost election. */
   @Override
   public void close() {
     predecessors.keySet().forEach(slot -> slot.transactions().discardEvaluations());

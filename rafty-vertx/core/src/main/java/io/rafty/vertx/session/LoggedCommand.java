@@ -7,11 +7,11 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The parts of a command entry, for people.
+ * The parts of a command entry, decoded for display.
  *
- * @param time    the cluster's time, in milliseconds
- * @param machine empty for the state machine without a name
- * @param parts   the command. For a transaction, its writes, and its result or refusal
+ * @param time the cluster's time, in milliseconds
+ * @param machine empty for the unnamed state machine
+ * @param parts the command or, for a transaction, its writes and its result or refusal
  */
 public record LoggedCommand(long time, String machine, Map<String, Buffer> parts) {
 

@@ -14,14 +14,16 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Consecutive entries for one {@link BatchStateMachine}. The sessions decide on each entry in turn, as they do for
- * single commands, so that nothing depends on where a batch ends. An answer without bytes stands in for each answer
- * until the state machine has given it. A result for which the batch has no room counts in the checksum, but is not
- * kept: one that ended the process would do so on every server, and again after each restart.
+ * Consecutive entries for one {@link BatchStateMachine}. The session table processes each entry in turn, as it does for
+ * single commands, so that nothing depends on where a batch ends. An empty placeholder stands in for each response
+ * until the state machine provides it.
+ *
+ * <p>A result that exceeds the batch's memory limit is included in the checksum, but not kept. Otherwise it could
+ * exhaust the heap on every server, and again after each restart.
  */
 public final class MachineBatch {
 
-  /** Results of up to so many bytes are always kept: the number of commands limits them. */
+  /** Results up to this size are always kept, since the number of commands bounds their total. */
   private static final int SMALL_RESULT_BYTES = 1024;
 
   private final MachineSlot slot;
@@ -29,7 +31,7 @@ public final class MachineBatch {
   private final OutcomeTracker outcomes;
   private final BatchSize size;
   private final List<Item> items = new ArrayList<>();
-  /** One for each entry. Entries that repeat a command or are skipped have one, too, but no item. */
+  /** One response per entry. Duplicate and skipped entries have a response too, but no item. */
   private final List<Answer> answers = new ArrayList<>();
   private long resultBytes;
   private long keptBytes;
@@ -41,14 +43,14 @@ public final class MachineBatch {
     this.size = size;
   }
 
-  /** Adds a command for the state machine, and returns the stand-in for its answer. */
+  /** Adds a command for the state machine, and returns the placeholder for its response. */
   Answer add(long index, long clusterMillis, Buffer command) {
     Item item = new Item(index, clusterMillis, command);
     items.add(item);
     return item.standIn;
   }
 
-  /** Passes the answer to {@code keeper} later, if {@code answer} is the stand-in of the last command. */
+  /** If {@code answer} is the placeholder of the last command, passes the real response to {@code keeper} later. */
   void whenAnswered(Answer answer, Consumer<Answer> keeper) {
     if (answer.length() == 0) {
       items.get(items.size() - 1).keeper = keeper;
@@ -84,7 +86,7 @@ public final class MachineBatch {
     return items.get(items.size() - 1).index;
   }
 
-  /** After the success, on the node's thread: stores the answers, and returns one for each entry. */
+  /** Stores the responses, and returns one per entry. Called on the node's thread after the batch has succeeded. */
   public List<Answer> finish() {
     IdentityHashMap<Answer, Answer> given = new IdentityHashMap<>(items.size());
     for (Item item : items) {

@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * Keeps servers apart that disagree on whether a state machine is that of {@code Service.create}. A new server names
- * such state machines after its application, and each leader in the first entry of its term.
+ * Detects servers that disagree on whether a state machine uses {@code Service.create}. A joining server lists such
+ * state machines after its application name, and each leader lists them in the first entry of its term.
  */
 public final class MachineKindCheck {
 
@@ -24,13 +24,16 @@ public final class MachineKindCheck {
     this.machines = machines;
   }
 
-  /** The text with which a server of that application introduces itself. */
+  /** The application name that this server sends when it joins, followed by that list. */
   String introduction(String application) {
     return application + machines.transactional().keySet().stream().map(name -> SEPARATOR + name)
       .collect(Collectors.joining());
   }
 
-  /** Whether a new server may join. A rolling deploy may add a named state machine, until that is in use. */
+  /**
+   * Whether a new server may join. A rolling deployment may add a named state machine, as long as that is not in use
+   * yet.
+   */
   boolean accepts(String application, String introduction) {
     List<String> parts = List.of(introduction.split(SEPARATOR, -1));
     List<String> theirs = parts.subList(1, parts.size());
@@ -39,7 +42,7 @@ public final class MachineKindCheck {
         || (!name.isEmpty() && machines.isTransactional(name) && machines.get(name).lastTransaction() == 0));
   }
 
-  /** The names of the state machines that are services of either kind. */
+  /** The names of the state machines that were created with {@code Service.create} or {@code Service.of}. */
   public List<String> services() {
     return machines.names().stream()
       .filter(name -> machines.isTransactional(name) || machines.named(name) instanceof ReplayingService).toList();
@@ -48,21 +51,21 @@ public final class MachineKindCheck {
   /**
    * Compares the kinds of some services with the first entry of a term.
    *
-   * @return those that the leader of that term did not have
-   * @throws WrongKindException if it had one of the other kind
+   * @return the services that the leader of that term did not have
+   * @throws WrongKindException if the leader had one of the services, but of the other kind
    */
   public List<String> check(List<String> names, LogEntry first) {
-    JsonObject said = CommandCheck.read(first.type() == EntryType.NO_OP ? first.data() : Buffer.buffer());
-    List<String> known = names.stream().filter(name -> lists(said, CommandCheck.CHECKED, name)).toList();
+    JsonObject entryData = CommandCheck.read(first.type() == EntryType.NO_OP ? first.data() : Buffer.buffer());
+    List<String> known = names.stream().filter(name -> lists(entryData, CommandCheck.CHECKED, name)).toList();
     for (String name : known) {
-      if (lists(said, CommandCheck.TRANSACTIONAL, name) != machines.isTransactional(name)) {
+      if (lists(entryData, CommandCheck.TRANSACTIONAL, name) != machines.isTransactional(name)) {
         throw machines.get(name).wrongKind();
       }
     }
     return names.stream().filter(name -> !known.contains(name)).toList();
   }
 
-  private static boolean lists(JsonObject said, String field, String name) {
-    return said.getValue(field) instanceof JsonArray names && names.contains(name);
+  private static boolean lists(JsonObject entryData, String field, String name) {
+    return entryData.getValue(field) instanceof JsonArray names && names.contains(name);
   }
 }

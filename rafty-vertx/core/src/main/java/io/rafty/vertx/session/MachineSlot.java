@@ -18,7 +18,7 @@ import java.util.OptionalLong;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** One state machine of a node, and how far it has come. */
+/** One of a node's state machines, and its progress through the log. */
 final class MachineSlot {
 
   private final String name;
@@ -30,25 +30,25 @@ final class MachineSlot {
   private final Envelope.Writer entryWriter;
   /** Empty unless the state machine has a database. */
   private final Optional<DatabaseCalls> database;
-  /** The last entry that it had applied before the node started; 0 unless it stores its state itself. */
+  /** The last entry that the state machine had applied before the node started; 0 unless it stores its own state. */
   private long startedWith;
   /** The last command that may have changed its state. */
   private long lastChange;
-  /** The last command to which it has given a result since the node started. */
+  /** The last command for which it has returned a result since the node started. */
   private long lastResult;
   /** The last entry whose writes it has applied. */
   private long lastTransaction;
-  /** Whether the leader of the current entries has decoded each of its commands before the log. */
+  /** Whether the leader of the current entries decoded each command before logging it. */
   private boolean checked;
-  /** The last entry in the snapshot that was last restored with a state for it; 0 if there was none. */
+  /** The index of the last restored snapshot that contained a state for this state machine; 0 if there was none. */
   private long restoredAt;
-  /** True if it has the state of a life before a repair, to which no command must be applied. */
+  /** True if the state dates from before a repair, so that no command must be applied to it. */
   private boolean stale;
-  /** True from the beginning of a restore until its success. */
-  private boolean torn;
+  /** True from the beginning of a restore until it succeeds. */
+  private boolean restoreIncomplete;
   /** The version that all members have reached. */
   private int reached;
-  /** Why the state machine has not accepted that version, and must get no more commands. */
+  /** Why the state machine rejected that version. If present, no more commands must be applied. */
   private Optional<IllegalStateException> objection = Optional.empty();
 
   MachineSlot(String name, StateMachine machine, Consumer<Runnable> onContext) {
@@ -71,12 +71,12 @@ final class MachineSlot {
     return machine;
   }
 
-  /** Calls a method that uses the state. Throws nothing. */
+  /** Calls a method that uses the state. Never throws. */
   <T> Future<T> call(String method, Supplier<Future<T>> call) {
     return database.isPresent() ? database.get().call(method, call) : Guard.call(method, call);
   }
 
-  /** Applies one command. May throw, because a guarded call would cost an object for each command. */
+  /** Applies one command. May throw, because a guarded call would allocate an object per command. */
   Future<Buffer> apply(long index, long clusterMillis, Buffer command) {
     requireVersion();
     return database.isEmpty() ? machine.apply(index, clusterMillis, command)
@@ -105,7 +105,9 @@ final class MachineSlot {
     return lastTransaction;
   }
 
-  /** Applies the writes of a transaction. The leader has applied them on trial, so a failure is this version's. */
+  /**
+   * Applies a transaction's writes. They worked on the leader, so a failure means that this version cannot store them.
+   */
   void applyWrites(long index, long clusterMillis, byte[] writes) {
     try {
       transactions().applyWrites(clusterMillis, writes);
@@ -121,7 +123,10 @@ final class MachineSlot {
     return objection.filter(OutdatedException.class::isInstance);
   }
 
-  /** True if the snapshot or the applied log has a command. A database has an index even without any. */
+  /**
+   * True if the snapshot or the applied log has a command. A database's index is no proof, since it can have one
+   * without any command.
+   */
   boolean hasChanged() {
     return lastChange > 0 || lastTransaction > 0;
   }
@@ -147,7 +152,7 @@ final class MachineSlot {
       : new IllegalStateException("versionReached(" + all + ") of " + describe() + " has failed: " + thrown, thrown));
   }
 
-  /** Called before each command, at which the failure is then reported. */
+  /** Called before each command, so that a version failure is reported at that command. */
   void requireVersion() {
     if (objection.isPresent()) {
       throw objection.get();
@@ -166,7 +171,9 @@ final class MachineSlot {
     return database.map(DatabaseCalls::close).orElseGet(Future::succeededFuture);
   }
 
-  /** A command as the state machine gets it: one that it keeps must not keep the whole run in memory. */
+  /**
+   * Returns a command's bytes. They are copied unless only borrowed, so that they do not keep the whole run in memory.
+   */
   Buffer handed(ArrayBackedBuffer run, int from, int to) {
     return borrows ? run.slice(run.start() + from, run.start() + to) : run.copy(run.start() + from, run.start() + to);
   }
@@ -179,10 +186,10 @@ final class MachineSlot {
     startedWith = index;
   }
 
-  /** The last entry that may be in a state which outlives restarts; 0 if there is none. */
+  /** The last entry that may be included in a persistent state; 0 if there is none. */
   long stored() {
     long index = startedWith > 0 || database.isPresent() ? Math.max(startedWith, lastChange) : 0;
-    if (torn && index > 0) {
+    if (restoreIncomplete && index > 0) {
       throw new IllegalStateException("the restore of " + describe() + " has failed: start the server again");
     }
     return index;
@@ -198,12 +205,16 @@ final class MachineSlot {
     checked = false;
   }
 
-  /** True if it has got commands since that snapshot was restored, which has no state for it. */
+  /**
+   * True if commands have been applied since the restore of that snapshot, which has no state for this state machine.
+   */
   boolean hasOutgrown(long snapshot) {
     return restoredAt != snapshot && lastChange > snapshot;
   }
 
-  /** After a restore: the log would now be applied to a state that contains it. */
+  /**
+   * Called after a restore. Throws if the old state remains, since log entries would be applied to it a second time.
+   */
   void requireReplaced() {
     if (stale) {
       throw new IllegalStateException("the leader's snapshot has no state for " + describe() + ", so its old state"
@@ -212,7 +223,7 @@ final class MachineSlot {
     }
   }
 
-  /** A command was applied before the node started. */
+  /** Records a command that was applied before the node started. */
   void hadApplied(long index) {
     lastChange = index;
   }
@@ -232,14 +243,15 @@ final class MachineSlot {
 
   /** Why the codec cannot decode a command; empty if it can, or if there is none. */
   Optional<CommandFailedException> check(Buffer command) {
-    // errors too: a codec may allocate by a length in the input, and the command would go on to the next leader
+    // catch Errors too: a codec may allocate by a length in the input, and the command would be retried on the next
+    // leader
     return Guard.pass(decode, command).map(thrown -> thrown instanceof CommandFailedException refusal ? refusal
       : new CommandFailedException("the command cannot be read: " + thrown));
   }
 
   /**
-   * Throws if a refusal would make this server differ from the others: the leader has decoded the command, but this
-   * server cannot. A command that the codec decodes may still have a part that is unreadable on all servers.
+   * Throws if rejecting a command would make this server diverge: the leader decoded the command, but this server
+   * cannot. If the codec decodes the command, the rejection stands, since a part may be unreadable on all servers.
    */
   void confirmRefusal(Buffer command, CommandFailedException why) {
     if (checked && why.isUnreadable() && (codec.isEmpty() || check(command).isPresent())) {
@@ -265,7 +277,7 @@ final class MachineSlot {
     }
   }
 
-  /** Adopts what a restored snapshot tells. */
+  /** Adopts the attributes of a restored snapshot. */
   void restored(SnapshotAttributes attributes) {
     lastChange = attributes.get(SnapshotAttributes.LAST_CHANGE + name).orElse(attributes.index());
     checked = attributes.get(SnapshotAttributes.CHECKED + name).isPresent();
@@ -289,8 +301,9 @@ final class MachineSlot {
   }
 
   /**
-   * Restores the state, unless the state machine stores it itself and has every change that the snapshot has. That
-   * holds only at the start: a leader's snapshot brings the leader's checksum, so it must bring its state, too.
+   * Restores the state, unless the state machine stores its own state and already has every change in the snapshot.
+   * That shortcut applies only at startup: a snapshot from the leader carries the leader's checksum, so its state must
+   * be restored too.
    */
   Future<Void> restore(SnapshotAttributes attributes, ChunkSource state, boolean atStart) {
     OptionalLong synced = attributes.get(SnapshotAttributes.SYNCED + name);
@@ -306,10 +319,10 @@ final class MachineSlot {
     if (synced.isPresent() || current) {
       return Future.succeededFuture();
     }
-    torn = true;
+    restoreIncomplete = true;
     return database.map(calls -> calls.restore(attributes.index(), state))
       .orElseGet(() -> call("restore()", () -> machine.restore(attributes.index(), state))).map(done -> {
-        torn = false;
+        restoreIncomplete = false;
         stale = false;
         return null;
       });

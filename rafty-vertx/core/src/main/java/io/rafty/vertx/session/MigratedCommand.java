@@ -4,16 +4,16 @@ import io.vertx.core.buffer.Buffer;
 import java.util.Optional;
 
 /**
- * A command of release af37554 in a migrated log, with what that release decided about it. Its rules for sessions were
- * different, and each server is migrated alone, from a snapshot of its own. Applying these commands leaves exactly the
- * sessions that a migrated snapshot has, so that all servers decide alike afterwards.
+ * A command of release af37554 in a migrated log, together with that release's decision on it. That release had
+ * different session rules, and each server is migrated independently, from its own snapshot. Applying these commands
+ * leaves exactly the sessions that a migrated snapshot has, so that all servers decide alike afterwards.
  *
- * <p>It travels in a plain envelope for a state machine whose name no application can use. So no client can send one,
- * and a release that does not know it stops at it, instead of going on with another state. The envelope holds a byte of
- * flags, the id and expiry of a key if there is one, and the command.
+ * <p>The command is stored in a plain envelope, for a state machine name that no application can use. No client can
+ * therefore send such a command, and a release that does not know it stops there instead of diverging. The envelope
+ * holds a byte of flags, the id and expiry of a key if there is one, and the command.
  *
- * @param key     the idempotency key that the command has used up, or has found expired
- * @param command the command for the state machine without a name; empty if it was not applied
+ * @param key the idempotency key that the command has used up, or has found expired
+ * @param command the command for the unnamed state machine; empty if it was not applied
  */
 public record MigratedCommand(Optional<Key> key, Optional<Buffer> command) {
 
@@ -32,7 +32,7 @@ public record MigratedCommand(Optional<Key> key, Optional<Buffer> command) {
   public record Key(SessionId id, long expires) {
   }
 
-  /** An envelope that stores the cluster time, and reaches no state machine. Released versions know no other such. */
+  /** An envelope that only stores the cluster time. It is the only such envelope that released versions understand. */
   public static Envelope onlyTime() {
     return new Envelope.Writer(MACHINE).plain(Buffer.buffer(new byte[1]));
   }

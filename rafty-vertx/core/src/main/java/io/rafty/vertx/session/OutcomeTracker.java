@@ -4,8 +4,8 @@ import io.rafty.vertx.divergence.RunningChecksum;
 import java.util.Optional;
 
 /**
- * Keeps track of the outcomes that the state machines give. Repeated answers do not count, because servers forget them
- * at different times.
+ * Records the outcomes of commands in the running checksum. Responses to duplicates are not included, because servers
+ * forget them at different times.
  */
 final class OutcomeTracker {
 
@@ -42,7 +42,7 @@ final class OutcomeTracker {
     }
   }
 
-  /** The state machine had applied a command before the node started. */
+  /** Records a command that the state machine had applied before the node started. */
   void unknown(MachineSlot slot, long index) {
     slot.hadApplied(index);
     checksum.unknown(index);

@@ -7,7 +7,7 @@ public final class OutdatedException extends IllegalStateException {
     super(message, cause);
   }
 
-  /** Whether a failure is such an exception, or wraps one. */
+  /** Whether a failure is an {@code OutdatedException}, or is directly caused by one. */
   public static boolean causes(Throwable failure) {
     return failure instanceof OutdatedException || failure.getCause() instanceof OutdatedException;
   }

@@ -8,27 +8,29 @@ import java.util.Map;
 import java.util.OptionalLong;
 
 /**
- * Numbers that a snapshot has beside sessions and states. Each has a name, of which {@link TableSnapshot} stores a
- * hash. A release ignores those that it does not know.
+ * Named numbers that a snapshot stores in addition to sessions and states. {@link TableSnapshot} stores a hash of each
+ * name. A release ignores attributes that it does not know.
  *
  * @param index the last entry in the snapshot
  */
 record SnapshotAttributes(long index, Map<Long, Long> byKey) {
 
-  /** With the name of a state machine: the last command that may have changed its state. */
+  /** Prefix for a state machine's name: the last command that may have changed its state. */
   static final String LAST_CHANGE = "last change/";
-  /** With the name of a state machine: 1 if the leader of that time has decoded its commands before the log. */
+  /** Prefix for a state machine's name: 1 if the leader at that time decoded its commands before logging them. */
   static final String CHECKED = "checked/";
-  /** With the name of a state machine: its state is not in the snapshot, but durable in its database up to there. */
+  /**
+   * Prefix for a state machine's name: the state is not in the snapshot, but durable in its database up to this index.
+   */
   static final String SYNCED = "synced/";
 
-  /** With the name of a state machine: the version that all members have reached, unless that is 0. */
+  /** Prefix for a state machine's name: the version that all members have reached, unless that is 0. */
   static final String REACHED = "reached/";
 
-  /** With the name of a state machine: the last {@link TransactionEntry} that took effect, unless there is none. */
+  /** Prefix for a state machine's name: the last {@link TransactionEntry} that took effect, if any. */
   static final String LAST_TRANSACTION = "last transaction/";
 
-  /** With the index of an entry: the state will pass over it, by a decision that is committed up to this entry. */
+  /** Prefix for an entry's index: that entry will be skipped, by a decision that is committed up to this index. */
   static final String SKIPS = "skips/";
 
   private static final String ORIGIN = "origin";
@@ -53,7 +55,7 @@ record SnapshotAttributes(long index, Map<Long, Long> byKey) {
     return value == null ? OptionalLong.empty() : OptionalLong.of(value);
   }
 
-  /** The names of a sum depend on the versions that have added it up, so that no other version continues it. */
+  /** A checksum's attribute names include the versions that computed it, so that no other version continues it. */
   private static String ofVersions(String name, long versions) {
     return versions == 0 ? name : name + "/" + versions;
   }
@@ -67,7 +69,7 @@ record SnapshotAttributes(long index, Map<Long, Long> byKey) {
     }
   }
 
-  /** The sum of these versions; one that begins after the snapshot if there is none. */
+  /** Returns the checksum of these versions, or a new checksum that starts after the snapshot if there is none. */
   RunningChecksum.Saved checksum(long versions) {
     OptionalLong origin = get(ofVersions(ORIGIN, versions));
     OptionalLong sum = get(ofVersions(SUM, versions));

@@ -9,7 +9,7 @@ import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
-/** The instances of state machines that nodes of this process have used. It keeps none of them alive. */
+/** Tracks the state machine instances that nodes in this process have used. It holds only weak references. */
 public final class UsedInstances {
 
   /** How an instance was used before. */
@@ -18,7 +18,7 @@ public final class UsedInstances {
     NONE,
     /** By a node that has ended. */
     EARLIER,
-    /** By a node that runs. */
+    /** By a running node. */
     NOW
   }
 
@@ -48,7 +48,7 @@ public final class UsedInstances {
     }
   }
 
-  /** Goes by identity: two states that are equal are still two. */
+  /** Compares by identity, since two equal state machines are still different instances. */
   private static final class Key extends WeakReference<StateMachine> {
 
     private final int hash;
