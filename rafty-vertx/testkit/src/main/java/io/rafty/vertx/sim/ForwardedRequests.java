@@ -16,7 +16,7 @@ import io.vertx.core.Future;
 /** Passes all requests between servers to one method, for peers and endpoints that treat them alike. */
 public interface ForwardedRequests extends RaftRequests {
 
-  /** Carries out a request of any kind. */
+  /** Executes a request of any kind. */
   <Q, A> Future<A> call(PeerRequest<Q, A> kind, Q request);
 
   @Override

@@ -17,7 +17,7 @@ import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.function.BiFunction;
 
-/** A kind of request between servers, and the method that answers it. */
+/** A kind of request between servers, and the method that handles it. */
 public record PeerRequest<Q, A>(MessageKind<Q> asking, MessageKind<A> answering,
                                 BiFunction<RaftRequests, Q, Future<A>> method) {
 
@@ -40,8 +40,8 @@ public record PeerRequest<Q, A>(MessageKind<Q> asking, MessageKind<A> answering,
   }
 
   /**
-   * Delivers the bytes of a request. Throws {@link io.rafty.vertx.http.MalformedMessageException} if they are no such
-   * request.
+   * Delivers the bytes of a request. Throws {@link io.rafty.vertx.http.MalformedMessageException} if they are not a
+   * request of this kind.
    */
   public Future<A> ask(RaftRequests receiver, Buffer bytes) {
     return method.apply(receiver, WireCodec.decode(asking, bytes));

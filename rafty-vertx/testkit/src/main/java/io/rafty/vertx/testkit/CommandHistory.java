@@ -10,7 +10,10 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** The commands that were applied in a run, with the first answers. Later ones of that version must be the same. */
+/**
+ * Records the commands that were applied in a run, with the first response to each. Every later response from the same
+ * version must be identical.
+ */
 final class CommandHistory {
 
   private record Applied(Command command, MachineResponse response, String server, int version, String origin) {
@@ -36,12 +39,12 @@ final class CommandHistory {
     return new Command(index, clusterMillis, reached, labelled.getOrDefault(plain, plain));
   }
 
-  /** Takes a server's answers; {@code origin} says how that server came by its state. */
+  /** Records and compares a server's responses; {@code origin} describes how that server obtained its state. */
   void applied(List<CommandInProgress> batch, String server, int version, String origin) {
     batch.forEach(each -> applied(new Applied(each.command(), each.response(), server, version, origin)));
   }
 
-  /** Another version may give another result, but must refuse the same commands. */
+  /** Another version may return a different result, but must reject the same commands. */
   private void applied(Applied now) {
     Applied any = applied.computeIfAbsent(now.command.index(), index -> now);
     Applied same = byVersion.computeIfAbsent(new Key(now.command.index(), now.version), key -> now);
@@ -58,7 +61,7 @@ final class CommandHistory {
     }
   }
 
-  /** The handler of a transactional service has accepted a command. */
+  /** Records that the handler of a transactional service has accepted a command. */
   void accepted(String machine) {
     withTransactions.add(machine);
   }
@@ -69,12 +72,12 @@ final class CommandHistory {
       .anyMatch(each -> each.command.input().machine().equals(machine) && !each.response.refused());
   }
 
-  /** A database has promised to keep all entries up to that one. */
+  /** Records that a database has synced all entries up to {@code index}. */
   void synced(MachineUnderTest machine, long index) {
     synced.put(machine.server() + "/" + machine.name(), index);
   }
 
-  /** Holds a database that has been opened to its last promise. */
+  /** Checks that a reopened database still has everything that it had synced. */
   void opened(MachineUnderTest machine, long index) {
     long promised = synced.getOrDefault(machine.server() + "/" + machine.name(), 0L);
     if (index < promised) {
@@ -85,12 +88,12 @@ final class CommandHistory {
     }
   }
 
-  /** A server has got the state after that entry from a snapshot or from its folder. */
+  /** Records that a server has loaded the state after that entry, from a snapshot or from its folder. */
   void resumedAt(long index) {
     resumptions.add(0, index);
   }
 
-  /** Those entries, the latest first. */
+  /** The indexes passed to {@link #resumedAt}, latest first. */
   List<Long> resumptions() {
     return List.copyOf(resumptions);
   }

@@ -7,16 +7,16 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** A command while one state machine applies it, and the outcome that it is given. */
+/** A command that a state machine is applying, and the outcome that the state machine reports. */
 final class CommandInProgress implements CommandBatch.Command {
 
-  /** The moments within a batch at which the state machine calls the kit, and so stands still. */
+  /** The points within a batch at which the state machine calls the test kit, and so is paused. */
   enum Call { INDEX, OUTCOME }
 
   private final Command command;
   private final Buffer bytes;
   private final Consumer<Call> watcher;
-  private Optional<MachineResponse> answer = Optional.empty();
+  private Optional<MachineResponse> response = Optional.empty();
   private Optional<CommandFailedException> refusal = Optional.empty();
 
   CommandInProgress(Command command, Consumer<Call> watcher) {
@@ -30,11 +30,11 @@ final class CommandInProgress implements CommandBatch.Command {
   }
 
   boolean hasOutcome() {
-    return answer.isPresent();
+    return response.isPresent();
   }
 
   MachineResponse response() {
-    return answer.orElseThrow();
+    return response.orElseThrow();
   }
 
   /** The state machine's own exception, which tells the node whether the command was unreadable. */
@@ -61,13 +61,13 @@ final class CommandInProgress implements CommandBatch.Command {
   @Override
   public void succeed(@Nullable Buffer result) {
     watcher.accept(Call.OUTCOME);
-    answer = Optional.of(MachineResponse.of(result));
+    response = Optional.of(MachineResponse.of(result));
     refusal = Optional.empty();
   }
 
   @Override
   public void refuse(CommandFailedException why) {
-    answer =
+    response =
       Optional.of(MachineResponse.refusal(why.getMessage() + (why.code().isEmpty() ? "" : " (" + why.code() + ")")));
     refusal = Optional.of(why);
   }

@@ -10,8 +10,8 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Function;
 
 /**
- * Lets consumers send requests to their cluster. Simulated time stands still during a call, so the simulation takes
- * over at its first request, and then looks for its end, and for further requests, once a millisecond.
+ * Lets consumers send requests to their cluster. Simulated time is paused during a call, so the simulation resumes at
+ * the consumer's first request. It then polls every millisecond for further requests and for the end of the call.
  */
 final class ConsumerRequests {
 
@@ -19,7 +19,7 @@ final class ConsumerRequests {
 
   private final Simulation simulation;
   private final Queue<Runnable> requests = new ConcurrentLinkedQueue<>();
-  /** For each open call, completes when it has ended or has sent a request. */
+  /** For each pending call, completes when the call has ended or has sent a request. */
   private final Queue<Promise<Void>> open = new ConcurrentLinkedQueue<>();
 
   ConsumerRequests(Simulation simulation) {
@@ -53,7 +53,7 @@ final class ConsumerRequests {
 
   private void poll(MachineUnderTest machine, SimEnv env, Future<Void> ended, Promise<Void> result) {
     simulation.world().after(POLL_MICROS, () -> env.run(() -> {
-      // the handlers that are waiting on the real event loop come first, so that a seed always gives the same run
+      // run the handlers that are queued on the real event loop first, so that a seed always gives the same run
       simulation.watching(() -> machine.get("a consumer", own -> true));
       while (!requests.isEmpty()) {
         requests.remove().run();

@@ -3,7 +3,7 @@ package io.rafty.vertx.testkit;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** A mistake of the application, on its way to a {@link StateMachineError}. */
+/** A bug found in the application. It is converted to a {@link StateMachineError} before it reaches the test. */
 final class DetectedBug extends RuntimeException {
 
   private static final long serialVersionUID = 1L;

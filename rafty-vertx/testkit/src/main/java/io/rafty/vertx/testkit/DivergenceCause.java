@@ -1,6 +1,6 @@
 package io.rafty.vertx.testkit;
 
-/** Why replicas differ, as an experiment of {@link ReplayExperiments} shows it. */
+/** Why replicas differ, as determined by {@link ReplayExperiments}. */
 enum DivergenceCause {
 
   NOT_DETERMINISTIC("the state machine is not deterministic",

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
 
-/** Turns a finding into the failure of a test: what is wrong, why, what led to it, and how to see it again. */
+/** Turns a {@link DetectedBug} into a test failure: the symptom, the cause, recent events, and how to reproduce it. */
 record FailureReport(MachineHost host, World world, CommandHistory history, String replay) {
 
   private static final int MAX_HISTORY_LINES = 10;

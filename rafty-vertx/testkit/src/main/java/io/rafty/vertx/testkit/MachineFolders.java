@@ -13,7 +13,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The real folders of state machines. */
+/** File operations on the real folders of the state machines under test. */
 final class MachineFolders {
 
   private static final int MAX_ATTEMPTS = 1000;
@@ -24,7 +24,7 @@ final class MachineFolders {
   private MachineFolders() {
   }
 
-  /** Copies a folder as it is at one moment: again, if a database has changed it in the background meanwhile. */
+  /** Makes a consistent copy of a folder, retrying if a database changes it in the background. */
   static void copy(Path from, Path to) throws IOException {
     for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
       try {

@@ -25,8 +25,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * The real world in which the application's state machines run: Vert.x, and folders. The simulation waits for each
- * call while its own time stands still, so a run does not depend on the threads that a state machine uses.
+ * Provides the real Vert.x instance and folders for the application's state machines. The simulation pauses its clock
+ * and waits for each call, so a run does not depend on the threads that a state machine uses.
  */
 final class MachineHost implements AutoCloseable {
 
@@ -39,7 +39,7 @@ final class MachineHost implements AutoCloseable {
   private final Path folders;
   private final Vertx vertx;
   private final Set<StateMachine> used = Collections.newSetFromMap(new IdentityHashMap<>());
-  /** Replays use it, since it knows all commands. */
+  /** The factory of the latest version. Replays use it, since it knows all commands. */
   private Function<TestServer, StateMachines> newest;
   private int replays;
   private boolean stuck;
@@ -94,12 +94,12 @@ final class MachineHost implements AutoCloseable {
     newest = factory;
   }
 
-  /** An id that no instance has had. */
+  /** Returns an unused id for a replay instance. */
   String nextReplay() {
     return REPLAY + ++replays;
   }
 
-  /** The same for an instance of the code before any upgrade. */
+  /** Returns an unused id for a replay instance that runs the code from before any upgrade. */
   String nextOldReplay() {
     return "old-" + nextReplay();
   }
@@ -134,7 +134,7 @@ final class MachineHost implements AutoCloseable {
       + " TestOptions.setCallTimeout.");
   }
 
-  /** True once a call has not ended: it may hold the event loop, so nothing should wait for that any more. */
+  /** True once a call has timed out. It may be blocking the event loop, so nothing should wait for that loop again. */
   boolean stuck() {
     return stuck;
   }

@@ -44,7 +44,7 @@ final class MachineInstances implements AutoCloseable {
     }
   }
 
-  /** Ends the process as {@code kill -9} does: resources are released, but what that writes to the folder is lost. */
+  /** Ends the process as {@code kill -9} does: resources are released, but anything written while closing is lost. */
   void crash() {
     keepImage();
     crashToImage();
@@ -64,7 +64,7 @@ final class MachineInstances implements AutoCloseable {
     }
   }
 
-  /** Ends the process as if that had happened when the last image was made. */
+  /** Simulates a crash at the time of the last {@link #keepImage}. */
   void crashToImage() {
     try {
       close();

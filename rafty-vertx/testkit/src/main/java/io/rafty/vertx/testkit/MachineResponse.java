@@ -4,9 +4,9 @@ import io.vertx.core.buffer.Buffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a state machine has said.
+ * A state machine's response to a command or query.
  *
- * @param bytes the result, or the message of a refusal
+ * @param bytes the result, or the message of a rejection
  */
 record MachineResponse(boolean refused, Buffer bytes) {
 
@@ -18,7 +18,7 @@ record MachineResponse(boolean refused, Buffer bytes) {
     return new MachineResponse(true, Buffer.buffer(String.valueOf(message)));
   }
 
-  /** Two lines, one for each answer, that show the place where they begin to differ. */
+  /** Formats both responses, one per line, around the first byte at which they differ. */
   String beside(String who, MachineResponse other, String whoElse) {
     int at = 0;
     while (at < Math.min(bytes.length(), other.bytes.length()) && bytes.getByte(at) == other.bytes.getByte(at)) {

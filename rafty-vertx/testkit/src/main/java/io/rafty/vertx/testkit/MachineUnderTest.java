@@ -27,7 +27,8 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /**
- * One state machine of the application. Each call waits for its end; a failure that is a bug is a {@link DetectedBug}.
+ * Calls one of the application's state machines synchronously. Failures that indicate a bug are thrown as
+ * {@link DetectedBug}.
  */
 final class MachineUnderTest {
 
@@ -74,7 +75,7 @@ final class MachineUnderTest {
     return end.result();
   }
 
-  /** The same for a method that returns no Future. */
+  /** Like {@link #call}, for a method that returns no Future. */
   <T> T get(String method, Function<StateMachine, T> call) {
     return call(method, own -> Future.succeededFuture(call.apply(own)));
   }
@@ -100,14 +101,14 @@ final class MachineUnderTest {
     return machine instanceof DiskStateMachine;
   }
 
-  /** Begins its life as a node does, and returns the last entry that it has already. */
+  /** Opens the state machine as a node does, and returns the last entry that it has already applied. */
   long open() {
     long index = call(isOnDisk() ? "open()" : "lastApplied()", StateMachine::lastApplied);
     open = true;
     return index;
   }
 
-  /** Tells it the version that all members have reached, unless it knows that. */
+  /** Reports the version that all members have reached, if it has changed. */
   void reach(int version) {
     if (version != reached) {
       reached = version;
@@ -126,7 +127,7 @@ final class MachineUnderTest {
     return call("sync()", own -> ((DiskStateMachine) own).sync());
   }
 
-  /** Releases its database, once: as the node does or, for an {@code AutoCloseable}, as the application would. */
+  /** Closes the database once, as the node does or, for an {@code AutoCloseable}, as the application would. */
   void close() {
     if (closed) {
       return;
@@ -147,7 +148,7 @@ final class MachineUnderTest {
     return apply(commands, call -> { });
   }
 
-  /** The same; {@code watcher} runs on the state machine's thread whenever that calls the batch. */
+  /** Applies commands, and runs {@code watcher} on the state machine's thread whenever it calls into the batch. */
   List<CommandInProgress> apply(List<Command> commands, Consumer<CommandInProgress.Call> watcher) {
     reach(commands.get(0).reached());
     List<CommandInProgress> all = commands.stream().map(command -> new CommandInProgress(command, watcher)).toList();
@@ -212,7 +213,7 @@ final class MachineUnderTest {
     return all;
   }
 
-  /** Restores a snapshot from chunks of random sizes, which have nothing to do with those that were written. */
+  /** Restores a snapshot from chunks of random sizes, unrelated to the chunks that were written. */
   void restore(long index, Buffer snapshot, RandomGenerator random) {
     int size = 1 + random.nextInt(1 + snapshot.length()) / (1 + random.nextInt(8)) + snapshot.length() / 64;
     int[] read = {0};
@@ -231,10 +232,10 @@ final class MachineUnderTest {
     }
   }
 
-  /** Looks at the state. No snapshot may be open. */
+  /** Captures the observable state. No snapshot may be open. */
   ObservedState state(List<Input> queries) {
     Map<String, MachineResponse> views = new LinkedHashMap<>();
-    // the snapshot of a transactional service shows all, and its queries may read a clock
+    // the snapshot of a transactional service shows the whole state, and its queries may read a clock
     queries.stream().filter(query -> query.machine().equals(name) && !isTransactional())
       .forEach(query -> views.put("the result of the query " + query, answer(query)));
     OptionalLong digest = call("stateDigest()", StateMachine::stateDigest);

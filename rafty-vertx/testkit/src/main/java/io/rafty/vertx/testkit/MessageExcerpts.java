@@ -4,7 +4,7 @@ import io.rafty.vertx.Printable;
 import io.vertx.core.buffer.Buffer;
 import java.util.HexFormat;
 
-/** The application's bytes and objects, short enough for one line of a message. */
+/** Shortens the application's bytes and objects to fit on one line of a message. */
 final class MessageExcerpts {
 
   private static final int MAX_LENGTH = 160;

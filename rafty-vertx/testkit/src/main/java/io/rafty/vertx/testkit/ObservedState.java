@@ -5,17 +5,17 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * All that can be seen of a state from outside.
+ * The externally observable state of a state machine.
  *
- * @param version that of the state machine: digests and snapshots of different versions are not compared
- * @param views   answers by what was asked, the most telling first: queries, then the digest or the snapshot
+ * @param version the state machine's version: digests and snapshots of different versions are not compared
+ * @param views responses by description, most informative first: queries, then the digest or the snapshot
  */
 record ObservedState(int version, Map<String, MachineResponse> views) {
 
   static final String DIGEST = "stateDigest()";
   static final String SNAPSHOT = "the bytes of the snapshot";
 
-  /** The first view that differs, in words that can follow "differ in". */
+  /** Describes the first view that differs, as a phrase that can follow "differ in". */
   Optional<String> difference(String who, ObservedState other, String whoElse) {
     for (Map.Entry<String, MachineResponse> view : views.entrySet()) {
       if (version != other.version && (view.getKey().equals(DIGEST) || view.getKey().equals(SNAPSHOT))) {

@@ -14,7 +14,7 @@ final class RandomRun {
 
   private static final int COMMANDS_PER_FAULT = 12;
   private static final int COMMANDS_PER_SKIP = 25;
-  /** A skip has 2 to the power of so many milliseconds: from a second to a year. */
+  /** The binary logarithm of a time skip in milliseconds. Skips range from a second to a year. */
   private static final double MIN_SKIP_LOG2_MILLIS = 10;
   private static final double MAX_SKIP_LOG2_MILLIS = 35;
   private static final Network.Weather STORM = new Network.Weather(0.05, 0, 200, 8000, 0.01);
@@ -38,8 +38,8 @@ final class RandomRun {
     simulation.reportHandlerFailures();
     simulation.start();
     List<String> names = simulation.servers().get(0).machines().stream().map(each -> each.machine().name()).toList();
-    commands.forEach(command -> exists(command, names));
-    queries.forEach(query -> exists(query, names));
+    commands.forEach(command -> requireMachine(command, names));
+    queries.forEach(query -> requireMachine(query, names));
     for (int sent = 0; sent < commands.size(); sent++) {
       Input command = commands.get(sent);
       upgrade(2.0 * sent / commands.size() - 0.5);
@@ -50,17 +50,17 @@ final class RandomRun {
         fault();
       }
       simulation.act(() -> send(command, queries));
-      // bursts, so that commands meet in batches
-      pass(random.nextBoolean() ? 0 : random.nextInt(20));
+      // bursts, so that batches have several commands
+      runFor(random.nextBoolean() ? 0 : random.nextInt(20));
     }
     upgrade(1);
     repair();
-    pass(simulation.host().options().getRaftOptions().getMaxElectionTimeout());
+    runFor(simulation.host().options().getRaftOptions().getMaxElectionTimeout());
     simulation.compare();
     commands.stream().map(Input::machine).distinct().forEach(name -> simulation.act(() -> probe(name, queries)));
   }
 
-  /** Upgrades servers until that share of them has the new version. */
+  /** Upgrades servers until that fraction of them has the new version. */
   private void upgrade(double share) {
     List<SimulatedServer> servers = simulation.servers();
     while (upgrade.isPresent() && upgraded < Math.min(1, share) * servers.size()) {
@@ -73,7 +73,7 @@ final class RandomRun {
     }
   }
 
-  private static void exists(Input input, List<String> names) {
+  private static void requireMachine(Input input, List<String> names) {
     if (!names.contains(input.machine())) {
       throw new IllegalArgumentException("there is no state machine '" + input.machine() + "'; the factory has named "
         + names.subList(1, names.size()));
@@ -86,7 +86,7 @@ final class RandomRun {
     server.node().machine(command.machine()).request(command.bytes().copy())
       .onFailure(cause -> lastFailure = Optional.of(cause));
     if (!queries.isEmpty() && random.nextInt(4) == 0) {
-      // on one server only: a query that changes the state makes it differ
+      // on one server only, so that a query that changes the state makes the replicas differ
       Input query = any(queries);
       server.node().machine(query.machine()).readLocal(query.bytes().copy());
     }
@@ -99,8 +99,8 @@ final class RandomRun {
       case 3 -> repair();
       case 4 -> simulation.act(() -> any(running()).node().snapshot().onSuccess(SnapshotStore.Reader::close));
       case 5 -> simulation.network().weather(STORM);
-      // time for things to expire, now and then much of it
-      case 6 -> pass(random.nextInt(random.nextInt(8) == 0 ? 60_000 : 2000));
+      // let time pass so that data can expire, occasionally a long time
+      case 6 -> runFor(random.nextInt(random.nextInt(8) == 0 ? 60_000 : 2000));
       default -> {
         simulation.act(() -> running().forEach(SimulatedServer::crash));
         repair();
@@ -108,7 +108,7 @@ final class RandomRun {
     }
   }
 
-  /** Crashes or isolates a server, often the leader. A majority remains, so that commands leave that server behind. */
+  /** Crashes or isolates a server, often the leader. A quorum remains, so that server falls behind. */
   private void disable(boolean crash) {
     int majority = Quorum.majority(simulation.servers().size());
     if (available().size() <= majority) {
@@ -153,7 +153,7 @@ final class RandomRun {
     });
   }
 
-  private void pass(long millis) {
+  private void runFor(long millis) {
     simulation.runUntil(() -> false, millis);
   }
 

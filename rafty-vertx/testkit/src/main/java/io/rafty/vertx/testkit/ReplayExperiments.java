@@ -13,9 +13,9 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
 /**
- * Experiments outside the cluster, with the commands that one state machine got in a run. A first instance applies them
- * all. Each further instance departs from that in one respect, so a difference shows its cause. A position is a number
- * of applied commands.
+ * Replays the commands that one state machine received in a run, outside the cluster. A reference instance applies them
+ * all. Each further instance varies one condition, so that a difference reveals its cause. A position, or cut, is a
+ * number of applied commands.
  */
 final class ReplayExperiments {
 
@@ -34,7 +34,7 @@ final class ReplayExperiments {
   private final List<Command> commands;
   private final List<Input> queries;
   private final RandomGenerator random;
-  private final List<MachineResponse> answers = new ArrayList<>();
+  private final List<MachineResponse> responses = new ArrayList<>();
   private final Map<Integer, ObservedState> states = new HashMap<>();
   private final Map<Integer, Buffer> snapshots = new HashMap<>();
   private boolean batchesWithFiles;
@@ -46,19 +46,19 @@ final class ReplayExperiments {
     this.random = random;
   }
 
-  /** Looks for a mistake that the cluster has not met, with a snapshot and a crash at a random position. */
+  /** Looks for a bug that the cluster run did not trigger, using a snapshot and a crash at a random position. */
   Optional<String> probe() {
     if (commands.isEmpty()) {
       return Optional.empty();
     }
     List<Integer> cuts = List.of(1 + random.nextInt(commands.size()));
-    // few looks at the state are enough to see a difference, but not to name the first command that shows it
+    // a few inspections are enough to detect a difference, but not to find the first command that shows it
     return run(cuts, QUICK_INSPECTIONS).map(rough -> thoroughly(cuts).orElse(rough));
   }
 
-  /** Looks for a command that {@code Service.of} has refused after its handler had changed the state. */
+  /** Looks for a command that {@code Service.of} has rejected after its handler had changed the state. */
   Optional<String> refusalThatChanges() {
-    return commands.isEmpty() ? Optional.empty() : with(machine -> {
+    return commands.isEmpty() ? Optional.empty() : withNewInstance(machine -> {
       int stride = 1 + commands.size() / MAX_INSPECTIONS;
       for (int at = 0; machine.isReplayingService() && at < commands.size(); at++) {
         Command command = commands.get(at);
@@ -66,7 +66,7 @@ final class ReplayExperiments {
           apply(machine, at);
           continue;
         }
-        // what is due at the time of the command may change the state in any case
+        // timers that are due at the time of the command may change the state anyway
         machine.apply(List.of(new Command(command.index(), command.clusterMillis(), command.reached(),
           Input.of(machine.name(), Buffer.buffer("{}")))));
         Optional<MachineResponse> before = machine.serviceState();
@@ -88,14 +88,14 @@ final class ReplayExperiments {
     List<Integer> cuts = Stream.concat(resumptions.stream().map(this::position), Stream.of(commands.size() / 2))
       .filter(cut -> cut > 0).distinct().limit(MAX_CUTS).toList();
     return thoroughly(cuts).or(() -> {
-      // hundreds of replays follow, so each has only a few looks at the state
+      // hundreds of replays follow, so each inspects the state only a few times
       states.keySet().removeIf(at -> !cuts.contains(at) && at < commands.size());
       return cuts.stream().filter(snapshots::containsKey).map(this::overOtherStates).flatMap(Optional::stream)
         .findFirst();
     });
   }
 
-  /** Only some old states have something that the snapshot lacks. */
+  /** Restores over several old states, since only some of them have data that the snapshot lacks. */
   private Optional<String> overOtherStates(int cut) {
     return Stream.iterate(1, before -> before < cut, before -> before + 1 + cut / MAX_OLD_STATES)
       .map(before -> overOldState(before, cut)).flatMap(Optional::stream).findFirst();
@@ -107,15 +107,18 @@ final class ReplayExperiments {
         + "; a second one restored it after " + before + " commands of its own", difference));
   }
 
-  /** Two instances may agree by chance, and a clock may tick late: neither must pass for a fault of the snapshot. */
+  /**
+   * Repeats the replay, since instances may agree by chance or a clock may tick late, and the snapshot must not be
+   * blamed for that.
+   */
   private Optional<String> thoroughly(List<Integer> cuts) {
     Optional<String> found = run(cuts, MAX_INSPECTIONS);
     int repetitions = Math.min(MAX_REPETITIONS, 1 + MAX_REPEATED_COMMANDS / commands.size());
     return Stream.generate(this::repeated).limit(repetitions).flatMap(Optional::stream).findFirst().or(() -> found);
   }
 
-  private Optional<String> run(List<Integer> cuts, int looks) {
-    record(cuts, 1 + commands.size() / looks);
+  private Optional<String> run(List<Integer> cuts, int inspections) {
+    record(cuts, 1 + commands.size() / inspections);
     Optional<String> found = repeated().or(this::batched);
     for (int i = 0; found.isEmpty() && i < cuts.size(); i++) {
       int cut = cuts.get(i);
@@ -125,11 +128,11 @@ final class ReplayExperiments {
   }
 
   private void record(List<Integer> cuts, int stride) {
-    answers.clear();
+    responses.clear();
     states.clear();
-    with(machine -> {
+    withNewInstance(machine -> {
       for (int at = 1; at <= commands.size(); at++) {
-        answers.add(apply(machine, at - 1));
+        responses.add(apply(machine, at - 1));
         if (at % stride == 0 || at == commands.size() || cuts.contains(at)) {
           states.put(at, machine.state(queries));
         }
@@ -143,13 +146,13 @@ final class ReplayExperiments {
   }
 
   private Optional<String> repeated() {
-    return with(machine -> follow(machine, 0))
+    return withNewInstance(machine -> follow(machine, 0))
       .map(difference -> DivergenceCause.NOT_DETERMINISTIC.shownBy("Two new instances got the same commands",
         difference));
   }
 
   private Optional<String> batched() {
-    return with(machine -> {
+    return withNewInstance(machine -> {
       Optional<String> difference = Optional.empty();
       int from = machine.takesBatches() ? 0 : commands.size();
       while (difference.isEmpty() && from < commands.size()) {
@@ -183,7 +186,7 @@ final class ReplayExperiments {
   }
 
   private Optional<String> restored(Buffer snapshot, int before, int cut) {
-    return with(machine -> {
+    return withNewInstance(machine -> {
       apply(machine, 0, before);
       machine.restore(index(cut), snapshot, random);
       return follow(machine, cut);
@@ -191,7 +194,7 @@ final class ReplayExperiments {
   }
 
   private Buffer readLate(int cut) {
-    return with(machine -> {
+    return withNewInstance(machine -> {
       apply(machine, 0, cut);
       ChunkSource chunks = machine.beginSnapshot().orElseThrow(() -> DetectedBug.of("On " + machine.server()
         + ", snapshot() is empty at entry " + index(cut) + ", where another instance has given a snapshot."));
@@ -221,8 +224,9 @@ final class ReplayExperiments {
   }
 
   /**
-   * Crashes in the middle of a batch, which must have a command that changes something: when the state machine last
-   * asks for an index, as it does before a second transaction, and when it gives the last outcome.
+   * Crashes in the middle of a batch, which must have a command that changes the state. It crashes at two points: when
+   * the state machine last asks for an index, as it does before a second transaction, and when it reports the last
+   * outcome.
    */
   private Optional<String> crashedWithin(int cut) {
     int from = cut - 1;
@@ -263,9 +267,9 @@ final class ReplayExperiments {
     }
   }
 
-  /** Applies the commands after a position, until the instance differs from the first one. */
+  /** Applies the commands after a position, until the instance differs from the reference instance. */
   private Optional<String> follow(MachineUnderTest machine, int from) {
-    Optional<String> difference = look(machine, from);
+    Optional<String> difference = compareState(machine, from);
     for (int at = from; difference.isEmpty() && at < commands.size(); at++) {
       difference = step(machine, at, at + 1);
     }
@@ -276,16 +280,16 @@ final class ReplayExperiments {
   private Optional<String> step(MachineUnderTest machine, int from, int to) {
     int at = from;
     for (CommandInProgress applied : machine.apply(commands.subList(from, to))) {
-      MachineResponse first = answers.get(at++);
+      MachineResponse first = responses.get(at++);
       if (!first.equals(applied.response())) {
         return Optional.of("They differ in the result of " + applied.command()
           + first.beside(FIRST, applied.response(), SECOND));
       }
     }
-    return look(machine, to);
+    return compareState(machine, to);
   }
 
-  private Optional<String> look(MachineUnderTest machine, int at) {
+  private Optional<String> compareState(MachineUnderTest machine, int at) {
     return Optional.ofNullable(states.get(at))
       .flatMap(first -> first.difference(FIRST, machine.state(queries), SECOND))
       .map(view -> "After " + commands.get(at - 1) + ", they differ in " + view);
@@ -301,7 +305,7 @@ final class ReplayExperiments {
     return machine.apply(commands.subList(at, at + 1)).get(0).response();
   }
 
-  private <T> T with(Function<MachineUnderTest, T> experiment) {
+  private <T> T withNewInstance(Function<MachineUnderTest, T> experiment) {
     try (MachineInstances instance = host.create(host.nextReplay())) {
       MachineUnderTest machine = own(instance);
       machine.open();

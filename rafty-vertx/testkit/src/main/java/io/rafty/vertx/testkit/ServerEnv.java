@@ -24,7 +24,7 @@ final class ServerEnv extends SimEnv {
     return simulation.skipped();
   }
 
-  /** Not for a state machine, which runs on another thread while the node's waits for it. */
+  /** False for a state machine, which runs on another thread while the node's thread waits for it. */
   @Override
   public boolean inContext() {
     return simulation.isStepping() && super.inContext();

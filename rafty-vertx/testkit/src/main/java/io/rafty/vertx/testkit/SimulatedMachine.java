@@ -19,13 +19,13 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /**
- * What a simulated node has in place of the application's state machine. It passes every call on, records the results,
- * and gives them to the node after a delay that only the seed determines.
+ * The proxy that a simulated node uses in place of the application's state machine. It forwards every call, records the
+ * result, and returns it to the node after a delay that depends only on the seed.
  */
 sealed class SimulatedMachine implements StateMachine permits SimulatedBatchMachine, SimulatedService {
 
   static final int CALL_MICROS = 300;
-  /** Long enough for commands to come between two chunks. */
+  /** Long enough for commands to be applied between two chunks. */
   private static final int CHUNK_MICROS = 30_000;
 
   private final Simulation simulation;
@@ -46,7 +46,9 @@ sealed class SimulatedMachine implements StateMachine permits SimulatedBatchMach
     this.random = random;
   }
 
-  /** One of the same kind as the application's, since the node treats the kinds differently. */
+  /**
+   * Creates a proxy of the same kind as the application's state machine, since the node treats the kinds differently.
+   */
   static SimulatedMachine create(Simulation simulation, SimEnv env, MachineUnderTest machine, RandomGenerator random) {
     if (machine.isTransactional()) {
       return new SimulatedService(simulation, env, machine, random);
@@ -66,7 +68,7 @@ sealed class SimulatedMachine implements StateMachine permits SimulatedBatchMach
     return machine;
   }
 
-  /** How it came by its state, in words that can follow the name of its server. */
+  /** How the state machine obtained its state, as a phrase that can follow the name of its server. */
   String origin() {
     return origin;
   }
@@ -137,7 +139,7 @@ sealed class SimulatedMachine implements StateMachine permits SimulatedBatchMach
     return alarm;
   }
 
-  /** The alarm that it has last named, as a leader. */
+  /** The last alarm that the state machine returned while its server was the leader. */
   Optional<Alarm> alarm() {
     return alarm;
   }
@@ -203,7 +205,7 @@ sealed class SimulatedMachine implements StateMachine permits SimulatedBatchMach
     });
   }
 
-  /** Reads the chunks first: they come from a simulated disk, whose time stands still during the call. */
+  /** Reads the chunks first: they come from a simulated disk, whose clock is paused during the call. */
   @Override
   public Future<Void> restore(long index, ChunkSource chunks) {
     Buffer all = Buffer.buffer();
@@ -228,11 +230,11 @@ sealed class SimulatedMachine implements StateMachine permits SimulatedBatchMach
   }
 
   /** Makes a call at once, and completes with its result after a delay. */
-  <T> Future<T> later(int mostMicros, Supplier<AsyncResult<T>> call) {
+  <T> Future<T> later(int maxMicros, Supplier<AsyncResult<T>> call) {
     AsyncResult<T> result = simulation.watching(call);
     Promise<T> promise = Promise.promise();
     openCalls++;
-    simulation.world().after(random.nextInt(mostMicros), () -> env.run(() -> {
+    simulation.world().after(random.nextInt(maxMicros), () -> env.run(() -> {
       openCalls--;
       promise.handle(result);
     }));
@@ -252,7 +254,7 @@ sealed class SimulatedMachine implements StateMachine permits SimulatedBatchMach
 
     @Override
     public Future<Optional<Buffer>> next() {
-      // ever faster, so that a snapshot of many chunks ends in time
+      // the delay shrinks, so that a snapshot with many chunks finishes in time
       return later(1 + CHUNK_MICROS / ++read, Future::succeededFuture)
         .compose(asked -> later(CALL_MICROS, () -> Future.succeededFuture(machine.next(chunks))));
     }

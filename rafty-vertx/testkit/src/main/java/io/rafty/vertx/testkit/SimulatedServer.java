@@ -18,7 +18,7 @@ import java.util.random.RandomGenerator;
 /** A server of the simulated cluster. Its disks and its folder outlive its processes. */
 final class SimulatedServer {
 
-  /** A simulated file is copied whenever it grows. */
+  /** Small, because a simulated file is copied whenever it grows. */
   private static final int SEGMENT_BYTES = 16 << 10;
 
   private record Incarnation(ServerEnv env, RaftNode node, MachineInstances instance, List<SimulatedMachine> machines) {
@@ -28,8 +28,8 @@ final class SimulatedServer {
   private final String id;
   private SimDisk log;
   private SimDisk snapshots;
-  private Optional<Incarnation> life = Optional.empty();
-  private int lives;
+  private Optional<Incarnation> current = Optional.empty();
+  private int starts;
 
   SimulatedServer(Simulation simulation, String id) {
     this.simulation = simulation;
@@ -43,7 +43,7 @@ final class SimulatedServer {
   }
 
   boolean running() {
-    return life.isPresent();
+    return current.isPresent();
   }
 
   RaftNode node() {
@@ -60,13 +60,14 @@ final class SimulatedServer {
   }
 
   private Incarnation incarnation() {
-    return life.orElseThrow(() -> new IllegalStateException(id + " has crashed: call restart(\"" + id + "\") first"));
+    return current.orElseThrow(() ->
+      new IllegalStateException(id + " has crashed: call restart(\"" + id + "\") first"));
   }
 
   /** Starts a process with new state machines. */
   Future<Void> start() {
-    simulation.tell(id, lives == 0 ? "starts" : "restarts");
-    RandomGenerator.SplittableGenerator random = simulation.world().split("life " + ++lives + " of " + id);
+    simulation.tell(id, starts == 0 ? "starts" : "restarts");
+    RandomGenerator.SplittableGenerator random = simulation.world().split("life " + ++starts + " of " + id);
     ServerEnv env = new ServerEnv(simulation, id, random.split());
     InProcessPeers peers = InProcessPeers.create();
     simulation.servers().forEach(to -> peers.register(to.id, new SimulatedLink(simulation.network(), id, env, to)));
@@ -80,22 +81,25 @@ final class SimulatedServer {
     }
     RaftNode node = LocalNode.create(env, options, FileLog.create(log, SEGMENT_BYTES), FileSnapshots.create(snapshots),
       all, peers);
-    node.onEvent(this::told);
-    life = Optional.of(new Incarnation(env, node, instance, machines));
+    node.onEvent(this::onNodeEvent);
+    current = Optional.of(new Incarnation(env, node, instance, machines));
     node.onEvent(event -> {
       if (event instanceof RaftEvent.Stopped) {
-        node.ended().onFailure(cause -> found("The node of " + id + " has failed", cause));
+        node.ended().onFailure(cause -> reportFailure("The node of " + id + " has failed", cause));
       }
     });
-    return node.start().onFailure(cause -> found(id + " cannot start", cause));
+    return node.start().onFailure(cause -> reportFailure(id + " cannot start", cause));
   }
 
-  private void found(String what, Throwable cause) {
+  private void reportFailure(String what, Throwable cause) {
     simulation.reportBug(DetectedBug.of(what + ": " + cause.getMessage(), cause));
   }
 
-  /** A node goes on after these, but the simulated disks never fail: the state machine is at fault. */
-  private void told(RaftEvent event) {
+  /**
+   * Reports these events as bugs. A node survives them, but simulated disks never fail, so the state machine is at
+   * fault.
+   */
+  private void onNodeEvent(RaftEvent event) {
     if (event instanceof RaftEvent.SnapshotsFailing failing && !failing.why().isEmpty()
       && running() && machines().stream().noneMatch(SimulatedMachine::takesNoSnapshots)) {
       simulation.reportBug(DetectedBug.of("On " + id + ", " + failing.why()));
@@ -109,7 +113,7 @@ final class SimulatedServer {
   void crash() {
     Incarnation ended = incarnation();
     simulation.tell(id, "crashes");
-    life = Optional.empty();
+    current = Optional.empty();
     ended.env.die();
     log = log.crash();
     snapshots = snapshots.crash();
@@ -119,8 +123,8 @@ final class SimulatedServer {
 
   /** Releases the state machines at the end of a test. */
   void close() {
-    life.ifPresent(ended -> {
-      life = Optional.empty();
+    current.ifPresent(ended -> {
+      current = Optional.empty();
       ended.env.die();
       if (!simulation.host().stuck()) {
         ended.machines.forEach(SimulatedMachine::abandon);

@@ -22,10 +22,10 @@ import org.jspecify.annotations.Nullable;
 /** One run of a cluster in virtual time. It ends at the first {@link DetectedBug}. */
 final class Simulation implements AutoCloseable {
 
-  /** How long the cluster may take for what a test waits for, in request timeouts. */
+  /** How long a test waits for a condition, in multiples of the request timeout. */
   private static final int MAX_WAIT_REQUEST_TIMEOUTS = 12;
 
-  /** So much of a long time passes in full, for timeouts and elections. The rest is skipped. */
+  /** This much of a long interval is simulated in full, for timeouts and elections. The rest is skipped. */
   private static final long FULL_MILLIS = 60_000;
 
   private final MachineHost host;
@@ -38,7 +38,7 @@ final class Simulation implements AutoCloseable {
   private final Set<String> isolated = new TreeSet<>();
   private final AtomicReference<@Nullable Thread> stepping = new AtomicReference<>();
   private List<Input> queries = List.of();
-  private Optional<DetectedBug> finding = Optional.empty();
+  private Optional<DetectedBug> detectedBug = Optional.empty();
   private Optional<StateMachineError> error = Optional.empty();
   private long skipped;
   /** The latest cluster time of a command, and how much time had passed in the simulation when it was first applied. */
@@ -47,7 +47,7 @@ final class Simulation implements AutoCloseable {
   private boolean reportsHandlerFailures;
   private boolean closed;
 
-  /** Takes over the host; {@code replay} tells the reader of a failure how to get the same run again. */
+  /** Takes ownership of the host. {@code replay} is the text that explains how to reproduce a failed run. */
   Simulation(MachineHost host, String replay) {
     this.host = host;
     this.world = new World(host.options().getSeed());
@@ -87,7 +87,7 @@ final class Simulation implements AutoCloseable {
     queries = comparing;
   }
 
-  /** Makes the exception of a handler a finding. A scripted test gets it as the failure of its request instead. */
+  /** Reports handler exceptions as bugs. By default, as in a scripted test, they only fail the request. */
   void reportHandlerFailures() {
     reportsHandlerFailures = true;
   }
@@ -102,14 +102,14 @@ final class Simulation implements AutoCloseable {
     world.tell(StoryEvent.Kind.NOTE, StoryEvent.Who.of(server), "", text);
   }
 
-  /** Starts all servers, and waits until they are a cluster. */
+  /** Starts all servers, and waits until they have formed a cluster. */
   void start() {
     act(() -> servers.forEach(SimulatedServer::start));
     settle();
     awaitVersions();
   }
 
-  /** If all servers are there, waits until each knows the lowest version among them. */
+  /** If all servers are running and connected, waits until each knows the lowest version among them. */
   void awaitVersions() {
     if (isolated.isEmpty() && servers.stream().allMatch(SimulatedServer::running)) {
       demand("the servers do not agree on their version", () -> servers.stream()
@@ -127,7 +127,7 @@ final class Simulation implements AutoCloseable {
     return skipped;
   }
 
-  /** A state machine has got a command with that cluster time. */
+  /** Records that a state machine has received a command with that cluster time. */
   void saw(long clusterMillis) {
     if (clusterMillis > latestTime) {
       latestTime = clusterMillis;
@@ -135,13 +135,13 @@ final class Simulation implements AutoCloseable {
     }
   }
 
-  /** Lets cluster time pass in an instant. */
+  /** Advances the cluster time instantly. */
   void skip(long millis) {
     tell("", millis + " ms of cluster time pass");
     skipped += millis;
   }
 
-  /** Lets any time pass. What is skipped ends at each alarm, so that its command comes when it is due. */
+  /** Advances time by any amount. Skips stop at each alarm, so that its command runs when it is due. */
   void advance(long millis) {
     long end = world.millis() + skipped + millis;
     long step = 2 * host.options().getRaftOptions().getHeartbeatInterval();
@@ -182,7 +182,7 @@ final class Simulation implements AutoCloseable {
     return isolated.contains(server.id());
   }
 
-  /** The leader that all running servers follow which are not isolated, if they are a majority of its voters. */
+  /** The leader, if a majority of the servers is running, not isolated, and following it. */
   Optional<SimulatedServer> leader() {
     List<SimulatedServer> reached = servers.stream()
       .filter(server -> server.running() && server.state().running() && (servers.size() == 1 || !isIsolated(server)))
@@ -227,11 +227,11 @@ final class Simulation implements AutoCloseable {
     });
   }
 
-  /** Lets time pass until a condition holds. If it does not in time, the test has asked for something impossible. */
+  /** Advances time until a condition holds. A timeout means that the test has asked for something impossible. */
   void demand(String otherwise, BooleanSupplier condition) {
-    if (!runUntil(condition, patience())) {
-      throw new IllegalStateException("After " + patience() + " ms of simulated time with seed " + world.seed() + ", "
-        + otherwise + ": " + servers.stream().map(this::describe).collect(Collectors.joining("; ")));
+    if (!runUntil(condition, maxWaitMillis())) {
+      throw new IllegalStateException("After " + maxWaitMillis() + " ms of simulated time with seed " + world.seed()
+        + ", " + otherwise + ": " + servers.stream().map(this::describe).collect(Collectors.joining("; ")));
     }
   }
 
@@ -244,15 +244,15 @@ final class Simulation implements AutoCloseable {
       + state.lastApplied() + (state.note().isEmpty() ? "" : " (" + state.note() + ")"));
   }
 
-  private long patience() {
+  private long maxWaitMillis() {
     return MAX_WAIT_REQUEST_TIMEOUTS * Math.max(host.options().getRaftOptions().getRequestTimeout(),
       5 * host.options().getRaftOptions().getMaxElectionTimeout());
   }
 
-  /** Makes a call, and lets time pass until it is complete, but not for ever. */
+  /** Makes a call, and advances time until it completes or the wait limit is reached. */
   <T> Future<T> complete(Supplier<Future<T>> call) {
     Future<T> future = result(call);
-    runUntil(future::isComplete, patience());
+    runUntil(future::isComplete, maxWaitMillis());
     return future;
   }
 
@@ -260,7 +260,7 @@ final class Simulation implements AutoCloseable {
   boolean runUntil(BooleanSupplier condition, long millis) {
     long limit = world.micros() + millis * 1000;
     return result(() -> {
-      while (finding.isEmpty() && !condition.getAsBoolean()) {
+      while (detectedBug.isEmpty() && !condition.getAsBoolean()) {
         if (!world.step(limit)) {
           return false;
         }
@@ -276,7 +276,7 @@ final class Simulation implements AutoCloseable {
     });
   }
 
-  /** The one way from a test into the simulation. What is found meanwhile leaves it as a {@link StateMachineError}. */
+  /** The only entry point from a test into the simulation. Throws any detected bug as a {@link StateMachineError}. */
   private <T> T result(Supplier<T> work) {
     if (error.isPresent()) {
       throw error.get();
@@ -290,7 +290,7 @@ final class Simulation implements AutoCloseable {
     }
     try {
       T result = work.get();
-      if (finding.isEmpty()) {
+      if (detectedBug.isEmpty()) {
         return result;
       }
     } catch (DetectedBug found) {
@@ -298,7 +298,7 @@ final class Simulation implements AutoCloseable {
     } finally {
       stepping.set(null);
     }
-    error = Optional.of(report.of(finding.orElseThrow(), queries));
+    error = Optional.of(report.of(detectedBug.orElseThrow(), queries));
     throw error.get();
   }
 
@@ -308,13 +308,16 @@ final class Simulation implements AutoCloseable {
   }
 
   void reportBug(DetectedBug found) {
-    finding = finding.or(() -> Optional.of(found));
+    detectedBug = detectedBug.or(() -> Optional.of(found));
   }
 
-  /** Makes a call for a node, which would take a finding for a failure of the state machine and go on. */
+  /**
+   * Makes a call for a node, and records any detected bug. The node would treat the bug as a state machine failure, and
+   * continue.
+   */
   <T> T watching(Supplier<T> call) {
-    if (finding.isPresent()) {
-      throw finding.get();
+    if (detectedBug.isPresent()) {
+      throw detectedBug.get();
     }
     try {
       return call.get();

@@ -15,7 +15,7 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
 /**
- * Looks for mistakes that make the replicas of a state machine differ. For each seed, it sends random commands to a
+ * Looks for bugs that make the replicas of a state machine differ. For each seed, it sends random commands to a
  * simulated cluster whose servers crash, are isolated, and take and restore snapshots, while seconds to years pass. It
  * compares every result, and at the end all states, as {@link TestCluster#assertSameState} does. Then it replays the
  * commands outside the cluster, with one kind of disturbance at a time.
@@ -26,15 +26,15 @@ import java.util.stream.Stream;
  *   .run();
  * }</pre>
  *
- * <p>A generator must take all its randomness from its argument. Few different keys find more than many, because
- * commands then meet the effects of earlier ones.
+ * <p>A generator must take all its randomness from its argument. A small set of keys finds more bugs than a large set,
+ * because commands then interact with earlier commands.
  */
 public final class StateMachineCheck {
 
   private static final String SEED = "rafty.test.seed";
   private static final String SEEDS = "rafty.test.seeds";
   private static final int QUERIES_PER_GENERATOR = 16;
-  /** About what the log adds to a command. */
+  /** The approximate overhead of a log entry. */
   private static final int ENTRY_BYTES = 40;
 
   private final Function<TestServer, StateMachines> factory;
@@ -49,45 +49,45 @@ public final class StateMachineCheck {
     this.factory = factory;
   }
 
-  /** A check of the state machine that the factory creates, a new instance in each call. */
+  /** Creates a check. The factory must return a new state machine on each call. */
   public static StateMachineCheck create(Function<TestServer, StateMachine> factory) {
     return createWithMachines(factory.andThen(StateMachines::of));
   }
 
-  /** The same for several state machines in one node. */
+  /** Like {@link #create}, for several state machines in one node. */
   public static StateMachineCheck createWithMachines(Function<TestServer, StateMachines> factory) {
     return new StateMachineCheck(factory);
   }
 
-  /** Adds a generator of commands. Each command comes from one of the generators, all with the same chance. */
+  /** Adds a generator of commands. For each command, a generator is chosen uniformly at random. */
   public StateMachineCheck commands(Function<RandomGenerator, Buffer> generator) {
     commands.add(generator.andThen(bytes -> Input.of(StateMachines.UNNAMED, bytes)));
     return this;
   }
 
-  /** The same for typed commands, which messages show with their {@code toString}. */
+  /** Adds a generator of typed commands. Failure messages show them with {@code toString}. */
   public <C> StateMachineCheck commands(Codec<C> codec, Function<RandomGenerator, C> generator) {
     return commands(StateMachines.UNNAMED, codec, generator);
   }
 
-  /** The same for the state machine of that name. */
+  /** Adds a generator of typed commands for a named state machine. */
   public <C> StateMachineCheck commands(String machine, Codec<C> codec, Function<RandomGenerator, C> generator) {
     commands.add(typed(machine, codec, generator));
     return this;
   }
 
-  /** Adds a generator of queries by which states are compared. Their answers must depend on the state alone. */
+  /** Adds a generator of queries that are used to compare states. Their results must depend only on the state. */
   public StateMachineCheck queries(Function<RandomGenerator, Buffer> generator) {
     queries.add(generator.andThen(bytes -> Input.of(StateMachines.UNNAMED, bytes)));
     return this;
   }
 
-  /** The same for typed queries. */
+  /** Adds a generator of typed queries. */
   public <Q> StateMachineCheck queries(Codec<Q> codec, Function<RandomGenerator, Q> generator) {
     return queries(StateMachines.UNNAMED, codec, generator);
   }
 
-  /** The same for the state machine of that name. */
+  /** Adds a generator of typed queries for a named state machine. */
   public <Q> StateMachineCheck queries(String machine, Codec<Q> codec, Function<RandomGenerator, Q> generator) {
     queries.add(typed(machine, codec, generator));
     return this;
@@ -99,14 +99,14 @@ public final class StateMachineCheck {
   }
 
   /**
-   * Replaces the servers one by one with another version during each run, among the other faults. The generators may
-   * then give its new commands, too. Results are compared between servers of one version, and at the end all states.
+   * Adds a rolling upgrade to each run, interleaved with the faults. The generators may then also produce the new
+   * version's commands. Results are compared between servers of the same version, and all states at the end.
    */
   public StateMachineCheck upgradeTo(Function<TestServer, StateMachine> next) {
     return upgradeToMachines(next.andThen(StateMachines::of));
   }
 
-  /** The same for several state machines in one node. */
+  /** Like {@link #upgradeTo}, for several state machines in one node. */
   public StateMachineCheck upgradeToMachines(Function<TestServer, StateMachines> next) {
     this.upgrade = Optional.of(next);
     return this;
@@ -118,7 +118,7 @@ public final class StateMachineCheck {
     return this;
   }
 
-  /** Sets how many seeds {@link #run()} plays; by default 10. */
+  /** Sets how many seeds {@link #run()} uses; by default 10. */
   public StateMachineCheck seeds(int seeds) {
     this.seeds = positive("seeds", seeds);
     return this;
@@ -138,10 +138,10 @@ public final class StateMachineCheck {
   }
 
   /**
-   * Plays the same seeds in every run of the test. The system property {@code rafty.test.seeds} sets another number of
+   * Runs the check, with the same seeds every time. The system property {@code rafty.test.seeds} sets another number of
    * seeds, and {@code rafty.test.seed} selects a single one.
    *
-   * @throws StateMachineError at the first mistake
+   * @throws StateMachineError at the first bug
    */
   public void run() {
     Optional<Long> only = property(SEED, Long.MIN_VALUE, Long.MAX_VALUE);
@@ -157,9 +157,9 @@ public final class StateMachineCheck {
   }
 
   /**
-   * Plays one seed: the same commands and faults each time.
+   * Runs one seed, which always produces the same commands and faults.
    *
-   * @throws StateMachineError at the first mistake
+   * @throws StateMachineError at the first bug
    */
   public void run(long seed) {
     if (commands.isEmpty()) {
@@ -173,7 +173,7 @@ public final class StateMachineCheck {
       .distinct().toList();
     TestOptions own = new TestOptions(options).setSeed(seed);
     long meanBytes = sent.stream().mapToLong(command -> command.bytes().length()).sum() / sent.size();
-    // a snapshot every few commands, so that a server that was away needs one
+    // a snapshot every few commands, so that a server that was down needs one to catch up
     own.getRaftOptions().setSnapshots(new SnapshotOptions()
       .setLogBytes(random.nextInt(3, 20) * (meanBytes + ENTRY_BYTES)));
     try (Simulation simulation = new Simulation(new MachineHost(own, factory),

@@ -2,7 +2,7 @@ package io.rafty.vertx.testkit;
 
 import org.jspecify.annotations.Nullable;
 
-/** The test kit has found a mistake in a state machine. The message says where, the likely cause, and the seed. */
+/** Thrown when the test kit finds a bug in a state machine. The message gives the place, likely cause and seed. */
 public final class StateMachineError extends AssertionError {
 
   private static final long serialVersionUID = 1L;

@@ -11,8 +11,8 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * A cluster of real nodes with the application's state machine, whose network, logs and clocks are simulated. Time
- * passes only during a call, as fast as it can be computed, and the same test always gives the same run.
+ * A cluster of real nodes with the application's state machine, whose network, logs and clocks are simulated. Simulated
+ * time advances only during a call, without real waiting, and every run of a test is identical.
  *
  * <pre>{@code
  * try (TestCluster cluster = TestCluster.create(3, server -> new Counter())) {
@@ -25,8 +25,8 @@ import java.util.stream.Stream;
  * }
  * }</pre>
  *
- * <p>Every call throws a {@link StateMachineError} once two servers have given different results for a command, or a
- * state machine has failed. Calls block, so make them on the thread of the test, and not on a Vert.x context.
+ * <p>Every call throws a {@link StateMachineError} once two servers have returned different results for a command, or a
+ * state machine has failed. Calls block, so make them on the test's thread, and not on a Vert.x context.
  */
 public final class TestCluster implements AutoCloseable {
 
@@ -47,12 +47,12 @@ public final class TestCluster implements AutoCloseable {
     return create(new TestOptions().setServers(servers), factory);
   }
 
-  /** The same with options. */
+  /** Starts a cluster with options, and returns when it has a leader. */
   public static TestCluster create(TestOptions options, Function<TestServer, StateMachine> factory) {
     return createWithMachines(options, factory.andThen(StateMachines::of));
   }
 
-  /** The same for several state machines in one node. */
+  /** Starts a cluster with several state machines in each node, and returns when it has a leader. */
   public static TestCluster createWithMachines(TestOptions options, Function<TestServer, StateMachines> factory) {
     Simulation simulation = new Simulation(new MachineHost(new TestOptions(options), factory),
       "To replay it, run the test again with TestOptions.setSeed(" + options.getSeed() + "); the default is 1.");
@@ -87,9 +87,9 @@ public final class TestCluster implements AutoCloseable {
   }
 
   /**
-   * The node of a running server, until that crashes: for typed requests, named state machines, reads and failures.
-   * Time passes during each call until its Future is complete, so {@code await()} returns at once. A Future that is
-   * still open after twelve request timeouts is returned open.
+   * Returns the node of a running server, for typed requests, named state machines, reads and failures. It is valid
+   * until the server crashes. Each call on it advances time until its Future completes, so {@code await()} returns
+   * immediately. After 12 request timeouts, the Future is returned incomplete.
    */
   public RaftNode node(String id) {
     return server(id).node();
@@ -100,7 +100,7 @@ public final class TestCluster implements AutoCloseable {
     return result(node(leader()).request(command));
   }
 
-  /** Asks the leader a query and returns its answer, or throws what {@link RaftNode#read} fails with. */
+  /** Runs a query on the leader and returns its result, or throws what {@link RaftNode#read} fails with. */
   public Buffer read(Buffer query) {
     return result(node(leader()).read(query));
   }
@@ -113,14 +113,17 @@ public final class TestCluster implements AutoCloseable {
   }
 
   /**
-   * Ends a server without warning. Its state machine is closed, but its folder stays as it was before that, as after
-   * {@code kill -9}.
+   * Crashes a server. Its state machine is closed, but anything written while closing is lost, as after {@code kill
+   * -9}.
    */
   public void crash(String id) {
     simulation.act(server(id)::crash);
   }
 
-  /** Starts a server again, with a new state machine and its old log, snapshots and folder. Crashes it if it runs. */
+  /**
+   * Starts a server again, with a new state machine and its old log, snapshots and folder. A running server is crashed
+   * first.
+   */
   public void restart(String id) {
     SimulatedServer server = server(id);
     if (server.running()) {
@@ -131,14 +134,14 @@ public final class TestCluster implements AutoCloseable {
 
   /**
    * Restarts a server with another version of the application, which it keeps at later restarts. If all servers are
-   * there, this returns when each knows the version that all have reached. For a rolling upgrade, call it for one
-   * server after the other.
+   * running and connected, this returns when each knows the version that all have reached. For a rolling upgrade, call
+   * it for one server at a time.
    */
   public void upgrade(String id, Function<TestServer, StateMachine> factory) {
     upgradeWithMachines(id, factory.andThen(StateMachines::of));
   }
 
-  /** The same for several state machines in one node. */
+  /** Like {@link #upgrade}, for several state machines in one node. */
   public void upgradeWithMachines(String id, Function<TestServer, StateMachines> factory) {
     simulation.host().upgrade(server(id).id(), factory);
     restart(id);
@@ -155,14 +158,14 @@ public final class TestCluster implements AutoCloseable {
     simulation.act(simulation::heal);
   }
 
-  /** Lets a server take a snapshot with all acknowledged commands, which it uses at its next restart. */
+  /** Makes a server take a snapshot with all acknowledged commands, which it uses at its next restart. */
   public void snapshot(String id) {
     result(node(id).snapshot()).close();
   }
 
   /**
-   * Lets simulated time pass: the cluster time, but not the real clock. Alarms and scheduled commands come when they
-   * are due. Beyond a minute, the time between them is skipped, so a year takes no longer than an hour.
+   * Advances the cluster time, but not the real clock. Alarms and scheduled commands run when they are due. Beyond a
+   * minute, the time between them is skipped, so simulating a year takes no longer than simulating an hour.
    */
   public void advance(Duration time) {
     if (time.isNegative() || time.compareTo(MAX_DURATION) > 0) {
@@ -172,17 +175,20 @@ public final class TestCluster implements AutoCloseable {
   }
 
   /**
-   * Waits until all servers have applied all commands, and compares their state machines: by the answers to these
-   * queries, and by the digest or, without one, by the bytes of a snapshot in any order.
+   * Waits until all servers have applied all commands, and compares their state machines. It compares the results of
+   * these queries, and the digest. Without a digest, it compares the bytes of a snapshot, ignoring their order.
    *
-   * @throws StateMachineError     if they differ
+   * @throws StateMachineError if they differ
    * @throws IllegalStateException if a server has crashed or is isolated, or if there is nothing to compare by
    */
   public void assertSameState(Buffer... queries) {
     assertSameState(StateMachines.UNNAMED, queries);
   }
 
-  /** The same, with queries for the state machine of that name. The other state machines are compared, too. */
+  /**
+   * Like {@link #assertSameState(Buffer...)}, with queries for a named state machine. The other state machines are
+   * compared too.
+   */
   public void assertSameState(String machine, Buffer... queries) {
     for (SimulatedServer server : simulation.servers()) {
       if (server.machines().stream().noneMatch(each -> each.machine().name().equals(machine))) {

@@ -13,11 +13,11 @@ public final class TestOptions {
   private long callTimeout = 30_000;
   private RaftOptions raftOptions = new RaftOptions();
 
-  /** Options with every default. */
+  /** Creates the default options. */
   public TestOptions() {
   }
 
-  /** A copy. */
+  /** Copies other options. */
   public TestOptions(TestOptions other) {
     servers = other.servers;
     seed = other.seed;
@@ -65,12 +65,12 @@ public final class TestOptions {
     return this;
   }
 
-  /** The real milliseconds after which a call of the state machine counts as stuck; by default 30,000. */
+  /** The real time after which a call to the state machine counts as stuck, in milliseconds; by default 30,000. */
   public long getCallTimeout() {
     return callTimeout;
   }
 
-  /** Sets {@link #getCallTimeout()}; make it large to stop in a debugger. */
+  /** Sets {@link #getCallTimeout()}; raise it when using a debugger. */
   public TestOptions setCallTimeout(long callTimeout) {
     if (callTimeout < 1) {
       throw new IllegalArgumentException("callTimeout is " + callTimeout + " ms; allowed: 1 or more");
@@ -79,7 +79,7 @@ public final class TestOptions {
     return this;
   }
 
-  /** The options of every node. The kit sets id and address; a check also sets the options of snapshots. */
+  /** The options of every node. The kit sets id and address; a check also sets the snapshot options. */
   public RaftOptions getRaftOptions() {
     return raftOptions;
   }

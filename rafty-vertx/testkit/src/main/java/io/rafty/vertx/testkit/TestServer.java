@@ -3,7 +3,7 @@ package io.rafty.vertx.testkit;
 import io.vertx.core.Vertx;
 import java.nio.file.Path;
 
-/** What a simulated server gives to the factory of its state machine, each time it starts. */
+/** The resources that a simulated server passes to the state machine factory each time it starts. */
 public final class TestServer {
 
   private final String id;
@@ -21,7 +21,7 @@ public final class TestServer {
     return id;
   }
 
-  /** A real folder of this server alone. It is empty at first, survives crashes, and is deleted after the test. */
+  /** A real folder that only this server uses. It starts empty, survives crashes, and is deleted after the test. */
   public Path folder() {
     return folder;
   }

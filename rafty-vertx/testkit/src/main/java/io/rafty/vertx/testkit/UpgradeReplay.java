@@ -9,22 +9,23 @@ import java.util.function.Function;
 import java.util.random.RandomGenerator;
 
 /**
- * Compares what the old and the new code make of the commands before the new version was reached. Only the new code
- * shows both states, so that a new format is no difference.
+ * Compares the effects of the old and the new code for the commands that precede the new version. Both states are
+ * inspected with the new code, so that a changed format does not count as a difference.
  */
 record UpgradeReplay(MachineHost host, List<Command> commands, List<Input> queries, RandomGenerator random) {
 
   /**
    * Names the first command after which the states differ.
    *
-   * @param anyMachine false to judge only {@code Service.of}, for which it is known what may differ between versions
+   * @param anyMachine false to check only {@code Service.of}, for which it is known what may differ between versions
    */
   Optional<String> changedPast(boolean anyMachine) {
     if (!host.hasUpgraded() || commands.isEmpty()
-      || !(anyMachine || with(host.nextReplay(), 0, MachineUnderTest::isReplayingService))) {
+      || !(anyMachine || inspectAfter(host.nextReplay(), 0, MachineUnderTest::isReplayingService))) {
       return Optional.empty();
     }
-    int oldVersion = with(host.nextOldReplay(), 0, old -> old.get("machineVersion()", StateMachine::machineVersion));
+    int oldVersion = inspectAfter(host.nextOldReplay(), 0,
+      old -> old.get("machineVersion()", StateMachine::machineVersion));
     int differing = (int) commands.stream().takeWhile(command -> command.reached() <= oldVersion).count();
     Optional<String> found = differing == 0 ? Optional.empty() : differenceAfter(differing);
     for (int same = 0; found.isPresent() && same + 1 < differing; ) {
@@ -41,13 +42,13 @@ record UpgradeReplay(MachineHost host, List<Command> commands, List<Input> queri
   }
 
   private Optional<String> differenceAfter(int count) {
-    Optional<Buffer> ofOldCode = with(host.nextOldReplay(), count, old -> old.beginSnapshot().map(old::read));
-    Optional<ObservedState> restored = ofOldCode.flatMap(snapshot -> with(host.nextReplay(), 0, machine -> {
+    Optional<Buffer> ofOldCode = inspectAfter(host.nextOldReplay(), count, old -> old.beginSnapshot().map(old::read));
+    Optional<ObservedState> restored = ofOldCode.flatMap(snapshot -> inspectAfter(host.nextReplay(), 0, machine -> {
       machine.restore(commands.get(count - 1).index(), snapshot, random);
       machine.reach(commands.get(count - 1).reached());
       return stateOf(machine);
     }));
-    return restored.flatMap(old -> with(host.nextReplay(), count, this::stateOf)
+    return restored.flatMap(old -> inspectAfter(host.nextReplay(), count, this::stateOf)
       .flatMap(replayed -> old.difference("the old code", replayed, "the new code")));
   }
 
@@ -58,13 +59,13 @@ record UpgradeReplay(MachineHost host, List<Command> commands, List<Input> queri
       : Optional.of(machine.state(queries));
   }
 
-  /** Looks at a new instance that has applied so many commands. */
-  private <T> T with(String id, int count, Function<MachineUnderTest, T> look) {
+  /** Inspects a new instance after it has applied {@code count} commands. */
+  private <T> T inspectAfter(String id, int count, Function<MachineUnderTest, T> inspection) {
     try (MachineInstances instance = host.create(id)) {
       MachineUnderTest machine = instance.machine(commands.get(0).input().machine());
       machine.open();
       commands.subList(0, count).forEach(command -> machine.apply(List.of(command)));
-      return look.apply(machine);
+      return inspection.apply(machine);
     }
   }
 }
