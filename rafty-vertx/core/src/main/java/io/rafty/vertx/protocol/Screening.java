@@ -112,7 +112,7 @@ final class Screening {
   private boolean refuses(long call, ServerId from, String why) {
     boolean refuses = noted(from, why);
     if (refuses) {
-      replica.refuse(call, Reason.MALFORMED, "server '" + replica.selfId() + "' refuses " + from + ", which " + why);
+      replica.refuse(call, Reason.MALFORMED, "server '" + replica.selfId() + "' rejects " + from + ", which " + why);
     }
     return refuses;
   }
@@ -214,7 +214,7 @@ final class Screening {
     String why = absurd(leaderId, term, lastLogTerm);
     // A follower believes the latest leader: if it kept to the first, a forged message could keep the real one away.
     return why.isEmpty() && leads && term == replica.term()
-      ? "says that it leads term " + term + ", as this server does" : why;
+      ? "claims to be the leader of term " + term + ", but this server leads that term" : why;
   }
 
   /** Every leader has all committed entries (Raft paper, figure 3: leader completeness). */
@@ -223,7 +223,7 @@ final class Screening {
   }
 
   private String contradiction(long index, long term) {
-    return "has entry " + index + " of term " + term + ", where another one is committed";
+    return "has entry " + index + " of term " + term + ", but a different entry is committed at that index";
   }
 
   /** True if the entry has members. After a recovery, they may be those of the old cluster. */

@@ -126,7 +126,7 @@ class RaftCoreTest {
     assertEquals("", leader.note());
     leader.pass(1);
     assertFalse(leader.core().isLeader());
-    assertEquals("the disk does not answer", leader.note());
+    assertEquals("the disk is not responding", leader.note());
     leader.taken();
     leader.pass(TIMEOUT);
     assertEquals(List.of(), leader.votesAsked());

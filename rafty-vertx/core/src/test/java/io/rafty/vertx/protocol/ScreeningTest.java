@@ -80,7 +80,8 @@ class ScreeningTest {
   @Test
   void aSecondLeaderOfTheSameTermIsRefused() {
     CoreBench leader = CoreBench.of(List.of("a", "b", "c"), 4, 1, 2, 4).elected().sync();
-    refused(leader, leader.append(5, "b", 3, 4, 0), "says that it leads term 5, as this server does");
+    refused(leader, leader.append(5, "b", 3, 4, 0), "claims to be the leader of term 5, but this server leads that"
+      + " term");
     assertTrue(leader.core().isLeader());
   }
 
@@ -114,7 +115,8 @@ class ScreeningTest {
   @Test
   void committedEntriesAreNeverOverwritten() {
     follower.append(5, "b", 3, 5, 3);
-    refused(follower, follower.append(5, "b", 2, 1, 3), "has entry 2 of term 1, where another one is committed");
+    refused(follower, follower.append(5, "b", 2, 1, 3), "has entry 2 of term 1, but a different entry is committed at"
+      + " that index");
     refused(follower, follower.append(5, "b", 2, 2, 3, CoreBench.entry(3, 4)), "has entry 3 of term 4");
     assertEquals(2, follower.core().refused(), "refused messages are counted");
   }

@@ -188,7 +188,7 @@ class HttpClusterTest {
     post(1, "first");
     stop(4);
     start(4, options(4).setAddress(HOST + ":" + FreePorts.take(1).get(0)));
-    until("the server is told", () -> noteOf(4).contains("does not reach this server at " + HOST));
+    until("the server is told", () -> noteOf(4).contains("cannot reach this server at " + HOST));
     post(1, "second");
     awaitApplied("first", "second");
     assertEquals(HOST + ":" + ports.get(4), servers.get(1).node().state().configuration().member("server4")
@@ -201,7 +201,7 @@ class HttpClusterTest {
     start(0, options(0).setPeers(List.of()));
     String wrong = HOST + ":" + FreePorts.take(1).get(0);
     start(1, options(1).setAddress(wrong));
-    until("the server is told", () -> noteOf(1).contains("does not reach this server at " + wrong));
+    until("the server is told", () -> noteOf(1).contains("cannot reach this server at " + wrong));
     assertEquals(1, servers.get(0).node().state().configuration().members().size());
   }
 

@@ -295,7 +295,7 @@ class StrangersTest {
         .findFirst().orElseThrow();
       return refusal(Integer.parseInt(leader.id().replace("server", "")), peer -> peer.appendEntries(
         new AppendEntries(members.clusterId(), receiver, leader.term(), sender, 1, 1, List.of(), 1))).getMessage()
-        .contains("says that it leads term");
+        .contains("claims to be the leader of term");
     });
   }
 

@@ -40,7 +40,7 @@ class BeginningsTest {
       () -> second.state().note().contains("is adding this server"));
     cluster.server("1").kill();
     cluster.run(10_000);
-    assertEquals("waiting for an answer from 1", second.state().note());
+    assertEquals("waiting for a response from 1", second.state().note());
   }
 
   /** The first entry must not contain their old incarnations. */

@@ -167,7 +167,7 @@ class JointConsensusTest {
     SimServer leader = startedLeader(FIVE);
     RejectedException refused = refusal(leader.node().changeMembers(MembershipChange.NONE.adding("6", leader.id())));
     assertEquals(Reason.INVALID_CHANGE, refused.reason());
-    assertTrue(refused.getMessage().contains("server '" + leader.id() + "' is there"), refused.getMessage());
+    assertTrue(refused.getMessage().contains("server '" + leader.id() + "' has that address"), refused.getMessage());
   }
 
   /** The new server can use the address only once the old one is stopped; until then, none is cut off. */

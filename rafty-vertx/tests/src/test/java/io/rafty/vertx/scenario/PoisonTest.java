@@ -128,8 +128,8 @@ class PoisonTest {
       NodeState state = server.state();
       assertEquals(index - 1, state.lastApplied());
       assertEquals("the state machine has failed at entry " + index + " (java.lang.IllegalStateException: who would"
-        + " write that?): start this server with a version that can apply the entry or, if all servers fail at it, skip"
-        + " it with rafty skip", state.note());
+        + " write that?): start this server with a version that can apply the entry. If all servers fail at this entry,"
+        + " you can instead skip it with rafty skip", state.note());
       for (Future<Buffer> asked : List.of(cluster.request(server.id(), "c"), server.node().readLocal(Buffer.buffer()),
         server.node().read(Buffer.buffer()), server.node().request("key", Buffer.buffer("c")))) {
         RejectedException refusal = assertInstanceOf(RejectedException.class, failure(asked));

@@ -123,7 +123,7 @@ public class ReadReplicaTest extends Story {
     changed.start();
     cluster.run(10_000);
     assertFalse(cluster.leader().isPresent());
-    assertTrue(changed.state().note().contains("restart it without readReplica"), changed.state()::note);
+    assertTrue(changed.state().note().contains("restart this server without readReplica"), changed.state()::note);
 
     leader.start();
     cluster.run(5_000);

@@ -150,7 +150,8 @@ class RepairTest extends Story {
     server.seeds(List.of());
     server.start();
     cluster.run(10_000);
-    assertTrue(server.state().note().startsWith("waiting for the leader of the cluster"), server.state().note());
+    assertTrue(server.state().note().startsWith("this server has quarantined its data, and is waiting for the leader"),
+      server.state().note());
 
     others.forEach(SimServer::resume);
     heals(server, before);

@@ -128,7 +128,7 @@ class MistakesTest {
     servers.adjust(options -> options.setNodeId("c").setDataFolder(servers.data("c").toString())
       .setAddress(servers.address("nowhere")));
     servers.start("spare", List.of("a", "b"));
-    until("c knows", () -> servers.server("spare").node().state().note().contains("does not reach"));
+    until("c knows", () -> servers.server("spare").node().state().note().contains("cannot reach"));
     Program status = once("c is down", "spare", "status").prints("c +" + servers.address("spare") + " .*");
     assertFalse(status.out().contains("Start c"), status::toString);
   }

@@ -14,42 +14,43 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * Who is at an address. For each address and {@link Purpose}, this keeps the last answer, its time, and when to ask
- * again. The other classes of the package are rules that ask and read here, and keep no pause or answer of their own.
+ * Finds out which server is at an address. For each address and {@link Purpose}, it keeps the last response, the time
+ * of that response, and the earliest time for the next request. The other classes of this package send and read their
+ * probes here, and keep no backoff or response of their own.
  *
- * <p>A probe begins with its first question, so it never has an answer from before the reason to ask. It is forgotten
- * an election timeout after it could have been repeated.
+ * <p>A probe is created with its first request, so its response is never older than the reason for the probe. It
+ * expires one election timeout after it could have been repeated.
  */
 final class AddressProbes {
 
-  /** Servers answer a stranger with their cluster. A member's request would also change its entry in the log. */
+  /** Marks an anonymous request, which only returns the cluster. A member's request could change the configuration. */
   private static final String NO_SUCH_CLUSTER = "?";
-  /** The most probes of one question that others can prompt: a flood of addresses must not open connections. */
+  /** The maximum probes per purpose that other servers can trigger: a flood of addresses must not open connections. */
   private static final int MAX_PROMPTED_PROBES = 64;
 
-  /** Why an address is asked. */
+  /** Why an address is probed. */
   enum Purpose {
-    /** A fresh server introduces itself in rounds. These answers stay until they are replaced. */
+    /** A new server sends join requests in rounds. These responses are kept until they are replaced. */
     ROUND,
-    /** Its admission is under way, which takes a few round trips. */
+    /** This server's admission is in progress, which takes a few round trips. */
     FOLLOW_UP,
-    /** A peer has introduced itself as fresh, so it is up. */
+    /** A peer has sent a join request as a new server, so it is up. */
     STARTED,
-    /** A peer has introduced itself as a member, so it has founded the cluster. */
+    /** A peer has sent a join request as a member, so it has bootstrapped the cluster. */
     FOUNDED,
-    /** A leader tells a member that has lost its disk where it is. */
+    /** A leader sends its address to a member that has lost its disk. */
     INVITATION,
     /** This server looks for another process with its identity. */
     OWN_IDENTITY,
     /** A server claims to be at the address. */
     CLAIMED_ADDRESS,
-    /** A server of another cluster has called. Asked as a stranger. */
+    /** A server of another cluster has contacted this server. Sent anonymously. */
     CALLER,
-    /** A voter of that cluster may know that the caller is out of date. Asked as a stranger. */
+    /** A voter of that cluster may know that the caller is out of date. Sent anonymously. */
     VOTER_OF_CALLER
   }
 
-  /** One question at one address. */
+  /** The state of the requests with one purpose to one address. */
   static final class Probe {
 
     final String address;
@@ -78,7 +79,7 @@ final class AddressProbes {
       return answeredAt;
     }
 
-    /** True if the last question was answered, or has failed. */
+    /** True if the last request has got a response, or has failed. */
     boolean isSettled() {
       return settled;
     }
@@ -93,7 +94,7 @@ final class AddressProbes {
     this.options = replica.options();
   }
 
-  /** Asks a server for its cluster, without introducing this one. */
+  /** An anonymous request: it asks a server for its cluster, without asking to join. */
   static JoinRequest asStranger(RaftOptions options) {
     return new JoinRequest(NO_SUCH_CLUSTER, new ServerId(options.getNodeId(), 0), options.getAddress(), List.of());
   }
@@ -102,17 +103,17 @@ final class AddressProbes {
     return request.clusterId().equals(NO_SUCH_CLUSTER);
   }
 
-  /** Sends a request whose answer nobody looks up later. */
+  /** Sends a request without recording its response. */
   void send(String address, JoinRequest request) {
     replica.send(new Ready.SendJoin(address, request));
   }
 
-  /** Sends the request, unless this question was asked there too recently. */
+  /** Sends the request, unless the same probe was sent to that address too recently. */
   void ask(String address, Purpose purpose, JoinRequest request) {
     ask(address, purpose, ServerId.NONE, request);
   }
 
-  /** The same in search of a particular server. */
+  /** Like the method above, but looks for a particular server. */
   void ask(String address, Purpose purpose, ServerId about, JoinRequest request) {
     Probe probe = find(address, purpose, about).orElse(null);
     if (probe == null) {
@@ -132,13 +133,13 @@ final class AddressProbes {
     }
   }
 
-  /** The milliseconds after a question in which it is not repeated. */
+  /** The backoff in milliseconds before a probe may be repeated. */
   private long nextPause(Probe probe) {
     long longest = ElectionTimeoutMultiple.PROBE_PAUSE.millis(options);
     return switch (probe.purpose) {
       case ROUND, VOTER_OF_CALLER -> 0;
       case CLAIMED_ADDRESS -> 1;
-      // or two servers could keep prompting each other
+      // otherwise two servers could keep triggering each other's probes
       case STARTED, FOUNDED, CALLER -> options.getHeartbeatInterval();
       case INVITATION -> options.getMinElectionTimeout();
       case FOLLOW_UP -> Math.min(probe.pause + probe.pause / 2 + 1, longest);
@@ -146,7 +147,7 @@ final class AddressProbes {
     };
   }
 
-  /** When this question may be asked there again. */
+  /** The earliest time at which this probe may be repeated. */
   long nextAllowed(String address, Purpose purpose) {
     return find(address, purpose, ServerId.NONE).map(probe -> probe.askedAt + probe.pause).orElse(replica.now());
   }
@@ -164,12 +165,12 @@ final class AddressProbes {
     return probe.purpose != Purpose.ROUND && !replica.recent(probe.askedAt + probe.pause);
   }
 
-  /** The reason for this question is over for these probes. */
+  /** Removes the matching probes, which are no longer needed. */
   void forget(Purpose purpose, Predicate<Probe> over) {
     probes.removeIf(probe -> probe.purpose == purpose && over.test(probe));
   }
 
-  /** A request was answered, or has failed. A stranger is told less, so its answers are kept apart. */
+  /** Records a response or a failure. Responses to anonymous requests contain less, so they are kept separately. */
   void settle(Ready.SendJoin sent, Optional<JoinResponse> answer) {
     for (Probe probe : probes) {
       boolean asStranger = probe.purpose == Purpose.CALLER || probe.purpose == Purpose.VOTER_OF_CALLER;

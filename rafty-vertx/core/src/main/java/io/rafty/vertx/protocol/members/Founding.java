@@ -41,7 +41,7 @@ final class Founding {
   /** The term of the first entry. The first leader is elected in the next term. */
   static final long FIRST_TERM = 1;
 
-  private static final String NO_VOTER = "read replicas cannot found a cluster: add a server that votes to the peers";
+  private static final String NO_VOTER = "read replicas cannot bootstrap a cluster: add a voting server to the peers";
 
   /** Servers that start together should all be founders, so a majority waits for so many election timeouts. */
   private static final int PATIENCE = 2;
@@ -75,8 +75,9 @@ final class Founding {
 
   private String alreadyRegistered() {
     return registered.isEmpty() ? "" : "this group already exists as cluster " + String.join(" and ", registered)
-      + ", so this server does not bootstrap it again: put a server that runs the group into its peers, or put its"
-      + " folder back. Only if its data is lost or no longer needed, call RaftGroups.delete with the name and that id";
+      + ", so this server does not bootstrap it again: add a server that runs the group to the peers, or put the"
+      + " group's folder back. Only if its data is lost or no longer needed, call RaftGroups.delete with the name and"
+      + " that id";
   }
 
   /** What this fresh server tells a founder, if anything: itself as a member, and as a voter only if it vouches. */
@@ -138,31 +139,31 @@ final class Founding {
       JoinResponse answer = answers.get(name);
       if (!name.equals(replica.options().getAddress())) {
         if (answer == null) {
-          return "waiting for an answer from " + name;
+          return "waiting for a response from " + name;
         }
         if (answer.standing() != Standing.FRESH && answer.standing() != Standing.FOUNDED) {
           return "discovered a cluster at " + name + ": waiting for its leader to add this server";
         }
         if (!normal(answer.peers()).equals(normal(peers))) {
-          return name + " was given the addresses " + answer.peers() + ", this server " + peers
+          return name + " was given the addresses " + answer.peers() + ", but this server was given " + peers
             + ": give all servers the same addresses, or start them one after the other";
         }
       }
     }
     if (!founded.isEmpty()) {
       return founded.size() > 1
-        ? "two clusters were founded at the same addresses: keep the one that has your data, stop the servers of the"
-          + " other, and move their data folders aside"
-        : "the cluster was founded without this server: waiting for its leader to add it";
+        ? "split brain: two clusters were bootstrapped at the same addresses. Keep the cluster that has your data, stop"
+          + " the servers of the other cluster, and move their data folders aside"
+        : "the cluster was bootstrapped without this server: waiting for the leader to add this server";
     }
     if (!registered.isEmpty()) {
       return alreadyRegistered();
     }
     if (!peers.get(0).equals(replica.options().getAddress())) {
-      return "waiting for " + peers.get(0) + " to found the cluster";
+      return "waiting for " + peers.get(0) + " to bootstrap the cluster";
     }
     Optional<String> silent = answers.keySet().stream().filter(recent.negate()).findFirst();
-    return silent.isPresent() ? "waiting for another answer from " + silent.get() : draw(answers, List.of());
+    return silent.isPresent() ? "waiting for a new response from " + silent.get() : draw(answers, List.of());
   }
 
   private List<Member> absent(List<String> peers, Set<String> present) {
@@ -239,7 +240,7 @@ final class Founding {
   }
 
   private static String twice(String id) {
-    return "two servers have the id '" + id + "': give each its own";
+    return "two servers have the id '" + id + "': give each server its own id";
   }
 
   private Member self() {

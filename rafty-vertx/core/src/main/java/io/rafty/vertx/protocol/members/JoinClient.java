@@ -109,11 +109,11 @@ final class JoinClient {
   /** Sets the conditions that say what this server waits for. */
   void describe(Conditions conditions) {
     String waiting = !needed() ? ""
-      : replica.recent(notedAt) || asked.isEmpty() ? note : "waiting for an answer from " + String.join(", ", asked);
+      : replica.recent(notedAt) || asked.isEmpty() ? note : "waiting for a response from " + String.join(", ", asked);
     if (replica.options().isReadReplica() && replica.configuration().isVoter(replica.selfId())
       && replica.leaderId().isEmpty() && !waiting.equals(REMOVED)) {
-      waiting = "this server is a read replica, and withholds the vote that it still has: if the others elect no"
-        + " leader, restart it without readReplica";
+      waiting = "this server runs as a read replica and does not vote, but is still listed as a voter: if the others"
+        + " elect no leader, restart this server without readReplica";
     }
     conditions.set(ConditionKind.COPY_OF_ANOTHER_SERVER, copyCheck.isCopy() ? copied() : "");
     conditions.set(ConditionKind.REFUSED_AS_MEMBER, waiting.equals(REMOVED) ? waiting : "");
@@ -263,7 +263,7 @@ final class JoinClient {
 
   private void introduce() {
     if (!seedsKnown && replica.fresh()) {
-      note("waiting for discovery to name other servers");
+      note("waiting for discovery to find other servers");
     } else if (replica.fresh() && seeds.isEmpty()) {
       note(founding.withoutPeers(lone));
     } else {
@@ -392,7 +392,7 @@ final class JoinClient {
       case ID_IN_USE -> advised(idInUse());
       case ADDRESS_IN_USE -> advised(addressInUse());
       case UNREACHABLE -> advised(unreachable());
-      case OTHER_APPLICATION -> advised("the server at " + address + " runs another application: correct the peers");
+      case OTHER_APPLICATION -> advised("the server at " + address + " runs another application: fix the peers");
     }
   }
 
@@ -406,27 +406,30 @@ final class JoinClient {
 
   private String unreachable() {
     if (Addresses.isLocalEverywhere(leaderAddress) && !Addresses.isLocalEverywhere(self())) {
-      return "the leader's address is " + leaderAddress + ", which only its own machine can reach: set the"
-        + " leader's address to one at which the others reach it";
+      return "the leader's address is " + leaderAddress + ", which only its own machine can reach: give the leader an"
+        + " address that the other servers can reach";
     }
     return Addresses.isLocalEverywhere(self()) && !Addresses.isLocalEverywhere(leaderAddress)
-      ? "this server's address is " + self() + ", which other machines cannot reach: set it to an address at"
-        + " which they reach this server"
-      : "the leader does not reach this server at " + self() + ": set its address to one at which the others reach it";
+      ? "this server's address is " + self() + ", which other machines cannot reach: give this server an address that"
+        + " the other servers can reach"
+      : "the leader cannot reach this server at " + self() + ": give this server an address that the other servers can"
+        + " reach";
   }
 
   private String idInUse() {
-    return "the cluster has another server '" + replica.selfId() + "' that is running: give this one an id"
+    return "the cluster has another server '" + replica.selfId() + "' that is running: give this server an id"
       + (replica.fresh() ? " of its own" : " and an empty data folder of its own");
   }
 
   private String copied() {
-    return "this server is a copy, and takes no part: the server whose data folder it has is running. Give this one an"
-      + " id and an empty data folder of its own. To move the other one here, stop it first and copy its folder again";
+    return "this server is a copy, and stays inactive: its data folder was copied from a server that is still running."
+      + " Give this server its own id and an empty data folder. To move the original server here instead, stop the"
+      + " original first and copy its folder again";
   }
 
   private String addressInUse() {
-    return "another member is running at " + self() + ": set this server's address to one at which the others reach it";
+    return "another member is running at " + self() + ": give this server its own address, which the other servers can"
+      + " reach";
   }
 
   private boolean moved() {

@@ -17,10 +17,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** Answers servers that introduce themselves, and adds new servers and new addresses to the configuration. */
+/** Responds to join requests, and adds new servers and changed addresses to the configuration. */
 final class MemberAdmission {
 
-  /** The most new servers that are remembered. The others ask again. */
+  /** The maximum number of waiting new servers. Any others retry. */
   private static final int MAX_APPLICANTS = 256;
 
   private record Applicant(JoinRequest request, long askedAt) {
@@ -47,39 +47,39 @@ final class MemberAdmission {
     return !applicants.isEmpty();
   }
 
-  /** This server does not lead: they must ask another one. */
+  /** Called when this server is not the leader: the waiting servers must ask the leader. */
   void forgetApplicants() {
     applicants.clear();
   }
 
-  /** A server has answered an introduction, or a question whether it is at that address. */
+  /** Handles the response to a join request, or to a probe of a server's address. */
   void answered(String address, JoinResponse response, Optional<Leadership> leadership) {
-    addressCheck.answered(address, response, staysElsewhere(response.server(), address, leadership)
-      || passesForLeader(address, response, leadership));
+    addressCheck.answered(address, response, isStillAtKnownAddress(response.server(), address, leadership)
+      || impersonatesLeader(address, response, leadership));
   }
 
   /**
-   * True if a member answers from another address while it is still at its known one. The copy of a data folder claims
-   * to be the member itself, but as long as the member answers its leader at the known address, it has not moved.
-   * Followers leave this to the leader.
+   * True if a member responds from a new address while it is still running at its known address. A server with a copied
+   * data folder claims to be the member. But as long as the member responds to the leader at the known address, it has
+   * not moved. Followers leave this decision to the leader.
    */
-  private boolean staysElsewhere(ServerId server, String address, Optional<Leadership> leadership) {
+  private boolean isStillAtKnownAddress(ServerId server, String address, Optional<Leadership> leadership) {
     String leaderId = replica.leaderId();
     return replica.member(server).filter(member -> !replica.membership().addressOf(member).equals(address)).isPresent()
       && leadership.map(leader -> leader.health().isAlive(server.name()))
         .orElse(!leaderId.equals(Member.NO_ID) && !leaderId.equals(server.name()));
   }
 
-  /** True if a server elsewhere claims to be the leader, but does not lead: commands must not go to a copy. */
-  private boolean passesForLeader(String address, JoinResponse response, Optional<Leadership> leadership) {
+  /** True if a server at another address has the leader's id, but does not lead: commands must not go to a copy. */
+  private boolean impersonatesLeader(String address, JoinResponse response, Optional<Leadership> leadership) {
     return leadership.isEmpty() && response.server().name().equals(replica.leaderId())
       && !address.equals(replica.leaderAddress())
       && (response.standing() == Standing.NOT_LEADER || response.term() != replica.term());
   }
 
   /**
-   * Answers a server that introduces itself. Only a leader that proves it still leads may add the server: the cluster
-   * may have a newer leader that this one does not know. Any server may confirm that the other one is a member already.
+   * Responds to a join request. A leader must confirm its leadership before it may add the server, because the cluster
+   * may have a newer leader. Any server may confirm that the sender is already a member.
    */
   void answer(long call, JoinRequest request, List<String> peers, Optional<Leadership> leadership) {
     Standing standing = standing(request, leadership);
@@ -93,7 +93,7 @@ final class MemberAdmission {
     }
   }
 
-  /** True if a newer leader may have added a server that this one does not know. */
+  /** True if a newer leader may have added the sender without this server's knowledge. */
   private boolean mayHaveJoinedSince(JoinRequest request) {
     return (request.fresh() || request.clusterId().equals(replica.clusterId()))
       && !replica.wasRemoved(request.server());
@@ -126,7 +126,7 @@ final class MemberAdmission {
       return Standing.FOREIGN;
     }
     if (leadership.isEmpty()) {
-      return request.fresh() && replica.belongs() && replica.member(request.server()).isPresent() ? alreadyIn()
+      return request.fresh() && replica.belongs() && replica.member(request.server()).isPresent() ? listedStanding()
         : Standing.NOT_LEADER;
     }
     if (!leadership.get().hasQuorum() || (request.leaving() && replica.member(request.server()).isEmpty())) {
@@ -137,19 +137,19 @@ final class MemberAdmission {
       return request.fresh() && replica.member(request.server()).isPresent()
         && replica.committed().member(request.server()).isPresent() ? Standing.ACCEPTED : Standing.PENDING;
     }
-    return letIn(request, leadership.get());
+    return admitOrUpdate(request, leadership.get());
   }
 
-  /** Checks the address of a new server even during another change, so that the next one can add all that wait. */
+  /** Checks a new server's address even during another change, so that the next change can add all waiting servers. */
   private void remember(JoinRequest request, Leadership leadership) {
     applicants.remove(request.server().name());
-    if (isWelcome(request, leadership) && applicants.size() < MAX_APPLICANTS) {
+    if (isAdmissible(request, leadership) && applicants.size() < MAX_APPLICANTS) {
       applicants.put(request.server().name(), new Applicant(request, replica.now()));
       addressCheck.found(request.server(), request.address());
     }
   }
 
-  private boolean isWelcome(JoinRequest request, Leadership leadership) {
+  private boolean isAdmissible(JoinRequest request, Leadership leadership) {
     return request.fresh() && replica.configuration().member(request.server().name()).isEmpty()
       && !replica.configuration().removed().contains(request.server()) && reachable(request.address(), false)
       && !inUse(request.address(), request.server().name(), leadership);
@@ -157,7 +157,7 @@ final class MemberAdmission {
 
   /** Adds all new servers that were found at their addresses. Learners change no quorum, so one entry is enough. */
   void admit(Leadership leadership) {
-    applicants.values().removeIf(each -> !replica.recent(each.askedAt()) || !isWelcome(each.request(), leadership));
+    applicants.values().removeIf(each -> !replica.recent(each.askedAt()) || !isAdmissible(each.request(), leadership));
     Configuration next = replica.configuration();
     for (Applicant applicant : applicants.values()) {
       if (addressCheck.met(applicant.request().server(), applicant.request().address())) {
@@ -170,19 +170,19 @@ final class MemberAdmission {
   }
 
   /**
-   * The answer to a member that does not know yet that it is one, and has promised nothing. Like all founders, it can
-   * begin with the first entry, if that still lists the members. It must not wait for a leader, because its vote may be
-   * the one that is missing to elect one.
+   * The response to a member that does not know yet that it is a member, and has never voted or stored an entry. Like
+   * all initial members, it can start from the first entry, if that entry is still the current configuration. It must
+   * not wait for a leader, because its vote may be needed to elect one.
    */
-  private Standing alreadyIn() {
+  private Standing listedStanding() {
     return replica.membership().index() == 1 ? Standing.FOUNDED : Standing.ACCEPTED;
   }
 
-  private Standing letIn(JoinRequest request, Leadership leadership) {
+  private Standing admitOrUpdate(JoinRequest request, Leadership leadership) {
     Optional<Member> known = replica.configuration().member(request.server().name());
     Member next;
     if (replica.member(request.server()).isPresent()) {
-      next = described(known.get(), request.address(), request.priority(), request.witness())
+      next = withReportedSettings(known.get(), request.address(), request.priority(), request.witness())
         .placed(request.zone(), request.readReplica());
     } else if (replica.configuration().removed().contains(request.server())
       || (!request.fresh() && !request.neverVoted())) {
@@ -204,7 +204,7 @@ final class MemberAdmission {
     if (!addressCheck.found(request.server(), next.address())) {
       return addressCheck.isWrong(request.server(), next.address()) ? Standing.UNREACHABLE : Standing.PENDING;
     }
-    if (staysElsewhere(request.server(), next.address(), Optional.of(leadership))) {
+    if (isStillAtKnownAddress(request.server(), next.address(), Optional.of(leadership))) {
       return Standing.ID_IN_USE;
     }
     rules.change(leadership, replica.configuration().with(next));
@@ -212,8 +212,8 @@ final class MemberAdmission {
   }
 
   /**
-   * A fresh server becomes a learner, even if an earlier incarnation of it was a voter. That one lost its votes and
-   * acknowledgements with its disk, so the new one must not count before it has caught up.
+   * A server with an empty log becomes a learner, even if an earlier incarnation of it was a voter. The votes and
+   * acknowledgements of that incarnation were lost with its disk, so the server must not count before it has caught up.
    */
   private static Member newcomer(JoinRequest request, long since) {
     return new Member(request.server().name(), request.address(), MemberRole.of(false, request.witness()),
@@ -229,7 +229,7 @@ final class MemberAdmission {
 
   /**
    * True if another member at that address may be alive. A new server need not wait for a timeout if messages to that
-   * member fail: the check of the address will show who is there.
+   * member fail: the address check will show which server is there.
    */
   private boolean inUse(String address, String id, Leadership leadership) {
     boolean isNew = replica.configuration().member(id).isEmpty();
@@ -238,33 +238,33 @@ final class MemberAdmission {
       && !(isNew && leadership.health().isUnreachable(other.id())));
   }
 
-  /** A member with the address, priority and part that its server reports. Whether it votes is up to the leader. */
-  private static Member described(Member member, String address, int priority, boolean witness) {
+  /** The member with the address, priority and witness flag that it reports. The leader decides whether it votes. */
+  private static Member withReportedSettings(Member member, String address, int priority, boolean witness) {
     return new Member(member.id(), address, MemberRole.of(member.role().votes(), witness), priority,
       member.incarnation(), member.since());
   }
 
-  /** True unless the member would become a witness without a voter beside it: witnesses alone are useless. */
+  /** False if the member would become a witness while no other voter can lead: witnesses alone are useless. */
   private boolean mayBecome(Member member) {
     return member.role() != MemberRole.WITNESS || replica.configuration().members().stream()
       .anyMatch(other -> other.role() == MemberRole.VOTER && !other.readReplica() && !other.id().equals(member.id()));
   }
 
-  /** This server as a member, if its own address, priority, part or zone differs from the log; otherwise empty. */
+  /** This server as a member, if its address, priority, role or zone differs from the log; otherwise empty. */
   static Optional<Member> moved(Replica replica) {
     RaftOptions options = replica.options();
-    // asked in every turn of a server without a leader, so it allocates little
+    // called in every turn of a server without a leader, so it allocates little
     Member self = replica.member(replica.self()).orElse(null);
     if (self == null || (self.address().equals(options.getAddress()) && self.priority() == replica.priority()
       && self.role().witnesses() == options.isWitness() && self.zone().equals(options.getZone())
       && self.readReplica() == options.isReadReplica())) {
       return Optional.empty();
     }
-    return Optional.of(described(self, options.getAddress(), replica.priority(), options.isWitness())
+    return Optional.of(withReportedSettings(self, options.getAddress(), replica.priority(), options.isWitness())
       .placed(options.getZone(), options.isReadReplica()));
   }
 
-  /** The configuration with this leader as it is now, if that differs from the log and may be recorded. */
+  /** The configuration with this leader's current settings, if they differ from the log and may be recorded. */
   Optional<Configuration> withLeaderMoved(Leadership leadership) {
     return moved(replica).filter(this::mayBecome).filter(addressCheck::provedBy)
       .filter(self -> !inUse(self.address(), self.id(), leadership)).map(replica.configuration()::with);

@@ -23,12 +23,13 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who belongs to the cluster, and who votes. A server asks through {@link JoinClient}, {@link Founding} and {@link
- * Leaving}. A leader decides through {@link MemberAdmission}, {@link Departures}, {@link Promotion}, {@link Seats} and
- * {@link Reconfiguration}, all under the same {@link MembershipChangeRules}. Both learn from {@link AddressProbes} who
- * is at an address.
+ * Manages the members of the cluster, and which of them vote. A server makes its requests through {@link JoinClient},
+ * {@link Founding} and {@link Leaving}. A leader decides on them through {@link MemberAdmission}, {@link Departures},
+ * {@link Promotion}, {@link Seats} and {@link Reconfiguration}, which all follow the {@link MembershipChangeRules}.
+ * Both sides use {@link AddressProbes} to find out which server is at an address.
  *
- * <p>Members seldom change. While none of these parts has work, the manager rests, and turns pass it by.
+ * <p>Membership changes are rare. While none of these components has work, the manager is {@link #resting}, and the
+ * node's turns skip it.
  */
 public final class MemberManager {
 
@@ -36,7 +37,7 @@ public final class MemberManager {
   private final AddressProbes probes;
   private final Leaving leaving;
   private final CopyCheck copyCheck;
-  private final SingleNodeBootstrap lone;
+  private final SingleNodeBootstrap singleNode;
   private final Founding founding;
   private final JoinClient joinClient;
   private final Greetings greetings;
@@ -47,9 +48,9 @@ public final class MemberManager {
   private final Departures departures;
   private final Reconfiguration reconfiguration;
   private final Skipping skipping;
-  /** Whether anything has happened that a change of members may wait for. */
+  /** Whether anything has happened that a membership change may be waiting for. */
   private boolean news;
-  /** The configuration with which the rest began; null after any input. */
+  /** The configuration at the time when the manager became idle; null after any input. */
   private @Nullable Configuration restingIn;
   private int restingPriority;
 
@@ -64,9 +65,9 @@ public final class MemberManager {
     this.leaving = new Leaving(replica, known);
     this.probes = new AddressProbes(replica);
     this.copyCheck = new CopyCheck(replica, probes, leaving, process);
-    this.lone = new SingleNodeBootstrap(replica, probes);
+    this.singleNode = new SingleNodeBootstrap(replica, probes);
     this.founding = new Founding(replica);
-    this.joinClient = new JoinClient(replica, probes, founding, lone, copyCheck, leaving);
+    this.joinClient = new JoinClient(replica, probes, founding, singleNode, copyCheck, leaving);
     this.greetings = new Greetings(replica, joinClient, timer);
     this.seats = new Seats(replica);
     this.unreachable = new UnreachableMembers(replica);
@@ -77,7 +78,7 @@ public final class MemberManager {
     this.skipping = new Skipping(replica, rules, reconfiguration);
   }
 
-  /** The log with which a server begins: see {@link Founding#freshWithoutEntries}. */
+  /** The log with which a server starts: see {@link Founding#freshWithoutEntries}. */
   public static RecoveredLog recover(RecoveredLog recovered) {
     return Founding.freshWithoutEntries(recovered);
   }
@@ -87,7 +88,7 @@ public final class MemberManager {
     return Buffer.buffer(Skipping.SKIP + index);
   }
 
-  /** Asks a server for its cluster, without introducing this one. */
+  /** A request that asks a server for its cluster, without asking to join. */
   public static JoinRequest anonymousRequest(RaftOptions options) {
     return AddressProbes.asStranger(options);
   }
@@ -96,17 +97,17 @@ public final class MemberManager {
     return AddressProbes.isOfStranger(request);
   }
 
-  /** The milliseconds within which any leader calls a member that has started. */
+  /** The milliseconds within which any leader contacts a member that has started. */
   public static long calledWithin(RaftOptions options) {
     return (SingleNodeBootstrap.WAIT_HEARTBEATS + options.getIdleSlowdown()) * options.getHeartbeatInterval();
   }
 
-  /** True if both addresses lead to the same place, as far as their text shows. */
+  /** True if both addresses are equal after normalization. Does not resolve names. */
   public static boolean samePlace(String one, String other) {
     return Addresses.same(one, other);
   }
 
-  /** The server can be reached from now on, and tells the others. */
+  /** Tells the other servers that this server is now reachable. */
   public void announce() {
     restingIn = null;
     greetings.begin();
@@ -115,18 +116,18 @@ public final class MemberManager {
   /** Discovery has returned these addresses. */
   public void seeds(List<String> addresses) {
     restingIn = null;
-    lone.discovered(addresses);
-    joinClient.seeds(lone.seeds());
+    singleNode.discovered(addresses);
+    joinClient.seeds(singleNode.seeds());
   }
 
-  /** This server has set its data aside, and joins the members at these addresses again. */
+  /** Rejoins the members at these addresses, after this server has quarantined its data. */
   public void rejoin(List<String> members) {
-    lone.rejoin(members);
+    singleNode.rejoin(members);
   }
 
-  /** Another cluster may know this server; {@code idleLeaders} is true while an idle one may have yet to call. */
+  /** Listens for another cluster. {@code idleLeaders} is true while an idle leader may not have made contact yet. */
   public void listen(boolean idleLeaders) {
-    lone.listen(idleLeaders);
+    singleNode.listen(idleLeaders);
   }
 
   /** See {@link Founding#vouch}. */
@@ -144,7 +145,7 @@ public final class MemberManager {
     return joinClient.isOutdatedCopy();
   }
 
-  /** The leader calls. True if this server takes its entries, which a read replica does only if it is known as one. */
+  /** True if this server accepts the leader's entries. A read replica does so only once it is registered as one. */
   public boolean follows() {
     if (!replica.options().isReadReplica() || joinClient.isKnownAsReadReplica()) {
       return true;
@@ -153,22 +154,25 @@ public final class MemberManager {
     return false;
   }
 
-  /** Another server has shown a sign of life. */
+  /** Called when a message shows that another server is alive. */
   public void encouraged() {
     joinClient.encouraged();
   }
 
   /** A leader or candidate of another cluster has sent a message for the member {@code to}. */
   public void called(String clusterId, ServerId to) {
-    lone.called(clusterId, to);
+    singleNode.called(clusterId, to);
   }
 
-  /** Tells a member that has lost its disk where its leader is. Entries do not say that, and it may have no peers. */
+  /**
+   * Sends the leader's address to a member that has lost its disk. AppendEntries does not carry that address, and the
+   * member may have no peers.
+   */
   public void invite(String address) {
     probes.ask(address, Purpose.INVITATION, joinClient.introduction());
   }
 
-  /** Asks the server at that address for its cluster. One that has called is not asked at each call. */
+  /** Asks the server at that address for its cluster. Rate-limited if that server's own message prompted the probe. */
   public void askForCluster(String address, boolean hasCalled) {
     if (hasCalled) {
       probes.ask(address, Purpose.CALLER, AddressProbes.asStranger(replica.options()));
@@ -177,7 +181,7 @@ public final class MemberManager {
     }
   }
 
-  /** Until its restart, this server neither leads nor campaigns, and has this reason as its note. */
+  /** Stops this server from leading and campaigning until its restart, and shows the reason as its note. */
   public void retire(ConditionKind kind, String why) {
     restingIn = null;
     replica.retire(kind, why);
@@ -190,7 +194,7 @@ public final class MemberManager {
     leaving.begin();
   }
 
-  /** True if this server wants to leave, and no other one needs it any more. */
+  /** True if this server wants to leave, and no other server needs it any more. */
   public boolean hasLeft() {
     return !resting() && leaving.over();
   }
@@ -212,11 +216,11 @@ public final class MemberManager {
     }
   }
 
-  /** A server introduces itself. */
+  /** Handles a join request. */
   public void receive(long call, JoinRequest request, Optional<Leadership> leadership) {
     restingIn = null;
     leaving.introduced();
-    lone.introduced(request);
+    singleNode.introduced(request);
     if (leadership.isPresent() && departures.hold(call, request)) {
       news = true;
     } else {
@@ -225,15 +229,15 @@ public final class MemberManager {
     greetings.received(request, leadership);
   }
 
-  /** A server has answered an introduction or a question, or has not. */
+  /** Handles the response to a join request or probe, or its failure. */
   public void settled(Ready.SendJoin sent, Optional<JoinResponse> answer, Optional<Leadership> leadership) {
     restingIn = null;
     probes.settle(sent, answer);
     if (!AddressProbes.isOfStranger(sent.message())) {
       answer.ifPresentOrElse(response -> answered(sent.address(), response, leadership),
         () -> copyCheck.settled(sent.address()));
-    } else if (lone.settled(sent.address(), answer)) {
-      joinClient.seeds(lone.seeds());
+    } else if (singleNode.settled(sent.address(), answer)) {
+      joinClient.seeds(singleNode.seeds());
     }
   }
 
@@ -261,7 +265,7 @@ public final class MemberManager {
     leaving.handingOver();
   }
 
-  /** A message of this leader was answered, or lost. */
+  /** Called when a message of this leader was acknowledged, or lost. */
   public void settled(AppendEntries sent) {
     if (sent.timeoutNow()) {
       leaving.handedOver();
@@ -290,9 +294,9 @@ public final class MemberManager {
     return resting() ? Long.MAX_VALUE : joinClient.deadline();
   }
 
-  /** Time has passed; {@code lonely} is true if this server has had no leader for long. */
+  /** Handles a timer tick. {@code lonely} is true if this server has had no leader for a long time. */
   public void tick(boolean lonely) {
-    assert !resting() || idle() : "a part has got work while the manager was resting";
+    assert !resting() || idle() : "a component has work while the manager is idle";
     restingIn = null;
     joinClient.tick(lonely);
   }
@@ -330,7 +334,7 @@ public final class MemberManager {
     restingPriority = replica.priority();
   }
 
-  /** Servers that leave come first, then better voters, then new servers. */
+  /** The order is: remove departing servers, then improve the set of voters, then add new servers. */
   private void beginChange(Leadership leader) {
     List<ServerId> strangers = departures.neverAdmitted();
     if (!strangers.isEmpty()) {
@@ -343,7 +347,7 @@ public final class MemberManager {
       .ifPresentOrElse(members -> rules.changeTo(members, leader), () -> admission.admit(leader));
   }
 
-  /** What the policy in force proposes, if that is a change. */
+  /** The members that the current policy proposes; empty if it proposes no change. */
   private Optional<List<Member>> betterVoters(Leadership leader) {
     Configuration now = replica.configuration();
     Optional<List<Member>> better = (seats.managed() ? seats.among(now.members(), leader.health())
@@ -359,7 +363,7 @@ public final class MemberManager {
     return better;
   }
 
-  /** True while no part has work. */
+  /** True while no component has work. */
   @SuppressWarnings("ReferenceEquality")
   public boolean resting() {
     return restingIn == replica.configuration() && restingPriority == replica.priority();

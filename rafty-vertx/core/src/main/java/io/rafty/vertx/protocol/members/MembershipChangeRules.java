@@ -16,14 +16,14 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * The rules for all changes of members (dissertation, chapter 4): one at a time, only by a leader that has committed an
- * entry of its own term, and never to voters that could not commit. Whoever proposes other voters, a roll call shows
- * that they can, unless an operator forces the change.
+ * The rules for all membership changes (dissertation, chapter 4): one change at a time, only by a leader that has
+ * committed an entry of its own term, and never to a set of voters that could not commit. Before the voters change, a
+ * roll call checks that the new voters can commit, unless an operator forces the change.
  */
 final class MembershipChangeRules {
 
   private final Replica replica;
-  /** The roll call wants answers to messages that were sent at this time or later. */
+  /** The roll call counts only responses to messages that were sent at this time or later. */
   private long calledAt = Progress.NEVER;
   /** The entry that a voter must store to show that its disk works, and when it was appended. */
   private long proof;
@@ -43,8 +43,8 @@ final class MembershipChangeRules {
     Configuration after = new Configuration(replica.clusterId(), target);
     for (Member member : target) {
       if (member.readReplica() && member.role().votes() && !replica.configuration().isVoter(member.id())) {
-        throw replica.invalid("server '" + member.id() + "' is a read replica, and never votes: it has joined by"
-          + " itself. To give it a vote, restart it without readReplica");
+        throw replica.invalid("server '" + member.id() + "' is a read replica, and never votes: it has already joined"
+          + " as a non-voter. To give it a vote, restart it without readReplica");
       }
     }
     if (target.stream().noneMatch(member -> member.role() == MemberRole.VOTER && !member.readReplica())) {
@@ -60,22 +60,23 @@ final class MembershipChangeRules {
       }
       throw replica.invalid("of the voters " + after.voters() + " that would remain, "
         + after.voters().stream().filter(alive.negate()).toList() + " have not been heard from recently, and the others"
-        + " do not form a quorum: start them, remove them too, or force the change");
+        + " do not form a quorum: start the unreachable voters, remove them too, or force the change");
     }
     Predicate<String> lags = id -> !expected.contains(id) && health.isBehind(id);
     if (!force && !Quorum.of(after, alive.and(lags.negate()))) {
       throw new RejectedException(RejectedException.Reason.CHANGE_NOT_MADE, "of the voters " + after.voters()
-        + " that would remain, " + after.voters().stream().filter(lags).toList() + " have not stored what is committed,"
-        + " and the others do not form a quorum: let them catch up, check their disks, or remove them first",
+        + " that would remain, " + after.voters().stream().filter(lags).toList() + " have not stored all committed"
+        + " entries, and the others do not form a quorum: let the lagging voters catch up, check their disks, or remove"
+        + " them first",
         replica.selfId());
     }
   }
 
   /**
-   * Calls the voters among these members. True once a majority has answered, and every learner that gets a vote: a
-   * server that was heard from a moment ago may have failed since. Half of the present voters must answer too. A silent
-   * majority can elect another leader, but no longer once it has received a change that makes it depend on this one.
-   * Those that will vote must also show that their disks work.
+   * Runs a roll call of the voters among these members, because a server that responded a moment ago may have failed
+   * since. True once a majority of them has responded, including every learner that is being promoted. Half of the
+   * current voters must respond too: an unresponsive majority can still elect another leader, but not after it has
+   * received a change that makes it depend on this leader. The future voters must also show that their disks work.
    */
   boolean answerRollCall(List<Member> members, Leadership leader) {
     leader.wake();
@@ -95,8 +96,9 @@ final class MembershipChangeRules {
   }
 
   /**
-   * The entry that these voters must store. It is appended if need be: in a quiet cluster, a disk may have stalled long
-   * ago without anybody noticing. It is 0 if the cluster will depend on no follower's disk any more than it does.
+   * The entry that these voters must store to show that their disks work. It is appended if necessary: in an idle
+   * cluster, a disk may have stalled long ago unnoticed. Returns 0 if the change adds no dependency on a follower's
+   * disk.
    */
   private long proofFor(List<String> voters, Leadership leader) {
     if (voters.equals(replica.configuration().voters()) || voters.equals(List.of(replica.selfId()))) {
@@ -121,31 +123,31 @@ final class MembershipChangeRules {
     return !follower.owesAnswer() && (replica.configuration().isVoter(member.id()) || health.isCaughtUp(member.id()));
   }
 
-  /** True while answers to a roll call are awaited. */
+  /** True while a roll call is waiting for responses. */
   boolean calling() {
     return replica.recent(calledAt);
   }
 
-  /** True if voters that have not answered the roll call have had a heartbeat interval for it. */
+  /** True if the voters have had a heartbeat interval to respond to the roll call. */
   boolean hasWaitedForAbsentees() {
     return replica.now() - calledAt >= replica.options().getHeartbeatInterval();
   }
 
   /**
-   * Nothing is proposed now, so the next proposal needs answers of its own. The proof stays: a learner lags while its
-   * slow disk stores it, and would otherwise be asked for one proof after another.
+   * Called when nothing is proposed, so that the next proposal needs new responses. The disk test entry is kept: a
+   * learner lags while its slow disk stores that entry, and would otherwise get one test entry after another.
    */
   void suspendRollCall() {
     calledAt = Progress.NEVER;
   }
 
-  /** The next proposal needs answers and a proof of its own. */
+  /** The next proposal needs new responses and a new disk test entry. */
   void endRollCall() {
     calledAt = Progress.NEVER;
     proofAppendedAt = Progress.NEVER;
   }
 
-  /** Takes one step if any two majorities share a server (dissertation, section 4.1), and otherwise two. */
+  /** Changes in one step if any two majorities overlap (dissertation, section 4.1), otherwise by joint consensus. */
   long changeTo(List<Member> members, Leadership leadership) {
     Configuration joint = replica.configuration().jointWith(members);
     List<String> before = joint.outgoingVoters();

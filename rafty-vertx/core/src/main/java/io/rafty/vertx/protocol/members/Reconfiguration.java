@@ -93,14 +93,14 @@ final class Reconfiguration {
       .forEach(member -> ids.put(Addresses.normal(replica.membership().addressOf(member)), member.id()));
     change.add().forEach((id, address) -> {
       if (Addresses.isLocalEverywhere(address) && !Addresses.isLocalEverywhere(replica.options().getAddress())) {
-        throw replica.invalid("server '" + id + "' cannot be at " + address + ": each server takes that for its own"
-          + " machine. Name an address at which the others reach '" + id + "'");
+        throw replica.invalid("server '" + id + "' cannot be at " + address + ": on each server, that address means the"
+          + " local machine. Use an address at which the others can reach '" + id + "'");
       }
       String other = ids.put(Addresses.normal(address), id);
       if (other != null && !other.equals(id)) {
-        throw replica.invalid("server '" + id + "' cannot be at " + address + ": server '" + other + "' is there."
-          + " Name an address at which the others reach '" + id + "', or stop '" + other + "' first if it is to be"
-          + " replaced");
+        throw replica.invalid("server '" + id + "' cannot be at " + address + ": server '" + other + "' has that"
+          + " address. Use an address at which the others can reach '" + id + "', or stop '" + other + "' first if it"
+          + " is to be replaced");
       }
     });
   }
@@ -155,13 +155,13 @@ final class Reconfiguration {
     List<String> absent = behind.stream().filter(id -> replica.configuration().member(id).isEmpty()).toList();
     if (behind.isEmpty()) {
       return new RejectedException(Reason.CHANGE_NOT_MADE, "the change was not made, and no member was removed: too few"
-        + " of the voters that would remain showed in time that they are alive. Check them, then try again",
+        + " of the voters that would remain responded before the timeout. Check those voters, then try again",
         replica.leaderId());
     }
     return new RejectedException(Reason.CHANGE_NOT_MADE, "the change was not made, and no member was removed."
       + " Servers that did not catch up in time: " + behind + (absent.isEmpty() ? "" : "; not found at all: " + absent)
-      + ". Make sure that each runs, has the address of a member among its peers, and has its old data folder moved"
-      + " aside if it was removed before. Then try again",
+      + ". Check that each of these servers is running and has a member's address in its peers. If such a server was"
+      + " removed from the cluster earlier, move its old data folder aside. Then try again",
       replica.leaderId());
   }
 

@@ -18,22 +18,22 @@ import java.util.stream.Stream;
 
 /**
  * The part of {@link Founding} for a server without peers. An empty folder and no peers do not prove that there is no
- * cluster: its first server has no peers, and may lose its disk. So such a server listens before it founds one, and
- * joins a cluster that calls it as a member. If the call comes too late, the server stops serving, unless that cluster
- * has removed it and the caller has missed this. What the server has acknowledged by then is for an operator to keep or
- * to give up.
+ * cluster: the first server of a cluster has no peers, and may lose its disk. So such a server waits before it
+ * bootstraps a cluster, and joins any cluster that contacts it as a member. If that contact comes after the bootstrap,
+ * the server stops serving, unless the other cluster has removed it and the sender does not know that yet. An operator
+ * then decides whether to keep or discard the commands that the server has acknowledged.
  */
 final class SingleNodeBootstrap {
 
-  /** A leader calls its members once a heartbeat, and may need a few to connect. */
+  /** A leader contacts its members once per heartbeat interval, and may need a few intervals to connect. */
   static final int WAIT_HEARTBEATS = 5;
 
-  static final String REJOINING = "waiting for the leader of the cluster whose data this server has set aside: if this"
-    + " lasts, restart it with the other servers in its peers";
+  static final String REJOINING = "this server has quarantined its data, and is waiting for the leader of its cluster:"
+    + " if this lasts, restart this server with the other servers in its peers";
 
   private enum State {
-    /** No cluster can know this server, or its owner decides what happens when two clusters meet. */
-    DEAF,
+    /** No other cluster can know this server, or its owner handles a split brain itself. */
+    NOT_LISTENING,
     LISTENING,
     /** Another cluster has this server as a member. This holds until a restart. */
     CLAIMED
@@ -43,17 +43,17 @@ final class SingleNodeBootstrap {
   private final RaftOptions options;
   private final AddressProbes probes;
   private final long began;
-  private State state = State.DEAF;
+  private State state = State.NOT_LISTENING;
   private boolean idleLeaders;
   private boolean rejoins;
   private List<String> discovered = List.of();
   private List<String> learned = List.of();
-  /** The cluster that has last called this server by its id, or has claimed it. */
+  /** The cluster that last addressed this server by its id, or that has claimed it as a member. */
   private String calling = Configuration.NO_CLUSTER;
-  /** The cluster of the last server that has introduced itself, and that was asked back. */
+  /** The cluster of the last server that sent a join request, and that was probed in return. */
   private String introducing = Configuration.NO_CLUSTER;
-  /** The members that a caller has named, while their voters are asked whether this server is still among them. */
-  private Optional<Configuration> inDoubt = Optional.empty();
+  /** A caller's configuration, while its voters are being asked whether this server is still a member. */
+  private Optional<Configuration> unconfirmed = Optional.empty();
 
   SingleNodeBootstrap(Replica replica, AddressProbes probes) {
     this.replica = replica;
@@ -62,35 +62,35 @@ final class SingleNodeBootstrap {
     this.began = replica.now();
   }
 
-  /** Another cluster may know this server; {@code idle} is true while an idle leader may have yet to call. */
+  /** Starts to listen for another cluster. {@code idle} is true while an idle leader may not have made contact yet. */
   void listen(boolean idle) {
-    state = state == State.DEAF ? State.LISTENING : state;
+    state = state == State.NOT_LISTENING ? State.LISTENING : state;
     idleLeaders = idle;
   }
 
-  /** Why this fresh server must not found a cluster alone; empty if it may. */
+  /** Why this new server must not bootstrap a cluster alone; empty if it may. */
   String objection() {
     if (rejoins) {
       return REJOINING;
     }
     if (state == State.CLAIMED) {
-      return "cluster " + calling + " calls this server as its member, and has not said where it is: if this lasts,"
-        + " restart this server with the other servers in its peers";
+      return "cluster " + calling + " is contacting this server as a member, but has not sent its addresses: if this"
+        + " lasts, restart this server with the other servers in its peers";
     }
     long heartbeats = (replica.now() - began) / options.getHeartbeatInterval();
     boolean mayBeCalled = heartbeats < WAIT_HEARTBEATS + (idleLeaders ? options.getIdleSlowdown() : 0)
       || probes.all(Purpose.CALLER).stream().anyMatch(probe -> !probe.isSettled());
     return state == State.LISTENING && mayBeCalled
-      ? "listening for a cluster that has this server as a member, before founding one" : "";
+      ? "listening for a cluster that has this server as a member, before bootstrapping a new cluster" : "";
   }
 
-  /** This server has set its data aside, and knows that its cluster is at these addresses. */
+  /** Records that this server has quarantined its data, and that its cluster is at these addresses. */
   void rejoin(List<String> members) {
     learned = members;
     rejoins = true;
   }
 
-  /** True if this server knows that it has a cluster, and so founds none. */
+  /** True if this server knows that it belongs to a cluster, and therefore does not bootstrap one. */
   boolean rejoins() {
     return rejoins;
   }
@@ -100,7 +100,7 @@ final class SingleNodeBootstrap {
     discovered = addresses;
   }
 
-  /** The addresses from discovery, and those of a cluster that has called. */
+  /** The addresses from discovery, and those of a cluster that has contacted this server. */
   List<String> seeds() {
     return Stream.concat(discovered.stream(), learned.stream()).toList();
   }
@@ -110,12 +110,12 @@ final class SingleNodeBootstrap {
     if (state == State.LISTENING && isRival(clusterId) && to.name().equals(options.getNodeId())) {
       calling = clusterId;
       if (replica.fresh()) {
-        giveWayTo(clusterId);
+        yieldTo(clusterId);
       }
     }
   }
 
-  /** Only an introduction has its sender's address. It does not say whom it is for, so the sender is asked. */
+  /** Only a join request carries its sender's address. It does not name its recipient, so the sender is probed. */
   void introduced(JoinRequest request) {
     if (!AddressProbes.isOfStranger(request) && isRival(request.clusterId())) {
       introducing = request.clusterId();
@@ -123,21 +123,21 @@ final class SingleNodeBootstrap {
     }
   }
 
-  /** A stranger's question at that address was answered, or has failed. True if there are new {@link #seeds}. */
+  /** Handles the response to an anonymous probe, or its failure. True if there are new {@link #seeds}. */
   boolean settled(String address, Optional<JoinResponse> answer) {
     boolean learns = false;
-    if (inDoubt.isEmpty() && probes.find(address, Purpose.CALLER, ServerId.NONE).isPresent()) {
+    if (unconfirmed.isEmpty() && probes.find(address, Purpose.CALLER, ServerId.NONE).isPresent()) {
       if (answer.isPresent()) {
-        learns = told(address, answer.get().configuration());
+        learns = onCallerConfiguration(address, answer.get().configuration());
       } else if (introducing.equals(calling)) {
-        giveWayTo(calling);
+        yieldTo(calling);
       }
     }
-    inDoubt.ifPresent(this::giveWayUnlessRemoved);
+    unconfirmed.ifPresent(this::yieldUnlessRemoved);
     return learns;
   }
 
-  private boolean told(String caller, Configuration theirs) {
+  private boolean onCallerConfiguration(String caller, Configuration theirs) {
     if (!isRival(theirs.clusterId()) || theirs.member(options.getNodeId()).filter(member ->
       theirs.clusterId().equals(calling) || Addresses.same(member.address(), options.getAddress())).isEmpty()) {
       return false;
@@ -146,31 +146,31 @@ final class SingleNodeBootstrap {
       .filter(member -> member.role().votes() && !member.id().equals(options.getNodeId())).map(Member::address)
       .toList();
     if (replica.fresh()) {
-      giveWayTo(theirs.clusterId());
+      yieldTo(theirs.clusterId());
       learned = Stream.concat(Stream.of(caller), voters.stream()).toList();
     } else if (state == State.LISTENING) {
-      inDoubt = Optional.of(theirs);
+      unconfirmed = Optional.of(theirs);
       probes.forget(Purpose.VOTER_OF_CALLER, any -> true);
       voters.forEach(address -> probes.ask(address, Purpose.VOTER_OF_CALLER, AddressProbes.asStranger(options)));
     }
     return replica.fresh();
   }
 
-  private void giveWayUnlessRemoved(Configuration theirs) {
+  private void yieldUnlessRemoved(Configuration theirs) {
     ServerId formerSelf = theirs.member(options.getNodeId()).orElseThrow().serverId();
     List<Probe> voters = probes.all(Purpose.VOTER_OF_CALLER);
     if (voters.stream().flatMap(voter -> voter.answer().stream()).map(JoinResponse::configuration)
       .anyMatch(newer -> newer.clusterId().equals(theirs.clusterId()) && newer.removed().contains(formerSelf))) {
-      inDoubt = Optional.empty();
+      unconfirmed = Optional.empty();
     } else if (voters.stream().allMatch(Probe::isSettled)) {
-      inDoubt = Optional.empty();
-      giveWayTo(theirs.clusterId());
+      unconfirmed = Optional.empty();
+      yieldTo(theirs.clusterId());
     }
   }
 
-  /** True for another cluster, while this server knows no other one, and has no cluster or one that it has founded. */
+  /** True for another cluster, if this server is new and has no other seeds, or has bootstrapped a cluster alone. */
   private boolean isRival(String clusterId) {
-    if (state == State.DEAF || clusterId.isEmpty() || clusterId.equals(replica.clusterId())) {
+    if (state == State.NOT_LISTENING || clusterId.isEmpty() || clusterId.equals(replica.clusterId())) {
       return false;
     }
     Configuration own = replica.configuration();
@@ -180,16 +180,16 @@ final class SingleNodeBootstrap {
         && !replica.clusterId().contains(HardState.successorSuffix(""));
   }
 
-  private void giveWayTo(String clusterId) {
+  private void yieldTo(String clusterId) {
     if (state == State.LISTENING && isRival(clusterId)) {
       state = State.CLAIMED;
       calling = clusterId;
       if (!replica.fresh()) {
-        replica.retire(ConditionKind.FOUNDED_SECOND_CLUSTER, "this server has founded a second cluster, and has"
-          + " stopped serving: it is a member of cluster " + clusterId + ", which lacks what this server has"
-          + " acknowledged. If that is nothing, it joins that cluster by itself. Otherwise, to join it without those"
-          + " commands, move this data folder aside and restart. To keep this cluster instead, stop the other one, and"
-          + " restart");
+        replica.retire(ConditionKind.FOUNDED_SECOND_CLUSTER, "this server has founded a second cluster, and has stopped"
+          + " serving (split brain): it is also a member of cluster " + clusterId + ". If this server has acknowledged"
+          + " no commands, it rejoins that cluster automatically. Otherwise, to rejoin and lose those commands, move"
+          + " this data folder aside and restart. To keep them instead, stop the other cluster and restart this"
+          + " server");
       }
     }
   }

@@ -55,8 +55,8 @@ final class Skipping {
     }
     if (index <= applied.lastApplied()) {
       throw replica.invalid("server '" + replica.selfId() + "', the leader, has applied entry " + index + ", so the"
-        + " command can be applied, and the fault is in the server that fails at it. Correct that server, and restart"
-        + " it");
+        + " command can be applied, and the fault is in the server that fails at it. Fix the failing server, and"
+        + " restart it");
     }
     if (!applied.hasFailedAt(index)) {
       throw replica.invalid("the state machine of server '" + replica.selfId() + "', the leader, has failed at "
@@ -65,7 +65,7 @@ final class Skipping {
     }
     if (applied.cure() == AppliedState.Cure.UPGRADE) {
       throw replica.invalid("entry " + index + " comes from a newer version, which may have acknowledged it, so it must"
-        + " not be skipped: upgrade the servers, or start one that has that version");
+        + " not be skipped: upgrade the servers, or start a server that has the newer version");
     }
     wish = Optional.of(new Wish(call, index, replica.term(), replica.operationDeadline(), false));
   }

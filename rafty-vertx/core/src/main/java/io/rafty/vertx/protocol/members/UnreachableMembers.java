@@ -12,24 +12,26 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Proposes to remove members under the option removeUnreachableAfter. Only those without a vote go, so no quorum
- * changes: whether a voter loses its vote is for {@link Seats} and {@link Promotion} to say. These also demote voters
- * without a replacement, and such a member stays.
+ * Proposes the removal of members for the option removeUnreachableAfter. Only non-voters are removed, so the quorum
+ * never changes. {@link Seats} and {@link Promotion} decide whether a voter is demoted. They may demote a voter without
+ * replacing it, and such a member is not removed.
  */
 final class UnreachableMembers {
 
   private final Replica replica;
-  /** When each member was first seen near its limit. To a leader that was paused, all members seem unreachable. */
+  /**
+   * When each member was first seen close to the timeout. To a leader that was paused, all members seem unreachable.
+   */
   private final Map<String, Long> suspectedAt = new TreeMap<>();
 
-  /** For each member, how many voters there were when this leader last heard it with a vote; 0 without a vote. */
+  /** For each member, the number of voters when this leader last heard from it as a voter; 0 for a non-voter. */
   private final Map<String, Integer> votersBefore = new TreeMap<>();
 
   UnreachableMembers(Replica replica) {
     this.replica = replica;
   }
 
-  /** The members that stay, if any should go. */
+  /** The remaining members after one removal; empty if no member should be removed. */
   Optional<List<Member>> remaining(FollowerHealth health) {
     RaftOptions options = replica.options();
     if (options.getRemoveUnreachableAfter() == 0) {
@@ -60,7 +62,7 @@ final class UnreachableMembers {
     }
   }
 
-  /** If an earlier leader has taken the vote, only the present configuration tells. */
+  /** If an earlier leader has demoted the member, only the current configuration shows whether it was replaced. */
   private boolean isReplaced(Member learner) {
     Configuration members = replica.configuration();
     Integer before = votersBefore.get(learner.id());

@@ -8,24 +8,25 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The part that zones have in the choice of voters, for {@link Promotion} and {@link Seats} alike. */
+/** Spreads the voters across zones. Used by both {@link Promotion} and {@link Seats}. */
 final class ZoneAwareVoters {
 
   private static final int MIN_VOTERS = 3;
 
-  /** So many voters must be able to lead, if so many servers are. */
+  /** The minimum number of voters that can lead, provided that enough servers can. */
   private static final int MIN_VOTERS_WITH_STATE = 2;
 
   private ZoneAwareVoters() {
   }
 
   /**
-   * The most voters of which the loss of any zone leaves a majority. A server that names no zone is one of its own.
+   * The largest set of voters that keeps a majority after the loss of any one zone. A server without a zone counts as a
+   * zone of its own.
    *
-   * @param bestFirst the servers that can vote now, by their claim to it
-   * @param most      how many would vote without zones. If it takes fewer, their number is odd
-   * @return empty if no server names a zone, if they are in too few, or if the state would depend on one voter: zones
-   *     then have no say
+   * @param bestFirst the servers that can vote now, in order of preference
+   * @param most      the number of voters if zones were ignored. If fewer are chosen, their number is odd
+   * @return empty if zones must be ignored: no server has a zone, there are too few zones, or the state would depend on
+   *     a single voter
    */
   static Optional<List<Member>> spread(List<Member> bestFirst, int most) {
     if (bestFirst.stream().allMatch(member -> member.zone().isEmpty())) {
@@ -48,7 +49,7 @@ final class ZoneAwareVoters {
     return members.stream().filter(member -> !member.role().witnesses()).count();
   }
 
-  /** The first one leads, and stays the first. */
+  /** The first member is the leader, and stays first. */
   private static List<Member> witnessesLast(List<Member> bestFirst) {
     return Stream.concat(bestFirst.stream().limit(1),
       bestFirst.stream().skip(1).sorted(Comparator.comparing(member -> member.role().witnesses()))).toList();

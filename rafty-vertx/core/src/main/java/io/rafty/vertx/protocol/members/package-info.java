@@ -1,2 +1,5 @@
-/** Founding, joining, leaving and choosing voters, behind {@link io.rafty.vertx.protocol.members.MemberManager}. */
+/**
+ * Bootstrap, joining, leaving and the choice of voters. The entry point is
+ * {@link io.rafty.vertx.protocol.members.MemberManager}.
+ */
 package io.rafty.vertx.protocol.members;

@@ -205,10 +205,10 @@ public final class AppliedState {
   public void fail(long now, long first, long last, String why) {
     replica.now(now);
     failAt(first, last, "the state machine has failed at " + named(first, last) + " (" + why + "): " + (first == last
-      ? "start this server with a version that can apply the entry or, if all servers fail at it, skip it with rafty"
-        + " skip"
-      : "start this server with a version that can apply them or, if all servers fail there, restart them: they then"
-        + " apply these entries one by one, and name the one that fails"), Cure.REPAIR);
+      ? "start this server with a version that can apply the entry. If all servers fail at this entry, you can instead"
+        + " skip it with rafty skip"
+      : "start this server with a version that can apply them. If all servers fail there, restart the servers: they"
+        + " then apply these entries one by one, and report the entry that fails"), Cure.REPAIR);
   }
 
   /** The state machine cannot go on because of one of these entries; {@code why} tells the operator what to do. */
@@ -283,7 +283,8 @@ public final class AppliedState {
     }
     conditions.set(ConditionKind.RESTORING_SNAPSHOT, restoresSlowly() ? "restoring the leader's snapshot"
       : awaitsState && !replica.leaderId().isEmpty() ? "waiting for the leader's snapshot, to replace the state that"
-        + " this server has set aside. A leader of an earlier release may send none: choose another with rafty lead"
+        + " this server has quarantined. A leader of an earlier release may not send a snapshot: in that case, choose"
+        + " another leader with rafty lead"
       : "");
   }
 
@@ -293,7 +294,8 @@ public final class AppliedState {
     return new RejectedException(RejectedException.Reason.STOPPED, "the state machine of server '" + replica.selfId()
       + "' has failed at " + failed() + ": " + (leads
         ? cure == Cure.UPGRADE ? "it needs a newer version"
-        : failedAt < failedUpTo ? "no server can continue until this is fixed, or a restart has shown which one it is"
+        : failedAt < failedUpTo ? "no server can continue until this is fixed, or a restart has identified the failing"
+          + " entry"
         : "no server can continue until this is fixed, or the entry is skipped with rafty skip" : "ask another server"),
       leads ? Member.NO_ID : replica.leaderId());
   }

@@ -3,69 +3,69 @@ package io.rafty.vertx.protocol.raft;
 import io.rafty.vertx.RaftOptions;
 
 /**
- * How many bytes may be on their way to one follower: as many as it has been measured to take in two round trips and
- * half an election timeout. That keeps any link busy. More would only wait in queues, in front of the messages of other
- * groups, and would have to be sent again after a lost connection.
+ * Limits the bytes in flight to one follower. The limit is the measured throughput of the follower over two round trips
+ * plus half an election timeout, which keeps any link busy. More bytes would only wait in queues, ahead of the messages
+ * of other groups, and would have to be resent after a lost connection.
  */
 public final class FlowControlWindow {
 
   /**
-   * A message without an answer yet.
+   * A message that has not been acknowledged yet.
    *
-   * @param queued its bytes, and those that were in flight before it
-   * @param tight  true if the window could not have been smaller
+   * @param queued the size of this message, plus the bytes that were in flight before it
+   * @param tight  true if the window was already at its minimum
    */
   public record InFlightMessage(long sentAt, long bytes, long queued, boolean tight) {
   }
 
-  /** So little delays nothing on any usable link. */
+  /** A window of this size causes no delay on any usable link. */
   private static final long MIN_WINDOW_BYTES = 64 << 10;
 
-  /** Links are taken to be fast until they prove slow: to start small would add to the slow start of TCP. */
+  /** Links are assumed to be fast until they prove slow: a small initial window would add to TCP slow start. */
   private static final long INITIAL_WINDOW_BYTES = 4 << 20;
 
-  /** A window is filled with at least so many messages, so that answers come while the link is still busy. */
+  /** A window is split into at least this many messages, so that responses arrive while the link is still busy. */
   private static final int MIN_MESSAGES_PER_WINDOW = 4;
 
-  /** An answer is prompt if it takes less than this fraction of the tolerated delay. */
+  /** A response is prompt if it takes less than the tolerated delay divided by this. */
   private static final int PROMPT_DELAY_DIVISOR = 10;
 
   private final long tolerated;
   private long limit = INITIAL_WINDOW_BYTES;
-  /** How long an answer takes without any queue; negative until one has come. */
+  /** The round-trip time without queueing; negative until the first response. */
   private long roundTrip = -1;
   private long bytes;
   private int messages;
   private long quietSince;
-  private long lateQueued;
-  private long lateTook;
+  private long lateQueuedBytes;
+  private long lateMillis;
 
   /** Creates the window for a follower about which nothing is known. */
   public FlowControlWindow(RaftOptions options) {
     this.tolerated = Math.max(1, options.getMinElectionTimeout() / 2);
   }
 
-  /** True if another message may be sent. Two always may, so that the link does not idle while one is answered. */
+  /** True if another message may be sent. Two are always allowed, so that the link is not idle during a response. */
   public boolean hasRoom() {
     return messages < 2 || bytes < limit;
   }
 
-  /** The bytes of all messages without an answer. */
+  /** The bytes of all unacknowledged messages. */
   long inFlight() {
     return bytes;
   }
 
-  /** True if a message has been on its way for little more than a round trip without any queue. */
+  /** True if a message has been in flight for little more than the round-trip time without queueing. */
   boolean isOnTime(long now, InFlightMessage flight) {
     return now - flight.sentAt() <= roundTrip + roundTrip / 4;
   }
 
-  /** The size for the next message, if the options allow {@code most}. */
+  /** The size for the next message, given the maximum that the options allow. */
   public int messageBytes(int most) {
     return (int) Math.min(most, limit / MIN_MESSAGES_PER_WINDOW);
   }
 
-  /** A message is sent. */
+  /** Records that a message was sent. */
   public InFlightMessage sent(long now, long size) {
     if (messages == 0) {
       quietSince = now;
@@ -75,14 +75,14 @@ public final class FlowControlWindow {
     return new InFlightMessage(now, size, bytes, limit <= Math.max(MIN_WINDOW_BYTES, size));
   }
 
-  /** A message has arrived, and with it all that was sent before. */
+  /** Records that a message has arrived, which implies that all earlier messages have. */
   public void arrived(long now, InFlightMessage flight) {
     messages--;
     bytes -= flight.bytes();
     quietSince = now;
     long took = Math.max(1, now - flight.sentAt());
-    if (took > target() && (flight.tight() || shrunkInVain(flight, took))) {
-      // to send less does not help: the way has become longer, the disk slower, or single entries take that long
+    if (took > target() && (flight.tight() || shrinkingDidNotHelp(flight, took))) {
+      // sending less does not help: the latency has grown, the disk has slowed down, or single entries take that long
       roundTrip = took / 2;
     } else if (roundTrip >= 0 || flight.queued() <= MIN_WINDOW_BYTES) {
       roundTrip = roundTrip < 0 ? took : Math.min(roundTrip, took);
@@ -91,26 +91,26 @@ public final class FlowControlWindow {
     limit = took > target() ? Math.max(MIN_WINDOW_BYTES, measured) : Math.max(limit, measured);
   }
 
-  /** True if a late message has taken about as long as an earlier one that had twice as much in front of it. */
-  private boolean shrunkInVain(InFlightMessage flight, long took) {
-    boolean halved = flight.queued() <= lateQueued / 2;
-    boolean inVain = halved && Math.abs(took - lateTook) < lateTook / 8;
-    if (halved || flight.queued() > lateQueued || took > lateTook) {
-      lateQueued = flight.queued();
-      lateTook = took;
+  /** True if a late message took about as long as an earlier message that had twice as many bytes ahead of it. */
+  private boolean shrinkingDidNotHelp(InFlightMessage flight, long took) {
+    boolean halved = flight.queued() <= lateQueuedBytes / 2;
+    boolean inVain = halved && Math.abs(took - lateMillis) < lateMillis / 8;
+    if (halved || flight.queued() > lateQueuedBytes || took > lateMillis) {
+      lateQueuedBytes = flight.queued();
+      lateMillis = took;
     }
     return inVain;
   }
 
-  /** The messages in flight are given up. */
+  /** Abandons the messages in flight. */
   public void clear() {
     messages = 0;
     bytes = 0;
   }
 
   /**
-   * True if it is time to ask what has become of the messages in flight, because none has arrived for twice as long as
-   * they should take. The question restarts that time. For a few bytes it is asked sooner: to repeat them costs little.
+   * True if the follower should be probed, because no message in flight has arrived for twice the expected time. A
+   * probe restarts that timer. If only a few bytes are in flight, the probe comes sooner, because resending is cheap.
    */
   public boolean shouldProbe(long now) {
     boolean overdue = messages > 0 && now - quietSince >= (bytes > MIN_WINDOW_BYTES ? 2 * target() : tolerated / 4);
@@ -118,7 +118,7 @@ public final class FlowControlWindow {
     return overdue;
   }
 
-  /** True if a message would be delayed behind those in flight, of which this one is the oldest. */
+  /** True if a new message would be delayed by the messages in flight. */
   boolean holdsUp(long now, InFlightMessage oldest) {
     return bytes > MIN_WINDOW_BYTES || now - oldest.sentAt() >= tolerated / PROMPT_DELAY_DIVISOR;
   }

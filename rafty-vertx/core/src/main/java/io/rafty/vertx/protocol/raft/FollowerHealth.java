@@ -9,12 +9,12 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Judges a leader's followers by two ages, in milliseconds. A follower's <em>silence</em> is the age of its last
- * answer, and its <em>lag</em> the age of the oldest commit that it lacks. Both are needed: heartbeats are answered
- * without the disk, so an answer shows only that a process runs.
+ * Assesses a leader's followers by two measures, in milliseconds. A follower's <em>silence</em> is the age of its last
+ * response, and its <em>lag</em> is the age of the oldest commit that it lacks. Both are needed: a heartbeat is
+ * acknowledged without disk access, so a response shows only that the process is running.
  *
- * <p>A good verdict needs evidence from the follower. A bad verdict needs time in which to collect it, so a follower
- * that is new to this leader is neither healthy nor behind. The leader itself is healthy, and a stranger is silent.
+ * <p>A follower counts as healthy only after it has responded, and as behind only after it has had time to respond. So
+ * a follower that is new to this leader is neither. The leader itself is healthy, and an unknown server is silent.
  */
 public final class FollowerHealth {
 
@@ -26,12 +26,12 @@ public final class FollowerHealth {
   private final RaftOptions options;
   private final Followers followers;
   private final Quiescence quiescence;
-  /** When the commit index was seen at each of these values. The first stands for all older ones, too. */
+  /** The time at which the commit index reached each value. The first entry also covers all older indexes. */
   private final NavigableMap<Long, Long> committedAt = new TreeMap<>();
   /** The last entry of earlier leaders. Nobody knows when those were committed. */
   private final long inherited;
-  /** The last key of {@link #committedAt}, for which each answer asks. */
-  private long lastNoted;
+  /** Caches the last key of {@link #committedAt}, which is needed for every response. */
+  private long lastRecordedIndex;
 
   FollowerHealth(Replica replica, Followers followers, Quiescence quiescence) {
     this.replica = replica;
@@ -39,16 +39,16 @@ public final class FollowerHealth {
     this.followers = followers;
     this.quiescence = quiescence;
     this.inherited = Math.max(1, replica.log().lastIndex());
-    this.lastNoted = inherited;
+    this.lastRecordedIndex = inherited;
     committedAt.put(inherited, Progress.NEVER);
   }
 
-  /** Notes the commit index, at most once in a heartbeat interval. Called at every tick of the leader. */
+  /** Records the commit index, at most once per heartbeat interval. Called at every tick of the leader. */
   void tick() {
-    if (replica.commitIndex() > lastNoted
+    if (replica.commitIndex() > lastRecordedIndex
       && replica.now() - committedAt.lastEntry().getValue() >= options.getHeartbeatInterval()) {
-      lastNoted = replica.commitIndex();
-      committedAt.put(lastNoted, replica.now());
+      lastRecordedIndex = replica.commitIndex();
+      committedAt.put(lastRecordedIndex, replica.now());
       Map.Entry<Long, Long> second = committedAt.higherEntry(committedAt.firstKey());
       if (replica.now() - second.getValue() > ElectionTimeoutMultiple.GONE.millis(options)) {
         committedAt.pollFirstEntry();
@@ -62,12 +62,12 @@ public final class FollowerHealth {
       : id.equals(replica.selfId()) ? 0 : INFINITE_MILLIS;
   }
 
-  /** The lag is endless while a follower lacks an entry of an earlier leader, or one that it has lost. */
+  /** The lag is infinite while a follower lacks an entry of an earlier leader, or has lost entries. */
   private long lag(Progress follower) {
     if (follower.matchIndex() < inherited || follower.hasLostEntries()) {
       return INFINITE_MILLIS;
     }
-    if (follower.matchIndex() >= lastNoted) {
+    if (follower.matchIndex() >= lastRecordedIndex) {
       return 0;
     }
     Map.Entry<Long, Long> lacked = committedAt.higherEntry(follower.matchIndex());
@@ -78,12 +78,12 @@ public final class FollowerHealth {
     return followers.progress(id).map(this::lag).orElse(0L);
   }
 
-  /** For how long this leader could have heard from a follower. */
-  private long watched(String id) {
+  /** How long this leader has been tracking a follower. */
+  private long trackedFor(String id) {
     return followers.progress(id).map(follower -> quiescence.since(follower.added())).orElse(INFINITE_MILLIS);
   }
 
-  /** How long a member needs to apply its log, by its last answer. */
+  /** How long a member needs to apply its log, according to its last response. */
   long applyDelay(String id) {
     return followers.progress(id).map(Progress::applyDelay).orElse(0L);
   }
@@ -93,7 +93,7 @@ public final class FollowerHealth {
     return applyDelay(id) > options.getMaxElectionTimeout();
   }
 
-  /** True if no voter says that it cannot call another. Asked at every tick, so it allocates nothing. */
+  /** True if no voter reports that it cannot reach another voter. Called at every tick, so it allocates nothing. */
   boolean allCanCall() {
     List<Member> voters = followers.voters();
     for (int i = 0; i < voters.size(); i++) {
@@ -105,36 +105,39 @@ public final class FollowerHealth {
     return true;
   }
 
-  /** True if a live member says that it cannot call a voter. Under another configuration, it means another voter. */
+  /**
+   * True if a live member reports that it cannot reach a voter. The report is a bit set over the voters, so it counts
+   * only if the member has the current configuration.
+   */
   boolean cannotCall(String id, String voter) {
     Progress follower = followers.progress(id).orElse(null);
     return follower != null && follower.uncallable() != 0 && follower.matchIndex() >= replica.membership().index()
       && isAlive(id) && (follower.uncallable() & replica.membership().bit(voter)) != 0;
   }
 
-  /** True if a member has answered within an election timeout. */
+  /** True if a member has responded within an election timeout. */
   public boolean isAlive(String id) {
     return silence(id) <= options.getMaxElectionTimeout();
   }
 
   /** True if a member is alive, or too new to tell. */
   public boolean mayBeAlive(String id) {
-    return isAlive(id) || watched(id) <= options.getMaxElectionTimeout();
+    return isAlive(id) || trackedFor(id) <= options.getMaxElectionTimeout();
   }
 
-  /** True if a member has answered the last few heartbeats, and no message to it has failed since. */
+  /** True if a member has acknowledged the last few heartbeats, and no message to it has failed since. */
   public boolean isResponsive(String id) {
     return silence(id) <= MAX_MISSED_HEARTBEATS * options.getHeartbeatInterval() && !isUnreachable(id);
   }
 
-  /** True if a message to a member has failed since its last answer. */
+  /** True if a message to a member has failed since its last response. */
   public boolean isUnreachable(String id) {
     return followers.progress(id).filter(Progress::failing).isPresent();
   }
 
   /** True if the leader has had only a few heartbeats to bring a member up to date, and has not done so yet. */
   public boolean isNew(String id) {
-    return watched(id) <= MAX_MISSED_HEARTBEATS * options.getHeartbeatInterval() && lag(id) == INFINITE_MILLIS;
+    return trackedFor(id) <= MAX_MISSED_HEARTBEATS * options.getHeartbeatInterval() && lag(id) == INFINITE_MILLIS;
   }
 
   /** True if a member's silence and lag are both within an election timeout. */
@@ -142,19 +145,21 @@ public final class FollowerHealth {
     return isAlive(id) && lag(id) <= options.getMaxElectionTimeout();
   }
 
-  /** True if a member is so close that its vote would delay no commit for long (dissertation, section 4.2.1). */
+  /**
+   * True if a member lags so little that it would delay no commit for long as a voter (dissertation, section 4.2.1).
+   */
   public boolean isCaughtUp(String id) {
     return isResponsive(id) && lag(id) <= options.getMinElectionTimeout();
   }
 
-  /** True if a follower's next answer may show that it has caught up. */
+  /** True if a follower's next response may show that it has caught up. */
   boolean isCatchingUp(Progress follower) {
     return lag(follower) > options.getMinElectionTimeout();
   }
 
   /** True if a member has not stored what was committed an election timeout ago, or has lost entries. */
   public boolean isBehind(String id) {
-    return Math.min(lag(id), watched(id)) > options.getMaxElectionTimeout()
+    return Math.min(lag(id), trackedFor(id)) > options.getMaxElectionTimeout()
       || followers.progress(id).filter(Progress::hasLostEntries).isPresent();
   }
 
@@ -164,14 +169,14 @@ public final class FollowerHealth {
       .filter(follower -> follower.storesSince(replica.now() - options.getMaxElectionTimeout())).isPresent();
   }
 
-  /** For how long this leader has listened to a member in vain. */
+  /** How long this leader has tracked a member without a response. */
   public long unreachedFor(String id) {
-    return Math.min(watched(id), silence(id));
+    return Math.min(trackedFor(id), silence(id));
   }
 
-  /** True if another member may take this one's place. A lag does not count while it is being sent a snapshot. */
+  /** True if the member may be replaced. Its lag does not count while it is receiving a snapshot. */
   public boolean isGone(String id) {
-    return followers.progress(id).filter(follower -> Math.min(watched(id),
+    return followers.progress(id).filter(follower -> Math.min(trackedFor(id),
       Math.max(silence(id), follower.installing() ? 0 : lag(follower))) > ElectionTimeoutMultiple.GONE.millis(options))
         .isPresent();
   }

@@ -13,12 +13,13 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Decides who should lead. The leader hands over to the best live voter that outranks it, once that has lasted for the
- * wait of its {@link Reason}. A wrong decision costs a handover, never a command.
+ * Decides which voter should be the leader. The leader transfers leadership to the best live voter that has outranked
+ * it for a minimum time, which depends on the {@link Reason}. A wrong decision costs a leadership transfer, but never
+ * loses a command.
  */
 public final class LeaderPreference {
 
-  /** A voter outranks a leader that is slow to apply if it needs less than this part of its time. */
+  /** A voter outranks a leader that applies slowly if its apply delay is below the leader's divided by this. */
   private static final int APPLY_DELAY_DIVISOR = 4;
 
   /** Why a voter outranks the leader, the most urgent first. */
@@ -27,19 +28,19 @@ public final class LeaderPreference {
     WITNESS,
     /** The leader's state machine has failed, or is being restored. */
     UNAVAILABLE,
-    /** No quorum can call the leader, so callers cannot use it, although its own connections carry its heartbeats. */
+    /** No quorum can connect to the leader, so clients cannot use it, although its outgoing heartbeats arrive. */
     UNCALLABLE,
-    /** The leader's state differs from the majority's: it would pass that on to callers, new servers and backups. */
+    /** The leader's state differs from the majority's, and would spread to clients, new servers and backups. */
     DIVERGED,
-    /** The leader cannot read what a follower needs, and has not replaced it in time. */
+    /** The leader cannot read data that a follower needs, and has not repaired that data in time. */
     UNREADABLE,
-    /** The voter has stored, in half the time, what the leader's disk still has not stored. */
+    /** The voter has stored, in half the time, entries that the leader's disk still has not stored. */
     SLOW_DISK,
-    /** The leader is far behind in applying, and the voter would answer much sooner. */
+    /** The leader is far behind in applying entries, and the voter would respond much sooner. */
     SLOW_APPLY,
-    /** The voter is as fit as the leader, and has the higher priority. */
+    /** The voter is as healthy as the leader, and has a higher priority. */
     PRIORITY,
-    /** The voter is as fit as the leader and has its priority, and its server leads fewer groups. */
+    /** The voter is as healthy as the leader and has the same priority, but its server leads fewer groups. */
     BALANCE
   }
 
@@ -53,7 +54,7 @@ public final class LeaderPreference {
   private final RaftOptions options;
   private final Leadership leader;
   private final FollowerHealth health;
-  /** When each offer may be made: after its wait, or after the pause that follows an attempt. */
+  /** The earliest time for each offer: after its minimum wait, or after the backoff that follows an attempt. */
   private final Map<Offer, Long> notBefore = new HashMap<>();
 
   private String lessBusy = Member.NO_ID;
@@ -65,7 +66,7 @@ public final class LeaderPreference {
     this.health = health;
   }
 
-  /** Names the voter to which this server has a group to spare, or none. */
+  /** Sets the voter whose server leads fewer groups and should take over this group; {@code NO_ID} for none. */
   void lessBusy(String id) {
     lessBusy = id;
   }
@@ -75,7 +76,7 @@ public final class LeaderPreference {
     return voters().filter(voter -> health.isAlive(voter.id())).max(rank()).map(Member::id);
   }
 
-  /** Fit before diverged, uncallable and slow; then the one that needs no more entries; then by priority. */
+  /** Prefers healthy voters to diverged, unreachable and slow ones; then up-to-date voters; then higher priority. */
   private Comparator<Member> rank() {
     return Comparator.<Member, Boolean>comparing(voter -> health.isHealthy(voter.id()))
       .thenComparing(voter -> !replica.applied().hasDiverged(voter.id()))
@@ -94,10 +95,11 @@ public final class LeaderPreference {
       && (!replica.configuration().joint() || replica.configuration().members().contains(voter));
   }
 
-  /** The voter that is offered leadership now, without an operator's request. Called at every tick of the leader. */
+  /** The voter to which leadership should now be transferred automatically. Called at every tick of the leader. */
   Optional<String> nextOffer() {
     List<Offer> offers = offers();
-    // a wait begins anew after an interruption, but a pause is sat out; a restart may have brought a newer version
+    // an interrupted wait starts over, but a backoff continues. UNAVAILABLE is always reset, because a restarted voter
+    // may run a newer version
     notBefore.entrySet().removeIf(each -> !offers.contains(each.getKey()) && (each.getKey().reason()
       == Reason.UNAVAILABLE || each.getValue() <= replica.now() + waitFor(each.getKey().reason())));
     if (offers.isEmpty()) {
@@ -130,8 +132,8 @@ public final class LeaderPreference {
       && (offer.reason() != Reason.SLOW_DISK || leader.hasLedFor(ElectionTimeoutMultiple.SETTLED.millis(options)));
   }
 
-  /** A voter's disk is quick only if it is ahead at the first tick at which the leader's is late. */
-  private boolean isInTime(Offer offer) {
+  /** A voter's disk counts as faster only if it is ahead at the first tick at which the leader's disk is late. */
+  private boolean isAheadInTime(Offer offer) {
     return notBefore.containsKey(offer)
       || !replica.diskSilentFor(waitFor(offer.reason()) + options.getHeartbeatInterval());
   }
@@ -146,22 +148,22 @@ public final class LeaderPreference {
         && !health.appliesSlowly(id) && !own.hasDiverged(id);
       case DIVERGED -> own.hasDiverged(replica.selfId()) && own.agrees(id);
       case UNREADABLE -> replica.isUnreadableAsLeader() && health.isHealthy(id) && !own.hasDiverged(id);
-      case SLOW_DISK -> replica.diskSilentFor(waitFor(reason)) && isInTime(new Offer(voter, reason))
+      case SLOW_DISK -> replica.diskSilentFor(waitFor(reason)) && isAheadInTime(new Offer(voter, reason))
         && leader.matchIndex(id) > replica.log().durableIndex() && !health.appliesSlowly(id) && !own.hasDiverged(id);
       case SLOW_APPLY -> own.farBehind() && health.isHealthy(id)
         && health.applyDelay(id) < own.delay() / APPLY_DELAY_DIVISOR && !own.hasDiverged(id);
-      case PRIORITY -> voter.priority() > ownPriority() && isAsFit(id);
-      case BALANCE -> id.equals(lessBusy) && voter.priority() == ownPriority() && isAsFit(id)
+      case PRIORITY -> voter.priority() > ownPriority() && isAsHealthy(id);
+      case BALANCE -> id.equals(lessBusy) && voter.priority() == ownPriority() && isAsHealthy(id)
         && !health.isUnreachable(id);
     };
   }
 
-  private boolean isAsFit(String id) {
+  private boolean isAsHealthy(String id) {
     return health.lag(id) < options.getHeartbeatInterval() && health.applyDelay(id) <= options.getMinElectionTimeout()
       && !replica.applied().hasDiverged(id);
   }
 
-  /** A voter that cannot be called would hand back to a leader that is only slower, or of lower priority. */
+  /** An unreachable voter would hand leadership back to a leader that is merely slower, or has a lower priority. */
   private boolean wouldStay(Member voter, Reason reason) {
     return switch (reason) {
       case WITNESS, UNAVAILABLE, UNCALLABLE, DIVERGED -> true;
@@ -169,12 +171,12 @@ public final class LeaderPreference {
     };
   }
 
-  /** False if so many voters say that they cannot call this one that the others are no quorum. */
+  /** False if so many voters report that they cannot reach this member that the rest are not a quorum. */
   private boolean canBeCalled(String id) {
     return health.allCanCall() || Quorum.of(replica.membership().electorate(), other -> !health.cannotCall(other, id));
   }
 
-  /** True if the voter and a live quorum can call each other: it would win its election, and then be of use. */
+  /** True if the voter and a live quorum can reach each other, so that it would win its election and could serve. */
   private boolean isConnected(String id) {
     return Quorum.of(replica.membership().electorate(),
       other -> health.isAlive(other) && !health.cannotCall(other, id) && !health.cannotCall(id, other));
@@ -184,7 +186,7 @@ public final class LeaderPreference {
     return replica.configuration().member(replica.selfId()).map(Member::priority).orElse(0);
   }
 
-  /** For how many milliseconds a voter must outrank the leader. A burst, for instance, reaches the leader first. */
+  /** How many milliseconds a voter must outrank the leader. This filters out bursts, which hit the leader first. */
   private long waitFor(Reason reason) {
     return switch (reason) {
       case WITNESS, UNAVAILABLE, DIVERGED, BALANCE -> 0;
@@ -196,20 +198,20 @@ public final class LeaderPreference {
     };
   }
 
-  /** For how many milliseconds an offer is not repeated. Meanwhile, the other voters get theirs. */
+  /** The backoff in milliseconds before an offer is repeated. Meanwhile, other voters get their offers. */
   private long pauseAfter(Reason reason) {
     return switch (reason) {
       // members cannot change during a transfer, and the only possible successor may be waiting to be admitted
       case WITNESS -> voters().filter(voter -> health.isAlive(voter.id())).count() * options.getMaxElectionTimeout()
         + options.getMinElectionTimeout();
-      // behind a full link, the voter catches up only while no commands are added
+      // on a saturated link, the voter catches up only while no commands are added
       case SLOW_DISK, SLOW_APPLY -> 0;
       case UNAVAILABLE, UNCALLABLE, DIVERGED, UNREADABLE, PRIORITY,
         BALANCE -> ElectionTimeoutMultiple.OFFER_PAUSE.millis(options);
     };
   }
 
-  /** True if a voter may be alive that was not asked yet to lead instead of this server, whose state is unavailable. */
+  /** True if this leader, whose state is unavailable, has not yet asked every possibly live voter to take over. */
   public boolean mayBeRelieved() {
     return voters().anyMatch(voter -> health.mayBeAlive(voter.id()) && isDue(new Offer(voter, Reason.UNAVAILABLE)));
   }

@@ -9,8 +9,8 @@ import io.vertx.core.buffer.Buffer;
 import java.util.Optional;
 
 /**
- * Hands leadership to another server (dissertation, section 3.10): at an operator's request, to a preferred server, or
- * as the last act of a leader that was removed.
+ * Transfers leadership to another server (dissertation, section 3.10): at an operator's request, to a preferred server,
+ * or when the leader has been removed from the cluster.
  */
 public final class LeadershipHandover {
 
@@ -31,17 +31,17 @@ public final class LeadershipHandover {
       return;
     }
     if (leader.transferring() || request.isPresent()) {
-      throw new RejectedException(Reason.TRANSFERRING, "leadership is being handed over already: retry a little later",
+      throw new RejectedException(Reason.TRANSFERRING, "a leadership transfer is in progress: retry a little later",
         replica.selfId());
     }
     String target = wanted.isEmpty()
       ? leader.preference().best().orElseThrow(() -> replica.invalid("no other voter has been heard from recently"))
-      : named(wanted, leader);
+      : checkedTarget(wanted, leader);
     leader.transfer(new Transfer(replica, target));
     request = Optional.of(new Request(call, target, replica.term(), replica.operationDeadline()));
   }
 
-  private String named(String id, Leadership leader) {
+  private String checkedTarget(String id, Leadership leader) {
     Member member = replica.configuration().member(id)
       .orElseThrow(() -> replica.invalid("'" + id + "' is not a member of the cluster"));
     if (member.role() != MemberRole.VOTER || member.readReplica()) {
@@ -54,7 +54,7 @@ public final class LeadershipHandover {
     long delay = leader.health().applyDelay(id);
     if (leader.health().appliesSlowly(id) && delay < Integer.MAX_VALUE && delay / 2 > replica.applied().delay()) {
       throw new RejectedException(Reason.TRANSFER_FAILED, "server '" + id + "' needs about " + delay + " ms to apply"
-        + " its log, and could answer nothing until then: retry when it has caught up", replica.selfId());
+        + " its log, and could not respond to requests until then: retry when it has caught up", replica.selfId());
     }
     return id;
   }
@@ -67,7 +67,7 @@ public final class LeadershipHandover {
     }
   }
 
-  /** Hands leadership over to a server that leads fewer groups, if nothing speaks against it. */
+  /** Hands leadership over to a server that leads fewer groups, if that server is eligible. */
   public void toLessBusy(String id, Leadership leader) {
     leader.preference().lessBusy(id);
     toPreferred(leader);
@@ -75,10 +75,10 @@ public final class LeadershipHandover {
   }
 
   /**
-   * The last act of a leader whose removal is committed. It has appended nothing since, so most voters have its whole
-   * log, and one of them can take over without a timeout.
+   * Chooses a successor for a leader whose removal is committed. The leader has appended nothing since, so a majority
+   * of voters has its whole log, and one of them can take over without an election timeout.
    *
-   * @return true if one was asked to
+   * @return true if a successor was asked to take over
    */
   public boolean nameSuccessor(Leadership leader) {
     Optional<String> successor = leader.preference().best()
@@ -91,7 +91,7 @@ public final class LeadershipHandover {
   }
 
   /**
-   * Answers the operator's request once its outcome is decided. Called at the end of each turn, on leaders and others.
+   * Responds to the operator's request once its outcome is known. Called at the end of each turn, in every role.
    */
   public void settle(Optional<Leadership> leadership) {
     if (request.isPresent()) {
@@ -104,7 +104,7 @@ public final class LeadershipHandover {
         request = Optional.empty();
         replica.reply(new Ready.OperationReply(pending.call(), Buffer.buffer(pending.target())));
       } else if (!leads && (!replica.leaderId().isEmpty() || replica.now() >= pending.deadline())) {
-        fail(pending, "leadership was given up, but server '" + pending.target() + "' did not take over");
+        fail(pending, "the leader stepped down, but server '" + pending.target() + "' did not take over");
       }
     }
   }

@@ -82,7 +82,7 @@ final class ReadIndex {
   void abandon() {
     while (!waiting.isEmpty()) {
       replica.refuse(waiting.remove().reply().call(), Reason.NOT_LEADER, "server '" + replica.selfId()
-        + "' lost the leadership before it could confirm it: retry");
+        + "' lost the leadership before a quorum had confirmed it: retry");
     }
   }
 

@@ -325,7 +325,7 @@ public final class Replica {
 
   /** Replaces the log by a durable snapshot. */
   public void resetTo(SnapshotMeta meta) {
-    Invariant.check(meta.lastIncludedIndex() > commitIndex, "a snapshot brings something new",
+    Invariant.check(meta.lastIncludedIndex() > commitIndex, "an installed snapshot is ahead of the commit index",
       meta.lastIncludedIndex(), commitIndex);
     log.resetTo(meta, applied.lastApplicable());
     membership.resetTo(meta);
@@ -412,7 +412,7 @@ public final class Replica {
 
   /** Sets the conditions of the disk, the state machine and the log. */
   public void describe(Conditions conditions) {
-    conditions.set(ConditionKind.DISK_STALLED, diskStalled() ? "the disk does not answer" : "");
+    conditions.set(ConditionKind.DISK_STALLED, diskStalled() ? "the disk is not responding" : "");
     applied.describe(conditions);
     conditions.set(ConditionKind.LACKS_COMMITTED_ENTRIES, leaderId.isEmpty() ? hearsay.trouble() : "");
     conditions.set(retiredAs, retirement);

@@ -9,19 +9,20 @@ import java.util.function.LongPredicate;
 import java.util.stream.Stream;
 
 /**
- * The entries that an operator has had all servers skip, and which of them this server's state lacks. The configuration
- * lists them, but unlike members they count only once it is committed and on this server's disk: a state machine cannot
- * undo a command.
+ * Tracks the entries that an operator has told all servers to skip, and which of them this server has really left out.
+ * The configuration lists the skipped entries. Unlike a membership change, a skip takes effect only once its
+ * configuration is committed and on this server's disk, because a state machine cannot undo a command.
  *
- * <p>A database that is beyond such an entry does not tell whether it has applied it. So a server whose state is on
- * disk first notes in a snapshot that it will pass over the entry. Without that note, the database contains it.
+ * <p>A database whose index is past such an entry does not show whether the entry was applied. So a server with an
+ * on-disk state first records in a snapshot that it will skip the entry. Without that record, the database is assumed
+ * to contain the entry.
  */
 public final class SkippedEntries {
 
   private final Replica replica;
-  /** The skipped entries that this state lacks, or will lack when it has come that far. */
-  private final NavigableSet<Long> passed = new TreeSet<>();
-  /** The last entry that a database had when the server started, unless the state has been replaced since. */
+  /** The skipped entries that this server has left out, or will leave out when it reaches them. */
+  private final NavigableSet<Long> leftOut = new TreeSet<>();
+  /** The last entry in the database when the server started; 0 if the state has been replaced since. */
   private long stored;
   private boolean notesFirst;
 
@@ -31,88 +32,88 @@ public final class SkippedEntries {
 
   /** The state was restored from a snapshot, or will be next. */
   void restored(SnapshotMeta meta) {
-    passed.clear();
-    passed.addAll(meta.configuration().skipped());
+    leftOut.clear();
+    leftOut.addAll(meta.configuration().skipped());
     stored = 0;
   }
 
   /**
-   * Before the first input: a database has come that far.
+   * Sets the last entry that the database has stored. Called before the first input.
    *
-   * @param noted true for an entry that the server has passed over, or was about to, before it started
+   * @param noted true for an entry that the server had skipped, or was about to skip, before it started
    */
   public void startedWith(long lastStored, LongPredicate noted) {
     stored = lastStored;
-    wanted().stream().filter(index -> noted.test(index) || replica.membership().skippedBy(index) <= lastStored)
-      .forEach(passed::add);
+    configured().stream().filter(index -> noted.test(index) || replica.membership().skippedBy(index) <= lastStored)
+      .forEach(leftOut::add);
   }
 
-  /** The skipped entries that a database is beyond, although nothing says that it has passed over them. */
+  /** The skipped entries that the database is already past, without a record that it has left them out. */
   public List<Long> storedWithoutNote() {
-    return wanted().stream().filter(index -> index < stored && !passed.contains(index)).toList();
+    return configured().stream().filter(index -> index < stored && !leftOut.contains(index)).toList();
   }
 
-  /** The entry of the first configuration that is known to skip an entry. */
+  /** The index of the first known configuration that skips the entry. */
   public long decidedBy(long index) {
     return replica.membership().skippedBy(index);
   }
 
-  /** Sets whether an entry must be {@link #noted} before it is passed over. */
+  /** Sets whether a skip must be recorded with {@link #noted} before it takes effect. */
   public void notesFirst(boolean on) {
     notesFirst = on;
   }
 
-  /** The entries for which a snapshot with a note is due. */
+  /** The entries whose skip still has to be recorded in a snapshot. */
   public List<Long> unnoted() {
-    return !notesFirst ? List.of() : decided().stream().filter(index -> !passed.contains(index)).toList();
+    return !notesFirst ? List.of() : decided().stream().filter(index -> !leftOut.contains(index)).toList();
   }
 
-  /** The state contains none of these entries, and a restart will know that. */
+  /** Records that the state contains none of these entries, and that this fact is durable. */
   public void noted(List<Long> indexes) {
-    passed.addAll(indexes);
+    leftOut.addAll(indexes);
   }
 
-  private List<Long> wanted() {
+  private List<Long> configured() {
     return replica.configuration().skipped();
   }
 
   /** The entries that all servers skip. */
   public List<Long> decided() {
-    if (wanted().isEmpty()) {
+    if (configured().isEmpty()) {
       return List.of();
     }
     long onDisk = Math.min(replica.commitIndex(), replica.log().durableIndex());
-    return Stream.concat(replica.membership().at(onDisk).skipped().stream(), passed.stream()).distinct().toList();
+    return Stream.concat(replica.membership().at(onDisk).skipped().stream(), leftOut.stream()).distinct().toList();
   }
 
   /** The last entry up to {@code index} that may be applied, after {@code lastApplied}. */
   long applicable(long lastApplied, long index) {
-    if (wanted().isEmpty()) {
+    if (configured().isEmpty()) {
       return index;
     }
     if (contained(lastApplied).isPresent()) {
       return lastApplied;
     }
     List<Long> decided = decided();
-    return wanted().stream().filter(skipped -> skipped > lastApplied && !passed.contains(skipped)
+    return configured().stream().filter(skipped -> skipped > lastApplied && !leftOut.contains(skipped)
         && (notesFirst || !decided.contains(skipped))).min(Long::compare)
       .map(undecided -> Math.min(index, undecided - 1)).orElse(index);
   }
 
-  /** The state machine has been spared these entries. */
+  /** Records that the entry was not passed to the state machine. */
   public void passedOver(long index) {
-    passed.add(index);
+    leftOut.add(index);
   }
 
   /** An entry that all others skip, but that this server has applied: its state differs from theirs. */
   Optional<Long> contained(long lastApplied) {
-    return wanted().isEmpty() || replica.options().isWitness() ? Optional.empty() : decided().stream()
-      .filter(index -> index <= Math.max(lastApplied, stored) && !passed.contains(index)).findFirst();
+    return configured().isEmpty() || replica.options().isWitness() ? Optional.empty() : decided().stream()
+      .filter(index -> index <= Math.max(lastApplied, stored) && !leftOut.contains(index)).findFirst();
   }
 
-  /** True if a snapshot at that entry would list all skipped entries that its state lacks, as it must. */
+  /** True if a snapshot at that index would list all skipped entries that its state lacks, which is required. */
   boolean areListedAt(long lastApplied) {
-    return passed.isEmpty()
-      || replica.membership().inState(lastApplied).skipped().containsAll(passed.headSet(lastApplied + 1));
+    return leftOut.isEmpty()
+      || replica.membership().inState(lastApplied).skipped().containsAll(leftOut.headSet(lastApplied + 1));
   }
 }

@@ -4,9 +4,10 @@ import io.rafty.vertx.message.AppendEntries;
 import io.rafty.vertx.message.RequestVote;
 
 /**
- * Keeps the promises that a server may have forgotten. It cannot tell whether its data folder was set back to an old
- * copy, and so lacks votes and entries that others rely on. But the first message of a leader shows enough to keep
- * them. These rules cost a healthy server nothing, since they refuse only candidates that could not win.
+ * Protects elections from a server whose data folder was rolled back to an old copy. Such a server lacks votes and
+ * entries that others rely on, and cannot detect that by itself. But the first message from a leader reveals the
+ * leader's term and commit index, which is enough to vote safely. These rules cost a healthy server nothing, because
+ * they reject only candidates that could not win.
  */
 public final class StaleDiskVoteGuard {
 
@@ -35,7 +36,10 @@ public final class StaleDiskVoteGuard {
     caughtUp = replica.commitIndex() >= committedIndex && replica.log().termAt(replica.commitIndex()) == ledTerm;
   }
 
-  /** False for a term that has a leader, whom this server may have elected, and for a log without committed entries. */
+  /**
+   * False for a term that already has a leader, for which this server may have voted, and for a candidate that lacks
+   * committed entries.
+   */
   boolean allows(RequestVote request) {
     return request.term() != ledTerm && mayLead(request.lastLogIndex(), request.lastLogTerm());
   }
@@ -45,10 +49,10 @@ public final class StaleDiskVoteGuard {
     return caughtUp || (lastIndex >= committedIndex && lastTerm >= committedTerm);
   }
 
-  /** Why this server may refuse every candidate; empty if it has no reason to. */
+  /** Why this server may have to reject every candidate; empty if there is no such reason. */
   String trouble() {
     return mayLead(replica.log().lastIndex(), replica.log().lastTerm()) ? "" : "this server lacks committed entries up"
-      + " to " + committedIndex + ", and elects only a server that has them: start the last leader. Do not restart this"
-      + " server until there is a leader, or it will forget that";
+      + " to " + committedIndex + ", and votes only for a server that has them: start the last leader. Do not restart"
+      + " this server until there is a leader, or it will forget that these entries are committed";
   }
 }

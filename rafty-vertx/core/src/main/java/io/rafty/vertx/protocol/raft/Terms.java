@@ -27,7 +27,7 @@ final class Terms {
 
   /** The term of the entry at {@code index}, which must be in the log or be the base; 0 for index 0. */
   long at(long index) {
-    Invariant.check(index >= baseIndex, "the term is asked of an entry that is there", index, baseIndex);
+    Invariant.check(index >= baseIndex, "a term lookup is for an entry that has not been compacted", index, baseIndex);
     int run = runOf(index);
     return run < 0 ? baseTerm : runs.get(run).term();
   }

@@ -110,6 +110,6 @@ public final class Writes {
   /** The term has ended, so the promise may be void: its entries may have been replaced before they were written. */
   private Ready.Reply overtaken(Gated gated) {
     return new Ready.Refusal(gated.reply().call(), new RejectedException(RejectedException.Reason.NOT_LEADER,
-      "term " + gated.term() + " was over before the answer was durable; this server is in term " + current.term()));
+      "term " + gated.term() + " ended before the response was durable; this server is in term " + current.term()));
   }
 }

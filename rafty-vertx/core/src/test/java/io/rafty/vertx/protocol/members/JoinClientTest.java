@@ -51,7 +51,7 @@ class JoinClientTest {
   /** All servers are asked at the same time, so their answers arrive within a millisecond. */
   @Test
   void followersDoNotHideTheLeadersRefusal() {
-    refusalStays(Standing.UNREACHABLE, "does not reach this server at elsewhere");
+    refusalStays(Standing.UNREACHABLE, "cannot reach this server at elsewhere");
     refusalStays(Standing.ID_IN_USE, "another server 'd' that is running");
     refusalStays(Standing.ADDRESS_IN_USE, "another member is running at elsewhere");
   }
@@ -59,7 +59,7 @@ class JoinClientTest {
   @Test
   void aMemberThatHasMovedReportsTheRefusalToo() {
     replica.joinCluster(CoreBench.CLUSTER, 1);
-    refusalStays(Standing.UNREACHABLE, "does not reach this server at elsewhere");
+    refusalStays(Standing.UNREACHABLE, "cannot reach this server at elsewhere");
     refusalStays(Standing.FOREIGN, "was removed from the cluster");
   }
 
@@ -95,7 +95,7 @@ class JoinClientTest {
     client.tick(false);
     assertEquals(RaftOptions.DEFAULT_HEARTBEAT_INTERVAL, client.deadline());
     replica.now(2 * RaftOptions.DEFAULT_MAX_ELECTION_TIMEOUT);
-    assertEquals("waiting for discovery to name other servers", noteOf(client));
+    assertEquals("waiting for discovery to find other servers", noteOf(client));
   }
 
   @Test
@@ -105,7 +105,7 @@ class JoinClientTest {
     replica.now(2 * RaftOptions.DEFAULT_MAX_ELECTION_TIMEOUT);
     client.seeds(List.of("at-b"));
     client.tick(false);
-    assertEquals("waiting for an answer from at-b", noteOf(client));
+    assertEquals("waiting for a response from at-b", noteOf(client));
   }
 
   private void isFresh(String id) {
@@ -123,7 +123,7 @@ class JoinClientTest {
     isFresh("a");
     replica.now(2 * RaftOptions.DEFAULT_MAX_ELECTION_TIMEOUT);
     isFresh("b");
-    assertEquals("waiting for another answer from host-a", noteOf(client));
+    assertEquals("waiting for a new response from host-a", noteOf(client));
     assertTrue(replica.fresh());
     isFresh("a");
     assertFalse(replica.fresh());
@@ -140,7 +140,7 @@ class JoinClientTest {
   void ifOnlyOneSideUsesLocalhostTheNoteSaysWhich() {
     assertTrue(noteWhenUnreachable("at-d", "localhost:1").startsWith("the leader's address is localhost:1"));
     assertTrue(noteWhenUnreachable("localhost:2", "at-a").startsWith("this server's address is localhost:2"));
-    assertTrue(noteWhenUnreachable("localhost:2", "localhost:1").startsWith("the leader does not reach"));
+    assertTrue(noteWhenUnreachable("localhost:2", "localhost:1").startsWith("the leader cannot reach"));
   }
 
   private JoinClient newClient() {

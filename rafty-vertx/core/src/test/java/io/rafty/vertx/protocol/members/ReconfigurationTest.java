@@ -136,7 +136,7 @@ class ReconfigurationTest {
       leader.leads(100, "b", "c");
     }
     String why = assertInstanceOf(Ready.Refusal.class, leader.reply(call)).reason().getMessage();
-    assertTrue(why.contains("has its old data folder moved aside if it was removed before"), why);
+    assertTrue(why.contains("was removed from the cluster earlier, move its old data folder aside"), why);
   }
 
   /** The operator may have given a wrong address. The server reports its own, and the leader checks it. */
