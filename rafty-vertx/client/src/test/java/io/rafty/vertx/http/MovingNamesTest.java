@@ -238,7 +238,7 @@ class MovingNamesTest {
   @Test
   void aServerThatWaitsForAnUnknownHostSaysSo() {
     options.setPeers(List.of("db:1"));
-    notes(server(), "waiting for an answer from db:1; db:1: not connected: the host 'db' is unknown");
+    notes(server(), "waiting for a response from db:1; db:1: not connected: the host 'db' is unknown");
   }
 
   @Test

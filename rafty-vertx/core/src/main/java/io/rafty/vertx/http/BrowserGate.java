@@ -63,7 +63,7 @@ public final class BrowserGate implements Handler<RoutingContext> {
     own.add(options.getHost());
     own.add(options.getSecurity().getClientHost());
     return new BrowserGate(request -> !isLoopback(request.localAddress()) || knows(own, request.authority()),
-      "the header Host does not have a name of this server: if a proxy on this machine passes the header on, add the"
+      "the Host header does not match any name of this server: if a proxy on this machine passes the header on, add the"
         + " name to option 'security.hostNames'");
   }
 

@@ -26,7 +26,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** Both ends of a transport that only carries bytes: see {@link WireCodec#peer} and {@link WireCodec#handler}. */
+/** Both ends of a transport that carries only bytes: see {@link WireCodec#peer} and {@link WireCodec#handler}. */
 final class BytesPeer implements Peer {
 
   private static final String SEND = "the function given to WireCodec.peer()";

@@ -20,20 +20,20 @@ import javax.net.ssl.X509KeyManager;
 import javax.net.ssl.X509TrustManager;
 
 /**
- * Tells when the certificate in use, or one of its authorities, expires. Open connections outlive a certificate, so
- * otherwise the first sign would be a server that cannot return after a restart. May be called from any thread;
- * the listener is called on one context.
+ * Warns when the certificate in use, or one of its CAs, is about to expire. Open connections outlive a certificate, so
+ * without a warning, the first symptom would be a server that cannot reconnect after a restart. May be called from any
+ * thread; the listener is called on one context.
  */
 final class CertificateWatch {
 
   private static final long MAX_WARNING_MILLIS = Duration.ofDays(30).toMillis();
-  /** A warning covers at most this part of a certificate's life: tools renew one when a third is left. */
+  /** The warning period is at most a certificate's lifetime divided by this: tools renew when a third is left. */
   private static final int WARNING_LIFETIME_DIVISOR = 4;
   /** Timers do not follow the wall clock when it is set, or when the machine is suspended. */
   private static final long MAX_CHECK_INTERVAL_MILLIS = Duration.ofMinutes(1).toMillis();
   private static final List<String> KEY_TYPES = List.of("EC", "RSA", "EdDSA");
 
-  /** When the server's own certificate, or that of an authority, is valid, in milliseconds of the wall clock. */
+  /** The validity period of the server's own certificate, or of a CA certificate, in epoch milliseconds. */
   record Dates(String name, boolean own, long from, long until) {
 
     long warnsFrom() {
@@ -41,19 +41,19 @@ final class CertificateWatch {
     }
 
     String warning(long now) {
-      return (own ? "this server's certificate '" : "the certificate of this server's authority '") + name
+      return (own ? "this server's certificate '" : "the certificate of this server's CA '") + name
         + (now > until ? "' has expired at " : "' expires at ") + Instant.ofEpochMilli(until)
-        + (now > until ? ", so new connections may be refused" : "")
+        + (now > until ? ", so new connections may be rejected" : "")
         + (own ? ": renew it, then reload the keys or restart the server"
-          : ": renew it, or change the authority as under 'Rotate keys and secrets' in the manual");
+          : ": renew it, or replace the CA as described under 'Rotate keys and secrets' in the manual");
     }
   }
 
   /**
-   * What people should know.
+   * The expiry state of the certificate chain.
    *
-   * @param expiry  when the first of the certificates ends
-   * @param warning empty if none is near its end
+   * @param expiry  the earliest expiry time in the chain
+   * @param warning empty if no certificate is close to expiry
    */
   record ExpiryStatus(Instant expiry, boolean expired, String warning) {
   }
@@ -62,18 +62,18 @@ final class CertificateWatch {
   private final LongSupplier clock;
   private final Consumer<ExpiryStatus> listener;
   private List<Dates> chain = List.of();
-  private Optional<ExpiryStatus> told = Optional.empty();
+  private Optional<ExpiryStatus> lastReported = Optional.empty();
   private volatile long timer = -1;
   private volatile boolean closed;
 
-  /** Creates a watch whose listener hears of each change. */
+  /** Creates a watch that notifies the listener of each change. */
   CertificateWatch(Context context, LongSupplier wallClock, Consumer<ExpiryStatus> listener) {
     this.context = context;
     this.clock = wallClock;
     this.listener = listener;
   }
 
-  /** The server uses these keys from now on. Never fails: the application's own managers may not show any. */
+  /** Watches these keys from now on. Never fails: an application's own key managers may not expose certificates. */
   Future<?> use(SSLOptions tls) {
     return context.executeBlocking(() -> read(context.owner(), tls), false).otherwise(List.of()).andThen(read -> {
       chain = read.result();
@@ -88,8 +88,8 @@ final class CertificateWatch {
     }
     long now = clock.getAsLong();
     ExpiryStatus status = outlook(chain, now);
-    if (!told.equals(Optional.of(status))) {
-      told = Optional.of(status);
+    if (!lastReported.equals(Optional.of(status))) {
+      lastReported = Optional.of(status);
       listener.accept(status);
     }
     long wait = chain.stream().flatMapToLong(each -> LongStream.of(each.warnsFrom() - now, each.until() + 1 - now))
@@ -97,9 +97,9 @@ final class CertificateWatch {
     timer = context.owner().setTimer(wait, over -> check());
   }
 
-  /** Repeats the latest outlook for a latecomer. */
+  /** Sends the latest status to a listener that was added later. */
   void repeat(Consumer<ExpiryStatus> to) {
-    context.runOnContext(hop -> told.ifPresent(to));
+    context.runOnContext(hop -> lastReported.ifPresent(to));
   }
 
   void close() {
@@ -117,7 +117,7 @@ final class CertificateWatch {
     return chain.stream().mapToLong(Dates::until).min().orElseThrow();
   }
 
-  /** The server's certificate and its authorities. Of several keys in a store, the one that lasts longest. Blocks. */
+  /** The server's certificate and its CAs. If a store has several keys, uses the chain that expires last. Blocks. */
   static List<Dates> read(Vertx vertx, SSLOptions tls) throws Exception {
     List<X509Certificate> trusted = Stream.ofNullable(tls.getTrustOptions().getTrustManagerFactory(vertx))
       .flatMap(factory -> Stream.of(factory.getTrustManagers()))
@@ -135,7 +135,7 @@ final class CertificateWatch {
       .flatMap(Stream::of).map(keys::getCertificateChain);
   }
 
-  /** Other authorities do not count: during a change of them, the old one may well expire. */
+  /** Ignores CAs outside the chain: during a CA rotation, the old CA may well expire. */
   private static List<Dates> upToAuthority(X509Certificate[] shown, List<X509Certificate> trusted) {
     List<Dates> path = new ArrayList<>();
     for (X509Certificate each : shown) {

@@ -5,7 +5,7 @@ import io.vertx.ext.web.RoutingContext;
 import java.util.Objects;
 
 /**
- * Answers 401 to requests without a client secret, if there are such secrets.
+ * Responds with 401 to requests without a client secret, if client secrets are configured.
  *
  * @deprecated use {@link SecretGate#clients}
  */

@@ -31,7 +31,7 @@ public final class GroupName {
    */
   public static String check(String name) {
     if (!isValid(name)) {
-      throw new IllegalArgumentException("'" + name + "' is not a valid name of a group; allowed: 1 to 64 ASCII"
+      throw new IllegalArgumentException("'" + name + "' is not a valid group name; allowed: 1 to 64 ASCII"
         + " letters, digits and . _ -, beginning with a letter or digit");
     }
     return name;

@@ -135,7 +135,7 @@ public final class GroupRouter {
     int message = WireLimits.of(groupOptions).message();
     if (message > limits.message()) {
       throw new IllegalArgumentException("group '" + name + "' needs messages of " + message + " bytes, but server '"
-        + nodeId + "' carries only " + limits.message() + ": lower the group's options 'maxCommandBytes' ("
+        + nodeId + "' accepts a maximum of " + limits.message() + ": lower the group's options 'maxCommandBytes' ("
         + groupOptions.getMaxCommandBytes() + "), 'maxBytesPerAppend' or 'snapshots.chunkBytes', or give the same"
         + " values to all servers");
     }
@@ -262,8 +262,8 @@ public final class GroupRouter {
         Addressed addressed = WireMessageType.ADDRESSED.decode(message);
         pass(exchange, id, message.length(), RaftCall.of(addressed.message()), addressed);
       } else {
-        throw new MalformedMessageException("a message for server '" + nodeId + "' names no group, but this server has"
-          + " groups: as peers, set the addresses of servers that have the same groups");
+        throw new MalformedMessageException("a message for server '" + nodeId + "' has no group name, but this server"
+          + " runs groups: list only servers that run the same groups as peers");
       }
     }
 

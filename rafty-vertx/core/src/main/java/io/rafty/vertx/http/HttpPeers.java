@@ -239,7 +239,7 @@ public final class HttpPeers implements PeersProvider {
     }
     String length = response.getHeader(HttpHeaderNames.CONTENT_LENGTH);
     return response.statusCode() == 200 && length != null && Long.parseLong(length) <= DOCUMENT_BYTES ? response.body()
-      : Future.failedFuture(new MalformedMessageException(address + " answers with status " + response.statusCode()
+      : Future.failedFuture(new MalformedMessageException(address + " responded with status " + response.statusCode()
         + " and a length of " + length));
   }
 

@@ -63,8 +63,8 @@ public final class KeyCheck {
     TrustManagerFactory factory = trust.getTrustManagerFactory(vertx);
     if (trust instanceof KeyStoreOptionsBase && (factory == null || Stream.of(factory.getTrustManagers())
       .noneMatch(manager -> manager instanceof X509TrustManager known && known.getAcceptedIssuers().length > 0))) {
-      throw new IllegalArgumentException("the trust store has no certificate that Java sees: make it with keytool"
-        + " -importcert, or use PEM");
+      throw new IllegalArgumentException("the trust store has no certificate that Java can use: create the store with"
+        + " keytool -importcert, or use PEM");
     }
   }
 

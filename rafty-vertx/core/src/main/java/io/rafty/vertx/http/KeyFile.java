@@ -23,48 +23,48 @@ import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 
 /**
- * A file with a key or with certificates, for servers and for the command line. Its methods block, and return only what
- * they have proved usable; an {@link IllegalArgumentException} names the file, and the formats that work. Not for
+ * A key file or certificate file, for servers and for the command-line tool. Its methods block, and validate what they
+ * return. On failure, an {@link IllegalArgumentException} names the file and the supported formats. Not for
  * applications.
  *
- * @param name    the file's name, whose ending tells a key store from PEM
+ * @param name    the file name, whose extension distinguishes a key store from PEM
  * @param content its bytes
  */
 public record KeyFile(String name, Buffer content) {
 
   private static final String KEYS = "use an RSA or EC key without a password in PEM (openssl pkey -in OLD -out NEW"
-    + " removes one), or a key store: .p12, .pfx or .jks";
+    + " removes the password), or a key store: .p12, .pfx or .jks";
   private static final String AUTHORITIES = "use certificates in PEM, or a store made with keytool -importcert and"
-    + " named .p12, .pfx or .jks. Java sees no certificate in one made with openssl pkcs12 -nokeys";
+    + " named .p12, .pfx or .jks. Java finds no certificate in a store made with openssl pkcs12 -nokeys";
 
   /** True if the file is a key store, and false for PEM. */
   public boolean isStore() {
     return KeyStores.isStore(name);
   }
 
-  /** The key in this file. One in PEM needs its {@code certificate}; a store may need a {@code password}. */
+  /** The key in this file. A PEM key needs its {@code certificate}; a key store may need a {@code password}. */
   public KeyCertOptions keys(Vertx vertx, KeyFile certificate, KeyFile password) {
     KeyCertOptions keys = isStore() ? store(password, true) : new PemKeyCertOptions()
       .addKeyValue(pem("PRIVATE KEY", KEYS)).addCertValue(certificate.pem("CERTIFICATE", "use a certificate in PEM"));
-    return proved(isStore() ? "" : " with '" + certificate.name + "'", KEYS, () -> {
+    return validated(isStore() ? "" : " with '" + certificate.name + "'", KEYS, () -> {
       KeyCheck.checkKeys(keys.getKeyManagerFactory(vertx).getKeyManagers());
       return keys;
     });
   }
 
-  /** The authorities in this file. A store may need a {@code password}. */
+  /** The CA certificates in this file. A key store may need a {@code password}. */
   public TrustOptions authorities(Vertx vertx, KeyFile password) {
     TrustOptions trust = isStore() ? store(password, false)
       : new PemTrustOptions().addCertValue(pem("CERTIFICATE", AUTHORITIES));
-    return proved("", AUTHORITIES, () -> {
+    return validated("", AUTHORITIES, () -> {
       trust.getTrustManagerFactory(vertx);
       return trust;
     });
   }
 
-  private <T> T proved(String with, String formats, Callable<T> proof) {
+  private <T> T validated(String with, String formats, Callable<T> validation) {
     try {
-      return proof.call();
+      return validation.call();
     } catch (Exception e) {
       throw new IllegalArgumentException("file '" + name + "'" + with + " cannot be used (" + e.getMessage() + "): "
         + formats, e);
@@ -80,7 +80,7 @@ public record KeyFile(String name, Buffer content) {
       boolean wide = text.replace("\0", "").contains(label + "-----");
       // DER begins with a sequence, and a Java key store with 0xfeed
       throw refusal(text.isBlank() ? "is empty" : wide ? "is in UTF-16"
-        : text.matches("(?s)(0[\\x80-\\x84]|\\xfe\\xed).*") ? "is in DER, or a store without the ending of one"
+        : text.matches("(?s)(0[\\x80-\\x84]|\\xfe\\xed).*") ? "is in DER, or is a key store with the wrong extension"
         : "has no block BEGIN " + label, wide ? formats + ", saved as UTF-8" : formats);
     }
     return content;
@@ -115,7 +115,7 @@ public record KeyFile(String name, Buffer content) {
     return false;
   }
 
-  /** The first line as it is, and then without what an editor may have added. */
+  /** The passwords to try: the first line as it is, then without a byte order mark, then without surrounding spaces. */
   private List<String> passwords() {
     String line = content.toString(StandardCharsets.UTF_8).lines().findFirst().orElse("");
     Optional<String> clean = WrittenText.ofFile(name, content.getBytes()).lines().findFirst();
@@ -126,7 +126,7 @@ public record KeyFile(String name, Buffer content) {
     return new IllegalArgumentException("file '" + name + "' " + cause + ": " + formats);
   }
 
-  /** The content is secret. */
+  /** Omits the content, which is secret. */
   @Override
   public String toString() {
     return name;

@@ -23,7 +23,7 @@ final class KeyReloader {
   private final CertificateWatch certificates;
   private final Set<LocalNode> nodes = ConcurrentHashMap.newKeySet();
   private final AtomicReference<Future<?>> reloading = new AtomicReference<>(Future.succeededFuture());
-  /** The id in log lines; empty until there are routes. */
+  /** The server id for log lines; empty until routes are created. */
   private final AtomicReference<String> serverId = new AtomicReference<>("");
   private final Set<String> warned = ConcurrentHashMap.newKeySet();
   private volatile String failure = "";
@@ -33,10 +33,10 @@ final class KeyReloader {
     this.vertx = vertx;
     this.security = security;
     this.certificates = new CertificateWatch(vertx.getOrCreateContext(), Env.of(vertx)::wallClock,
-      status -> nodes.forEach(node -> tell(node, status)));
+      status -> nodes.forEach(node -> reportExpiry(node, status)));
   }
 
-  /** The files are loaded. */
+  /** Starts the periodic reload and the expiry check. Called once the files are loaded. */
   Future<?> begin() {
     long interval = security.options().getReloadInterval();
     if (interval > 0) {
@@ -53,11 +53,11 @@ final class KeyReloader {
     return security.server(false).<Future<?>>map(certificates::use).orElse(Future.succeededFuture());
   }
 
-  private static void tell(LocalNode node, CertificateWatch.ExpiryStatus status) {
+  private static void reportExpiry(LocalNode node, CertificateWatch.ExpiryStatus status) {
     node.certificate(status.expiry().getEpochSecond(), status.expired(), status.warning());
   }
 
-  /** Routes were created for a server. The first call logs what is wrong with the files. */
+  /** Called when routes are created for a server. The first call logs any problems with the files. */
   void serves(String id) {
     if (serverId.compareAndSet("", id)) {
       security.objection().ifPresent(this::warnOnce);
@@ -69,11 +69,11 @@ final class KeyReloader {
     }
   }
 
-  /** Until its end, the node reports problems with the keys and secrets. */
+  /** Makes the node report problems with the keys and secrets, until it stops. */
   void register(RaftNode served) {
     if (served instanceof LocalNode node && nodes.add(node)) {
       node.hasRoutes();
-      certificates.repeat(status -> tell(node, status));
+      certificates.repeat(status -> reportExpiry(node, status));
       if (!failure.isEmpty()) {
         node.keysFailing(failure);
       }
@@ -88,7 +88,7 @@ final class KeyReloader {
     }
   }
 
-  /** One reload after the other, or files that were read earlier could replace newer files. */
+  /** Reloads run one at a time. Otherwise, files that were read earlier could replace newer files. */
   Future<Boolean> reload() {
     Promise<Boolean> done = Promise.promise();
     Future<?> before = reloading.getAndSet(done.future());

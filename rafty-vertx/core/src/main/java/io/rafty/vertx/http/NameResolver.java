@@ -24,19 +24,19 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Resolves the host names of servers, for all modules of this library. It follows the hosts file and {@code
- * resolv.conf} as they are at the moment, or the {@link AddressResolverOptions} of Vert.x where these are set. It
- * blocks no event loop, and may be called from any thread.
+ * Resolves the host names of servers, for all modules of this library. It uses the current contents of the hosts file
+ * and {@code resolv.conf}, or the {@link AddressResolverOptions} of Vert.x where these are set. It never blocks an
+ * event loop, and may be called from any thread.
  */
 public final class NameResolver {
 
-  /** Others may choose the names, so only those that were used last are remembered. */
+  /** Remote servers can supply names, so only the most recently used names are cached. */
   private static final int MAX_CACHED_NAMES = 1024;
 
   private final Vertx vertx;
   private final Context context;
   private final AddressResolverOptions options;
-  /** Belongs to the context. */
+  /** Confined to the context. */
   private final Map<String, CachedHost> hosts = new LinkedHashMap<>(16, 0.75f, true);
 
   NameResolver(Vertx vertx, AddressResolverOptions options) {
@@ -53,23 +53,24 @@ public final class NameResolver {
   /**
    * Looks a name up now.
    *
-   * @param ipv6 whether IPv6 is preferred, if the name has both kinds of address
-   * @return at least one address, all of one kind. Fails with an {@link UnknownHostException} that says who was asked
+   * @param ipv6 whether IPv6 is preferred, if the name has addresses of both families
+   * @return at least one address, all of one family. Fails with an {@link UnknownHostException} that lists the name
+   *     servers that were queried
    */
   public Future<List<InetAddress>> lookUp(String name, boolean ipv6) {
     return NameLookup.of(vertx, options, name, ipv6);
   }
 
-  /** As {@link #lookUp}, for a name that is asked for again and again: see {@link CachedHost#all}. */
+  /** Like {@link #lookUp}, for a name that is resolved repeatedly: see {@link CachedHost#all}. */
   Future<List<InetAddress>> follow(String name, boolean ipv6) {
     return ask(name, host -> host.all(ipv6));
   }
 
   /**
-   * A view of a client whose requests go to the present address of their host. The client alone would keep to the first
-   * address for as long as it is used.
+   * Wraps a client so that each request goes to the current address of its host. An unwrapped client would keep the
+   * first address for as long as it is in use.
    *
-   * @param settings those of the client: if they name a proxy, that resolves the names
+   * @param settings the client's options. If they set a proxy, the proxy resolves the names
    */
   public HttpClient following(HttpClient client, HttpClientOptions settings) {
     return settings.getProxyOptions() == null ? new Following(client, this) : client;
@@ -91,7 +92,7 @@ public final class NameResolver {
   }
 
   /**
-   * Directs a request to the present address of its host, within its timeout for connecting. The name is still sent,
+   * Directs a request to the current address of its host, within the request's connect timeout. The name is still sent,
    * and must be in the server's certificate.
    */
   public Future<RequestOptions> direct(RequestOptions request) {
@@ -104,7 +105,9 @@ public final class NameResolver {
       .map(host -> new RequestOptions(request).setServer(SocketAddress.inetSocketAddress(request.getPort(), host)));
   }
 
-  /** True if the client follows names, the host of a request has addresses, and this is none of them. */
+  /**
+   * True if the client uses this resolver, and the request's host resolves to addresses other than the connected one.
+   */
   static Future<Boolean> hasLeft(HttpClient client, RequestOptions request, Supplier<String> connected) {
     if (!(client instanceof Following following) || NameLookup.isLiteral(request.getHost())) {
       return Future.succeededFuture(false);
@@ -114,7 +117,7 @@ public final class NameResolver {
       host -> host.address(request.getConnectTimeout()).map(any -> !host.has(address))).otherwise(false);
   }
 
-  /** The answer arrives on the context of the caller. */
+  /** The result arrives on the caller's context. */
   private <T> Future<T> ask(String name, Function<CachedHost, Future<T>> question) {
     Context caller = vertx.getOrCreateContext();
     Promise<T> answer = Promise.promise();
@@ -122,7 +125,7 @@ public final class NameResolver {
     return answer.future();
   }
 
-  /** A request that was directed has found no connection. */
+  /** Reports that a request from {@link #direct} could not connect. */
   void failed(RequestOptions directed) {
     if (directed.getServer() instanceof SocketAddress server) {
       with(directed.getHost(), host -> host.failed(server.host().replaceAll("[\\[\\]]", "")));

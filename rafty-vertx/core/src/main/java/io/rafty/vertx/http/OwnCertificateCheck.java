@@ -14,8 +14,8 @@ import javax.net.ssl.X509KeyManager;
 import javax.net.ssl.X509TrustManager;
 
 /**
- * Judges a server's certificate as the other servers will, if they trust the same authorities: its dates, its chain,
- * and what it may be used for.
+ * Validates this server's certificate as the other servers will, assuming that they trust the same CAs: its validity
+ * dates, its chain, and its key usage.
  */
 final class OwnCertificateCheck {
 
@@ -23,21 +23,21 @@ final class OwnCertificateCheck {
   }
 
   /**
-   * Why they would refuse it, if so. Blocks.
+   * Why the other servers would reject the certificate; empty if they would accept it. Blocks.
    *
-   * @param asClient whether they also demand it when this server connects to them
+   * @param asClient whether they also require it as a client certificate
    */
   static Optional<String> objection(Vertx vertx, KeyCertOptions keys, TrustOptions trust, boolean asClient)
     throws Exception {
     KeyManagerFactory own = keys.getKeyManagerFactory(vertx);
-    TrustManagerFactory judges = trust.getTrustManagerFactory(vertx);
-    if (own == null || judges == null) {
+    TrustManagerFactory factory = trust.getTrustManagerFactory(vertx);
+    if (own == null || factory == null) {
       return Optional.empty();
     }
-    List<Optional<String>> verdicts = Stream.of(judges.getTrustManagers()).filter(X509TrustManager.class::isInstance)
-      .limit(1).flatMap(judge -> chains(own).map(chain -> objection((X509TrustManager) judge, chain, asClient)))
+    List<Optional<String>> objections = Stream.of(factory.getTrustManagers()).filter(X509TrustManager.class::isInstance)
+      .limit(1).flatMap(manager -> chains(own).map(chain -> objection((X509TrustManager) manager, chain, asClient)))
       .toList();
-    return verdicts.isEmpty() || verdicts.contains(Optional.<String>empty()) ? Optional.empty() : verdicts.get(0);
+    return objections.isEmpty() || objections.contains(Optional.<String>empty()) ? Optional.empty() : objections.get(0);
   }
 
   private static Stream<X509Certificate[]> chains(KeyManagerFactory own) {
@@ -47,11 +47,11 @@ final class OwnCertificateCheck {
         .map(known::getCertificateChain));
   }
 
-  private static Optional<String> objection(X509TrustManager judge, X509Certificate[] chain, boolean asClient) {
+  private static Optional<String> objection(X509TrustManager manager, X509Certificate[] chain, boolean asClient) {
     try {
-      judge.checkServerTrusted(chain, "UNKNOWN");
+      manager.checkServerTrusted(chain, "UNKNOWN");
       if (asClient) {
-        judge.checkClientTrusted(chain, chain[0].getPublicKey().getAlgorithm());
+        manager.checkClientTrusted(chain, chain[0].getPublicKey().getAlgorithm());
       }
       return Optional.empty();
     } catch (CertificateException refused) {

@@ -10,7 +10,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import javax.net.ssl.SSLPeerUnverifiedException;
 
 /**
- * The access rule of the routes for other servers: the secret of servers, if there is one.
+ * Controls access to the server-to-server routes. They require the cluster secret, if one is configured.
  *
  * <p>These routes accept commands too. So if only clients or operators have secrets, certificates or a separate port
  * must protect these routes. An application's own HTTP server may provide neither, so this class checks both.
@@ -18,7 +18,7 @@ import javax.net.ssl.SSLPeerUnverifiedException;
  */
 final class PeerAccessRule {
 
-  /** The key under which a router's metadata records whose routes it has. */
+  /** The key under which a router's metadata records whether it serves servers or clients. */
   private static final String AUDIENCE = "io.rafty.vertx.audience";
 
   /** The callers for whom routes are mounted. */
@@ -90,7 +90,7 @@ final class PeerAccessRule {
         + " or serve them with the TLS options of Security.server(true)");
     } else if (security.options().isTls() && security.options().isRequireCertificates()
       && !hasCertificate(context.request())) {
-      // not refused, since a proxy may check the certificates for a released program
+      // not rejected, because an existing deployment may have a proxy that checks the certificates
       security.watch().warnOnce("option 'security.requireCertificates' has no effect, because the application's own"
         + " HTTP server accepts connections without a certificate: give it the TLS options of Security.server(true)");
     }

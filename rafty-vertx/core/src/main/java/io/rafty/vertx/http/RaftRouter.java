@@ -287,7 +287,7 @@ public final class RaftRouter {
   }
 
   private static MalformedMessageException wrongContentType(RoutingContext context) {
-    return new MalformedMessageException("this path takes messages between servers, of content type "
+    return new MalformedMessageException("this path accepts only messages between servers, of content type "
       + WireCodec.CONTENT_TYPE + ", not " + contentType(context.request()));
   }
 

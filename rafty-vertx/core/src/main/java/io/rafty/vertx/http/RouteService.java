@@ -89,8 +89,8 @@ final class RouteService implements ServerExchange.Service {
    */
   void begin(RoutingContext post, WireLimits limits) {
     if (post.request().isEnded()) {
-      throw new MalformedMessageException("the body of an exchange was read by another handler: mount the routes"
-        + " before any BodyHandler");
+      throw new MalformedMessageException("another handler has already read the body of this streaming request: mount"
+        + " the routes before any BodyHandler");
     }
     ServerExchange exchange = new ServerExchange(post, ServerExchange.Kind.CLIENT_STREAM, this,
       limits.ofClient(RouteExchange.MAX_BODY + RouteRequest.OVERHEAD));

@@ -13,7 +13,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 
-/** What RFC 9110 and RFC 3986 ask of routes, and Vert.x Web leaves to them. An application can use it in its own. */
+/** Helpers for the rules of RFC 9110 and RFC 3986 that Vert.x Web leaves to each route. Applications may use them. */
 public final class Routes {
 
   private static final Pattern ALTERED = Pattern.compile("./$|//|/(\\.|%2[eE]){1,2}(/|$)");
@@ -21,14 +21,14 @@ public final class Routes {
   private Routes() {
   }
 
-  /** A route for GET that also answers HEAD. */
+  /** A route for GET that also handles HEAD. */
   public static Route reading(Router router, String path) {
     return router.get(path).method(HttpMethod.HEAD);
   }
 
   /**
-   * A handler that answers 400 unless the path is escaped UTF-8. Vert.x Web reads any other byte as a character that
-   * stands for all of them, and an unescaped one as Latin-1, so that a parameter would name another key.
+   * A handler that responds with 400 unless the path is percent-encoded UTF-8. Vert.x Web decodes every invalid byte as
+   * the same replacement character, and an unescaped byte as Latin-1, so a path parameter could name the wrong key.
    */
   public static void requireUtf8(RoutingContext context) {
     if (hasUtf8Path(context)) {
@@ -37,25 +37,26 @@ public final class Routes {
   }
 
   /**
-   * As {@link #requireUtf8}, and also answers 400 if the path ends with a slash, or has a part that is empty or only
-   * dots. The router drops and resolves those, so that {@code users/} would be the key {@code users}.
+   * Like {@link #requireUtf8}, but also responds with 400 if the path ends with a slash, or has a segment that is
+   * empty, {@code .} or {@code ..}. The router normalizes such paths, so {@code users/} would become the key
+   * {@code users}.
    */
   public static void requirePlainPath(RoutingContext context) {
     if (ALTERED.matcher(context.request().path()).find()) {
       Statuses.fail(context, new MalformedMessageException("the path ends with a slash, or has a part that is empty,"
-        + " '.' or '..': write a slash in a name as %2F, and let no proxy decode it"));
+        + " '.' or '..': write a slash in a name as %2F, and make sure that no proxy decodes it"));
     } else {
       requireUtf8(context);
     }
   }
 
-  /** True if the path is escaped UTF-8. Otherwise, this has answered the request. */
+  /** True if the path is percent-encoded UTF-8. Otherwise, responds with 400 and returns false. */
   public static boolean hasUtf8Path(RoutingContext context) {
     String path = context.request().path();
     boolean valid = isUtf8(path);
     if (!valid) {
-      Statuses.fail(context, new MalformedMessageException("the path is not escaped UTF-8: write each character"
-        + " beyond ASCII as the percent escapes of its bytes in UTF-8"));
+      Statuses.fail(context, new MalformedMessageException("the path is not percent-encoded UTF-8: percent-encode the"
+        + " UTF-8 bytes of each non-ASCII character"));
     }
     return valid;
   }

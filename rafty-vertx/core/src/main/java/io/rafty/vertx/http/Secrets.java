@@ -48,7 +48,7 @@ final class Secrets {
     }
     if (lines.stream().anyMatch(line -> (line.startsWith("#") && lines.size() > 1) || line.matches(VARIABLE))) {
       throw new IllegalArgumentException("file '" + path + "' has a comment, or a variable that was not replaced, which"
-        + " would count as a secret: remove that line. Put a secret that begins with # in quotes");
+        + " would be used as a secret: remove that line. Put a secret that begins with # in quotes");
     }
     return new Secrets(lines.stream().map(line -> line.getBytes(StandardCharsets.UTF_8)).toList());
   }

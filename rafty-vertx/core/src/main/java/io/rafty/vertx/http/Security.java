@@ -84,7 +84,7 @@ public final class Security {
   static Security open(Vertx vertx, SecurityOptions options) {
     if (options.guardsConnections() || !options.getClientSecretPath().isEmpty()
       || !options.getOperatorSecretPath().isEmpty()) {
-      throw new IllegalArgumentException("the options name keys or secrets, which must be loaded first: call"
+      throw new IllegalArgumentException("the options refer to keys or secrets, which must be loaded first: call"
         + " Security.load, and pass the result to create");
     }
     return new Security(vertx, options);
@@ -150,9 +150,9 @@ public final class Security {
       return Future.succeededFuture(objection);
     }
     return vertx.executeBlocking(() -> OwnCertificateCheck.objection(vertx, read.keys.get(), read.trust.get(),
-      options.isRequireCertificates()).map(why -> "servers that trust '" + options.getTrustPath() + "' refuse the"
-        + " certificate in '" + file + "' (" + why + "): check its dates, its authority, and that it allows serverAuth"
-        + " and clientAuth"));
+      options.isRequireCertificates()).map(why -> "servers that trust '" + options.getTrustPath() + "' will reject the"
+        + " certificate in '" + file + "' (" + why + "): check its validity dates, its CA, and that it allows"
+        + " serverAuth and clientAuth"));
   }
 
   /** The files with keys, passwords and secrets that every user of this machine may read. */

@@ -94,7 +94,7 @@ public final class KvRoutes {
       try {
         if (!ONE_KEY.matcher(context.request().path()).find()) {
           throw new MalformedMessageException("the path must end with /kv/ and one key: write a slash in a key as %2F,"
-            + " and let no proxy decode it");
+            + " and make sure that no proxy decodes it");
         }
         then.accept(Precondition.of(context.request().headers()));
       } catch (MalformedMessageException e) {
@@ -107,8 +107,8 @@ public final class KvRoutes {
     checked(context, condition -> {
       OptionalLong version = condition.asVersion();
       if (version.isEmpty() && context.request().headers().contains(IdempotencyKey.HEADER)) {
-        throw new MalformedMessageException("with " + IdempotencyKey.HEADER + ", the condition must be one ETag from"
-          + " here in If-Match, or If-None-Match: *");
+        throw new MalformedMessageException("with " + IdempotencyKey.HEADER + ", the condition must be a single ETag of"
+          + " this store in If-Match, or If-None-Match: *");
       }
       answer(context, version.isPresent() ? request(context, ofVersion.apply(version.getAsLong()))
         : readAndWrite(context, condition, ofVersion, ATTEMPTS));

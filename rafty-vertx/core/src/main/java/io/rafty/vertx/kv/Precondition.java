@@ -47,7 +47,7 @@ record Precondition(List<String> match, List<String> noneMatch) {
     return "\"" + version + "\"";
   }
 
-  /** The condition as the version of a {@link KvCommand}; empty if it takes more than that. */
+  /** The condition as the expected version of a {@link KvCommand}; empty if one version cannot express it. */
   OptionalLong asVersion() {
     if (match.isEmpty() && noneMatch.isEmpty()) {
       return OptionalLong.of(KvCommand.ANY);

@@ -59,7 +59,7 @@ class CertificateWatchTest {
   @Test
   void anAuthorityNearItsEndIsNamedAlthoughAFreshCertificateEndsEarlier() {
     ExpiryStatus status = at(3630 * DAY, own(3630 * DAY, 3631 * DAY), new Dates("CN=ca", false, 0, 3650 * DAY));
-    assertTrue(status.warning().startsWith("the certificate of this server's authority 'CN=ca' expires at"));
+    assertTrue(status.warning().startsWith("the certificate of this server's CA 'CN=ca' expires at"));
     assertEquals(Instant.ofEpochMilli(3631 * DAY), status.expiry());
   }
 

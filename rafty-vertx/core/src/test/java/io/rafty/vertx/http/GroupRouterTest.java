@@ -281,7 +281,7 @@ class GroupRouterTest {
   @Test
   void aMessageThatNamesNoGroupIsRefused() {
     Throwable why = HttpWorld.awaitFailure(world.peer(server.actualPort()).requestVote(HttpWorld.vote(1)));
-    assertTrue(why.getMessage().contains("names no group"), why::getMessage);
+    assertTrue(why.getMessage().contains("has no group name"), why::getMessage);
     assertEquals(400, world.post(server, "/exchange", "text/plain", Buffer.buffer()).status());
     assertEquals(404, world.send(server, HttpMethod.GET, "/groups/orders", "", Buffer.buffer()).status());
     assertEquals(0, orders.calls.get());

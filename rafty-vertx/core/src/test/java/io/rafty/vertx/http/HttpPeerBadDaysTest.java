@@ -131,7 +131,7 @@ class HttpPeerBadDaysTest {
   void aServerThatFallsSilentIsGivenUp() {
     world.options.setHeartbeatInterval(10).setMinElectionTimeout(20).setMaxElectionTimeout(50).setRequestTimeout(50);
     NetServer server = world.serveRaw(socket -> socket.write(AGREED));
-    assertTrue(failureAt(server).contains("silent for more than 100 ms"));
+    assertTrue(failureAt(server).contains("nothing received for more than 100 ms"));
   }
 
   @Test
@@ -234,7 +234,7 @@ class HttpPeerBadDaysTest {
     Buffer noMessage = Buffer.buffer().appendInt(12).appendLong(1).appendInt(0x01040000);
     for (Buffer bytes : List.of(wrongKind, wrongId, noMessage, Buffer.buffer("no frame at all"))) {
       String why = failureAt(answering(bytes));
-      assertTrue(why.contains("the server's answer cannot be read"), why);
+      assertTrue(why.contains("the server's response cannot be read"), why);
     }
     failureAt(world.serveRaw(socket -> socket.write("220 some mail server\r\n")));
   }

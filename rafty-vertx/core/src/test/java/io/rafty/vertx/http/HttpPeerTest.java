@@ -154,7 +154,7 @@ class HttpPeerTest {
   void requestsToAServerWithoutExchangesFail() {
     Peer peer = world.peer(world.serve(request -> request.response().setStatusCode(404).end()).actualPort());
     String why = HttpWorld.awaitFailure(peer.requestVote(HttpWorld.vote(1))).getMessage();
-    assertTrue(why.contains("the exchange was answered 404"), why);
+    assertTrue(why.contains("the stream got HTTP status 404"), why);
   }
 
   @Test

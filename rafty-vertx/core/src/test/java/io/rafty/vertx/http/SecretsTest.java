@@ -33,7 +33,7 @@ class SecretsTest {
   void aCommentOrAVariableIsNoSecret() {
     for (String file : List.of("#".repeat(40) + "\n" + SECRET, SECRET + "\n#" + SECRET, "${" + "A".repeat(32) + "}")) {
       String message = assertThrows(IllegalArgumentException.class, () -> inAFile(file)).getMessage();
-      assertTrue(message.contains("would count as a secret") && !message.contains(SECRET), message);
+      assertTrue(message.contains("would be used as a secret") && !message.contains(SECRET), message);
     }
     assertTrue(inAFile("#" + SECRET).has("#" + SECRET) && inAFile("'#" + SECRET + "'\n" + SECRET).has("#" + SECRET));
   }

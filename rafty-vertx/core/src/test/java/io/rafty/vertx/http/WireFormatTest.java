@@ -153,7 +153,7 @@ class WireFormatTest {
     assertRead(large, messageIn(whole));
     whole.setByte(whole.length() - 20, (byte) 'x');
     assertTrue(assertThrows(MalformedMessageException.class, () -> messageIn(whole)).getMessage()
-      .contains("changed on its way"));
+      .contains("corrupted in transit"));
   }
 
   @Test
@@ -173,7 +173,7 @@ class WireFormatTest {
     assertEquals(WireCodec.OLDEST, WireVersion.agree(Integer.toString(WireCodec.OLDEST)));
     for (String nonsense : List.of("", "0", "-1", "1.5", "x", "99999999999")) {
       assertTrue(assertThrows(MalformedMessageException.class, () -> WireVersion.agree(nonsense)).getMessage()
-        .contains("upgrade it first"), nonsense);
+        .contains("upgrade the older server first"), nonsense);
       String why = assertThrows(MalformedMessageException.class, () -> WireVersion.agreed(nonsense)).getMessage();
       assertTrue(why.contains("'" + nonsense + "'") && why.contains("upgrade the older"), why);
     }

@@ -70,7 +70,7 @@ class WireNegotiationTest {
   void aCallerWithoutACommonVersionIsRefused() {
     HttpWorld.Answer answer = exchangeWith(Map.of(VERSION, String.valueOf(WireCodec.OLDEST - 1)));
     assertEquals(400, answer.status());
-    assertTrue(answer.body().toString().contains("upgrade it first"), answer.body()::toString);
+    assertTrue(answer.body().toString().contains("upgrade the older server first"), answer.body()::toString);
   }
 
   @Test

@@ -74,7 +74,7 @@ class UnusableKeysTest {
   void aReloadKeepsTheCertificateIfOtherServersWouldRefuseTheNewOne(String unfit) throws IOException {
     Security security = await(load("server.key.pem", "ca.pem"));
     keys.replace("server", unfit);
-    isRefused(security.reload(), "ca.pem' refuse the certificate in");
+    isRefused(security.reload(), "ca.pem' will reject the certificate in");
     keys.replace("server", "renewed");
     assertTrue(await(security.reload()));
   }
@@ -108,7 +108,7 @@ class UnusableKeysTest {
     isRefused(load("server.key.pem", "other.pem"), "other.pem' is in UTF-16");
     for (String store : List.of("server.p12", "trust.jks")) {
       Files.write(keys.path("truststore"), Files.readAllBytes(keys.path(store)));
-      isRefused(load("server.key.pem", "truststore"), "is in DER, or a store without the ending of one");
+      isRefused(load("server.key.pem", "truststore"), "is in DER, or is a key store with the wrong extension");
       isRefused(load("server.key.pem", "truststore"), "named .p12, .pfx or .jks");
     }
   }

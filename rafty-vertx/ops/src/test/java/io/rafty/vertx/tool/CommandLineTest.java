@@ -41,7 +41,7 @@ class CommandLineTest {
     Program.run("backup", "localhost:1").fails(ExitCode.USAGE, "name one file");
     Program.onTerminal("backup", "-").fails(ExitCode.USAGE, "redirect the output");
     Program.run("status", "-s", "host").fails(ExitCode.USAGE, "write HOST:PORT");
-    Program.run("status", "-g", "../x").fails(ExitCode.USAGE, "not a valid name of a group");
+    Program.run("status", "-g", "../x").fails(ExitCode.USAGE, "not a valid group name");
     Program.run("status", "--key", "key.pem").fails(ExitCode.USAGE, "both --key and --cert");
     Program.run("status", "--ca", "pom.xml").fails(ExitCode.NO_INPUT, "--ca: file 'pom.xml' has no block BEGIN");
     Program.Shell.with(Map.of("RAFTY_TIMEOUT", "soon")).run("lead").fails(ExitCode.USAGE, "'soon' is not a time");

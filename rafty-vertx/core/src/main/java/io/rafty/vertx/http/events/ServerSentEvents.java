@@ -5,7 +5,7 @@ import io.netty.handler.codec.http.HttpHeaderValues;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerResponse;
 
-/** Writes events to a browser, no faster than it reads them (HTML standard, section 9.2). Runs on its connection. */
+/** Writes server-sent events with back pressure (HTML standard, section 9.2). Runs on the connection's context. */
 public final class ServerSentEvents {
 
   private static final int QUEUE_BYTES = 64 << 10;

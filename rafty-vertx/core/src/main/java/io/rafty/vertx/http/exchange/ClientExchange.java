@@ -214,7 +214,7 @@ public final class ClientExchange {
     status = response.statusCode();
     String type = post.getHeaders().get(HttpHeaderNames.CONTENT_TYPE);
     if (status != 200 || !type.equals(response.getHeader(HttpHeaderNames.CONTENT_TYPE))) {
-      end((batch ? "a request" : "the exchange") + " was answered " + status
+      end((batch ? "a request" : "the stream") + " got HTTP status " + status
         + (status == 401 ? ": client and server do not share a cluster secret" : ""));
       return;
     }
@@ -352,7 +352,7 @@ public final class ClientExchange {
         answered(frames.id(), frames.message());
       }
     } catch (MalformedMessageException e) {
-      end("the server's answer cannot be read: " + e.getMessage());
+      end("the server's response cannot be read: " + e.getMessage());
     }
   }
 
@@ -363,7 +363,7 @@ public final class ClientExchange {
     }
     Request call = outstanding.get(id);
     if (call == null || id > lastWritten) {
-      throw new MalformedMessageException("an answer to request " + id + ", which is not open");
+      throw new MalformedMessageException("received a response to request " + id + ", which is not pending");
     }
     call.answered(message);
     outstanding.remove(id);
@@ -436,8 +436,8 @@ public final class ClientExchange {
   }
 
   public void endAsSilent(long millis) {
-    end((awaitsAgreement() ? "the server did not answer the exchange within "
-      : batch ? "no answer within " : "silent for more than ") + millis + " ms");
+    end((awaitsAgreement() ? "timeout: the server did not accept the stream within "
+      : batch ? "timeout: no response within " : "timeout: nothing received for more than ") + millis + " ms");
   }
 
   /** Ends the exchange. Requests that were sent fail with an unknown outcome, all others as certainly not sent. */

@@ -6,8 +6,8 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /**
- * A few buffers for outgoing requests, which the connections of a thread use in turns. A socket usually takes what is
- * written at once, so a buffer is free again for the next follower, and still in the processor's cache.
+ * A small per-thread pool of buffers for outgoing requests. A socket usually accepts a write at once, so the buffer is
+ * free again for the next follower, and still in the CPU cache.
  */
 final class RequestBufferPool {
 
@@ -24,7 +24,7 @@ final class RequestBufferPool {
   private RequestBufferPool() {
   }
 
-  /** An empty buffer with room for at least so many bytes. */
+  /** An empty buffer with at least this capacity. */
   static Buffer take(int room) {
     RequestBufferPool spares = OF_THREAD.get();
     Spare last = spares.free.pollLast();
@@ -32,7 +32,7 @@ final class RequestBufferPool {
     return last == null || last.capacity < room ? Buffer.buffer(room) : last.buffer;
   }
 
-  /** Keeps a buffer that nobody reads any more, if there is room for it. */
+  /** Returns a buffer that is no longer in use to the pool, unless the pool is full. */
   static void giveBack(Buffer buffer) {
     RequestBufferPool spares = OF_THREAD.get();
     int capacity = ArrayBackedBuffer.clear(buffer);

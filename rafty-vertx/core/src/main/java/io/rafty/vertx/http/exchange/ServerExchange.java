@@ -105,7 +105,7 @@ public final class ServerExchange {
   /** Ignored while paused: this server has stopped reading. */
   private void stalled() {
     if (!over && !paused) {
-      refuse(overloaded("a message arrives too slowly"));
+      refuse(overloaded("a message is arriving too slowly"));
     }
   }
 
@@ -169,7 +169,7 @@ public final class ServerExchange {
     frames.add(piece);
     read();
     if (!over && !share.hold(piece.length(), frames.held())) {
-      refuse(overloaded("a message uses too much memory"));
+      refuse(overloaded("a message is using too much memory"));
     }
   }
 
@@ -232,11 +232,11 @@ public final class ServerExchange {
     // there are few servers, but any number of clients
     int counted = client ? Frames.LENGTH_BYTES + Frames.ID_BYTES + size : size > MemoryLimit.SMALL_ANSWER ? size : 0;
     String why = size > limits.answer() ? "but servers accept only " + limits.answer()
-      : counted > 0 && !unread.add(counted) ? "and unread answers have reached their memory limit" : "";
+      : counted > 0 && !unread.add(counted) ? "and unread responses have reached their memory limit" : "";
     if (!why.isEmpty()) {
       // the receiver does not know whether its request was carried out
       out = written == out ? out.getBuffer(0, start) : out;
-      RuntimeException dropped = new IllegalStateException("the answer has " + size + " bytes, " + why);
+      RuntimeException dropped = new IllegalStateException("the response has " + size + " bytes, " + why);
       if (client) {
         refuse(dropped);
       } else {

@@ -1,2 +1,4 @@
-/** Both ends of one exchange of frames, and the memory that they may use. Internal. */
+/**
+ * Both ends of an exchange, an HTTP request that streams frames in both directions, and their memory limits. Internal.
+ */
 package io.rafty.vertx.http.exchange;

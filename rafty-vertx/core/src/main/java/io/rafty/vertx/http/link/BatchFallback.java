@@ -12,35 +12,35 @@ import java.util.Objects;
 import java.util.Queue;
 
 /**
- * Finds out whether a proxy holds the streams of a link back, and then carries its requests in batches. All state
- * belongs to the link's context.
+ * Detects a proxy that buffers the streams of a link, and then sends the link's requests in batches, each as an
+ * ordinary HTTP request. All state is confined to the link's context.
  */
 public final class BatchFallback {
 
   private enum Streams {
     PASS,
-    /** A batch was answered after a stream was not. That may be chance, if the server had only paused. */
+    /** A batch got a response after a stream got none. That may be chance, if the server had only paused. */
     SUSPECTED,
-    /** The next stream was not answered either. */
+    /** The next stream got no response either. */
     HELD_BACK
   }
 
-  /** Each batch may reach a server of another release. All that have the route know this version, and its checksum. */
+  /** A batch may reach any release. All releases with the batch route support this version, which has a checksum. */
   private static final int VERSION = 2;
 
   private static final int STATUS_TOO_LARGE = 413;
 
-  /** While batches are in use, a stream is tried again after so many timeouts for connecting. */
+  /** While batches are in use, a stream is retried after this many connect timeouts. */
   private static final int STREAM_RETRY_TIMEOUTS = 10;
 
-  static final String HELD_BACK = "a proxy holds streams back, so messages are sent in single requests, which is"
-    + " slower: in nginx, set 'proxy_http_version 1.1', 'proxy_request_buffering off', 'proxy_buffering off' and"
+  static final String HELD_BACK = "a proxy is buffering the streams between servers, so messages are sent as separate"
+    + " HTTP requests, which is slower: in nginx, set 'proxy_http_version 1.1', 'proxy_request_buffering off',"
+    + " 'proxy_buffering off' and 'client_max_body_size 0'";
+
+  public static final String BODY_LIMIT = "a proxy rejects large messages with status 413: in nginx, set"
     + " 'client_max_body_size 0'";
 
-  public static final String BODY_LIMIT = "a proxy refuses large messages with status 413: in nginx, set"
-    + " 'client_max_body_size 0'";
-
-  /** For each of the queues. Together they leave connections of the pool for exchanges. */
+  /** The limit per queue. Together, the queues leave some pool connections free for streams. */
   private static final int MAX_OPEN_BATCHES = 8;
 
   /** Requests share a batch up to this size. It is well below the 1 MiB that nginx allows by default. */
@@ -49,17 +49,17 @@ public final class BatchFallback {
   private final ExchangeFactory exchangeFactory;
   private final ReconnectingStream stream;
   private final OutageReporter outageReporter;
-  /** A response may be held back until its last answer, so quick requests share nothing with slow ones. */
-  private final Line commands = new Line();
-  private final Line bulk = new Line();
-  private final Line light = new Line();
-  /** The size of the smallest batch that was too large, until one of that size passes. */
-  private int refused = Integer.MAX_VALUE;
-  /** The batches that have failed in a row. A proxy closes a connection now and then, which is no outage. */
+  /** A proxy may buffer a batch's response until it is complete, so fast and slow requests use separate queues. */
+  private final Lane commands = new Lane();
+  private final Lane bulk = new Lane();
+  private final Lane light = new Lane();
+  /** The size of the smallest batch that was too large. Reset when a batch of that size succeeds. */
+  private int smallestRejectedBytes = Integer.MAX_VALUE;
+  /** The number of consecutive failed batches. A proxy closes a connection now and then, which is not an outage. */
   private int failures;
   private Streams streams = Streams.PASS;
 
-  /** The channel tries the streams, and watches the batches. */
+  /** {@code stream} keeps trying to open a stream, and enforces the timeouts of the batches. */
   BatchFallback(ExchangeFactory exchangeFactory, ReconnectingStream stream, OutageReporter outageReporter) {
     this.exchangeFactory = exchangeFactory;
     this.stream = stream;
@@ -78,10 +78,10 @@ public final class BatchFallback {
 
   void streamPassed() {
     streams = Streams.PASS;
-    refused = Integer.MAX_VALUE;
+    smallestRejectedBytes = Integer.MAX_VALUE;
   }
 
-  /** A stream has had a connection and the whole timeout, but no answer. A batch without requests shows why. */
+  /** Called when a stream has connected, but has timed out without a response. An empty batch tests for a proxy. */
   void streamUnanswered() {
     if (streams == Streams.PASS) {
       connect(exchangeFactory.batch(VERSION, new ClientExchange.Owner() {
@@ -106,19 +106,19 @@ public final class BatchFallback {
 
   /** Sends a request, with the others of this turn of the event loop. */
   void send(PendingCall<?, ?> call) {
-    Line line = call.request() instanceof CommandRequest ? commands : call.weight() > RaftCall.SMALL ? bulk : light;
-    if (line.waiting.isEmpty()) {
-      exchangeFactory.context().runOnContext(turn -> line.flush());
+    Lane lane = call.request() instanceof CommandRequest ? commands : call.weight() > RaftCall.SMALL ? bulk : light;
+    if (lane.waiting.isEmpty()) {
+      exchangeFactory.context().runOnContext(turn -> lane.flush());
     }
-    line.waiting.add(call);
+    lane.waiting.add(call);
     stream.open(pause());
   }
 
   /** Fails the requests that are in no batch yet. */
   void close(String why) {
-    for (Line line : List.of(commands, bulk, light)) {
-      while (!line.waiting.isEmpty()) {
-        line.waiting.remove().notSent(Reason.STOPPED, why);
+    for (Lane lane : List.of(commands, bulk, light)) {
+      while (!lane.waiting.isEmpty()) {
+        lane.waiting.remove().notSent(Reason.STOPPED, why);
       }
     }
   }
@@ -126,17 +126,17 @@ public final class BatchFallback {
   private void report(int status, int bytes, String why) {
     failures = why.isEmpty() ? 0 : failures + 1;
     if (status == STATUS_TOO_LARGE) {
-      refused = Math.min(refused, bytes);
+      smallestRejectedBytes = Math.min(smallestRejectedBytes, bytes);
       outageReporter.report(BODY_LIMIT);
     } else if (failures > 2) {
       outageReporter.failed(why);
-    } else if (failures == 0 && (refused == Integer.MAX_VALUE || bytes >= refused)) {
-      refused = Integer.MAX_VALUE;
+    } else if (failures == 0 && (smallestRejectedBytes == Integer.MAX_VALUE || bytes >= smallestRejectedBytes)) {
+      smallestRejectedBytes = Integer.MAX_VALUE;
       outageReporter.report(HELD_BACK);
     }
   }
 
-  private final class Line implements ClientExchange.Owner {
+  private final class Lane implements ClientExchange.Owner {
 
     private final Queue<PendingCall<?, ?>> waiting = new ArrayDeque<>();
     /** The open batches, with their bytes. */
@@ -156,7 +156,7 @@ public final class BatchFallback {
     @Override
     public void ended(ClientExchange batch, String why) {
       int bytes = Objects.requireNonNull(open.remove(batch));
-      // once a stream has got through, nothing would take a report back
+      // once a stream works again, nothing would clear the report
       if (areInUse()) {
         report(batch.status(), bytes, why);
       }

@@ -17,8 +17,8 @@ import java.util.function.Supplier;
  * Creates the exchanges with one server.
  *
  * @param address   {@code host:port}, followed by the path of the router if that is not the root
- * @param authorize adds the present secret to a request, if there is one
- * @param hasLeft   finds out whether the host name of a request no longer leads to an IP address
+ * @param authorize adds the current secret to a request, if a secret is configured
+ * @param hasLeft   checks whether the host name of a request no longer resolves to the given IP address
  */
 public record ExchangeFactory(Context context, HttpClient client, String address, PeerLimits limits,
                               Consumer<RequestOptions> authorize,
@@ -32,7 +32,7 @@ public record ExchangeFactory(Context context, HttpClient client, String address
     return ClientExchange.batch(context, post("/batch"), limits.wire(), version, owner);
   }
 
-  /** True if the server's name leads to other addresses than the one of this open exchange. */
+  /** True if the server's host name no longer resolves to the address of this open exchange. */
   Future<Boolean> hasMoved(ClientExchange exchange) {
     return hasLeft.apply(post(""), exchange::remoteAddress);
   }

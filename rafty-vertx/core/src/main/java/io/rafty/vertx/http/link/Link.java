@@ -73,7 +73,7 @@ public final class Link implements ReconnectingStream.Listener {
       return;
     }
     if (requests.full(call)) {
-      call.notSent(Reason.OVERLOADED, requests + " to " + address() + " are still unanswered");
+      call.notSent(Reason.OVERLOADED, requests + " to " + address() + " are still waiting for a response");
     } else if (batches.areInUse()) {
       Optional<PendingCall<?, ?>> awaited = backlog.isCongested() ? backlog.predecessor(call) : Optional.empty();
       begin(call, backlog);

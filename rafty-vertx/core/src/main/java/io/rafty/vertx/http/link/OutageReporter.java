@@ -7,16 +7,16 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/** Tells listeners why a link does not work, without flooding them. All state belongs to the link's context. */
+/** Tells listeners why a link is down, without flooding them. All state is confined to the link's context. */
 final class OutageReporter {
 
   private static final long NO_TIMER = -1;
 
-  /** Reasons that take turns, as "no route" and a timeout do, are repeated only after so many milliseconds. */
+  /** Alternating reasons, such as "no route" and a timeout, are repeated only after this interval. */
   private static final long REPEAT_INTERVAL_MILLIS = 30_000;
 
   private final Vertx vertx;
-  private final long patience;
+  private final long graceMillis;
   private final List<Handler<String>> listeners = new ArrayList<>();
   private final Set<String> recent = new HashSet<>();
   private String reported = "";
@@ -27,11 +27,11 @@ final class OutageReporter {
   /**
    * Creates the state of a link that has not failed.
    *
-   * @param patience the milliseconds for which failures are not worth a report: servers do not start at the same time
+   * @param graceMillis how many milliseconds failures go unreported, because servers do not start at the same time
    */
-  OutageReporter(Vertx vertx, long patience) {
+  OutageReporter(Vertx vertx, long graceMillis) {
     this.vertx = vertx;
-    this.patience = patience;
+    this.graceMillis = graceMillis;
   }
 
   /** Also reports the current reason, if any. */
@@ -48,10 +48,10 @@ final class OutageReporter {
 
   /** An attempt has failed. This is reported if attempts have been failing for a while. */
   void failed(String why) {
-    if (lasting || patience == 0) {
+    if (lasting || graceMillis == 0) {
       report(why);
     } else if (timer == NO_TIMER && !closed) {
-      timer = vertx.setTimer(patience, over -> {
+      timer = vertx.setTimer(graceMillis, over -> {
         timer = NO_TIMER;
         lasting = true;
       });
@@ -66,18 +66,18 @@ final class OutageReporter {
         lasting = true;
         timer = vertx.setTimer(REPEAT_INTERVAL_MILLIS, over -> recent.clear());
       }
-      tell(why);
+      notifyListeners(why);
     }
   }
 
-  /** The link works. */
+  /** Reports that the link works again. */
   void ended() {
     vertx.cancelTimer(timer);
     timer = NO_TIMER;
     lasting = false;
     recent.clear();
     if (!closed && !reported.isEmpty()) {
-      tell("");
+      notifyListeners("");
     }
   }
 
@@ -86,7 +86,7 @@ final class OutageReporter {
     ended();
   }
 
-  private void tell(String why) {
+  private void notifyListeners(String why) {
     reported = why;
     List.copyOf(listeners).forEach(listener -> listener.handle(why));
   }

@@ -14,8 +14,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A stream to another server, which is opened again when it is lost. It decides when a connection is dead, at the ticks
- * of its one timer:
+ * A stream to another server that reconnects when it is lost. A single timer detects dead connections:
  *
  * <ul>
  * <li>An exchange is <em>replaced</em> if it owes an answer and is silent for one tick, if the wrong server answers, or
@@ -24,14 +23,14 @@ import org.jspecify.annotations.Nullable;
  * allow.
  * </ul>
  *
- * <p>All state belongs to the link's context.
+ * <p>All state is confined to the link's context.
  */
 final class ReconnectingStream implements ClientExchange.Owner {
 
-  /** What a channel tells its link, and asks of it. The defaults are those of a bypass. */
+  /** The callbacks from a stream to its link. The defaults suit a bypass stream, used for overtaking requests. */
   interface Listener {
 
-    /** The server has agreed to an exchange. */
+    /** The server has accepted an exchange. */
     default void opened() {
     }
 
@@ -39,51 +38,51 @@ final class ReconnectingStream implements ClientExchange.Owner {
     default void failed(String why) {
     }
 
-    /** The failed attempt had a connection and the whole timeout, but no answer. */
+    /** The failed attempt had connected, but has timed out without a response. */
     default void unanswered() {
     }
 
-    /** True if the server answers on another channel, so that a large message may explain the silence of this one. */
+    /** True if the server responds on another stream, so that a large message may explain this stream's silence. */
     default boolean answersElsewhere() {
       return false;
     }
   }
 
-  /** Who answers on the exchange in use. Each constant overrules those before it. */
+  /** Which server is at the other end of the current exchange. Each constant overrides the earlier ones. */
   private enum Server {
     UNKNOWN,
-    /** It has refused a message as meant for another. The name may lead to the right server by now. */
+    /** It has rejected a message as meant for another server. The name may resolve to the right server by now. */
     WRONG,
-    /** A member of some group. The groups that it refuses must not cost the others their connection. */
+    /** It is a member of some group. Rejections for other groups must not cost that group its connection. */
     MEMBER,
-    /** Its name leads elsewhere by now. A member that was met under the name of another answers as itself. */
+    /** Its name now resolves to another address. A member that was reached under another's name responds as itself. */
     MOVED
   }
 
   /** The network may fail this many times before TCP has noticed the first failure. More would flood a slow server. */
   private static final int MAX_FINISHING_EXCHANGES = 3;
 
-  /** Bulk data is given the time that it takes at 1 Mbit/s, in bytes per millisecond, until that proves too short. */
+  /** The assumed speed for bulk data: 1 Mbit/s. It is lowered if the link proves slower. */
   private static final int SLOW_LINK_BYTES_PER_MILLI = 125;
 
   private final ExchangeFactory exchangeFactory;
   private final PeerLimits limits;
   private final Listener listener;
-  /** All exchanges that are not known to be over: the two below, those that were replaced, and batches. */
+  /** All exchanges that may still be open: the current and the next one, replaced exchanges, and batches. */
   private final List<ClientExchange> watched = new ArrayList<>();
   private @Nullable ClientExchange current;
-  /** Takes the place of the current exchange when the server agrees to it. */
+  /** Replaces the current exchange once the server has accepted it. */
   private @Nullable ClientExchange next;
   private Server server = Server.UNKNOWN;
-  private int slowest = SLOW_LINK_BYTES_PER_MILLI;
+  private int assumedBytesPerMilli = SLOW_LINK_BYTES_PER_MILLI;
   private String lastFailure = "";
   private boolean refused;
   private boolean connectionRefused;
   /** The milliseconds that are left until the next attempt to connect. */
   private long pause;
-  private boolean pauseCut;
+  private boolean pauseSkipped;
   private long timer = -1;
-  /** The milliseconds for which the timer was set, or 0 if it does not run. They are the channel's only clock. */
+  /** The delay for which the timer was set, or 0 if it is not running. These delays are this class's only clock. */
   private long delay;
 
   ReconnectingStream(ExchangeFactory exchangeFactory, Listener listener) {
@@ -109,7 +108,7 @@ final class ReconnectingStream implements ClientExchange.Owner {
     }
   }
 
-  /** Opens an exchange, unless there is one or the last attempt was too recent, and begins the next pause. */
+  /** Opens an exchange, unless there is one or the last attempt was too recent, and starts the next backoff. */
   void open(long nextPause) {
     if (current == null && pause == 0) {
       create(nextPause).connect(exchangeFactory.client());
@@ -133,35 +132,35 @@ final class ReconnectingStream implements ClientExchange.Owner {
 
   /** Lets the next request connect at once. Never twice in a row: the network may work in one direction only. */
   void endPause() {
-    if (current == null && pause > 0 && !pauseCut) {
+    if (current == null && pause > 0 && !pauseSkipped) {
       pause = 0;
-      pauseCut = true;
+      pauseSkipped = true;
     }
   }
 
-  /** Ends a batch if its server falls silent, or this channel is closed. */
+  /** Ends a batch if its server stops responding, or if this stream is closed. */
   void watch(ClientExchange batch) {
     watched.removeIf(ClientExchange::isOver);
     watched.add(batch);
     tickSoon();
   }
 
-  /** True if there is an exchange, though the server may not have agreed to it yet. */
+  /** True if there is an exchange, though the server may not have accepted it yet. */
   boolean hasExchange() {
     return current != null;
   }
 
-  /** True if there is an exchange, and no reason to think that the server will refuse it. */
+  /** True if there is an exchange, and no reason to expect that the server will reject it. */
   boolean isUsable() {
     return current != null && !refused;
   }
 
-  /** True if the server has agreed to the exchange, and is not late with an answer. */
+  /** True if the server has accepted the exchange, and no response is overdue. */
   boolean isAnswering() {
     return current != null && current.hasAgreed() && !isLate(current);
   }
 
-  /** About how many bytes of an incomplete answer have arrived. */
+  /** Approximately how many bytes of an incomplete response have arrived. */
   int arriving() {
     return current == null ? 0 : current.arriving();
   }
@@ -172,7 +171,7 @@ final class ReconnectingStream implements ClientExchange.Owner {
     }
   }
 
-  /** The time since the last tick is not counted, so an exchange may be judged late, but never early. */
+  /** The time since the last tick is not counted, so a timeout may fire late, but never early. */
   private void setTimer(long millis) {
     exchangeFactory.context().owner().cancelTimer(timer);
     delay = millis;
@@ -184,14 +183,14 @@ final class ReconnectingStream implements ClientExchange.Owner {
     delay = 0;
     if (pause > 0) {
       pause = Math.max(0, pause - elapsed);
-      pauseCut &= pause > 0;
+      pauseSkipped &= pause > 0;
     }
     for (ClientExchange exchange : List.copyOf(watched)) {
       endIfDead(exchange, elapsed);
     }
     watched.removeIf(ClientExchange::isOver);
-    boolean misled = server == Server.WRONG || server == Server.MOVED;
-    if (current != null && elapsed >= limits.connectTimeout() && (misled || isStalled(current))) {
+    boolean wrongServer = server == Server.WRONG || server == Server.MOVED;
+    if (current != null && elapsed >= limits.connectTimeout() && (wrongServer || isStalled(current))) {
       replace();
     }
     if (delay == 0 && (pause > 0 || !watched.isEmpty())) {
@@ -227,9 +226,9 @@ final class ReconnectingStream implements ClientExchange.Owner {
   }
 
   /**
-   * After a network failure, TCP repeats lost data at growing intervals, up to seconds after the network has recovered,
-   * while a new connection works at once. But a large message is silent too while it travels. If its time is over, the
-   * link may be slower than was assumed.
+   * After a network failure, TCP retransmits with exponential backoff, up to seconds after the network has recovered,
+   * while a new connection works at once. But an exchange is also silent while a large message is in transit. If that
+   * message takes longer than expected, the link may be slower than assumed.
    */
   private boolean isStalled(ClientExchange exchange) {
     if (!isLate(exchange)) {
@@ -240,18 +239,18 @@ final class ReconnectingStream implements ClientExchange.Owner {
       if (exchange.silence() < limits.connectTimeout() + travel) {
         return false;
       }
-      slowest = Math.max(SLOW_LINK_BYTES_PER_MILLI / 16, slowest / 2);
+      assumedBytesPerMilli = Math.max(SLOW_LINK_BYTES_PER_MILLI / 16, assumedBytesPerMilli / 2);
     }
     return true;
   }
 
-  /** The milliseconds that the open requests may need before the server can answer one, beyond the usual timeouts. */
+  /** The transmission time of the pending requests in milliseconds, which is added to the usual timeouts. */
   private long travelTime(ClientExchange exchange) {
     long bytes = exchange.silence() == 0 ? 0 : exchange.bulk();
-    return bytes > RequestBacklog.BULK_BYTES / 4 ? bytes / slowest : 0;
+    return bytes > RequestBacklog.BULK_BYTES / 4 ? bytes / assumedBytesPerMilli : 0;
   }
 
-  /** Opens the next exchange. Each tick begins a new attempt, since TCP also repeats these at growing intervals. */
+  /** Opens the next exchange. Each tick starts a new attempt, because TCP also backs off between connect attempts. */
   private void replace() {
     if (next != null) {
       next.end("replaced");
@@ -287,14 +286,14 @@ final class ReconnectingStream implements ClientExchange.Owner {
       return;
     }
     Future<?> answer = ((PendingCall<?, ?>) request).promise().future();
-    boolean astray = isAstray(answer);
-    if (astray) {
+    boolean misrouted = isMisrouted(answer);
+    if (misrouted) {
       learn(Server.WRONG);
     } else if (isOfAMember(answer.result())) {
       learn(Server.MEMBER);
     }
-    // any server answers an introduction, so only its name can show that it is the wrong one
-    if (astray || answer.result() instanceof JoinResponse) {
+    // any server responds to a join request, so only its name can show that it is the wrong server
+    if (misrouted || answer.result() instanceof JoinResponse) {
       exchangeFactory.hasMoved(exchange)
         .onSuccess(moved -> learn(moved && exchange == current ? Server.MOVED : Server.UNKNOWN));
     }
@@ -304,14 +303,14 @@ final class ReconnectingStream implements ClientExchange.Owner {
     server = seen.compareTo(server) > 0 ? seen : server;
   }
 
-  /** Only the intended server gives these answers. */
+  /** Only the intended server sends these responses. */
   private static boolean isOfAMember(Object answer) {
     return answer instanceof AppendEntriesResponse || answer instanceof RequestVoteResponse
       || answer instanceof InstallSnapshotResponse;
   }
 
-  /** True if another server than the intended one has answered; a command may have been forwarded in a circle. */
-  private static boolean isAstray(Future<?> answer) {
+  /** True if the response is not from the intended server; a command may have been forwarded in a loop. */
+  private static boolean isMisrouted(Future<?> answer) {
     return (answer.result() instanceof CommandResponse response && response.reason() == Reason.TOO_MANY_HOPS)
       || (answer.cause() instanceof RejectedException rejected
       && (rejected.reason() == Reason.WRONG_SERVER || rejected.reason() == Reason.FOREIGN_CLUSTER));

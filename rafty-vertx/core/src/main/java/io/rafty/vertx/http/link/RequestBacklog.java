@@ -8,17 +8,19 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/** The unanswered requests of a link, and which others may overtake them. All state belongs to the link's context. */
+/**
+ * Tracks a link's pending requests, and decides which new requests may overtake them. Confined to the link's context.
+ */
 public final class RequestBacklog {
 
-  /** More bytes than these hold other messages up noticeably, if the link is slow. */
+  /** On a slow link, more bytes than this delay other messages noticeably. */
   static final int BULK_BYTES = 64 << 10;
 
   private static final int LIGHT_REQUEST_BYTES = 4 * RaftCall.SMALL;
 
-  /** For each group, the newest open request with entries or with a chunk of a snapshot. */
+  /** For each group, the newest pending request with entries or with a snapshot chunk. */
   private final Map<String, PendingCall<?, ?>> data = new HashMap<>();
-  /** Likewise with a command. */
+  /** For each group, the newest pending request with a command. */
   private final Map<String, PendingCall<?, ?>> commands = new HashMap<>();
   private long bytes;
 
@@ -44,7 +46,7 @@ public final class RequestBacklog {
     return bytes > BULK_BYTES;
   }
 
-  /** True if a request is small, and makes sense even if it arrives before all open ones. */
+  /** True if a request is small, and is valid even if it arrives before all pending requests. */
   public boolean mayOvertake(PendingCall<?, ?> call) {
     if (isCommand(call)) {
       return call.weight() <= LIGHT_REQUEST_BYTES && !commands.containsKey(call.group());
@@ -52,7 +54,7 @@ public final class RequestBacklog {
     return call.weight() <= LIGHT_REQUEST_BYTES && !isData(call) && predecessor(call).isEmpty();
   }
 
-  /** The open request without which a follower would refuse this one. */
+  /** The pending request that must arrive first, or the follower would reject this request. */
   Optional<PendingCall<?, ?>> predecessor(PendingCall<?, ?> call) {
     return Optional.<PendingCall<?, ?>>ofNullable(data.get(call.group()))
       .filter(open -> continues(open.request(), call.request()));

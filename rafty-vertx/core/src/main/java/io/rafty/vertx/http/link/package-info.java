@@ -1,2 +1,2 @@
-/** The connection to another server: which way a request takes, and when an exchange is dead. Internal. */
+/** The connection to another server: the routing of requests, and the detection of dead exchanges. Internal. */
 package io.rafty.vertx.http.link;

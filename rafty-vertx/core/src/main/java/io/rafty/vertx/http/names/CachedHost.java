@@ -14,15 +14,15 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * Where a host name leads. An answer serves for half a second, whatever its time to live: a server that has moved is
- * found at once, and attempts to reach a dead one do not flood DNS. The last address stays in use until the name is
- * certainly gone. All state belongs to one context.
+ * The cached addresses of one host name. A result is cached for half a second, regardless of its TTL: a server that has
+ * moved is found quickly, and attempts to reach a dead server do not flood DNS. The last address stays in use until DNS
+ * confirms that the name no longer exists. All state is confined to one context.
  */
 public final class CachedHost {
 
   private static final long CACHE_MILLIS = 500;
 
-  /** The milliseconds that a request waits for a lookup although there is an older answer. */
+  /** How long a request waits for a lookup before it uses an older result. */
   private static final long LOOKUP_GRACE_MILLIS = 200;
 
   private final Vertx vertx;
@@ -31,15 +31,15 @@ public final class CachedHost {
   private final AtomicReference<String> origin = new AtomicReference<>("");
   private final List<NameLookup> open = new ArrayList<>();
   private final Set<Promise<String>> waiting = new LinkedHashSet<>();
-  /** The first one is in use. */
+  /** The first address is in use. */
   private final List<String> addresses = new ArrayList<>();
   private Optional<Throwable> failure = Optional.empty();
   private long asked;
   private long answered;
   private boolean fresh;
-  private boolean six;
+  private boolean wantIpv6;
   private int failures;
-  /** True while DNS keeps requests waiting in vain. */
+  /** True while lookups are failing or timing out, so that requests should not wait for them. */
   private boolean slow;
 
   public CachedHost(Vertx vertx, String name, AddressResolverOptions options) {
@@ -48,7 +48,10 @@ public final class CachedHost {
     this.options = options;
   }
 
-  /** Looks the name up now. Fails rather than turn to another domain or family while the last one has trouble. */
+  /**
+   * Resolves the name now. While the query that last succeeded is failing, this fails too, and does not fall back to
+   * another search domain or address family.
+   */
   public Future<List<InetAddress>> all(boolean ipv6) {
     return new NameLookup(vertx, options, name, ipv6, origin, false).run();
   }
@@ -56,10 +59,10 @@ public final class CachedHost {
   /**
    * The address to connect to.
    *
-   * @param patience the most milliseconds to wait for it
+   * @param timeout the timeout in milliseconds
    * @return fails with {@link UnknownHostException}
    */
-  public Future<String> address(long patience) {
+  public Future<String> address(long timeout) {
     if (!fresh) {
       ask();
     }
@@ -68,7 +71,7 @@ public final class CachedHost {
     }
     Promise<String> found = Promise.promise();
     waiting.add(found);
-    long timer = vertx.setTimer(Math.max(1, addresses.isEmpty() ? patience : Math.min(LOOKUP_GRACE_MILLIS, patience)),
+    long timer = vertx.setTimer(Math.max(1, addresses.isEmpty() ? timeout : Math.min(LOOKUP_GRACE_MILLIS, timeout)),
       late -> {
         slow = true;
         waiting.remove(found);
@@ -89,7 +92,10 @@ public final class CachedHost {
     }
   }
 
-  /** Does not wait for the last lookup: its packet may be lost. Of those that are open only the oldest goes on. */
+  /**
+   * Starts a lookup without waiting for the previous one, whose packet may be lost. Of the pending lookups, only the
+   * oldest continues.
+   */
   private void ask() {
     long question = ++asked;
     fresh = true;
@@ -97,12 +103,12 @@ public final class CachedHost {
     if (failures > addresses.size()) {
       // the name may also have addresses of the other family, and only those may be reachable
       failures = 0;
-      six = !six;
+      wantIpv6 = !wantIpv6;
     }
     if (open.size() > 1) {
       open.remove(1).end();
     }
-    NameLookup lookup = new NameLookup(vertx, options, name, six, origin, false);
+    NameLookup lookup = new NameLookup(vertx, options, name, wantIpv6, origin, false);
     open.add(lookup);
     lookup.run().onComplete((found, why) -> {
       if (open.remove(lookup) && question > answered) {
@@ -112,9 +118,9 @@ public final class CachedHost {
         if (!slow) {
           learn(why == null ? found.stream().map(InetAddress::getHostAddress).toList() : List.of());
         }
-        List<Promise<String>> told = List.copyOf(waiting);
+        List<Promise<String>> waiters = List.copyOf(waiting);
         waiting.clear();
-        told.forEach(each -> each.handle(best()));
+        waiters.forEach(each -> each.handle(best()));
       }
     });
   }
@@ -127,6 +133,6 @@ public final class CachedHost {
 
   private Future<String> best() {
     return !addresses.isEmpty() ? Future.succeededFuture(addresses.get(0)) : Future.failedFuture(
-      failure.orElseGet(() -> new UnknownHostException("DNS has not answered yet for the host '" + name + "'")));
+      failure.orElseGet(() -> new UnknownHostException("DNS has not responded yet for the host '" + name + "'")));
   }
 }

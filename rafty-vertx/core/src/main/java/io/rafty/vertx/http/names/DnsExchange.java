@@ -32,18 +32,18 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** One question to one name server. Its socket is connected, so a server that is not there costs no timeout. */
+/** One query to one name server. The socket is connected, so a closed port fails at once, without a timeout. */
 @SuppressWarnings("FutureReturnValueIgnored")
 final class DnsExchange extends SimpleChannelInboundHandler<DnsResponse> {
 
-  /** A server denies a name either with authority, or from hearsay. */
+  /** DENIAL is an authoritative NXDOMAIN, HEARSAY a non-authoritative one, and PART a truncated response. */
   enum Kind { PLAIN, DENIAL, HEARSAY, PART }
 
   /**
-   * What a server has said.
+   * The response of a name server.
    *
-   * @param trouble empty if the server has said which addresses there are, even if there is none
-   * @param alias   empty, or the name that the server has given in place of addresses
+   * @param trouble the error; empty if the server has returned the addresses, even if there are none
+   * @param alias   the CNAME target that the server has returned instead of addresses, or empty
    */
   record Reply(List<InetAddress> addresses, String trouble, Kind kind, String alias) {
 
@@ -62,7 +62,7 @@ final class DnsExchange extends SimpleChannelInboundHandler<DnsResponse> {
 
   static final Reply SILENCE = new Reply("does not answer", Kind.PLAIN);
   private static final SecureRandom IDS = new SecureRandom();
-  /** The size that no network cuts into fragments. */
+  /** A UDP payload of this size is not fragmented on any network. */
   private static final int SAFE_PACKET_BYTES = 1232;
   private static final int MAX_PACKET_BYTES = 4096;
 
@@ -97,7 +97,7 @@ final class DnsExchange extends SimpleChannelInboundHandler<DnsResponse> {
     });
   }
 
-  /** A {@code packet} above 0 offers to take so many bytes over UDP. */
+  /** If {@code packet} is above 0, advertises it as the maximum UDP payload size (EDNS). */
   private static Future<Reply> send(ContextInternal context, InetSocketAddress server, DnsQuestion question,
                                     ResolvConf dns, boolean tcp, int packet, Future<Void> over) {
     DnsExchange call = new DnsExchange(question, context.promise());

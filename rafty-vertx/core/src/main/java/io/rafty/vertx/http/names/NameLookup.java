@@ -36,13 +36,14 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 
 /**
- * One lookup of a host name, which caches no answer: in the hosts file, then in DNS as the C library would, and last
- * through the JVM, which knows the system's other sources. The JVM does not come first because it keeps answers for 30
- * seconds; the resolvers of Vert.x and Netty search in another way, and know a public server to fall back on.
+ * One uncached lookup of a host name: first in the hosts file, then in DNS as the C library would, and last through the
+ * JVM, which knows the system's other sources. The JVM comes last because it caches results for 30 seconds. The
+ * resolvers of Vert.x and Netty are not used, because they search differently, and may fall back to a public name
+ * server.
  */
 public final class NameLookup {
 
-  /** The name servers have said of every name that was tried that it has no address. */
+  /** The name servers have confirmed that none of the candidate names has an address. */
   static final class Gone extends UnknownHostException {
 
     private static final long serialVersionUID = 1;
@@ -52,16 +53,16 @@ public final class NameLookup {
     }
   }
 
-  /** Not the workers of Vert.x: an application that occupies them all must not cut its servers off. */
+  /** Not the Vert.x worker pool: an application that occupies all workers must not cut its servers off. */
   private static final Executor FILES = threads(1, new LinkedBlockingQueue<>());
 
-  /** Without a queue, since each call may block for as long as name servers are silent. */
+  /** Has no queue, because each call may block for as long as the name servers do not respond. */
   private static final Executor JVM = threads(8, new SynchronousQueue<>());
 
   private static final AtomicInteger ROTATION = new AtomicInteger();
   private static final int MAX_ALIASES = 8;
 
-  /** The milliseconds to wait for AAAA once A has denied the name: some servers never answer that. */
+  /** How long to wait for AAAA after the A query has returned NXDOMAIN: some servers never respond to AAAA. */
   private static final long AAAA_WAIT_MILLIS = 200;
 
   private record Sources(List<InetAddress> listed, ResolvConf dns) {
@@ -70,32 +71,32 @@ public final class NameLookup {
   private final ContextInternal context;
   private final AddressResolverOptions options;
   private final String name;
-  private final boolean six;
+  private final boolean wantIpv6;
   private final boolean ownServers;
   private final AtomicReference<String> origin;
   private final boolean whole;
   private final Promise<Void> over = Promise.promise();
-  /** Not empty if the question of the origin has had trouble. */
-  private String doubt = "";
+  /** The error of the query in {@link #origin}; empty if that query has not failed. */
+  private String originError = "";
 
   /**
    * Prepares a lookup.
    *
-   * @param origin the question that gave the last answer. No other may answer in its place while it has trouble
-   * @param whole  whether a part of the addresses is no answer
+   * @param origin the query that gave the last result. While that query fails, no other query may replace it
+   * @param whole  whether a truncated list of addresses counts as a failure
    */
-  NameLookup(Vertx vertx, AddressResolverOptions options, String name, boolean six, AtomicReference<String> origin,
-             boolean whole) {
+  NameLookup(Vertx vertx, AddressResolverOptions options, String name, boolean wantIpv6,
+             AtomicReference<String> origin, boolean whole) {
     this.origin = origin;
     this.whole = whole;
     this.context = (ContextInternal) vertx.getOrCreateContext();
     this.options = options;
     this.name = name;
-    this.six = six;
+    this.wantIpv6 = wantIpv6;
     this.ownServers = options.getServers() != null && !options.getServers().isEmpty();
   }
 
-  /** What the application has told Vert.x about names. It overrides the settings of the system. */
+  /** The resolver options that the application has given to Vert.x. They override the system's settings. */
   public static AddressResolverOptions optionsOf(Vertx vertx) {
     return ((VertxInternal) vertx).nameResolver().options();
   }
@@ -103,18 +104,19 @@ public final class NameLookup {
   /**
    * Finds the addresses of a name, on the current context.
    *
-   * @param six whether IPv6 is preferred
+   * @param wantIpv6 whether IPv6 is preferred
    * @return at least one address, all of one family. Fails with {@link UnknownHostException}
    */
-  public static Future<List<InetAddress>> of(Vertx vertx, AddressResolverOptions options, String name, boolean six) {
-    return new NameLookup(vertx, options, name, six, new AtomicReference<>(""), true).run();
+  public static Future<List<InetAddress>> of(Vertx vertx, AddressResolverOptions options, String name,
+    boolean wantIpv6) {
+    return new NameLookup(vertx, options, name, wantIpv6, new AtomicReference<>(""), true).run();
   }
 
   Future<List<InetAddress>> run() {
     return find().onComplete(ended -> end()).map(this::ofOneFamily);
   }
 
-  /** Closes the sockets, and asks nobody else. */
+  /** Closes the sockets, and sends no more queries. */
   void end() {
     over.tryComplete();
   }
@@ -137,15 +139,15 @@ public final class NameLookup {
         + options.getServers() + " has an address, so the host '" + name + "' cannot be looked up"));
     }
     return search(dns, dns.candidates(name), "").compose(
-      found -> doubt.isEmpty() ? Future.succeededFuture(found) : search(dns, List.of(), doubt),
-      // the JVM, too, would turn to another domain or family
-      failure -> ownServers || !doubt.isEmpty() || over.future().isComplete() ? Future.failedFuture(failure)
+      found -> originError.isEmpty() ? Future.succeededFuture(found) : search(dns, List.of(), originError),
+      // the JVM, too, would fall back to another domain or address family
+      failure -> ownServers || !originError.isEmpty() || over.future().isComplete() ? Future.failedFuture(failure)
         : askJvm().recover(unknown -> Future.failedFuture(failure)));
   }
 
-  /** A machine with both kinds of address must not count as two. */
+  /** A machine with both an IPv4 and an IPv6 address must not count as two servers. */
   private List<InetAddress> ofOneFamily(List<InetAddress> found) {
-    List<InetAddress> preferred = found.stream().filter(each -> each instanceof Inet6Address == six).toList();
+    List<InetAddress> preferred = found.stream().filter(each -> each instanceof Inet6Address == wantIpv6).toList();
     return (preferred.isEmpty() ? found : preferred).stream().distinct().toList();
   }
 
@@ -186,7 +188,7 @@ public final class NameLookup {
       : new InetSocketAddress(text.substring(0, colon), Integer.parseInt(text.substring(colon + 1)));
   }
 
-  /** Tries these names in turn. {@code trouble} is the first reason why an earlier one may exist after all. */
+  /** Tries these names in turn. {@code trouble} is the first error that leaves an earlier name undecided. */
   private Future<List<InetAddress>> search(ResolvConf dns, List<String> names, String trouble) {
     if (names.isEmpty()) {
       String who = "DNS at " + String.join(", ", dns.servers().stream().map(NetUtil::toSocketAddressString).toList());
@@ -196,7 +198,7 @@ public final class NameLookup {
           + (dns.search().isEmpty() ? "" : ", also in the search domains " + String.join(", ", dns.search()))));
     }
     return askBoth(dns, names.get(0)).compose(reply -> {
-      // only a failure of one zone lets the search go on: a later domain may have another host of this name
+      // continue after an error only if it is limited to one zone: a later domain may have another host with this name
       boolean on = reply.trouble().isEmpty() || reply.denies() || reply.trouble().contains("ServFail")
         || names.get(0).equals(name);
       String last = Objects.requireNonNull(origin.get());
@@ -206,50 +208,52 @@ public final class NameLookup {
     });
   }
 
-  /** Only the question for A can deny a name for both families: some servers deny AAAA wrongly (RFC 4074). */
+  /**
+   * Only the A query can prove that a name does not exist: some servers wrongly return NXDOMAIN for AAAA (RFC 4074).
+   */
   private Future<Reply> askBoth(ResolvConf dns, String candidate) {
-    Future<Reply> preferred = ask(dns, candidate + ".", six, MAX_ALIASES);
-    Future<Reply> other = ask(dns, candidate + ".", !six, MAX_ALIASES);
-    return preferred.compose(first -> !noted(candidate, six, first).addresses().isEmpty() ? preferred
-      : (first.denies() && !six ? soon(other, first) : other)
+    Future<Reply> preferred = ask(dns, candidate + ".", wantIpv6, MAX_ALIASES);
+    Future<Reply> other = ask(dns, candidate + ".", !wantIpv6, MAX_ALIASES);
+    return preferred.compose(first -> !recordOrigin(candidate, wantIpv6, first).addresses().isEmpty() ? preferred
+      : (first.denies() && !wantIpv6 ? withAaaaTimeout(other, first) : other)
       .map(second -> {
-        Reply four = six ? second : first;
-        return !noted(candidate, !six, second).addresses().isEmpty() ? second : four.denies() ? four
+        Reply four = wantIpv6 ? second : first;
+        return !recordOrigin(candidate, !wantIpv6, second).addresses().isEmpty() ? second : four.denies() ? four
           : first.trouble().isEmpty() ? second : first;
       }));
   }
 
-  private Future<Reply> soon(Future<Reply> other, Reply denial) {
+  private Future<Reply> withAaaaTimeout(Future<Reply> other, Reply denial) {
     Promise<Reply> sooner = context.promise();
     long timer = context.setTimer(AAAA_WAIT_MILLIS, late -> sooner.tryComplete(denial));
     other.onSuccess(sooner::tryComplete);
     return sooner.future().onComplete(ended -> context.owner().cancelTimer(timer));
   }
 
-  private Reply noted(String candidate, boolean ipv6, Reply reply) {
+  private Reply recordOrigin(String candidate, boolean ipv6, Reply reply) {
     String question = candidate + (ipv6 ? " AAAA" : " A");
     boolean known = question.equals(origin.get());
     if (known && reply.addresses().isEmpty() && !reply.trouble().isEmpty()) {
-      doubt = reply.trouble();
-    } else if (doubt.isEmpty() && (known || !reply.addresses().isEmpty())) {
+      originError = reply.trouble();
+    } else if (originError.isEmpty() && (known || !reply.addresses().isEmpty())) {
       origin.set(reply.addresses().isEmpty() ? "" : question);
     }
     return reply;
   }
 
-  /** Asks each server in turn, until one knows, or answers over TCP; then for the target of a bare alias. */
+  /** Queries each server in turn, until one gives a result or responds over TCP. Follows a CNAME without addresses. */
   private Future<Reply> ask(ResolvConf dns, String absolute, boolean ipv6, int aliases) {
     Future<DnsQuestion> question =
       outcome(() -> new DefaultDnsQuestion(absolute, ipv6 ? DnsRecordType.AAAA : DnsRecordType.A));
-    // what is no name has no address
+    // an invalid name has no address
     Future<Reply> reply = context.succeededFuture(question.failed() ? new Reply("", Kind.DENIAL) : DnsExchange.SILENCE);
     boolean tcp = dns.has("use-vc");
-    int first = dns.has("rotate") && ipv6 == six ? ROTATION.getAndIncrement() : 0;
+    int first = dns.has("rotate") && ipv6 == wantIpv6 ? ROTATION.getAndIncrement() : 0;
     for (int i = 0; i < dns.attempts() * dns.servers().size(); i++) {
       InetSocketAddress server = dns.servers().get(Math.floorMod(first + i, dns.servers().size()));
-      // in the list of Vert.x, unlike in resolv.conf, each server may know other names
-      boolean afterHearsay = ownServers && i < dns.servers().size();
-      reply = reply.compose(last -> over.future().isComplete() || (last.kind() == Kind.HEARSAY ? !afterHearsay
+      // unlike the servers in resolv.conf, those in the Vert.x options may each know different names
+      boolean tryNextAfterDenial = ownServers && i < dns.servers().size();
+      reply = reply.compose(last -> over.future().isComplete() || (last.kind() == Kind.HEARSAY ? !tryNextAfterDenial
         : last.trouble().isEmpty() || (tcp && last.answered())) ? Future.succeededFuture(last)
         : DnsExchange.ask(context, server, question.result(), dns, tcp, over.future()).map(next -> better(last, next)));
     }
@@ -258,7 +262,9 @@ public final class NameLookup {
       : Future.succeededFuture(new Reply("answers with endless aliases", Kind.PLAIN)));
   }
 
-  /** A bad answer says more than none, and hearsay is no proof while another server has trouble. */
+  /**
+   * An error response is more useful than none. A non-authoritative NXDOMAIN is not final while another server fails.
+   */
   private Reply better(Reply last, Reply next) {
     if (!next.addresses().isEmpty()) {
       return next.kind() == Kind.PART && whole ? new Reply(next.trouble(), Kind.PART)
@@ -278,7 +284,8 @@ public final class NameLookup {
       return Future.fromCompletionStage(CompletableFuture.supplyAsync(() -> outcome(work), threads), context)
         .compose(outcome -> outcome);
     } catch (RejectedExecutionException busy) {
-      return context.failedFuture(new UnknownHostException("the system does not answer for the host '" + name + "'"));
+      return context.failedFuture(new UnknownHostException("the system resolver is not responding for the host '" + name
+        + "'"));
     }
   }
 

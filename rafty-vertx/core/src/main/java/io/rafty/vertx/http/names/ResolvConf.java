@@ -12,10 +12,10 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * How the C library asks DNS, as resolv.conf(5) describes it.
+ * The DNS settings of the C library, as described in resolv.conf(5).
  *
  * @param servers empty if the system has no such file, or names no server that can be used
- * @param timeout the milliseconds to wait for each answer
+ * @param timeout the milliseconds to wait for each response
  */
 public record ResolvConf(List<InetSocketAddress> servers, List<String> search, List<String> options, long timeout,
                          boolean recursive) {
@@ -66,7 +66,7 @@ public record ResolvConf(List<InetSocketAddress> servers, List<String> search, L
     return Math.max(1, number(options, "attempts:", 2, 5));
   }
 
-  /** The names to ask for, in order, without a dot at their end. */
+  /** The names to query, in order, without a trailing dot. */
   public List<String> candidates(String name) {
     if (name.endsWith(".")) {
       return List.of(name.substring(0, name.length() - 1));

@@ -1,2 +1,2 @@
-/** Looks host names up, and remembers where they have led. Internal. */
+/** Resolves host names, and caches their addresses. Internal. */
 package io.rafty.vertx.http.names;

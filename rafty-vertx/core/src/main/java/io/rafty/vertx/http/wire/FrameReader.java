@@ -111,7 +111,7 @@ public final class FrameReader {
     crc.update(array, start, last - start);
     if (last < start + Frames.ID_BYTES || ArrayBackedBuffer.intAt(array, last) != (int) crc.getValue()) {
       throw new MalformedMessageException("a frame of " + (Frames.LENGTH_BYTES + end - start) + " bytes has a wrong"
-        + " checksum, so it was changed on its way: check the network and its cards");
+        + " checksum, so it was corrupted in transit: check the network and the network cards");
     }
     return last;
   }

@@ -11,12 +11,12 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * Carries the zone of a server, and whether it is a read replica, in messages that every release can read. Releases
- * refuse unknown fields, so a placement is a marked element of a list in which it does no harm: among the peers of an
- * introduction, which no receiver uses, and among the removed servers of a configuration, where it names no server.
+ * Encodes a server's zone and read-replica flag in messages that every release can read. Releases reject unknown
+ * fields, so this placement is added as a marked element to a list in which it is harmless: the peers of a join
+ * request, which no receiver uses, or the removed servers of a configuration, where it matches no server.
  *
- * <p>An earlier release may store such an element and pass it on, although it does not act on it. So the element has
- * the term of its message as its incarnation, and counts only in a message of that term.
+ * <p>An earlier release ignores such an element, but may store and forward it. So the element carries the term of its
+ * message in the incarnation field, and is valid only in a message of that term.
  */
 final class PlacementCodec {
 
@@ -62,7 +62,7 @@ final class PlacementCodec {
     return !peers.isEmpty() && isMarked(peers.get(peers.size() - 1));
   }
 
-  /** The placements come first, since a leader forgets the first of too many removed servers. */
+  /** The placements come first, because a leader drops the first removed servers when the list is too long. */
   static List<ServerId> removedWithPlacements(Configuration configuration, long term) {
     List<ServerId> all = new ArrayList<>();
     for (Member member : configuration.everybody()) {

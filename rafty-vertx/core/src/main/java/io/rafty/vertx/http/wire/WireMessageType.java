@@ -55,7 +55,7 @@ public final class WireMessageType<T> {
   public static final WireMessageType<Addressed> ADDRESSED =
     new WireMessageType<>(12, "Addressed", Addressed::write, Addressed::read);
 
-  /** Begins a client's exchange: the client names its largest answer, the server the exchange's lifetime. */
+  /** Starts a client's exchange: the client sends its maximum response size, and the server the exchange's lifetime. */
   public static final WireMessageType<Long> GREETING =
     new WireMessageType<>(13, "greeting", WireWriter::number, in -> in.number("limit"));
 
@@ -118,7 +118,7 @@ public final class WireMessageType<T> {
     write.accept(out, message);
   }
 
-  /** Decodes an answer, which is either a message of this type or the failure that the server has sent. */
+  /** Decodes a response, which is either a message of this type or a failure that the server has sent. */
   public Future<T> decodeAnswer(Buffer bytes) {
     return of(bytes) == FAILURE ? Future.failedFuture(FAILURE.decode(bytes).toException())
       : Future.succeededFuture(decode(bytes));
@@ -148,7 +148,7 @@ public final class WireMessageType<T> {
     }
   }
 
-  /** The name for messages. */
+  /** The name for error messages. */
   @Override
   public String toString() {
     return name;

@@ -36,7 +36,8 @@ public final class WireVersion {
     int newest = offered == null ? 1 : number(offered);
     if (newest < OLDEST) {
       throw new MalformedMessageException("a server that knows only message versions up to '" + offered + "' cannot"
-        + " talk to this one, which " + known() + ": upgrade it first, if necessary to a release in between");
+        + " talk to this server, which " + known() + ": upgrade the older server first, through an intermediate release"
+        + " if necessary");
     }
     return Math.min(newest, NEWEST);
   }
@@ -49,8 +50,8 @@ public final class WireVersion {
   public static int agreed(String answered) {
     int version = answered == null ? 1 : number(answered);
     if (version < OLDEST || version > NEWEST) {
-      throw new MalformedMessageException("the server wants message version '" + answered + "', but this one "
-        + known() + ": upgrade the older of the two first, if necessary to a release in between");
+      throw new MalformedMessageException("the server wants message version '" + answered + "', but this side "
+        + known() + ": upgrade the older of the two first, through an intermediate release if necessary");
     }
     return version;
   }

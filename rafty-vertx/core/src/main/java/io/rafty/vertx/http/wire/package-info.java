@@ -1,2 +1,2 @@
-/** The bytes of messages and frames, their versions, and their limits. Internal. */
+/** The wire format of messages and frames, with its versions and limits. Internal. */
 package io.rafty.vertx.http.wire;
