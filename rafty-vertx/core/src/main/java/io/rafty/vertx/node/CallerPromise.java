@@ -8,7 +8,7 @@ import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes a result from the node's thread back to a caller. The caller's handlers run in a task of their own, because the
+ * Passes a result from the node's thread back to a caller. The caller's handlers run in a separate task, because the
  * node may be in the middle of a turn on the same thread.
  */
 public class CallerPromise<T> implements Completable<T> {

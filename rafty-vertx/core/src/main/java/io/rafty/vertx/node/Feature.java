@@ -8,11 +8,11 @@ import io.rafty.vertx.protocol.raft.Ready;
  */
 public interface Feature {
 
-  /** A turn begins: gives the protocol what has waited for it. */
+  /** Called at the start of a turn, to pass any queued input to the protocol. */
   default void beforeTurn() {
   }
 
-  /** Carries out its share of what the protocol has decided. */
+  /** Carries out this feature's part of the protocol's output. */
   void turn(Ready ready);
 
   /** When {@link #tick} must be called next, at the latest. */
@@ -24,7 +24,7 @@ public interface Feature {
   default void tick(long now) {
   }
 
-  /** The node is about to stop: ends all open requests. */
+  /** Called when the node is about to stop, to end all pending requests. */
   default void abandon(String why) {
   }
 }

@@ -108,7 +108,8 @@ class AlarmsAndChangesTest {
     assertTrue(note.contains("entry " + entry) && note.contains("'bell', {\"Ring\":{\"id\":7}}"), note);
     Future<?> skip = cluster.server("a").node().skip(entry);
     cluster.runUntil("an answer", 30_000, skip::isComplete);
-    assertTrue(skip.failed() && skip.cause().getMessage().contains("only brought the time"), skip::toString);
+    assertTrue(skip.failed() && skip.cause().getMessage().contains("only triggered a scheduled command"),
+      skip::toString);
   }
 
   @Test

@@ -244,7 +244,7 @@ public final class SimServer {
     transport.serve(node);
     node.onEvent(event -> cluster.judges().told(this, event));
     node.onChange(state -> {
-      if (state.running() && state.note().contains("is setting its data aside")) {
+      if (state.running() && state.note().contains("is quarantining its data")) {
         cluster.judges().ended(this, "ends its life, to be repaired");
         cluster.judges().starting(this);
       }

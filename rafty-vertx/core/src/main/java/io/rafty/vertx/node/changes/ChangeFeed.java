@@ -19,25 +19,26 @@ import java.util.Objects;
 import java.util.Set;
 
 /**
- * Readers that wait for the next events of a state machine. The state keeps the events, and a reader only its number,
- * so a stalled one costs nothing here. All readers at one number share a call of the state machine, and its page.
+ * Tracks the readers that wait for the next events of a state machine. The state machine stores the events, and a
+ * reader holds only its position, so a stalled reader costs nothing here. All readers at the same position share one
+ * call to the state machine, and the resulting page.
  */
 public final class ChangeFeed {
 
-  /** Where a reader waits; of a service, it takes up to so many {@code pages} at once. */
+  /** A reader's position. From a service, the reader takes up to {@code pages} pages at once. */
   public record Position(String machine, long after, int pages) {
   }
 
-  /** The readers at one place. */
+  /** The readers at one position. */
   private static final class Group {
 
     private final Set<Promise<ChangePage>> readers = new LinkedHashSet<>();
-    /** The count of commands at which the state machine was last asked. */
+    /** The number of applied commands when the state machine was last asked. */
     private long askedAt = -1;
     private boolean asking;
     /** True if the readers have events that this server lacks. */
     private boolean ahead;
-    /** For those, an entry with all that was committed when they came. */
+    /** If {@code ahead}, a read index that covers all entries that were committed when the readers arrived. */
     private long confirmedBy = Long.MAX_VALUE;
   }
 
@@ -49,7 +50,7 @@ public final class ChangeFeed {
   private final List<String> services;
   private final List<String> replayingServices;
   private boolean confirming;
-  /** When the readers are sent away, unless a leader is known by then. */
+  /** When the readers are rejected, unless a leader is known by then. */
   private long deadline = Long.MAX_VALUE;
 
   public ChangeFeed(NodeContext context, RaftCore core, CommandRouter commands, Reads reads) {
@@ -62,21 +63,21 @@ public final class ChangeFeed {
   }
 
   /** Completes {@code reader} with the page that begins after that number, as soon as there is one. */
-  public void await(Position place, Promise<ChangePage> reader) {
-    reads.refuseWithoutState(place.machine);
-    groups.computeIfAbsent(place, first -> new Group()).readers.add(reader);
+  public void await(Position position, Promise<ChangePage> reader) {
+    reads.refuseWithoutState(position.machine);
+    groups.computeIfAbsent(position, first -> new Group()).readers.add(reader);
     context.wake();
   }
 
-  /** A reader waits no longer. */
-  public void cancel(Position place, Promise<ChangePage> reader) {
-    groups.computeIfPresent(place, (same, group) -> {
+  /** Removes a waiting reader. */
+  public void cancel(Position position, Promise<ChangePage> reader) {
+    groups.computeIfPresent(position, (same, group) -> {
       group.readers.remove(reader);
       return group.readers.isEmpty() ? null : group;
     });
   }
 
-  /** Called once a turn. A server that is cut off must not keep its readers from one that gets the events. */
+  /** Called once per turn. A partitioned server must release its readers, so that they can move to another server. */
   public void watchLeader() {
     if (groups.isEmpty() || !core.leaderId().isEmpty()) {
       deadline = Long.MAX_VALUE;
@@ -92,8 +93,8 @@ public final class ChangeFeed {
 
   public void tick(long now) {
     if (deadline <= now && core.leaderId().isEmpty()) {
-      failAll(RejectedException.Reason.NO_LEADER, "this server has known no leader for "
-        + context.options().getRequestTimeout() + " ms: continue on another one, or a little later");
+      failAll(RejectedException.Reason.NO_LEADER, "this server has had no leader for "
+        + context.options().getRequestTimeout() + " ms: continue on another server, or retry a little later");
     }
     deadline = deadline <= now ? Long.MAX_VALUE : deadline;
   }
@@ -104,23 +105,23 @@ public final class ChangeFeed {
       return;
     }
     long applied = context.machine().commands();
-    new LinkedHashMap<>(groups).forEach((place, group) -> {
+    new LinkedHashMap<>(groups).forEach((position, group) -> {
       boolean confirmed = group.confirmedBy <= core.lastApplied();
       if (!group.asking && (group.askedAt != applied || confirmed)) {
-        ask(place, group);
+        ask(position, group);
       }
     });
   }
 
   /**
-   * A command of {@code Service.of} first waits for all due timers, which may emit more events than the state keeps.
-   * That state can be read between two timers, so its readers keep pace.
+   * A command of {@code Service.of} first waits for all due timers, which may emit more events than the state retains.
+   * That state can be read between two timers, so this method keeps its readers up to date.
    */
   public void serveDuring(Future<?> command) {
     if (!replayingServices.isEmpty() && !command.isComplete()) {
-      new LinkedHashMap<>(groups).forEach((place, group) -> {
-        if (!group.asking && replayingServices.contains(place.machine)) {
-          ask(place, group);
+      new LinkedHashMap<>(groups).forEach((position, group) -> {
+        if (!group.asking && replayingServices.contains(position.machine)) {
+          ask(position, group);
           // the command itself may emit later
           group.askedAt = -1;
         }
@@ -129,15 +130,15 @@ public final class ChangeFeed {
     }
   }
 
-  private void ask(Position place, Group group) {
+  private void ask(Position position, Group group) {
     boolean confirmed = group.confirmedBy <= core.lastApplied();
     group.asking = true;
     group.askedAt = context.machine().commands();
-    context.ask(() -> read(place.machine, place.after, services.contains(place.machine) ? place.pages : 1),
-      page -> found(place, group, page, confirmed), failure -> end(place, group, Future.failedFuture(failure)));
+    context.ask(() -> read(position.machine, position.after, services.contains(position.machine) ? position.pages : 1),
+      page -> found(position, group, page, confirmed), failure -> end(position, group, Future.failedFuture(failure)));
   }
 
-  /** Joins further pages only while they come at once, so that no command can be applied between them. */
+  /** Appends further pages only while they are returned synchronously, so that no command is applied between them. */
   private Future<ChangePage> read(String name, long after, int pages) {
     Future<ChangePage> first = context.machines().read(name, "changesAfter()", machine -> machine.changesAfter(after))
       .map(Objects::requireNonNull);
@@ -152,13 +153,13 @@ public final class ChangeFeed {
     });
   }
 
-  private void found(Position place, Group group, ChangePage page, boolean confirmed) {
+  private void found(Position position, Group group, ChangePage page, boolean confirmed) {
     group.asking = false;
-    group.ahead = place.after() > page.last();
-    if (group.ahead ? confirmed : place.after() < page.last() && page.first() - 1 != place.after()) {
-      end(place, group, Future.failedFuture(new ChangesLostException(place.after(), page.last())));
+    group.ahead = position.after() > page.last();
+    if (group.ahead ? confirmed : position.after() < page.last() && page.first() - 1 != position.after()) {
+      end(position, group, Future.failedFuture(new ChangesLostException(position.after(), page.last())));
     } else if (!group.ahead && !page.events().isEmpty()) {
-      end(place, group, Future.succeededFuture(page));
+      end(position, group, Future.succeededFuture(page));
     } else if (group.ahead) {
       confirm();
     } else {
@@ -169,18 +170,20 @@ public final class ChangeFeed {
     }
   }
 
-  /** Either this server is behind the one that its readers come from, or they have the events of another history. */
+  /**
+   * Readers are ahead: either this server lags behind their previous server, or their events are from another history.
+   */
   private void confirm() {
-    if (confirming || groups.values().stream().noneMatch(ChangeFeed::isInDoubt)) {
+    if (confirming || groups.values().stream().noneMatch(ChangeFeed::needsReadIndex)) {
       return;
     }
-    List<Group> doubted = groups.values().stream().filter(ChangeFeed::isInDoubt).toList();
+    List<Group> unconfirmed = groups.values().stream().filter(ChangeFeed::needsReadIndex).toList();
     confirming = true;
     Promise<Buffer> answer = Promise.promise();
     commands.readIndexes().readIndex(context.now(), true, answer);
     context.back(answer.future().map(index -> index.getLong(0)), (index, failure) -> {
       if (failure == null) {
-        doubted.forEach(group -> group.confirmedBy = index);
+        unconfirmed.forEach(group -> group.confirmedBy = index);
         context.wake();
       }
       context.after(context.options().getHeartbeatInterval(), () -> {
@@ -190,12 +193,12 @@ public final class ChangeFeed {
     });
   }
 
-  private static boolean isInDoubt(Group group) {
+  private static boolean needsReadIndex(Group group) {
     return group.ahead && group.confirmedBy == Long.MAX_VALUE;
   }
 
-  private void end(Position place, Group group, Future<ChangePage> outcome) {
-    groups.remove(place, group);
+  private void end(Position position, Group group, Future<ChangePage> outcome) {
+    groups.remove(position, group);
     List.copyOf(group.readers).forEach(reader -> reader.handle(outcome));
     group.readers.clear();
   }
@@ -206,7 +209,7 @@ public final class ChangeFeed {
   }
 
   private void failAll(RejectedException.Reason reason, String why) {
-    new LinkedHashMap<>(groups).forEach((place, group) ->
-      end(place, group, Future.failedFuture(new RejectedException(reason, why))));
+    new LinkedHashMap<>(groups).forEach((position, group) ->
+      end(position, group, Future.failedFuture(new RejectedException(reason, why))));
   }
 }

@@ -24,20 +24,22 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One reader's stream. It asks the {@link ChangeFeed} for a page when it has passed on the last one, and more is
- * wanted. Its methods may be called from any thread: they only note what is wanted, and all work is done on the
- * reader's context.
+ * One reader's stream. It requests the next page from the {@link ChangeFeed} when it has delivered the previous page
+ * and there is demand. Its methods may be called from any thread: they only record the demand, and all work is done on
+ * the reader's context.
  */
 public final class ChangeStream<E> implements ReadStream<NumberedChange<E>> {
 
-  /** The way to the node's thread. */
+  /** Runs tasks on the node's thread. */
   public interface NodeExecutor {
 
     /** Fails if the node rejects the task. */
     Future<Void> run(Consumer<ChangeFeed> task);
   }
 
-  /** A reader that is behind and never pauses gets ever more pages at once, or a burst of events would outrun it. */
+  /**
+   * A lagging reader that never pauses gets more and more pages at once. Otherwise a burst of events would outrun it.
+   */
   private static final int MAX_PAGES = 64;
   private static final int PAGES_GROWTH_FACTOR = 4;
 
@@ -45,19 +47,19 @@ public final class ChangeStream<E> implements ReadStream<NumberedChange<E>> {
   private final NodeExecutor onNode;
   private final String machine;
   private final Codec<E> codec;
-  private final Optional<Context> home = Optional.ofNullable(Vertx.currentContext());
+  private final Optional<Context> readerContext = Optional.ofNullable(Vertx.currentContext());
   private final AtomicLong demand = new AtomicLong(Long.MAX_VALUE);
   private volatile @Nullable Handler<NumberedChange<E>> handler;
   private volatile @Nullable Handler<Throwable> exceptionHandler;
   private volatile @Nullable Handler<Void> endHandler;
-  /** A failure that no handler has got yet. Vert.x sets the exception handler of a blocking stream last. */
-  private final AtomicReference<@Nullable Throwable> untold = new AtomicReference<>();
+  /** A failure that has not been delivered yet. Vert.x sets the exception handler of a blocking stream last. */
+  private final AtomicReference<@Nullable Throwable> undeliveredFailure = new AtomicReference<>();
   private final AtomicBoolean over = new AtomicBoolean();
   private Optional<Env.Timer> closeHook = Optional.empty();
   private int pages = 1;
   private Iterator<Buffer> page = Collections.emptyIterator();
   private @Nullable Promise<ChangePage> awaited;
-  private ChangeFeed.Position place;
+  private ChangeFeed.Position position;
   private long after;
   /** On a virtual thread, other tasks run while a handler waits. */
   private boolean working;
@@ -70,29 +72,29 @@ public final class ChangeStream<E> implements ReadStream<NumberedChange<E>> {
     this.onNode = onNode;
     this.machine = machine;
     this.after = after;
-    this.place = new ChangeFeed.Position(machine, after, pages);
+    this.position = new ChangeFeed.Position(machine, after, pages);
     this.codec = Objects.requireNonNull(codec, "codec");
   }
 
   @Override
-  public ChangeStream<E> handler(@Nullable Handler<NumberedChange<E>> taker) {
-    handler = taker;
-    atHome(this::work);
+  public ChangeStream<E> handler(@Nullable Handler<NumberedChange<E>> callback) {
+    handler = callback;
+    onReaderContext(this::work);
     return this;
   }
 
   @Override
-  public ChangeStream<E> exceptionHandler(@Nullable Handler<Throwable> taker) {
-    exceptionHandler = taker;
-    if (untold.get() != null) {
-      atHome(this::tellFailure);
+  public ChangeStream<E> exceptionHandler(@Nullable Handler<Throwable> callback) {
+    exceptionHandler = callback;
+    if (undeliveredFailure.get() != null) {
+      onReaderContext(this::deliverFailure);
     }
     return this;
   }
 
   @Override
-  public ChangeStream<E> endHandler(@Nullable Handler<Void> taker) {
-    endHandler = taker;
+  public ChangeStream<E> endHandler(@Nullable Handler<Void> callback) {
+    endHandler = callback;
     return this;
   }
 
@@ -113,18 +115,18 @@ public final class ChangeStream<E> implements ReadStream<NumberedChange<E>> {
       throw new IllegalArgumentException("the amount to fetch must not be negative: " + amount);
     }
     demand.updateAndGet(before -> before + amount < 0 ? Long.MAX_VALUE : before + amount);
-    atHome(this::work);
+    onReaderContext(this::work);
     return this;
   }
 
-  /** Once Vert.x is closed, only the current thread can tell a blocking reader. */
-  private void atHome(Runnable task) {
-    if (Guard.run(() -> home.ifPresentOrElse(context -> context.runOnContext(now -> task.run()),
+  /** Once Vert.x is closed, only the current thread can notify a blocking reader. */
+  private void onReaderContext(Runnable task) {
+    if (Guard.run(() -> readerContext.ifPresentOrElse(context -> context.runOnContext(now -> task.run()),
       () -> env.execute(task))).isPresent()) {
       if (over.compareAndSet(false, true)) {
-        untold.set(new RejectedException(RejectedException.Reason.STOPPED, "Vert.x is closed"));
+        undeliveredFailure.set(new RejectedException(RejectedException.Reason.STOPPED, "Vert.x is closed"));
       }
-      tellFailure();
+      deliverFailure();
     }
   }
 
@@ -138,7 +140,7 @@ public final class ChangeStream<E> implements ReadStream<NumberedChange<E>> {
     if (demand.get() != Long.MAX_VALUE || handler == null) {
       // a paused stream holds one page at most
       pages = 1;
-      page = place.pages() > 1 ? Collections.emptyIterator() : page;
+      page = position.pages() > 1 ? Collections.emptyIterator() : page;
     }
     if (thrown.isPresent()) {
       fail(thrown.get());
@@ -146,7 +148,7 @@ public final class ChangeStream<E> implements ReadStream<NumberedChange<E>> {
       release();
     } else if (!over.get()) {
       if (closeHook.isEmpty()) {
-        closeHook = home.map(context -> Env.of(context.owner()).whenOver(this::end));
+        closeHook = readerContext.map(context -> Env.of(context.owner()).whenOver(this::end));
       }
       if (awaited == null && !page.hasNext() && demand.get() > 0) {
         ask();
@@ -158,7 +160,7 @@ public final class ChangeStream<E> implements ReadStream<NumberedChange<E>> {
     closeHook.ifPresent(Env.Timer::cancel);
     closeHook = Optional.empty();
     Promise<ChangePage> open = awaited;
-    ChangeFeed.Position waitingAt = place;
+    ChangeFeed.Position waitingAt = position;
     awaited = null;
     if (open != null) {
       onNode.run(feed -> feed.cancel(waitingAt, open));
@@ -170,28 +172,28 @@ public final class ChangeStream<E> implements ReadStream<NumberedChange<E>> {
     if (over.compareAndSet(false, true)) {
       page = Collections.emptyIterator();
       release();
-      Optional.ofNullable(endHandler).ifPresent(taker -> taker.handle(null));
+      Optional.ofNullable(endHandler).ifPresent(callback -> callback.handle(null));
     }
   }
 
   private void deliver() {
-    for (Handler<NumberedChange<E>> taker = handler; taker != null && page.hasNext(); taker = handler) {
+    for (Handler<NumberedChange<E>> callback = handler; callback != null && page.hasNext(); callback = handler) {
       if (demand.getAndUpdate(left -> left == 0 || left == Long.MAX_VALUE ? left : left - 1) == 0) {
         return;
       }
       // a copy, since other readers have the same page
-      taker.handle(new NumberedChange<>(++after, codec.decode(page.next().copy())));
+      callback.handle(new NumberedChange<>(++after, codec.decode(page.next().copy())));
     }
   }
 
   private void ask() {
     Promise<ChangePage> asked = Promise.promise();
     ChangeFeed.Position next = new ChangeFeed.Position(machine, after, pages);
-    place = next;
+    position = next;
     page = Collections.emptyIterator();
     awaited = asked;
     onNode.run(feed -> feed.await(next, asked)).onFailure(asked::tryFail);
-    asked.future().onComplete(end -> atHome(() -> {
+    asked.future().onComplete(end -> onReaderContext(() -> {
       if (asked.equals(awaited)) {
         awaited = null;
         if (end.succeeded()) {
@@ -210,19 +212,19 @@ public final class ChangeStream<E> implements ReadStream<NumberedChange<E>> {
     page = Collections.emptyIterator();
     release();
     if (over.compareAndSet(false, true)) {
-      untold.set(cause);
+      undeliveredFailure.set(cause);
       if (exceptionHandler == null) {
         env.log(Env.Level.WARNING, "a stream of changes without an exception handler has failed", Optional.of(cause));
       }
-      tellFailure();
+      deliverFailure();
     }
   }
 
-  private void tellFailure() {
-    Handler<Throwable> taker = exceptionHandler;
-    Throwable cause = taker == null ? null : untold.getAndSet(null);
-    if (taker != null && cause != null) {
-      taker.handle(cause);
+  private void deliverFailure() {
+    Handler<Throwable> callback = exceptionHandler;
+    Throwable cause = callback == null ? null : undeliveredFailure.getAndSet(null);
+    if (callback != null && cause != null) {
+      callback.handle(cause);
     }
   }
 }

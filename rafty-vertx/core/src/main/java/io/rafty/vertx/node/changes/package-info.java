@@ -1,2 +1,2 @@
-/** The events of state machines, on their way to readers. */
+/** Delivers the events of state machines to their readers. */
 package io.rafty.vertx.node.changes;

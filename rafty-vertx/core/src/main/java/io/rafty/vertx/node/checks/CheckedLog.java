@@ -21,9 +21,9 @@ import java.util.function.Supplier;
 
 /**
  * Wraps the log of an application, and stops the node if that log breaks its contract. It checks all entries at
- * startup, and the result of each read. Before a write counts as durable, it reads back the first command, commands
- * of a new order of size, and each replaced tail. A read that fails is no violation: the node repairs damage as it
- * does in any log.
+ * startup, and the result of each read. Before a write counts as durable, it reads back the first command, each command
+ * that reaches a new power of two in size, and each replaced tail. A failed read is not a violation: the node repairs
+ * damage as it does in any log.
  */
 public final class CheckedLog implements Log, BuiltInComponent {
 
@@ -46,12 +46,12 @@ public final class CheckedLog implements Log, BuiltInComponent {
     this.calls = new CheckedCalls(context);
   }
 
-  /** The log with checks; a log of this library as it is. */
+  /** Wraps an application's log. Returns a built-in log unchanged. */
   public static Log of(NodeContext context, Log log) {
     return log instanceof BuiltInComponent ? log : new CheckedLog(context, log);
   }
 
-  /** Fails if the log has checks, and its entries do not fit the result of {@link #open()}. */
+  /** Fails if the log is wrapped, and its entries do not match the result of {@link #open()}. */
   public static Future<Void> verify(Log log, RecoveredLog recovered) {
     return log instanceof CheckedLog checked ? Future.future(done -> {
       LogContract.checkRecovered(recovered);
@@ -98,7 +98,7 @@ public final class CheckedLog implements Log, BuiltInComponent {
     }).compose(replaced -> sample(entries).map(this::readBack).orElseGet(Future::succeededFuture));
   }
 
-  /** The largest command, if it reaches the next power of two: the limits of columns are just below those. */
+  /** The largest command, if it reaches the next power of two: database column limits are just below such sizes. */
   private Optional<LogEntry> sample(List<LogEntry> entries) {
     return entries.stream().filter(entry -> entry.type() == EntryType.COMMAND)
       .max(Comparator.comparingInt(LogEntry::size))

@@ -23,7 +23,7 @@ public final class CheckedStore implements SnapshotStore, BuiltInComponent {
     this.calls = new CheckedCalls(context);
   }
 
-  /** The store with checks; a store of this library as it is. */
+  /** Wraps an application's store. Returns a built-in store unchanged. */
   public static SnapshotStore of(NodeContext context, SnapshotStore store) {
     return store instanceof BuiltInComponent ? store : new CheckedStore(context, store);
   }

@@ -35,7 +35,7 @@ final class LogContract {
       + " it with LogConformance: see 'Your own log and transport' in the manual");
   }
 
-  /** The parts of the result of open() must fit each other. */
+  /** The fields in the result of open() must be consistent with each other. */
   static void checkRecovered(RecoveredLog log) {
     if (log.baseIndex() < 0 || log.lastIndex() < log.baseIndex() || (log.baseIndex() > 0) != (log.baseTerm() > 0)) {
       throw violation(OPEN, "it must report the index and term of the last compact(), and a lastIndex that is not"

@@ -6,7 +6,7 @@ import io.rafty.vertx.spi.RecoveredLog;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The checks of a log that need all its entries. */
+/** The log checks that need to see all entries. */
 final class StartupScan {
 
   private final List<LogEntry> reported;

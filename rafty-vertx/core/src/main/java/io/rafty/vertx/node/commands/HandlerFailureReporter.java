@@ -8,7 +8,7 @@ import io.rafty.vertx.transaction.Evaluation;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Tells operators about the exceptions of handlers, once their entries are committed: in the log, and by a meter. */
+/** Reports the exceptions of handlers as log messages and as a metric, once their entries are committed. */
 public final class HandlerFailureReporter {
 
   /** A bug in a frequent command must not flood the log. The meter counts all failures. */
@@ -49,7 +49,7 @@ public final class HandlerFailureReporter {
     }
     lastTimerFailures.put(machine, context.now());
     conditions.set(ConditionKind.TIMER_FAILED, machine, describe(bug) + " (" + bug.cause().getClass().getName()
-      + "), and its timer is gone: the log of this server has the exception");
+      + "), and its timer was dropped: see the exception in this server's log output");
     context.wake();
   }
 

@@ -18,8 +18,8 @@ import java.util.Optional;
  * or remember, so the follower takes them from its own state machine.
  *
  * <p>It delivers a result only once a leader has applied the command too, because an operator may skip a command at
- * which all leaders have failed. Until then it holds the result. When it holds too many, the state machine pauses, and
- * the leader is asked how far it has come.
+ * which all leaders have failed. Until then, it holds the result. When it holds too many bytes, the state machine
+ * pauses, and the follower asks the leader for its last applied index.
  */
 public final class LocalResults {
 

@@ -1,2 +1,5 @@
-/** From a command to its entry and its answer, behind {@link io.rafty.vertx.node.commands.CommandRouter}. */
+/**
+ * Turns commands into log entries, and returns their results. The entry point is
+ * {@link io.rafty.vertx.node.commands.CommandRouter}.
+ */
 package io.rafty.vertx.node.commands;

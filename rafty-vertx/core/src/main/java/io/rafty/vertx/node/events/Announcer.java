@@ -144,7 +144,7 @@ public final class Announcer {
   public void renewing() {
     conditions.clearNodeConditions();
     publish(new NodeState(latest.id(), Role.FOLLOWER, 0, Optional.empty(), Optional.empty(), 0, 0, 0, 0,
-      Configuration.NONE, true, "this server is setting its data aside, to join again"));
+      Configuration.NONE, true, "this server is quarantining its data, and will then rejoin"));
   }
 
   /** The node has ended, maybe in the middle of a turn: whatever the rest of that turn publishes is ignored. */

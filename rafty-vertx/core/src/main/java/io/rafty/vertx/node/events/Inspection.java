@@ -256,7 +256,7 @@ public final class Inspection {
   public Future<JsonObject> ask(Member member, String clusterId, Buffer question) {
     Promise<JsonObject> promise = env.promise();
     Env.Timer patience = env.schedule(context.options().getMaxElectionTimeout(),
-      () -> promise.tryFail(silent(member, "no answer in time", MissingReport.Cause.UNKNOWN)));
+      () -> promise.tryFail(silent(member, "no response before the timeout", MissingReport.Cause.UNKNOWN)));
     promise.future().onComplete(end -> patience.cancel());
     send(member, clusterId, question).map(JsonObject::new).onComplete(answer -> env.execute(() -> {
       if (answer.succeeded()) {
@@ -312,8 +312,8 @@ public final class Inspection {
       .anyMatch(each -> each instanceof Number number && number.longValue() == index);
     if (state.getLong("lastApplied", 0L) >= index && !skipped) {
       throw new RejectedException(Reason.INVALID_CHANGE, "server '" + member.id() + "' has applied entry " + index
-        + ", so the command can be applied: check the index. If other servers have failed at it, make sure that this"
-        + " one can lead");
+        + ", so the command can be applied: check the index. If other servers have failed at this entry, make sure that"
+        + " the server that applied it can become the leader");
     }
     return null;
   }

@@ -15,7 +15,7 @@ import io.rafty.vertx.protocol.raft.Ready;
 import java.util.List;
 import java.util.Map;
 
-/** What a running node tells about itself: it publishes its state and its conditions after each turn. */
+/** Publishes the state and the conditions of a running node after each turn. */
 public final class NodeEventPublisher implements Feature {
 
   private final NodeContext context;
@@ -41,10 +41,10 @@ public final class NodeEventPublisher implements Feature {
   @Override
   public void turn(Ready ready) {
     publish();
-    contact(announcer.latest());
+    updateContactConditions(announcer.latest());
   }
 
-  /** Publishes the state of the protocol, with what else an operator should know. */
+  /** Publishes the protocol state, together with the conditions. */
   public void publish() {
     core.describe(conditions);
     announcer.publish(core.state(conditions.note(!core.leaderId().isEmpty())));
@@ -55,15 +55,15 @@ public final class NodeEventPublisher implements Feature {
     return conditions.all().isEmpty() && announcer.latest().note().isEmpty() && core.isAsIn(announcer.latest());
   }
 
-  /** The share of a turn while the node is steady. A condition that begins is noticed at the next heartbeat or tick. */
+  /** The fast path for a turn while the node is steady. A new condition is noticed at the next heartbeat or tick. */
   public void publishIndexes(Ready ready) {
     NodeState state = core.withIndexes(announcer.latest());
     assert context.isEventful() || !state.running() || state.equals(core.state()) : "a steady node has changed";
     announcer.publishIndexes(state);
   }
 
-  /** Tells whether the node is removed, or has known no leader for too long. */
-  private void contact(NodeState state) {
+  /** Updates the conditions for a node that was removed, or has had no leader for too long. */
+  private void updateContactConditions(NodeState state) {
     if (conditions.has(ConditionKind.REMOVED) || !state.running()) {
       return;
     }
@@ -123,7 +123,7 @@ public final class NodeEventPublisher implements Feature {
     context.wake();
   }
 
-  /** The log may be durable, and the snapshots are not. */
+  /** Reports that the snapshots are not durable, although the log may be. */
   public void snapshotsNotDurable() {
     conditions.set(ConditionKind.SNAPSHOTS_NOT_DURABLE, "the snapshots are in memory, but the log may be durable, so"
       + " the log grows without limit, and this server cannot restart once it has received a leader's snapshot: use a"

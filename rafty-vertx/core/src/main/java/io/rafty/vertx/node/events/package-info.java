@@ -1,2 +1,2 @@
-/** What operators see of a node: {@link io.rafty.vertx.node.events.NodeEventPublisher}, reports and measurements. */
+/** Events, status reports and metrics for operators. See {@link io.rafty.vertx.node.events.NodeEventPublisher}. */
 package io.rafty.vertx.node.events;

@@ -80,7 +80,7 @@ final class Farewell implements Feature {
       left.tryComplete();
     } else {
       left.tryFail(new UnknownOutcomeException("server '" + options.getNodeId() + "' has stopped, and its removal is"
-        + " uncertain: " + why + ". If it is still a member, remove it on another server"));
+        + " uncertain: " + why + ". If it is still a member, ask another server to remove it"));
     }
   }
 }

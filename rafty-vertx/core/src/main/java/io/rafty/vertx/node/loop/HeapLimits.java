@@ -3,18 +3,20 @@ package io.rafty.vertx.node.loop;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.options.HeapShare;
 
-/** The limits that are in force in a heap: those that have their defaults give way to their {@link HeapShare}. */
+/** Fits the memory limits to the heap: an option that has its default value is capped at its {@link HeapShare}. */
 public final class HeapLimits {
 
-  /** Of five servers, so many can lag while commands are committed. The others are sent what is in memory anyway. */
+  /**
+   * Two of five servers can lag while commands are committed. The others are sent entries that are in memory anyway.
+   */
   private static final int LAGGING_FOLLOWERS = 2;
-  /** With one message in flight, a leader would wait for each answer. */
+  /** With one message in flight, a leader would wait for each response. */
   private static final int MIN_APPENDS_IN_FLIGHT = 2;
 
   private HeapLimits() {
   }
 
-  /** A copy of the options, with the limits for a heap of so many bytes. */
+  /** A copy of the options, with the limits for a heap of the given size in bytes. */
   public static RaftOptions of(RaftOptions options, long heap) {
     RaftOptions fitted = new RaftOptions(options)
       .setMaxPendingBytes(HeapShare.REQUESTS.limit(heap, options.getMaxPendingBytes(),

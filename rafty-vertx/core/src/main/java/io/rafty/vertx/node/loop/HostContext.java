@@ -11,15 +11,15 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
- * What the owner of a node knows about the server around it.
+ * The environment of a node, as supplied by its owner.
  *
  * @param busyLeaders counts the nodes of the server that wait for a commit
- * @param idleLeaders whether an idle leader may have yet to call a node without peers, asked on the node's thread;
- *                    empty if the node may found a cluster at once
+ * @param idleLeaders whether an idle leader may not yet have contacted a node without peers, called on the node's
+ *                    thread; empty if the node may bootstrap a cluster at once
  * @param quiet       true if the owner reports on the cluster, so that the node logs only failures, disks and keys
- * @param memory      what the node holds of the memory that it shares with other groups
- * @param folder      where the node's log and snapshots are; empty if they cannot be set aside
- * @param registeredClusters the ids of the clusters that hold the name of this group, asked on the node's thread
+ * @param memory      the node's part of the memory that it shares with other groups
+ * @param folder      the folder with the node's log and snapshots; empty if they cannot be quarantined
+ * @param registeredClusters the ids of the clusters registered under this group's name, called on the node's thread
  */
 public record HostContext(AtomicInteger busyLeaders, Optional<BooleanSupplier> idleLeaders, boolean quiet,
                           GroupMemory.Parts memory, Optional<DataFolder> folder,
@@ -36,23 +36,23 @@ public record HostContext(AtomicInteger busyLeaders, Optional<BooleanSupplier> i
       List::of);
   }
 
-  /** A node whose owner decides when to found a cluster, and what happens when two of them meet. */
+  /** A node whose owner decides when to bootstrap a cluster, and how to resolve a split brain. */
   public static HostContext managed() {
     return new HostContext(new AtomicInteger(), Optional.empty(), true, GroupMemory.Parts.ALONE, Optional.empty(),
       List::of);
   }
 
-  /** The same for a group that shares its memory with others. */
+  /** A copy for a group that shares its memory with other groups. */
   public HostContext withSharedMemory(GroupMemory.Parts parts) {
     return new HostContext(busyLeaders, idleLeaders, quiet, parts, folder, registeredClusters);
   }
 
-  /** The same for a node whose log and snapshots are those of this folder. */
+  /** A copy for a node whose log and snapshots are in this folder. */
   public HostContext in(DataFolder own) {
     return new HostContext(busyLeaders, idleLeaders, quiet, memory, Optional.of(own), registeredClusters);
   }
 
-  /** The same for a group whose server has a registry. */
+  /** A copy for a group whose server has a registry. */
   public HostContext withRegistry(Supplier<List<String>> clusters) {
     return new HostContext(busyLeaders, idleLeaders, quiet, memory, folder, clusters);
   }

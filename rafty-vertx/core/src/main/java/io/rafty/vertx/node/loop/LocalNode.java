@@ -302,7 +302,7 @@ public final class LocalNode implements RaftNode {
       // a process that does not end is not restarted
       Env.Timer timeout = Guard.value(() -> env.schedule(context.callTimeout(), () -> {
         closing.values().removeIf(Future::isComplete);
-        Guard.run(() -> lines.advise("the node ends, although " + String.join(" and ", closing.keySet())
+        Guard.run(() -> lines.advise("the node is stopping, although " + String.join(" and ", closing.keySet())
           + " has not completed within " + context.callTimeout() + " ms"));
         over.tryComplete();
       }), () -> { });

@@ -44,7 +44,7 @@ record NodeEndpoint(LocalNode node, Inbox inbox, Inspection inspection) implemen
     Future<Buffer> answer = inbox.call(() -> {
       if (request.kind() == CommandRequest.Kind.INSPECT && request.body().length() == 0
         && node.conditions().stream().anyMatch(ConditionKind.DISK_FULL::is)) {
-        // a rejection could name that cause only in words; the next start may have other versions
+        // a rejection could report the full disk only as text; the next start may have other versions
         return Future.succeededFuture(inspection.report(NodeVitals.notRunning(node.state()))
           .put("machineVersions", new JsonObject()).toBuffer());
       }

@@ -31,12 +31,13 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * The steps from a closed log to a running node. A refused start must change nothing. So the checks come before the
- * snapshot is restored, perhaps into a database, and a newer snapshot replaces the log only after it has been read.
+ * The startup sequence, from opening the log to a running node. A start that fails its checks must change nothing. So
+ * the checks run before the snapshot is restored, perhaps into a database, and a newer snapshot replaces the log only
+ * after it has been read.
  */
 final class NodeStartup {
 
-  /** What a node begins with. */
+  /** The recovered state with which a node starts. */
   record InitialState(RecoveredLog recovered, Optional<SnapshotMeta> snapshot, long lastApplied,
                       Optional<AppliedMark> appliedMark, StartupRepair repair) {
   }
@@ -63,23 +64,23 @@ final class NodeStartup {
   /** The first start of a node. */
   Future<InitialState> first() {
     return watched(open()
-      .recover(cause -> repair.quarantineOrFail(cause, hasState, this::discover).compose(cured -> open())));
+      .recover(cause -> repair.quarantineOrFail(cause, hasState, this::discover).compose(quarantined -> open())));
   }
 
-  /** The start of a node whose last life has ended with that failure. */
+  /** Restarts a node whose previous run has ended with that failure. */
   Future<InitialState> after(Throwable failure) {
-    return watched(repair.quarantineOrFail(failure, true, this::discover).compose(cured -> open()));
+    return watched(repair.quarantineOrFail(failure, true, this::discover).compose(quarantined -> open()));
   }
 
-  /** The start of a node whose last life has got the permit to set its data aside. */
+  /** Restarts a node whose previous run has obtained the permit to quarantine its data. */
   Future<InitialState> with(ApprovedRepair permit) {
-    return watched(repair.quarantine(permit, this::discover).compose(cured -> open())
+    return watched(repair.quarantine(permit, this::discover).compose(quarantined -> open())
       .recover(cause -> Future.failedFuture(new NodeFailedException("this server could not be repaired, and must be"
         + " restarted: " + cause.getMessage(), cause))));
   }
 
   private Future<InitialState> watched(Future<InitialState> steps) {
-    tellIfOverdue(steps);
+    reportIfOverdue(steps);
     return steps;
   }
 
@@ -97,10 +98,10 @@ final class NodeStartup {
       .compose(begin -> repair.markDataIntact().map(begin));
   }
 
-  private void tellIfOverdue(Future<?> steps) {
+  private void reportIfOverdue(Future<?> steps) {
     Env.Timer timer = context.after(context.callTimeout(), () -> {
       conditions.set(ConditionKind.CALL_OVERDUE, context.overdue(context.now()));
-      tellIfOverdue(steps);
+      reportIfOverdue(steps);
     });
     steps.onComplete(over -> {
       timer.cancel();
@@ -118,11 +119,11 @@ final class NodeStartup {
       refusal.filter(thrown -> !(thrown instanceof IllegalArgumentException))
         .ifPresent(thrown -> context.lines().trouble("PeersProvider.check() has failed", thrown));
       return refusal.isPresent() ? Future.failedFuture(refusal.get()) : context.log().open();
-    }).compose(this::ifOwn,
+    }).compose(this::checkOwner,
       cause -> Future.failedFuture(cause instanceof LogUnavailableException ? mistakeInId().orElse(cause) : cause));
   }
 
-  private Future<RecoveredLog> ifOwn(RecoveredLog recovered) {
+  private Future<RecoveredLog> checkOwner(RecoveredLog recovered) {
     String owner = recovered.hardState().server().name();
     String id = context.options().getNodeId();
     if (owner.equals(id) || (owner.isEmpty() && mistakeInId().isEmpty())) {
@@ -132,7 +133,10 @@ final class NodeStartup {
       + owner + "', not to '" + id + "': start this server with its own data folder")));
   }
 
-  /** A server that has such an id already keeps it. The name of its folder is often made of it, too. */
+  /**
+   * An existing server keeps such an id. The id is also reported if the log cannot be opened, because the folder name
+   * is often derived from it.
+   */
   private Optional<Throwable> mistakeInId() {
     String id = context.options().getNodeId();
     if (InvisibleCharacters.isIn(id)) {
@@ -140,7 +144,7 @@ final class NodeStartup {
     }
     if (FolderNameCheck.isForAShell(id, true)) {
       return Optional.of(new IllegalArgumentException("the nodeId '" + id + "' has quotes or a variable, which only a"
-        + " shell would replace: write the id itself"));
+        + " shell would replace: write the literal id"));
     }
     return WrittenText.isGarbled(id)
       ? Optional.of(new IllegalArgumentException(WrittenText.notInLocale("the nodeId '" + id + "'")))
@@ -150,12 +154,12 @@ final class NodeStartup {
   private void checkTogether(RecoveredLog recovered, Optional<SnapshotMeta> snapshot) {
     SnapshotLogMatch.otherCluster(snapshot, recovered.hardState())
       .or(() -> SnapshotLogMatch.gap(snapshot, recovered.baseIndex())).ifPresent(found -> {
-        throw misfit(found.what(), found.remedy());
+        throw mismatch(found.what(), found.remedy());
       });
   }
 
-  /** Parts of the data that do not belong together are a bad copy, like damage. */
-  private static LogUnavailableException misfit(String what, String remedy) {
+  /** A log and a snapshot or database that do not match are treated like damaged data. */
+  private static LogUnavailableException mismatch(String what, String remedy) {
     return new LogUnavailableException(what + ": " + remedy + ". Or " + SnapshotLogMatch.REJOIN,
       new CorruptLogException(what));
   }
@@ -172,13 +176,13 @@ final class NodeStartup {
 
   private Future<List<String>> discover() {
     Promise<List<String>> addresses = context.env().promise();
-    Env.Timer patience = context.env().schedule(context.callTimeout(), () -> addresses.tryComplete(List.of()));
+    Env.Timer timeout = context.env().schedule(context.callTimeout(), () -> addresses.tryComplete(List.of()));
     context.ask(() -> provider.addresses().map(List::copyOf), addresses::tryComplete,
       unknown -> addresses.tryComplete(List.of()));
-    return context.step(() -> addresses.future().onComplete(known -> patience.cancel()));
+    return context.step(() -> addresses.future().onComplete(known -> timeout.cancel()));
   }
 
-  /** The latest members on the disk. */
+  /** The latest configuration on disk. */
   private static Configuration members(RecoveredLog log, Optional<SnapshotMeta> snapshot) {
     long known = snapshot.map(SnapshotMeta::configurationIndex).orElse(0L);
     return log.configurations().stream().filter(entry -> entry.index() > known).reduce((earlier, later) -> later)
@@ -204,7 +208,7 @@ final class NodeStartup {
         String what = "the state machine reports that it has applied entry " + lastApplied + ", but the log ends with"
           + " entry " + recovered.lastIndex();
         throw lastApplied < 0 ? new LogUnavailableException(what + ": it must report 0 for an empty state")
-          : misfit(what, "they do not belong together. Put back the data folder of this database, or, after"
+          : mismatch(what, "they do not belong together. Put back the data folder of this database, or, after"
             + " 'rafty restore', move the database aside");
       }
       return snapshot.isEmpty() ? Future.succeededFuture(0L) : repair.beforeRestore().compose(intact -> {

@@ -15,10 +15,10 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 
-/** The steps of a start that keep the data of {@code Service.of} and of {@code Service.create} apart. */
+/** The startup steps that keep {@code Service.of} and {@code Service.create} from reading each other's data. */
 final class ServiceStartupSteps {
 
-  /** A service that none of so many leaders has had is left to the check of its first entry. */
+  /** How many recent terms are searched. A service that occurs in none of them is checked at its first entry. */
   private static final int MAX_TERMS = 100;
 
   private final NodeContext context;
@@ -27,7 +27,7 @@ final class ServiceStartupSteps {
     this.context = context;
   }
 
-  /** Fails if the last leader that had a service has had the other kind. A snapshot names its kind itself. */
+  /** Fails if the last leader that ran a service ran the other kind of service. A snapshot records its own kind. */
   Future<Void> checkKinds(RecoveredLog log) {
     List<TermRun> runs = log.termRuns();
     return checkKinds(context.machine().kinds().services(), runs.subList(Math.max(0, runs.size() - MAX_TERMS),
@@ -44,7 +44,9 @@ final class ServiceStartupSteps {
         runs.subList(0, runs.size() - 1)));
   }
 
-  /** Only a restored server that has never led may convert: nobody else has, or will write, data of the old kind. */
+  /**
+   * Only a restored server that has never led may convert: no other server has, or will write, data of the old kind.
+   */
   void allowConversion(RecoveredLog log, Optional<SnapshotMeta> snapshot) {
     HardState state = log.hardState();
     boolean allowed = state.clusterId().contains(HardState.successorSuffix(""))

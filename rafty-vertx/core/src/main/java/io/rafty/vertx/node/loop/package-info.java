@@ -1,2 +1,2 @@
-/** The life of a node, and its turns: {@link io.rafty.vertx.node.loop.LocalNode} is the way in. */
+/** The lifecycle and the main loop of a node. The entry point is {@link io.rafty.vertx.node.loop.LocalNode}. */
 package io.rafty.vertx.node.loop;

@@ -13,21 +13,21 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * Brings the cluster time to state machines that have named an {@link Alarm}. A leader asks for alarms only once it has
- * applied all that it inherits, so it does not repeat the command that an earlier leader has sent.
+ * Submits the command of each state machine's {@link Alarm} when it is due. A leader reads the alarms only after it has
+ * applied all entries of earlier terms, so it does not repeat a command that an earlier leader has submitted.
  */
 final class AlarmScheduler {
 
   /**
-   * The time since the last entry is only in memory. While an alarm is set, it is stored so often, or restarts could
-   * keep the alarm of a quiet cluster from ever ringing.
+   * The time since the last entry is kept only in memory. While an alarm is set, the cluster time is written to the log
+   * at this interval. Otherwise, restarts could keep the alarm of an idle cluster from ever firing.
    */
   private static final long STORE_INTERVAL_MILLIS = 60_000;
 
   private final NodeContext context;
   private final RaftCore core;
   private final CommandRouter commands;
-  private final MachineAlarm[] bells;
+  private final MachineAlarm[] alarms;
   /** The term in which this server, as the leader, has last asked for the alarms. */
   private long term;
 
@@ -35,7 +35,7 @@ final class AlarmScheduler {
     this.context = context;
     this.core = core;
     this.commands = commands;
-    this.bells = context.machines().names().stream().map(MachineAlarm::new).toArray(MachineAlarm[]::new);
+    this.alarms = context.machines().names().stream().map(MachineAlarm::new).toArray(MachineAlarm[]::new);
   }
 
   /** Called between two commands, after entries were applied. */
@@ -43,7 +43,7 @@ final class AlarmScheduler {
     if (core.isLeader() && context.machine().commandCheck().hasOpened(core.term())) {
       boolean first = term != core.term();
       term = core.term();
-      for (MachineAlarm machineAlarm : bells) {
+      for (MachineAlarm machineAlarm : alarms) {
         machineAlarm.look(first);
       }
     }
@@ -52,7 +52,7 @@ final class AlarmScheduler {
   /** When {@link #tick} must be called next. */
   long deadline() {
     long deadline = Long.MAX_VALUE;
-    for (MachineAlarm machineAlarm : bells) {
+    for (MachineAlarm machineAlarm : alarms) {
       if (machineAlarm.isSet()) {
         deadline = Math.min(deadline, machineAlarm.due(context.now()));
       }
@@ -61,9 +61,9 @@ final class AlarmScheduler {
   }
 
   void tick(long now) {
-    for (MachineAlarm machineAlarm : bells) {
+    for (MachineAlarm machineAlarm : alarms) {
       if (machineAlarm.isSet() && machineAlarm.due(now) <= now) {
-        machineAlarm.ring(now);
+        machineAlarm.fire(now);
       }
     }
   }
@@ -92,7 +92,8 @@ final class AlarmScheduler {
       Optional<Throwable> thrown = Guard.run(ask);
       if (thrown.isPresent() && !warned) {
         warned = true;
-        context.lines().trouble("nextAlarm() has failed, so only other commands bring the time", thrown.get());
+        context.lines().trouble("nextAlarm() has failed, so the cluster time advances only with other commands",
+          thrown.get());
       }
       if (alarm.isPresent() && alarm.get().clusterMillis() < before) {
         context.wake();
@@ -104,7 +105,9 @@ final class AlarmScheduler {
         && core.appliedState().failedAt() == 0;
     }
 
-    /** An alarm that its command has not moved, or whose command was rejected, must not flood the log. */
+    /**
+     * Limits the rate, so that an alarm that its command has not advanced, or that was rejected, cannot flood the log.
+     */
     private long due(long now) {
       long wanted = wanted();
       long due = now + Math.max(0, wanted) - commands.timeForEntries(now);
@@ -116,7 +119,7 @@ final class AlarmScheduler {
       return Math.min(alarm.orElseThrow().clusterMillis(), context.machine().time() + STORE_INTERVAL_MILLIS);
     }
 
-    private void ring(long now) {
+    private void fire(long now) {
       underway = true;
       sentFor = wanted();
       Envelope entry = alarm.orElseThrow().clusterMillis() <= commands.timeForEntries(now)

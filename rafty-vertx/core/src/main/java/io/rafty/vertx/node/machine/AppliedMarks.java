@@ -33,7 +33,7 @@ public final class AppliedMarks implements Feature {
     });
   }
 
-  /** A write to the log has taken so long. A slow disk gets no mark while it has entries to write. */
+  /** Records the duration of a log write. On a slow disk, no mark is written while there are entries to write. */
   public void logWritten(long now, long millis) {
     if (millis > context.options().getHeartbeatInterval()) {
       nextWriteAt = now + context.callTimeout();

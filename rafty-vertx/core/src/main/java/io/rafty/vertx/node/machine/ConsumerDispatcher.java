@@ -12,15 +12,15 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
-/** Passes events to one consumer on the leader: one call at a time, and each event again until it succeeds. */
+/** Passes events to one consumer on the leader, one call at a time. Retries each event until the call succeeds. */
 final class ConsumerDispatcher {
 
   private static final long CALL_TIMEOUT_MILLIS = 60_000;
   private static final long FIRST_RETRY_DELAY_MILLIS = 100;
   private static final long MAX_RETRY_DELAY_MILLIS = 30_000;
-  /** A consumer that fails for a shorter time is not a condition. */
+  /** A consumer must fail for this long before a condition is reported. */
   private static final long REPORT_AFTER_MILLIS = 10_000;
-  /** After calls have held the thread for so long, it gets time for the network. */
+  /** After calls have occupied the thread for this long, the dispatcher yields to network I/O. */
   private static final long MAX_BUSY_MILLIS = 5;
 
   private final NodeContext context;
@@ -47,7 +47,7 @@ final class ConsumerDispatcher {
     this.ended = ended;
   }
 
-  /** Begins the next call if there can be one. The application's code never runs within a turn of the node. */
+  /** Starts the next call, if possible. Application code never runs within a turn of the node. */
   void look(boolean leading, BackgroundWork.ConsumerState state) {
     if (busy) {
       return;
@@ -95,7 +95,7 @@ final class ConsumerDispatcher {
 
   private void failed(Throwable cause) {
     if (failure.isEmpty() || retryDelay == MAX_RETRY_DELAY_MILLIS) {
-      context.lines().trouble("the consumer '" + name + "' has failed at event " + event + ", and will get it again",
+      context.lines().trouble("the consumer '" + name + "' has failed at event " + event + ", and will be retried",
         cause);
     }
     failure = Optional.of(cause);
@@ -108,17 +108,18 @@ final class ConsumerDispatcher {
     ended.run();
   }
 
-  /** The detail of its condition; empty if there is none. It has no figure that would change with each event. */
+  /** The detail of the consumer's condition, or empty. It omits figures that would change with each event. */
   String trouble(BackgroundWork.ConsumerState state) {
     String backlog = switch (state.backlog()) {
       case SMALL -> "";
-      case HALF_FULL -> ". Its events take half of their memory limit, at which commands that emit events are rejected";
-      case FULL -> ". Its events have reached their memory limit, so commands that emit events are rejected";
+      case HALF_FULL -> ". Its pending events use half of their memory limit. At the limit, commands that emit events"
+        + " are rejected";
+      case FULL -> ". Its pending events have reached their memory limit, so commands that emit events are rejected";
     };
     if (!state.defined()) {
-      return state.lag() == 0 ? "" : "events wait for the consumer '" + name + "', which this version lacks: deploy a"
-        + " version that has it. Only if it is retired for good, discard them with ServiceNode.removeConsumer"
-        + backlog;
+      return state.lag() == 0 ? "" : "events are waiting for the consumer '" + name + "', which this version lacks:"
+        + " deploy a version that has it. Only if the consumer is permanently retired, discard its events with"
+        + " ServiceNode.removeConsumer" + backlog;
     } else if (event > 0 && failure.orElse(null) instanceof UnreadableEventException unreadable) {
       return "the consumer '" + name + "' cannot get event " + event + ", because " + unreadable.getMessage() + backlog;
     } else if (event > 0 && context.now() - firstCallAt >= REPORT_AFTER_MILLIS) {

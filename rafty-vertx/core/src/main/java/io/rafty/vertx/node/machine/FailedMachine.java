@@ -100,8 +100,8 @@ final class FailedMachine {
     }
     if (OutdatedException.causes(cause)) {
       state.failAt(first, last, "the state machine has failed at " + AppliedState.named(first, last) + " ("
-        + cause.getMessage() + "): upgrade this server or, if it is the newest, put back what its version has renamed"
-        + " or removed", Cure.UPGRADE);
+        + cause.getMessage() + "): upgrade this server. If it already runs the newest version, put back what that"
+        + " version has renamed or removed", Cure.UPGRADE);
     } else {
       noteTerm();
       scheduled = cause instanceof ScheduledWorkFailure;
@@ -109,7 +109,7 @@ final class FailedMachine {
       state.fail(context.now(), first, last, cause.toString());
       if (scheduled) {
         state.failAt(first, last, "the state machine has failed at " + state.failed() + " (" + cause + "): restart the"
-          + " servers with a version that applies the scheduled command, or refuses it with a CommandFailedException",
+          + " servers with a version that applies the scheduled command, or rejects it with a CommandFailedException",
           state.cure());
       }
       core.recordFailure(FailureRecords.added(context.machine().commandCheck().firstEntryData(), own.get()));
@@ -135,8 +135,8 @@ final class FailedMachine {
   void outdated(long index) {
     if (state.failedAt() == 0) {
       String why = "this server needs a newer version: it could not decode entry " + index + ", which other servers"
-        + " have applied. Upgrade it; if 'rafty status' then says that its state differs, run rafty repair. With"
-        + " StateMachine.commandCodec, a server stops before such a command, and an upgrade is all that it needs";
+        + " have applied. Upgrade this server. If 'rafty status' then says that its state differs, run rafty repair."
+        + " With StateMachine.commandCodec, a server stops before such a command, and needs only the upgrade";
       state.failAt(index, index, why, Cure.UPGRADE);
       stopped.accept(new NodeFailedException(why));
     }
@@ -198,17 +198,18 @@ final class FailedMachine {
 
   private Optional<String> objection(boolean inDatabase, NavigableSet<Long> termsInDoubt) {
     if (scheduled) {
-      return Optional.of("cannot be skipped, because it has only brought the time for a scheduled command, at which the"
-        + " next entry would fail too. Restart the servers with a version that applies that command, or refuses it with"
-        + " a CommandFailedException");
+      return Optional.of("cannot be skipped, because it only triggered a scheduled command, which would fail again at"
+        + " the next entry. Restart the servers with a version that applies that command, or rejects it with a"
+        + " CommandFailedException");
     }
     if (inDatabase) {
       return Optional.of("cannot be skipped, because the leader's database has stored it: the state machine has failed"
         + " only after that. Restart the servers, and they continue behind it");
     }
     return termsInDoubt.stream().findFirst().map(term -> "may have been acknowledged, so it must not be skipped: the"
-      + " leader of term " + term + " has not recorded that it failed at it. Restart the servers with a version that"
-      + " applies the command or, if it cannot have succeeded before, refuses it with a CommandFailedException");
+      + " leader of term " + term + " has not recorded a failure at this entry. Restart the servers with a version that"
+      + " applies the command. That version may reject it with a CommandFailedException only if the command cannot have"
+      + " succeeded before");
   }
 
   /**

@@ -15,13 +15,14 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
- * What leaders have written into the log about their failed state machines. A process that has failed cannot find out
- * more, and one that was restarted has forgotten all. So a leader records the entries at which it has failed, and the
- * terms that it has led since its start, in which it has therefore acknowledged none of these entries or later ones.
+ * Reads and writes the log records in which leaders describe the failure of their state machine. A failed process
+ * cannot apply more entries, and a restarted process has forgotten the failure. So a leader records the entries at
+ * which it has failed, and the terms that it has led since its start. In those terms, it cannot have acknowledged these
+ * entries or any later entries.
  */
 final class FailureRecords {
 
-  /** The entries of a call that has failed, in a process that has led these terms besides that of the record. */
+  /** The entries of a failed call, and the terms that the process has led besides the term of the record. */
   record Failure(long first, long last, List<Long> terms) {
 
     boolean has(long index) {

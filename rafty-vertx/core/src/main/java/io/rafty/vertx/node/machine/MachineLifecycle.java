@@ -14,7 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.RejectedExecutionException;
 
-/** The state machines of a node from its start to its end: notices an instance that is used twice, and closes them. */
+/** Manages a node's state machines from start to stop: detects an instance that is used twice, and closes them all. */
 public final class MachineLifecycle {
 
   private final StateMachines given;
@@ -49,7 +49,7 @@ public final class MachineLifecycle {
   }
 
   /**
-   * The node has started. A second use is only a warning, because an instance without a state may be shared.
+   * Called when the node has started. Reuse causes only a warning, because a stateless instance may be shared.
    *
    * @param replays whether the log will be applied from its beginning, to states that were not restored
    */
@@ -65,7 +65,7 @@ public final class MachineLifecycle {
     }
   }
 
-  /** The node ends. Never fails. */
+  /** Closes the state machines when the node stops. Never fails. */
   public Future<Void> close() {
     inUse.forEach(UsedInstances::end);
     inUse.clear();

@@ -22,13 +22,13 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * Compares this server's state with that of the others. While commands are applied, the leader asks each live member
- * for its fingerprint once in an election timeout, or in five for a group; an idle cluster sends nothing. If any
- * differ, the next question contains all fingerprints, so that each server draws its own conclusions about its own,
- * current state.
+ * Compares this server's state with the state of the other servers. While commands are being applied, the leader
+ * requests the fingerprint of each live member once per election timeout, or every five timeouts for a group. An idle
+ * cluster sends nothing. If any fingerprints differ, the next request contains all of them, so that each server can
+ * assess its own current state.
  *
- * <p>The question is an INSPECT request with a body. An earlier release ignores the body, and answers without a
- * fingerprint: it is left out.
+ * <p>The request is an INSPECT with a body. An earlier release ignores the body and responds without a fingerprint, so
+ * it is left out of the comparison.
  */
 final class ReplicaCheck {
 
@@ -88,7 +88,7 @@ final class ReplicaCheck {
     return own;
   }
 
-  /** Answers the leader's question. */
+  /** Responds to the leader's request. */
   JsonObject answer(JsonObject question) {
     read(question).ifPresent(all -> others = all);
     Optional<StateFingerprint> mine = own();
@@ -119,14 +119,14 @@ final class ReplicaCheck {
     Map<String, Long> diverged = comparison.diverged();
     events.diverged(diverged);
     comparison.needsNewerVersion(self).ifPresentOrElse(failedMachine::outdated,
-      () -> comparison.entryForNewLabel(self).ifPresent(this::branch));
+      () -> comparison.entryForNewLabel(self).ifPresent(this::markDiverged));
     core.appliedState().compared(diverged.isEmpty() || !comparison.hasMajority() ? Map.of()
       : all.keySet().stream().collect(Collectors.toMap(id -> id, diverged::containsKey)));
     return diverged.isEmpty();
   }
 
-  /** A state in memory may be cured by a restart. One on disk stays as it is, so a snapshot must store its label. */
-  private void branch(long index) {
+  /** A restart may fix an in-memory state. An on-disk state stays diverged, so a snapshot must store its label. */
+  private void markDiverged(long index) {
     checksum.orElseThrow().markDivergedAt(index, context.options().getNodeId());
     if (context.machine().outlivesRestarts()) {
       snapshots.request().onSuccess(SnapshotStore.Reader::close);
@@ -169,11 +169,11 @@ final class ReplicaCheck {
     live.stream().flatMap(id -> configuration.member(id).stream()).filter(member -> !member.role().witnesses())
       .forEach(member -> answers.put(member.id(), inspection.ask(member, core.clusterId(), question)));
     asking = true;
-    context.back(Future.join(List.copyOf(answers.values())), all -> heard(answers), some -> heard(answers));
+    context.back(Future.join(List.copyOf(answers.values())), all -> onResponses(answers), some -> onResponses(answers));
   }
 
-  /** A member that differs and does not answer keeps its last fingerprint: a stop does not cure it. */
-  private void heard(Map<String, Future<JsonObject>> answers) {
+  /** A diverged member that does not respond keeps its last fingerprint: stopping it does not fix its state. */
+  private void onResponses(Map<String, Future<JsonObject>> answers) {
     asking = false;
     long index = core.lastApplied();
     boolean complete = !told && digests.isSettled(index);

@@ -18,7 +18,7 @@ import java.util.TreeMap;
 /** Drives the consumers and migrations of one service while this server leads, and reports on them. */
 public final class ServiceTasks {
 
-  /** How often a failed migration is asked whether it may try again. */
+  /** How often to check whether a failed migration may be retried. */
   private static final long MIGRATION_POLL_MILLIS = 1000;
 
   private final NodeContext context;
@@ -65,7 +65,7 @@ public final class ServiceTasks {
     }
     reported = work;
     for (BackgroundWork.ConsumerState consumer : work.consumers()) {
-      ConsumerDispatcher calls = consumers.computeIfAbsent(consumer.name(), this::newCalls);
+      ConsumerDispatcher calls = consumers.computeIfAbsent(consumer.name(), this::newDispatcher);
       calls.look(leads, consumer);
       instrumentation.consumerLag(name, consumer.name(), consumer.lag());
       report(ConditionKind.CONSUMER_BEHIND, subject(consumer), leads ? calls.trouble(consumer) : "");
@@ -76,7 +76,7 @@ public final class ServiceTasks {
     }
   }
 
-  private ConsumerDispatcher newCalls(String consumer) {
+  private ConsumerDispatcher newDispatcher(String consumer) {
     // numbers repeat in a restored backup, which has another cluster id
     return new ConsumerDispatcher(context, machine, consumer,
       () -> core.clusterId() + ":" + (name.isEmpty() ? "" : name + ":") + consumer + ":", this::leads, this::look);
@@ -92,8 +92,8 @@ public final class ServiceTasks {
     report(ConditionKind.MIGRATING, name, migration.isEmpty() || failure.isPresent() ? ""
       : what + " is running, and requests for its collections are rejected until it ends");
     report(ConditionKind.MIGRATION_FAILED, name, failure.map(why -> "a step of " + what + " has failed, and was rolled"
-      + " back (" + why + "). Requests for its collections are rejected: deploy a corrected migration, which resumes"
-      + " there. The log of this server has the exception").orElse(""));
+      + " back (" + why + "). Requests for its collections are rejected: deploy a corrected migration, which resumes at"
+      + " that step. The exception is in this server's log output").orElse(""));
     if (failure.isPresent() && !pollPending) {
       pollPending = true;
       context.after(MIGRATION_POLL_MILLIS, () -> {

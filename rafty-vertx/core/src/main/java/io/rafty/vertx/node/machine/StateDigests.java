@@ -16,9 +16,9 @@ import java.util.Map;
 import java.util.OptionalLong;
 
 /**
- * Takes digests of the state at entries that all servers choose alike: before the first command of each second of
- * cluster time, and after the last command when the cluster is idle. Where a digest is slow, the second is doubled
- * until digests take a tenth of the time at most; servers with different periods still have entries in common.
+ * Computes digests of the state at entries that all servers choose in the same way: before the first command of each
+ * second of cluster time, and after the last command when the cluster is idle. If digests are slow, the period is
+ * doubled until they take at most a tenth of the time. Servers with different periods still have entries in common.
  */
 final class StateDigests {
 

@@ -7,8 +7,9 @@ import io.rafty.vertx.transaction.ReplayingService;
 import java.util.List;
 
 /**
- * Finds a state of {@code Service.of} that cannot be saved long before its first snapshot is due. A sample raises the
- * suspicion, and one real snapshot confirms and reports it. Also logs the warnings about its definition.
+ * Detects a {@code Service.of} state that cannot be serialized, long before its first snapshot is due. If a sample of
+ * the state looks suspect, one real snapshot confirms and reports the problem. Also logs the warnings about the
+ * service's definition.
  */
 final class UnsavableStateCheck {
 

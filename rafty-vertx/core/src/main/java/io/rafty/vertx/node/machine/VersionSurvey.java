@@ -11,11 +11,11 @@ import io.vertx.core.json.JsonObject;
 import java.util.List;
 
 /**
- * Finds out when all members have a new version of a state machine, and notes that in the log. The leader asks only
- * while its own version is above the noted one: during an upgrade, and when a cluster is new.
+ * Detects when all members run a new version of a state machine, and records that version in the log. The leader polls
+ * the members only while its own version is above the recorded version: during an upgrade, and when a cluster is new.
  *
- * <p>A silent member may run old code, so it blocks a new version. A cluster without commands ignores it: its first
- * commands would otherwise run at version 0, and lose their new fields when the member returns.
+ * <p>An unresponsive member may run old code, so it blocks a new version. A cluster without commands ignores such a
+ * member. Otherwise its first commands would run at version 0, and lose their new fields when the member returns.
  */
 final class VersionSurvey {
 
@@ -49,19 +49,19 @@ final class VersionSurvey {
     return false;
   }
 
-  private boolean awaitsNote() {
+  private boolean awaitsRecord() {
     return surveyedTerm == core.term() && core.lastApplied() < notedAt;
   }
 
-  /** True while the first commands of a cluster should wait for the first survey: they would meet version 0. */
+  /** True while the first commands of a cluster should wait for the first survey, or they would run at version 0. */
   boolean isStarting() {
-    return isAhead() && (surveyedTerm != core.term() || awaitsNote()) && !machines.haveChanged()
+    return isAhead() && (surveyedTerm != core.term() || awaitsRecord()) && !machines.haveChanged()
       && core.appliedState().failedAt() == 0;
   }
 
   /** When {@link #tick} must be called next. */
   long deadline() {
-    if (!isAhead() || asking || !core.isLeader() || awaitsNote() || core.appliedState().failedAt() > 0) {
+    if (!isAhead() || asking || !core.isLeader() || awaitsRecord() || core.appliedState().failedAt() > 0) {
       return Long.MAX_VALUE;
     }
     return askedTerm == core.term() ? next : context.now();
@@ -77,7 +77,7 @@ final class VersionSurvey {
       asking = true;
       askedTerm = term;
       next = now + context.options().getMaxElectionTimeout();
-      context.back(Future.join(reports), (all, silent) -> heard(term, members, reports));
+      context.back(Future.join(reports), (all, silent) -> onReports(term, members, reports));
     }
   }
 
@@ -85,7 +85,7 @@ final class VersionSurvey {
     return core.state().configuration().everybody().stream().filter(member -> !member.role().witnesses()).toList();
   }
 
-  private void heard(long term, List<Member> asked, List<Future<JsonObject>> reports) {
+  private void onReports(long term, List<Member> asked, List<Future<JsonObject>> reports) {
     asking = false;
     context.wake();
     boolean ignoresSilent = !machines.haveChanged();
@@ -113,7 +113,7 @@ final class VersionSurvey {
     }
   }
 
-  /** A release that names no reached versions would ignore the note, and leave it out of its snapshots. */
+  /** A release that does not report reached versions would ignore the record, and omit it from its snapshots. */
   static int version(JsonObject report, String name) {
     return report.containsKey("reachedVersions") && report.getValue("machineVersions") instanceof JsonObject all
       && all.getValue(name) instanceof Integer version ? version : 0;

@@ -1,2 +1,2 @@
-/** Applying entries, and watching the state machine, behind {@link io.rafty.vertx.node.machine.Applier}. */
+/** Applies entries, and monitors the state machine. The entry point is {@link io.rafty.vertx.node.machine.Applier}. */
 package io.rafty.vertx.node.machine;

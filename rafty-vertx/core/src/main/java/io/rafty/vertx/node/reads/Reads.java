@@ -170,7 +170,7 @@ public final class Reads implements Feature {
 
   private static RejectedException tooLate() {
     return new RejectedException(Reason.NOT_CONFIRMED,
-      "the read was not confirmed and answered in time: retry a little later");
+      "the read was not confirmed and completed before its timeout: retry a little later");
   }
 
   private void end(Read read, @Nullable Buffer result, @Nullable Throwable failure) {
