@@ -105,8 +105,8 @@ class RequestsTableTest {
       "{\"reason\":\"patching\"}", "unknown field 'reason'",
       route.body.replace("}", "," + route.body.substring(1)), "Duplicate field",
       route.body.replaceFirst(":.*", ":null}"), "is missing",
-      route.body.replaceFirst(":.*", ":1.5}"), "has another type",
-      "[" + route.body + "]", "the body has another type",
+      route.body.replaceFirst(":.*", ":1.5}"), "has the wrong type",
+      "[" + route.body + "]", "the body has the wrong type",
       route.body + route.body, "write the body as in",
       route.body.replace("}", ",\"d" + (char) 0xe9 + "but\":1}"), "UTF-8").entrySet().stream()
       .map(row -> dynamicTest(route.path + " " + row.getKey(), () -> {

@@ -5,8 +5,8 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.internal.buffer.BufferInternal;
 
 /**
- * A buffer together with the array behind it. Each access to a {@link Buffer} passes several layers of checks, which
- * cost more than the rest of a command's work, and take long to compile. So does a {@code VarHandle}.
+ * A buffer together with its backing array. Each access to a {@link Buffer} or a {@code VarHandle} passes several
+ * layers of checks, which cost more than the rest of a command's work, and take the JIT compiler long to optimize.
  * Numbers are big-endian.
  */
 public final class ArrayBackedBuffer {
@@ -29,7 +29,7 @@ public final class ArrayBackedBuffer {
     return inside.hasArray() ? new ArrayBackedBuffer(buffer, inside) : of(Buffer.buffer(buffer.getBytes()));
   }
 
-  /** So many zeros, at least one. They begin at position 0 of the array. */
+  /** A zero-filled buffer with a length of at least 1. It starts at position 0 of the array. */
   public static ArrayBackedBuffer allocate(int length) {
     return of(Buffer.buffer(length).setByte(length - 1, (byte) 0));
   }
@@ -73,7 +73,7 @@ public final class ArrayBackedBuffer {
     return from == to ? Buffer.buffer() : buffer.slice(from - start, to - start);
   }
 
-  /** The same as a copy, which does not keep the array in memory. */
+  /** A copy of the bytes between two positions, which does not keep the array in memory. */
   public Buffer copy(int from, int to) {
     return Buffer.buffer(to - from).appendBytes(array, from, to - from);
   }

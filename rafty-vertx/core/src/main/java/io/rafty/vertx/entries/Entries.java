@@ -10,8 +10,8 @@ import java.util.Objects;
 import java.util.RandomAccess;
 
 /**
- * An immutable list of entries that consists of {@link EntryRun}s. The protocol, the codec, the log in files and the
- * applier work on the runs. For any other log or peer it is an ordinary list, whose entries are made on demand.
+ * An immutable list of entries that consists of {@link EntryRun}s. The protocol, the codec, the file log and the
+ * applier work on the runs. For any other log or peer, it is an ordinary list whose entries are created on demand.
  */
 public final class Entries extends AbstractList<LogEntry> implements RandomAccess {
 
@@ -21,7 +21,7 @@ public final class Entries extends AbstractList<LogEntry> implements RandomAcces
   private static final EntryType[] TYPES = EntryType.values();
 
   private final EntryRun[] runs;
-  /** For each run, how many entries come before it, and after the last one the number of all. */
+  /** For each run, the number of entries before it, followed by the total number of entries. */
   private final int[] before;
   private final long bytes;
 
@@ -51,7 +51,8 @@ public final class Entries extends AbstractList<LogEntry> implements RandomAcces
   }
 
   /**
-   * Finds so many encoded entries from a position of the array on, and trusts none of the bytes. Copies nothing.
+   * Parses {@code count} encoded entries, starting at array position {@code from}. Validates the bytes, and does not
+   * copy them.
    *
    * @throws IllegalArgumentException if the bytes are anything else
    */
@@ -141,7 +142,7 @@ public final class Entries extends AbstractList<LogEntry> implements RandomAcces
     return bytes - (long) size() * (LogEntry.OVERHEAD - EntryRun.HEADER_BYTES);
   }
 
-  /** As many of the first entries as count for at most so many bytes, but at least one. */
+  /** The longest prefix that fits into the given bytes, but at least one entry. */
   public Entries within(long most) {
     long room = most;
     for (int i = 0; i < runs.length; i++) {

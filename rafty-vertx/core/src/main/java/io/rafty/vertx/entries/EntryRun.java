@@ -5,9 +5,10 @@ import io.rafty.vertx.spi.LogEntry;
 import io.vertx.core.buffer.Buffer;
 
 /**
- * Consecutive commands of one term, or one entry of another type: whatever the protocol decides for the first entry
- * holds for all. They lie in one array, each as index (8 bytes), term (8), type (1), length of the data (4) and data.
- * Messages and the journal store this layout, so it must not change. Immutable. Methods name an entry by its index.
+ * Consecutive commands of one term, or a single entry of another type, so that the protocol can treat them all like the
+ * first entry. They are stored in one array, each as index (8 bytes), term (8), type (1), data length (4) and data.
+ * Messages and the journal use this layout, so it must not change. Immutable. Methods identify an entry by its log
+ * index.
  */
 public final class EntryRun {
 
@@ -16,11 +17,11 @@ public final class EntryRun {
 
   static final int TERM_OFFSET = 8;
   static final int TYPE_OFFSET = 16;
-  /** Where the length of the data is, from the beginning of an entry. */
+  /** The offset of the data length from the start of an entry. */
   public static final int LENGTH_OFFSET = 17;
 
   private final ArrayBackedBuffer memory;
-  /** The positions of entries in the array, and after the last one its end. Shared with neighbouring runs. */
+  /** The start offsets of the entries in the array, followed by the end offset. Shared with neighbouring runs. */
   private final int[] starts;
   private final int first;
   private final int count;
@@ -60,7 +61,7 @@ public final class EntryRun {
     return type;
   }
 
-  /** The bytes in which the entries lie, among others. They must not be changed. */
+  /** The buffer that contains these entries, and possibly others. It must not be changed. */
   public ArrayBackedBuffer memory() {
     return memory;
   }
@@ -89,12 +90,12 @@ public final class EntryRun {
     return bytesUpTo(lastIndex());
   }
 
-  /** The same of the entries up to {@code index}; 0 for the index before the first. */
+  /** The size of the entries up to {@code index}; 0 for the index before the first entry. */
   public long bytesUpTo(long index) {
     return start(index + 1) - starts[first] + (index + 1 - firstIndex) * (LogEntry.OVERHEAD - HEADER_BYTES);
   }
 
-  /** The last index up to which the entries count for at most so many bytes; the one before the first if none. */
+  /** The last index up to which the entries fit into the given bytes; the index before the first entry if none fits. */
   public long lastWithin(long most) {
     long low = bytes() <= most ? lastIndex() : firstIndex - 1;
     for (long high = lastIndex(); low < high; ) {

@@ -9,7 +9,7 @@ import java.util.List;
 /** Encodes new entries as {@link EntryRun} describes it, into arrays of exactly their size. */
 public final class EntryWriter {
 
-  /** Only a single entry gets a larger array. Garbage collectors handle huge ones badly. */
+  /** Only a single large entry gets a larger array. Garbage collectors handle huge arrays badly. */
   private static final int MAX_ARRAY_BYTES = 256 << 10;
 
   private EntryWriter() {
@@ -46,7 +46,7 @@ public final class EntryWriter {
       && next.type() == EntryType.COMMAND;
   }
 
-  /** One run, with as many entries from a position on as fit into a piece. */
+  /** Encodes one run, with as many entries from position {@code from} on as fit into one array. */
   private static EntryRun run(long index, long term, EntryType type, List<? extends Payload> data, int from) {
     int[] starts = new int[Math.min(data.size() - from, MAX_ARRAY_BYTES / EntryRun.HEADER_BYTES) + 1];
     int count = 0;

@@ -2,7 +2,7 @@ package io.rafty.vertx.entries;
 
 import io.vertx.core.buffer.Buffer;
 
-/** The data for a new entry. It writes itself into its place in a run, so it needs no buffer of its own. */
+/** The data of a new entry. It writes itself directly into an {@link EntryRun}, so it needs no buffer of its own. */
 public interface Payload {
 
   /** The number of bytes. */

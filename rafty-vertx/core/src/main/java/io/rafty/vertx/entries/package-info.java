@@ -1,5 +1,5 @@
 /**
- * Entries in memory, behind {@link io.rafty.vertx.entries.Entries}. They keep the layout that they have in a message,
- * so a leader encodes a command once, and a follower writes and applies it from the bytes that it has received.
+ * Log entries in memory: see {@link io.rafty.vertx.entries.Entries}. They keep their wire layout, so a leader encodes a
+ * command once, and a follower writes and applies it directly from the received bytes.
  */
 package io.rafty.vertx.entries;

@@ -1,8 +1,8 @@
 package io.rafty.vertx.guard;
 
 /**
- * Marks a log, snapshot store, peer or provider of this library. A node calls it directly, and checks all others while
- * it runs.
+ * Marks a log, snapshot store, peer or provider of this library. A node calls these directly, and wraps all other
+ * implementations in runtime checks.
  */
 public interface BuiltInComponent {
 }

@@ -5,7 +5,7 @@ import io.vertx.core.Promise;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 
-/** A call that concurrent callers share, so that they cannot flood whoever answers it. For any thread. */
+/** Lets concurrent callers share one call, so that they cannot flood its target. May be called from any thread. */
 public final class CoalescedCall<T> {
 
   private final Supplier<Future<T>> call;
@@ -15,7 +15,7 @@ public final class CoalescedCall<T> {
     this.call = call;
   }
 
-  /** The answer of the call that is in flight, or else of a new one. */
+  /** The result of the call in flight, or else of a new call. */
   @SuppressWarnings("ReferenceEquality")
   public Future<T> get() {
     Promise<T> fresh = Promise.promise();

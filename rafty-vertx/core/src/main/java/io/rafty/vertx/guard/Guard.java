@@ -22,12 +22,14 @@ public final class Guard {
   private Guard() {
   }
 
-  /** Whatever is thrown, and null instead of a Future, becomes a failed Future. */
+  /** Converts any exception, and a null return value, to a failed Future. */
   public static <T> Future<T> call(Supplier<Future<T>> call) {
     return call("a method", call);
   }
 
-  /** The same for a method that the failure should name. Vert.x never completes a composition that yields null. */
+  /**
+   * Also names the method in the failure. Null must be caught: Vert.x never completes a composition that yields null.
+   */
   public static <T> Future<T> call(String method, Supplier<Future<T>> call) {
     try {
       Future<T> answer = call.get();
@@ -37,12 +39,12 @@ public final class Guard {
     }
   }
 
-  /** The same for a method that must have a result: null as the result becomes a failure, too. */
+  /** For a method that must have a result: a Future that completes with null becomes a failure, too. */
   public static <T> Future<T> callForResult(String method, Supplier<Future<T>> call) {
     return call(method, call).map(result -> Objects.requireNonNull(result, () -> method + " has completed with null"));
   }
 
-  /** The same without a new lambda for each command. */
+  /** A variant that avoids allocating a lambda for each command. */
   public static <A, T> Future<T> call(ForEntry<A, T> call, A argument, long index) {
     try {
       return Objects.requireNonNull(call.call(argument, index), "apply()" + NULL);

@@ -7,8 +7,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The calls that a node waits for, and cannot give up: slow is not dead, and code that still runs must not be called
- * again. So the node says what it waits for, and lets other servers do its work. Belongs to the node's thread.
+ * Tracks the calls that a node is waiting for. The node cannot time them out: a slow call may still complete, and code
+ * that is still running must not be called again. So the node reports what it is waiting for, and lets other servers do
+ * its work. Confined to the node's thread.
  */
 public final class PendingCallTracker {
 
@@ -26,7 +27,7 @@ public final class PendingCallTracker {
     }
   }
 
-  /** Completes when the calls that are open now have ended, in whatever way. */
+  /** Completes when all calls that are pending now have succeeded or failed. */
   public Future<?> ended() {
     return Future.join(calls.values().stream().map(Call::answer).toList()).otherwiseEmpty();
   }

@@ -1,6 +1,6 @@
 package io.rafty.vertx.guard;
 
-/** A state machine has failed at work that was due. The entry that has brought the time is not to blame. */
+/** A state machine has failed in scheduled work. The entry that advanced the cluster time is not the cause. */
 public final class ScheduledWorkFailure extends IllegalStateException {
 
   public ScheduledWorkFailure(String message, Throwable cause) {

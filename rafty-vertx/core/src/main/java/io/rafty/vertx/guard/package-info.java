@@ -1,2 +1,2 @@
-/** The one door to the application's code: codecs, state machines, chunks, listeners, logs and peers. Internal. */
+/** Guards all calls to application code: codecs, state machines, chunks, listeners, logs and peers. Internal. */
 package io.rafty.vertx.guard;

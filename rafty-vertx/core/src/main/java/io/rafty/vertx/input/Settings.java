@@ -16,9 +16,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Variables or system properties, as scripts, files of variables and Kubernetes leave them. One that is empty is not
- * set, since that is what a script passes on for a variable that it lacks. Each refusal is an {@link
- * IllegalArgumentException} that names the setting. Immutable.
+ * Reads environment variables or system properties, as scripts, env files and Kubernetes supply them. An empty value
+ * counts as not set, because that is what a script passes on for an undefined variable. Invalid input causes an
+ * {@link IllegalArgumentException} that names the setting. Immutable.
  */
 public final class Settings {
 
@@ -53,14 +53,14 @@ public final class Settings {
   }
 
   /**
-   * The value without the spaces and quotes around it. Refuses what only a shell would have removed or replaced, unless
-   * a file or a folder has that very name.
+   * The value without surrounding spaces and quotes. Rejects unexpanded shell syntax, unless a file or folder has
+   * exactly that name.
    */
   public Optional<String> text(String name) {
     Optional<String> text = exact(name).map(WrittenText::visible);
-    if (text.filter(Settings::isForAShell).filter(odd -> !new File(unquoted(odd)).exists()).isPresent()) {
-      throw new IllegalArgumentException(name + " is '" + text.get() + "', with a quote, a comment or a name that"
-        + " nothing has replaced: write the value alone, or in single quotes if it means that very text");
+    if (text.filter(Settings::hasShellSyntax).filter(odd -> !new File(unquoted(odd)).exists()).isPresent()) {
+      throw new IllegalArgumentException(name + " is '" + text.get() + "', with a quote, a comment or an unexpanded"
+        + " variable: write only the value, or put it in single quotes if you mean that literal text");
     }
     return text.map(Settings::unquoted);
   }
@@ -70,17 +70,18 @@ public final class Settings {
     if (WrittenText.isGarbled(given.getOrDefault(name, ""))) {
       throw new IllegalArgumentException(WrittenText.notInLocale(name));
     } else if (given.getOrDefault(name, "").matches("(?s).*\\r[\\w.]+=.*")) {
-      throw new IllegalArgumentException(name + " holds the next lines of its file too: end the lines with LF");
+      throw new IllegalArgumentException(name + " also contains the following lines of its file: save the file with LF"
+        + " line endings");
     }
     return Optional.ofNullable(given.get(name));
   }
 
-  /** The names that are set, and begin with this in any case. */
+  /** The names that are set and start with this prefix, ignoring case. */
   public List<String> names(String prefix) {
     return beginningWith(prefix, given.keySet());
   }
 
-  /** The names that are there but empty, and so count as not set, and that begin with this in any case. */
+  /** The names with an empty value, which count as not set, that start with this prefix, ignoring case. */
   public List<String> emptyNames(String prefix) {
     return beginningWith(prefix, empty);
   }
@@ -89,7 +90,10 @@ public final class Settings {
     return names.stream().filter(name -> name.regionMatches(true, 0, prefix, 0, prefix.length())).toList();
   }
 
-  /** If this variable is not set, refuses one that differs in case or by one letter, or has one of the other names. */
+  /**
+   * If this variable is not set, rejects any variable that differs from it in case or by one letter, or whose name is
+   * in {@code others}.
+   */
   public void refuseMisspelt(String name, List<String> others) {
     for (String written : given.containsKey(name) ? List.<String>of() : given.keySet()) {
       String upper = written.toUpperCase(Locale.ROOT);
@@ -105,14 +109,14 @@ public final class Settings {
       .filter(item -> !item.isEmpty()).toList();
   }
 
-  /** The whole number in the text of a setting or a flag. */
+  /** Parses the integer value of a setting or a flag, and checks its range. */
   public static long whole(String name, String text, long min, long max) {
     return Optional.of(unquoted(text)).filter(digits -> digits.matches("[-+]?\\d+")).map(BigInteger::new)
       .filter(number -> number.bitLength() < Long.SIZE).map(BigInteger::longValue).filter(n -> n >= min && n <= max)
       .orElseThrow(() -> new IllegalArgumentException(name + " is '" + text + "'; allowed: " + min + " to " + max));
   }
 
-  private static boolean isForAShell(String text) {
+  private static boolean hasShellSyntax(String text) {
     return QUOTED.matcher(text).matches() ? text.startsWith("\"") && ShellSyntaxCheck.hasVariable(text)
       : text.matches("(?s)[\"'#\\p{Pi}].*") || ShellSyntaxCheck.isIn(text);
   }
@@ -122,7 +126,7 @@ public final class Settings {
     return QUOTED.matcher(text).matches() ? text.substring(1, text.length() - 1) : text;
   }
 
-  /** True if two names are equal, or equal but for one letter, or for two that are swapped. Case counts. */
+  /** True if two names are equal, or differ by one letter or by two swapped letters. Case-sensitive. */
   public static boolean nearly(String one, String other) {
     if (!one.isEmpty() && other.startsWith(one.substring(0, 1))) {
       return nearly(one.substring(1), other.substring(1));

@@ -24,8 +24,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * JSON that people write, in files and in requests. Vert.x alone would let a second field of one name replace the
- * first. Each refusal is an {@link IllegalArgumentException}.
+ * Strictly parses JSON that people write, in files and in requests. Vert.x alone would let a duplicate field replace
+ * the first one. Invalid input causes an {@link IllegalArgumentException}.
  */
 public final class WrittenJson {
 
@@ -36,7 +36,7 @@ public final class WrittenJson {
   private WrittenJson() {
   }
 
-  /** The object in a file. A refusal names the file, the line and the mistake. */
+  /** Parses the JSON object in a file. The exception names the file, the line and the mistake. */
   public static JsonObject ofFile(String name, byte[] content) {
     String text = WrittenText.ofFile(name, content);
     try (JsonParser parser = STRICT.createParser(text)) {
@@ -47,12 +47,12 @@ public final class WrittenJson {
       while (!parser.getParsingContext().inRoot()) {
         if (parser.nextToken() == JsonToken.VALUE_NUMBER_FLOAT && parser.getText().matches("\\d{1,3}\\.000")) {
           throw new IllegalArgumentException("file '" + name + "' has the number " + parser.getText() + " in line "
-            + parser.currentLocation().getLineNr() + ", which may mean a thousand times as much: leave the point out");
+            + parser.currentLocation().getLineNr() + ", whose point may be a thousands separator: remove the point");
         }
       }
       if (parser.nextToken() != null) {
-        throw new IllegalArgumentException("file '" + name + "' goes on in line " + parser.currentLocation().getLineNr()
-          + ", after its object has ended: check the braces");
+        throw new IllegalArgumentException("file '" + name + "' has more text in line "
+          + parser.currentLocation().getLineNr() + ", after its object has ended: check the braces");
       }
     } catch (IOException e) {
       throw new IllegalArgumentException("file '" + name + "' has a mistake" + (e instanceof JsonProcessingException at
@@ -63,8 +63,8 @@ public final class WrittenJson {
   }
 
   /**
-   * The object in what a parser of another format, such as YAML, has made of a file: a {@code Map} or a {@link
-   * JsonObject}. Null is an empty file.
+   * Converts the output of a parser for another format, such as YAML, to a JSON object. That output must be a
+   * {@code Map} or a {@link JsonObject}. Null stands for an empty file.
    *
    * <p>Such a parser reads both {@code 600.0} and {@code 600.000}, which may mean 600000, as the same {@code Double}.
    * A number that could have been written in this way becomes the {@code BigDecimal} 600.000. Options that need a whole
@@ -98,19 +98,19 @@ public final class WrittenJson {
   }
 
   /**
-   * The object in the body of a request. An empty body has no fields. An unknown field is left out of the result. It is
-   * refused if it looks like a misspelling of a known one, if it asks for a dry run, or if its object has no known
-   * field that is not an empty string.
+   * Parses the JSON object in a request body. An empty body has no fields. An unknown field is left out of the result.
+   * But it is rejected if it looks like a misspelling of a known field, if it asks for a dry run, or if all known
+   * fields of its object are missing or empty strings.
    *
-   * @param example  JSON with all fields that are known, with values of their types. Its numbers stand for whole
-   *                 ones, and an object in a list must have all its fields
-   * @param required the fields that must be there
+   * @param example  JSON with all known fields, each with a value of the right type. A number stands for an integer,
+   *                 and an object in a list must have all its fields
+   * @param required the fields that must be present
    */
   public static JsonObject ofBody(Buffer body, String example, String... required) {
     try (JsonParser parser = STRICT.createParser(body.getBytes())) {
       parser.nextToken();
       parser.skipChildren();
-      return (JsonObject) fitted("the body", body.length() == 0 ? new JsonObject() : Json.decodeValue(body),
+      return (JsonObject) validated("the body", body.length() == 0 ? new JsonObject() : Json.decodeValue(body),
         new JsonObject(example), List.of(required));
     } catch (IOException | DecodeException | IllegalArgumentException e) {
       throw new IllegalArgumentException("write the body as in " + example + ": "
@@ -118,15 +118,15 @@ public final class WrittenJson {
     }
   }
 
-  private static Object fitted(String what, @Nullable Object value, Object model, Collection<String> required) {
+  private static Object validated(String what, @Nullable Object value, Object model, Collection<String> required) {
     if (model instanceof JsonObject known && value instanceof JsonObject given) {
       refuseMistakenFields(given, known.fieldNames());
       JsonObject json = new JsonObject();
       Stream.concat(given.fieldNames().stream().filter(known::containsKey), required.stream()).distinct().forEach(
-        name -> json.put(name, fitted("'" + name + "'", given.getValue(name), known.getValue(name), List.of())));
+        name -> json.put(name, validated("'" + name + "'", given.getValue(name), known.getValue(name), List.of())));
       return json;
     } else if (model instanceof JsonArray known && value instanceof JsonArray given) {
-      return new JsonArray(given.stream().map(item -> fitted("an item of " + what, item, known.getValue(0),
+      return new JsonArray(given.stream().map(item -> validated("an item of " + what, item, known.getValue(0),
         known.getValue(0) instanceof JsonObject each ? each.fieldNames() : List.of())).toList());
     } else if (model instanceof String && (value instanceof Integer || value instanceof Long)) {
       return value.toString();
@@ -135,7 +135,7 @@ public final class WrittenJson {
       : model.getClass().isInstance(value))) {
       return value;
     }
-    throw new IllegalArgumentException(what + (value == null ? " is missing" : " has another type"));
+    throw new IllegalArgumentException(what + (value == null ? " is missing" : " has the wrong type"));
   }
 
   private static void refuseMistakenFields(JsonObject given, Set<String> known) {
@@ -152,7 +152,7 @@ public final class WrittenJson {
     }
     if (!unknown.isEmpty() && known.stream().allMatch(name -> !given.containsKey(name)
       || "".equals(given.getValue(name)))) {
-      throw new IllegalArgumentException("unknown field '" + unknown.get(0) + "', and no known one");
+      throw new IllegalArgumentException("unknown field '" + unknown.get(0) + "', and no known field");
     }
   }
 

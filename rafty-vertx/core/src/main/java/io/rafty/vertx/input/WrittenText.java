@@ -4,17 +4,17 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 
-/** Text in files, arguments and variables. Each refusal is an {@link IllegalArgumentException}. */
+/** Checks the text of files, arguments and variables. Invalid input causes an {@link IllegalArgumentException}. */
 public final class WrittenText {
 
-  /** What a decoder makes of bytes that its charset does not have. */
+  /** The character that a decoder substitutes for invalid bytes. */
   private static final char REPLACEMENT = 0xfffd;
   private static final char BYTE_ORDER_MARK = 0xfeff;
 
   private WrittenText() {
   }
 
-  /** The content of a file in UTF-8, without a byte order mark. A refusal never quotes the content. */
+  /** Decodes a UTF-8 file, and removes its byte order mark. The exception never quotes the content. */
   public static String ofFile(String name, byte[] content) {
     if (content.length >= 2 && (content[0] == 0 || content[1] == 0 || (content[0] & content[1] & 0xfe) == 0xfe)) {
       throw new IllegalArgumentException("file '" + name + "' is in UTF-16, or not text: save it as UTF-8");
@@ -31,7 +31,7 @@ public final class WrittenText {
     return text.indexOf(REPLACEMENT) >= 0;
   }
 
-  /** Refuses arguments that are garbled. They are named by their position, since one may be a secret. */
+  /** Rejects garbled arguments. The message gives only the position, because an argument may be a secret. */
   public static void checkArguments(List<String> arguments) {
     for (int i = 0; i < arguments.size(); i++) {
       if (isGarbled(arguments.get(i))) {
@@ -40,10 +40,10 @@ public final class WrittenText {
     }
   }
 
-  /** The cause for a refusal of something that has characters which the locale does not have. */
+  /** The error message for a value with characters that the charset of the locale cannot represent. */
   public static String notInLocale(String what) {
     return what + " has characters that the charset of the locale, "
-      + System.getProperty("sun.jnu.encoding", "unknown") + ", does not have: set LC_ALL=C.UTF-8, and write them in"
+      + System.getProperty("sun.jnu.encoding", "unknown") + ", cannot represent: set LC_ALL=C.UTF-8, and write them in"
       + " UTF-8";
   }
 

@@ -1,5 +1,5 @@
 /**
- * Reads the files, arguments and variables that people write: they mean what their clean form means, or are refused
- * with the cause.
+ * Reads the files, arguments and variables that people write. Harmless variations, such as surrounding spaces, are
+ * normalized. Other mistakes are rejected with a message that gives the cause.
  */
 package io.rafty.vertx.input;

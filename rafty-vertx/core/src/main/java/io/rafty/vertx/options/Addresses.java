@@ -7,7 +7,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The one parser of addresses, and what their text says about the place where they lead. */
+/** Parses, normalizes and compares server addresses, without resolving names. */
 public final class Addresses {
 
   private static final Pattern HERE = Pattern.compile(
@@ -34,7 +34,7 @@ public final class Addresses {
     return path.startsWith("//") ? path.replaceFirst("^/+", "/") : path;
   }
 
-  /** True if both addresses lead to the same place, as far as their text shows. */
+  /** True if both addresses are equal after normalization. */
   public static boolean same(String one, String other) {
     if (isPlain(one) && isPlain(other) && one.startsWith("localhost:") == other.startsWith("localhost:")) {
       return one.equals(other);
@@ -42,7 +42,7 @@ public final class Addresses {
     return one.equals(other) || normal(one).equals(normal(other));
   }
 
-  /** A form that is equal for all addresses of one place, for comparisons only. Connections use the original. */
+  /** The normalized form, for comparisons only. Connections use the original address. */
   public static String normal(String address) {
     return isPlain(address) && !address.startsWith("127.0.0.1:") ? address
       : parse(address).map(parts -> host(parts.host()) + ":" + parts.port() + parts.path()).orElse(address);
@@ -59,7 +59,7 @@ public final class Addresses {
     return !address.contains(":0") && !address.contains(".:") && !address.contains("//") && !address.endsWith("/");
   }
 
-  /** A name may end with the dot of the root. A server that listens on localhost does so on 127.0.0.1. */
+  /** Normalizes a host: removes a trailing dot, expands IPv6, and maps 127.0.0.1 to localhost, which listens there. */
   public static String host(String written) {
     if (written.startsWith("[") && written.matches("\\[[0-9a-f:]+]")) {
       return "[" + groups(written.substring(1, written.length() - 1)) + "]";

@@ -1,36 +1,36 @@
 package io.rafty.vertx.options;
 
-/** The limits that no option changes, and on which several parts must agree. */
+/** Limits that cannot be configured, and on which several components must agree. */
 public final class FixedLimits {
 
-  /** The most characters of a server's id. */
+  /** The maximum length of a server's id. */
   public static final int MAX_ID_CHARS = 255;
 
-  /** The most characters of a server's address. */
+  /** The maximum length of a server's address. */
   public static final int MAX_ADDRESS_CHARS = 1024;
 
-  /** The most characters of an idempotency key, or of the name of a client's session. */
+  /** The maximum length of an idempotency key, or of a client's session name. */
   public static final int MAX_KEY_CHARS = 255;
 
-  /** The number of a command must be less than this above the lowest open number of its session. */
+  /** A command's number must exceed the lowest pending number of its session by less than this. */
   public static final int SESSION_WINDOW = 1 << 16;
 
   /** How many urgent requests a node admits beyond {@code maxPendingRequests}. Connections leave room for them. */
   public static final int URGENT_REQUESTS = 1024;
 
-  /** How many requests of operators, and as many for read indexes, a node admits however full it is. */
+  /** How many operator requests, and how many read index requests, a node admits even when it is overloaded. */
   public static final int RESERVED_REQUESTS = 256;
 
-  /** The bytes that the request of an operator may have, even if commands must be smaller. */
+  /** The maximum size of an operator's request, even if the limit for commands is lower. */
   public static final int OPERATION_BYTES = 32 << 10;
 
-  /** The {@code User-Agent} of the program {@code rafty}, whose questions a port answers beyond its limit. */
+  /** The {@code User-Agent} of the {@code rafty} tool, whose requests a port serves beyond its connection limit. */
   public static final String TOOL_AGENT = "rafty";
 
-  /** The field of {@code /status} that is true if the server has left all callers to another cluster. */
+  /** The field of {@code /status} that is true if the server has stopped serving in favour of another cluster. */
   public static final String RETIRED = "retired";
 
-  /** Begins the message for a result beyond its limit. Clients do not send such a command again. */
+  /** The prefix of the message for a result that exceeds its limit. Clients do not retry such a command. */
   public static final String RESULT_TOO_LARGE = "the command was applied, but its result is too large";
 
   private FixedLimits() {

@@ -1,19 +1,19 @@
 package io.rafty.vertx.options;
 
 /**
- * All that the library keeps in memory under load, as parts of the heap. No other class divides the heap, so that
- * {@code HeapShareTest} can add the parts up. What they leave is for the state machine, its sessions and the
- * garbage collector.
+ * The memory budgets of the library under load, as fractions of the heap. No other class divides the heap, so that
+ * {@code HeapShareTest} can add the budgets up. The remainder is for the state machine, its sessions and the garbage
+ * collector.
  */
 public enum HeapShare {
 
-  /** The bodies of clients' requests, from their announcement until their answer. */
+  /** The bodies of client requests, from the arrival of their headers until their response. */
   BODIES(16),
-  /** Messages of servers and operators that are arriving. They may also use what the bodies leave. */
+  /** Incoming messages from servers and operators. They may also use the unused part of {@link #BODIES}. */
   MESSAGES(16),
-  /** Answers that clients have not read yet. */
+  /** Responses that clients have not read yet. */
   ANSWERS(16),
-  /** The same for servers, which may also use what the clients leave. */
+  /** Responses that servers have not read yet. They may also use the unused part of {@link #ANSWERS}. */
   ANSWERS_TO_SERVERS(16),
   /** Open connections with their headers: the default of {@code maxConnections}. */
   CONNECTIONS(16),
@@ -21,7 +21,7 @@ public enum HeapShare {
   WAITING_CONNECTIONS(32),
   /** Open requests: {@code maxPendingBytes}. That option also limits the next two, so their shares must be the same. */
   REQUESTS(16),
-  /** Requests on their way to the node's thread. */
+  /** Requests that are queued for the node's thread. */
   INBOX(16),
   /** Entries that are not committed, or not on disk. */
   UNCOMMITTED(16),
@@ -35,12 +35,12 @@ public enum HeapShare {
   JOURNAL(16),
   /** The items of shared data: the default of {@code maxHeapShare}. */
   SHARED_DATA(4),
-  /** Calls on the maps of the cluster manager that wait for their turn. */
+  /** Queued calls on the maps of the cluster manager. */
   CLUSTER_CALLS(8),
-  /** Their answers, while the threads of their callers are busy. */
+  /** The responses to those calls, while the threads of their callers are busy. */
   CLUSTER_ANSWERS(8);
 
-  /** No share that must hold a single message, or a queue of calls, gains from being larger than this. */
+  /** A budget for a single message, or for a queue of calls, gains nothing from being larger than this. */
   public static final int AMPLE_BYTES = 64 << 20;
 
   private final int divisor;
@@ -49,7 +49,7 @@ public enum HeapShare {
     this.divisor = divisor;
   }
 
-  /** The largest size of this process's heap, in bytes. */
+  /** The maximum heap size of this process, in bytes. */
   public static long heap() {
     return Runtime.getRuntime().maxMemory();
   }
@@ -64,12 +64,12 @@ public enum HeapShare {
     return of(heap());
   }
 
-  /** The bytes of this share in a heap of so many. */
+  /** The bytes of this share in a heap of the given size. */
   public long of(long heap) {
     return heap / divisor;
   }
 
-  /** The limit that an option sets in such a heap: its default gives way to this share, any other value holds. */
+  /** The effective limit of an option: the default value is capped at this share, and any other value is used as is. */
   public long limit(long heap, long value, long byDefault) {
     return value == byDefault ? Math.min(value, of(heap)) : value;
   }

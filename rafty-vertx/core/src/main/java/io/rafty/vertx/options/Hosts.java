@@ -1,6 +1,6 @@
 package io.rafty.vertx.options;
 
-/** Host names and IP addresses as options have them. */
+/** Helpers for the host names and IP addresses in options. */
 public final class Hosts {
 
   private Hosts() {

@@ -2,7 +2,7 @@ package io.rafty.vertx.options;
 
 import java.util.Locale;
 
-/** Tells key stores from PEM files by the endings of their names, for options and for those who read the files. */
+/** Distinguishes key stores from PEM files by their file extension. */
 public final class KeyStores {
 
   private KeyStores() {

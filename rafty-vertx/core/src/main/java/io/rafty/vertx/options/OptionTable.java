@@ -17,21 +17,22 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The options of one class. That class lists them once, in a method with a row for each option:
+ * Reads, copies, writes and validates the options of one class. That class lists its options once, in a method with one
+ * row per option:
  *
  * <pre>{@code port = table.integer("port", from.port, 0, 65_535);}</pre>
  *
- * <p>A row returns the value in the given JSON, or else the value that was passed; so that method reads and copies. The
- * table remembers each row, so afterwards it can write and check. Rows are calls rather than pairs of getter and
- * setter, since the JVM would have to link a lambda for each of those at every start.
+ * <p>A row returns the value from the given JSON, or else the value that was passed, so the same method both reads and
+ * copies. The table remembers each row, so that it can later write and validate the options. Rows are calls rather than
+ * pairs of getter and setter, because the JVM would have to link a lambda for each of those at every start.
  *
- * <p>Every refusal is an {@link IllegalArgumentException} that names the option and what is allowed.
+ * <p>Invalid input causes an {@link IllegalArgumentException} that names the option and the allowed values.
  */
 public final class OptionTable {
 
   private final String prefix;
   private final boolean secret;
-  /** What no row has read yet. */
+  /** The JSON fields that no row has read yet. */
   private final JsonObject unread;
   private final SortedMap<String, OptionKind> kinds = new TreeMap<>();
   private final Map<String, Object> values = new LinkedHashMap<>();
@@ -51,7 +52,7 @@ public final class OptionTable {
     return new OptionTable(prefix, false, given);
   }
 
-  /** The same, but a value of the wrong type is not shown: someone may have written a secret in the wrong place. */
+  /** Like {@link #of}, but hides a value of the wrong type: someone may have written a secret in the wrong place. */
   public static OptionTable secret(String prefix, JsonObject given) {
     return new OptionTable(prefix, true, given);
   }
@@ -85,7 +86,7 @@ public final class OptionTable {
     return bounded(name, OptionKind.SHARE, value, 0, max).doubleValue();
   }
 
-  /** A number that its class checks by a rule of its own. */
+  /** A number without a range, which its options class validates itself. */
   public int integer(String name, int value) {
     return ((Number) row(name, OptionKind.INTEGER, value)).intValue();
   }
@@ -106,7 +107,7 @@ public final class OptionTable {
     return bounded(name, OptionKind.INT_BYTES, value, min, max).intValue();
   }
 
-  /** Options of another class, which may hold more than its JSON: so they are copied, and written only on demand. */
+  /** Nested options. They may hold more than their JSON form, so they are copied, and converted only on demand. */
   public <T> T nested(String name, T value, Function<JsonObject, T> read, UnaryOperator<T> copy,
                       Function<T, JsonObject> write) {
     T nested = given(name, OptionKind.OPTIONS).orElse(null) instanceof JsonObject json ? read.apply(json)
@@ -121,7 +122,7 @@ public final class OptionTable {
     return take(name, kind);
   }
 
-  /** Lets the row {@code name}, which must follow, be given by a deprecated name. That name is listed nowhere. */
+  /** Accepts a deprecated name for the row {@code name}, which must follow. The deprecated name is never listed. */
   public void renamed(String old, String name, OptionKind kind) {
     Optional<Object> before = take(old, kind);
     if (before.isPresent()) {
@@ -134,7 +135,7 @@ public final class OptionTable {
     }
   }
 
-  /** Ends the rows, and refuses JSON that none of them has read. */
+  /** Ends the rows, and rejects any JSON field that no row has read. */
   public OptionTable end() {
     if (!unread.isEmpty()) {
       throw new IllegalArgumentException("unknown option '" + prefix + unread.fieldNames().iterator().next()
@@ -143,7 +144,7 @@ public final class OptionTable {
     return this;
   }
 
-  /** Refuses the first number that is out of its range. Nested options are left to their own class. */
+  /** Rejects the first number that is out of range. Nested options are validated by their own class. */
   public void check() {
     for (Range range : ranges) {
       double value = range.value().doubleValue();
@@ -191,6 +192,6 @@ public final class OptionTable {
 
   private String shown(@Nullable Object value) {
     return secret ? "has a wrong value (hidden)" : value instanceof String ? "is '" + value + "'"
-      : "is " + value + (value instanceof BigDecimal number && number.scale() > 0 ? ", with a point" : "");
+      : "is " + value + (value instanceof BigDecimal number && number.scale() > 0 ? ", with a decimal point" : "");
   }
 }

@@ -2,17 +2,17 @@ package io.rafty.vertx.options;
 
 import java.util.regex.Pattern;
 
-/** What a shell would have removed or replaced, and a file of variables or a pod's description leaves as it is. */
+/** Detects shell syntax, such as variables and comments, that an env file or a pod spec has left unexpanded. */
 public final class ShellSyntaxCheck {
 
-  /** Neither the name of a nested class, such as {@code Shop$Orders}, nor percent escapes. */
+  /** Matches neither the name of a nested class, such as {@code Shop$Orders}, nor percent escapes. */
   private static final Pattern VARIABLE = Pattern.compile(
     "^\\$\\w|\\$[{(]\\w|(?<!\\p{Alnum})\\$[A-Za-z_]|\\$[A-Z_][A-Z_\\d]*\\b|%(?!\\p{XDigit}{2}%\\p{XDigit}{2})\\w+%");
 
   private ShellSyntaxCheck() {
   }
 
-  /** True if the text has a variable or a comment. A number such as {@code #2} is no comment. */
+  /** True if the text has a variable or a comment. A number such as {@code #2} is not a comment. */
   public static boolean isIn(String text) {
     return hasVariable(text) || text.matches("(?s).*\\s#(?!\\d).*");
   }

@@ -8,7 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** The version of Vert.x on the class path; empty if it cannot be told. */
+/** The version of Vert.x on the class path; empty if it cannot be determined. */
 public record VertxVersion(String text) {
 
   public static VertxVersion onClassPath() {
@@ -20,14 +20,14 @@ public record VertxVersion(String text) {
   }
 
   /**
-   * Throws an {@link IllegalStateException} on Vert.x 4, before a missing class can speak. It looks for a class, not at
-   * the version: that may be of another Vert.x, beside a relocated one.
+   * Throws an {@link IllegalStateException} on Vert.x 4, before a missing class causes an obscure error. It checks for
+   * a class, not for the version, which may belong to another Vert.x next to a relocated copy.
    */
   public static void requireFive() {
     withVersionCheck(() -> VerticleBase.class);
   }
 
-  /** Does work that needs a recent Vert.x. Throws an {@link IllegalStateException} if this one is too old for it. */
+  /** Runs work that needs a recent Vert.x. Throws an {@link IllegalStateException} if Vert.x is too old for it. */
   public static <T> T withVersionCheck(Supplier<T> work) {
     try {
       return work.get();
@@ -36,7 +36,7 @@ public record VertxVersion(String text) {
     }
   }
 
-  /** Names this version if a class or method is missing because of it. Older versions that work are not refused. */
+  /** Explains a missing class or method if this version is the cause. Older versions that work are not rejected. */
   public Optional<IllegalStateException> tooOld(Throwable failure) {
     if (failure instanceof LinkageError && text.matches("([0-4]|5\\.0)\\..*")) {
       return Optional.of(new IllegalStateException("Vert.x " + text + " is too old: rafty-vertx needs Vert.x"

@@ -69,7 +69,7 @@ class GroupsTest {
 
     String refusal = await(world.deploying(0, "Orders").map("deployed").otherwise(Throwable::getMessage));
 
-    assertTrue(refusal.contains("is that of 'orders'"), refusal);
+    assertTrue(refusal.contains("is the same folder as 'orders'"), refusal);
   }
 
   @Test

@@ -103,7 +103,7 @@ class WrittenOptionsTest {
       parsed.getJsonObject("object"), parsed.getJsonArray("list").getJsonObject(0),
       parsed.getJsonArray("array").getJsonObject(0))) {
       String message = assertThrows(IllegalArgumentException.class, () -> new RaftOptions(each)).getMessage();
-      assertTrue(message.startsWith("option 'sessionTimeout' is 600.000, with a point"), message);
+      assertTrue(message.startsWith("option 'sessionTimeout' is 600.000, with a decimal point"), message);
     }
   }
 

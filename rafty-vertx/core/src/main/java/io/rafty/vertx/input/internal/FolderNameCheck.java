@@ -9,7 +9,7 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** Names of folders. A name that differs from the intended one leads to an empty folder, and so to a new server. */
+/** Detects mistakes in folder names. A wrong name leads to an empty folder, and so to a new server without data. */
 public final class FolderNameCheck {
 
   private FolderNameCheck() {
@@ -46,28 +46,29 @@ public final class FolderNameCheck {
           + "', the name", name));
       } else if (isForAShell(name, path.getParent() == null)) {
         return Optional.of(option + " '" + written + "' has '" + name + "', which only a shell would replace: write the"
-          + " path in full, without quotes. To use that very name, create the folder first");
+          + " path in full, without quotes. To use that literal name, create the folder first");
       }
     }
     return Optional.empty();
   }
 
   /**
-   * Refuses a folder that exists under another case of its name, as on macOS and Windows: it belongs to another group.
-   * Blocks.
+   * Rejects a folder that exists under the same name in different case, as is possible on macOS and Windows: that
+   * folder belongs to another group. Blocks.
    */
   public static Path requireExactCase(String option, String written) throws IOException {
     Path folder = of(option, written);
     String name = String.valueOf(folder.getFileName());
     String real = Files.exists(folder) ? String.valueOf(folder.toRealPath().getFileName()) : name;
     if (!real.equals(name) && real.equalsIgnoreCase(name)) {
-      throw new IllegalArgumentException(option + " '" + written + "' is that of '" + real + "', since this file system"
-        + " ignores case: write the name as '" + real + "', or choose one that differs in more than case");
+      throw new IllegalArgumentException(option + " '" + written + "' is the same folder as '" + real + "', because"
+        + " this file system ignores case: write the name as '" + real + "', or choose a name that differs in more than"
+        + " case");
     }
     return folder;
   }
 
-  /** True if a name has what a shell would have removed or replaced; {@code first} is true where a path begins. */
+  /** True if a name has unexpanded shell syntax. {@code first} is true for the first element of a path. */
   public static boolean isForAShell(String name, boolean first) {
     return (first && name.matches("[~\"'].*")) || ShellSyntaxCheck.isIn(name);
   }

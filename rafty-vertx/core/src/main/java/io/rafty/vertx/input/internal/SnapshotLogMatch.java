@@ -8,21 +8,21 @@ import java.util.function.LongUnaryOperator;
 /** Decides whether the newest snapshot and the log belong together, for a starting server and for a verifier. */
 public final class SnapshotLogMatch {
 
-  /** The advice for every bad copy of the data. */
+  /** The advice for any damaged or mismatched data. */
   public static final String REJOIN = "start the server while the others have a leader: it repairs itself, or logs why"
-    + " it does not. If they cannot get one, restore a backup, or recover another surviving server";
+    + " it cannot. If the others cannot elect a leader, restore a backup, or recover another surviving server";
 
-  /** Why they do not: what was found, and what the operator should do. */
+  /** A mismatch: what was found, and what the operator should do. */
   public record Mismatch(String what, String remedy) {
   }
 
   private SnapshotLogMatch() {
   }
 
-  /** Both must be of one cluster. */
+  /** Checks that both belong to the same cluster. */
   public static Optional<Mismatch> otherCluster(Optional<SnapshotMeta> newest, HardState log) {
     return newest.map(meta -> meta.configuration().clusterId()).filter(cluster -> !cluster.equals(log.clusterId()))
-      .map(cluster -> new Mismatch("the newest snapshot is of cluster " + cluster + ", but the log "
+      .map(cluster -> new Mismatch("the newest snapshot belongs to cluster " + cluster + ", but the log "
         + (log.fresh() ? "is empty" : "belongs to cluster " + log.clusterId()),
         "restore the log that belongs to the snapshot"));
   }

@@ -1,2 +1,2 @@
-/** Finds mistakes in the names, folders and requests that people write; for all modules. Not for applications. */
+/** Detects mistakes in user-supplied names, folders and requests. Shared by all modules; not for applications. */
 package io.rafty.vertx.input.internal;
