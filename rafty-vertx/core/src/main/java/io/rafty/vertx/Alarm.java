@@ -4,11 +4,12 @@ import io.vertx.core.buffer.Buffer;
 import java.util.Objects;
 
 /**
- * When a state machine next needs the cluster time, and the command that brings it: see {@link
- * StateMachine#nextAlarm()}.
+ * A state machine's next deadline in cluster time, and the command that the leader submits at that deadline. See
+ * {@link StateMachine#nextAlarm()}.
  *
- * @param clusterMillis the command gets this cluster time, or a later one
- * @param command       does whatever is due at its time, and nothing if that has been done; its bytes must not change
+ * @param clusterMillis the deadline; the command is applied at this cluster time or later
+ * @param command       must do the work that is due at its cluster time, and nothing if that work is already done; its
+ *                      bytes must not change
  */
 public record Alarm(long clusterMillis, Buffer command) {
 

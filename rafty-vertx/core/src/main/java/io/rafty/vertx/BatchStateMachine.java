@@ -6,19 +6,19 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * A state machine that takes all waiting commands at once, so that they share one change of thread and one transaction.
- * The node never waits to fill a batch: a batch has what was committed while the previous one was being applied.
- * The first batches are small, and so are those of commands with large results.
+ * A state machine that applies all waiting commands in one call, so that they share one thread switch and one
+ * transaction. The node never waits to fill a batch: a batch contains the commands that were committed while the
+ * previous batch was being applied. The first batches are small, as are batches of commands with large results.
  */
 public interface BatchStateMachine extends StateMachine {
 
   /**
-   * Applies commands in their order, each seeing the changes of those before it. Called on the node's context; it must
-   * not block. Batches are divided differently on each server, so nothing may depend on where one ends.
+   * Applies the commands in order; each command sees the changes of the commands before it. Called on the node's
+   * context, and must not block. Batch boundaries differ from server to server, so no result may depend on them.
    *
-   * @return completes on any thread, when all commands are applied and have their outcome. A failure is a bug, as in
-   *     {@link StateMachine}. The node reports it for the whole batch, and after a restart passes these commands one
-   *     by one, to find the one that fails
+   * @return completes, on any thread, when all commands are applied and have an outcome. A failure is a bug, as in
+   *     {@link StateMachine}. The node reports the failure for the whole batch. After a restart, it passes these
+   *     commands one by one to find the command that fails
    */
   Future<Void> apply(CommandBatch batch);
 

@@ -6,16 +6,16 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Committed commands that a {@link BatchStateMachine} applies together, in the order of the log. Each needs an outcome:
- * a result or a refusal. Callers learn it only when the Future of the whole batch has succeeded. A batch may be used on
- * any thread, but on one at a time.
+ * Committed commands that a {@link BatchStateMachine} applies together, in log order. Each command needs an outcome: a
+ * result or a rejection. Callers receive the outcome only after the Future of the whole batch has succeeded. A batch
+ * may be used on any thread, but not concurrently.
  */
 public final class CommandBatch implements Iterable<CommandBatch.Command> {
 
   /** A command in a batch. */
   public interface Command {
 
-    /** The position of the command in the log; it grows, with gaps. */
+    /** The log index of the command. Indexes increase, but may have gaps. */
     long index();
 
     /** The cluster time: see {@link StateMachine#apply(long, long, Buffer)}. */
@@ -24,11 +24,11 @@ public final class CommandBatch implements Iterable<CommandBatch.Command> {
     /** The bytes that were passed to {@link RaftNode#request}. */
     Buffer bytes();
 
-    /** Sets the answer for the caller, where null means an empty one. */
+    /** Sets the result for the caller. Null means an empty result. */
     void succeed(@Nullable Buffer result);
 
     /**
-     * Refuses the command, which must have changed nothing.
+     * Rejects the command. A rejected command must not have changed the state.
      *
      * @throws IllegalStateException if this server needs a newer version to decode the command. The batch must fail
      *     with this exception, and store nothing
@@ -43,7 +43,7 @@ public final class CommandBatch implements Iterable<CommandBatch.Command> {
     /**
      * Applies the command, and returns its result.
      *
-     * @throws CommandFailedException to refuse the command, which must have changed nothing
+     * @throws CommandFailedException to reject the command, which must not have changed the state
      */
     @Nullable Buffer apply(Command command) throws Exception;
   }
@@ -67,7 +67,8 @@ public final class CommandBatch implements Iterable<CommandBatch.Command> {
   }
 
   /**
-   * Gives each command the outcome of {@code step}. Any exception but a refusal ends the batch, and is passed on.
+   * Runs {@code step} for each command, and records the outcome. A {@link CommandFailedException} rejects only that
+   * command. Any other exception aborts the batch, and is rethrown.
    */
   public void applyEach(Step step) throws Exception {
     for (Command command : commands) {

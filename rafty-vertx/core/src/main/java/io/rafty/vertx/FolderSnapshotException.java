@@ -4,7 +4,8 @@ import io.rafty.vertx.folders.FolderFailure;
 import io.vertx.core.Future;
 
 /**
- * A folder cannot be turned into chunks, or chunks into a folder. The message names the file, and says what to do.
+ * A folder cannot be converted to snapshot chunks, or restored from them. The message names the file, and says what to
+ * do.
  *
  * @see ChunkSource#ofFolder
  * @see ChunkSource#toFolder
@@ -17,7 +18,7 @@ public final class FolderSnapshotException extends RaftException {
     setStackTrace(failure.getStackTrace());
   }
 
-  /** The outcome of work on a folder, with the failure that the API promises. */
+  /** Maps the internal failure of a folder operation to this public exception. */
   static <T> Future<T> translated(Future<T> work) {
     return work.recover(why ->
       Future.failedFuture(why instanceof FolderFailure failure ? new FolderSnapshotException(failure) : why));

@@ -5,13 +5,13 @@ import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
 
-/** Finds the versions of a state machine in the reports of all members. */
+/** Reads the version of a state machine from the status reports of all members. */
 final class MachineVersions {
 
   private MachineVersions() {
   }
 
-  /** Takes the members from the leader, because a server that is behind may not know them all. */
+  /** Uses the leader's member list, because a lagging server may not know all members. */
   static Future<Integer> lowest(RaftNode node, String machine, int reached) {
     return node.state().leaderId().map(node::inspect)
       .orElseGet(() -> Future.failedFuture(new RejectedException(Reason.NO_LEADER,

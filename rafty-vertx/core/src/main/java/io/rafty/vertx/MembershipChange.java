@@ -35,8 +35,8 @@ public record MembershipChange(Map<String, String> add, List<String> remove, boo
    */
   public MembershipChange {
     if (add.size() + remove.size() > MOST) {
-      throw new IllegalArgumentException("the change names " + (add.size() + remove.size()) + " servers; allowed: "
-        + MOST + ". Make several changes");
+      throw new IllegalArgumentException("the change lists " + (add.size() + remove.size()) + " servers; allowed: "
+        + MOST + ". Split it into several changes");
     }
     add = Collections.unmodifiableSortedMap(new TreeMap<>(add));
     remove = remove.stream().sorted().distinct().toList();
@@ -81,7 +81,7 @@ public record MembershipChange(Map<String, String> add, List<String> remove, boo
    */
   public static MembershipChange fromBuffer(Buffer data) {
     if (data.length() == 0) {
-      throw new IllegalArgumentException("not a change of members: the body is empty");
+      throw new IllegalArgumentException("the membership change is invalid: the body is empty");
     }
     JsonObject json = WrittenJson.ofBody(data, NONE.adding("6", "host:8086").removing("1").toJson().encode());
     Map<String, String> add = new TreeMap<>();

@@ -3,14 +3,14 @@ package io.rafty.vertx;
 import io.vertx.core.json.JsonObject;
 
 /**
- * Something that holds for a node now, and that an operator should know. See {@link RaftNode#conditions()}.
+ * A current problem or state of a node that an operator should know about. See {@link RaftNode#conditions()}.
  *
- * <p>The kinds are an open set: a later release may add some, and never renames one. Monitoring, in the manual, lists
- * them. Programs compare the kind; the detail is for people, and its wording may change.
+ * <p>A later release may add kinds, but never renames a kind. The Monitoring page of the manual lists them. Programs
+ * should compare the kind. The detail is for people, and its wording may change.
  *
  * @param kind    a stable name, such as {@code disk-stalled} or {@code follower-lost}
- * @param subject the member, address or entries that it is about; empty if it is about the node as a whole
- * @param detail  what is the matter and, if anything, what to do
+ * @param subject the affected member, address or entries; empty if the condition concerns the whole node
+ * @param detail  a description of the problem, and the action to take, if any
  */
 public record NodeCondition(String kind, String subject, String detail) {
 

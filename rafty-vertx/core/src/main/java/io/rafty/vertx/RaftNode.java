@@ -161,7 +161,7 @@ public interface RaftNode extends ReplicatedMachine {
    *     CHANGE_IN_PROGRESS} while it takes that snapshot, or while another server is being repaired: call again
    */
   default Future<Void> repair(String memberId) {
-    return Future.failedFuture(new UnsupportedOperationException(getClass().getName() + " repairs no servers"));
+    return Future.failedFuture(new UnsupportedOperationException(getClass().getName() + " does not support repair"));
   }
 
   /**

@@ -1,6 +1,6 @@
 package io.rafty.vertx;
 
-/** @deprecated has no function: {@link RaftOptions} reads and writes its JSON itself */
+/** @deprecated does nothing: {@link RaftOptions} reads and writes its JSON itself */
 @Deprecated
 public class RaftOptionsConverter {
 

@@ -218,8 +218,8 @@ public final class RaftVerticle extends VerticleBase {
   @Override
   public Future<?> start() {
     if (node.isPresent()) {
-      return Future.failedFuture(new IllegalStateException("this verticle was deployed before, and its state machine"
-        + " has a state: create a new RaftVerticle with a new state machine"));
+      return Future.failedFuture(new IllegalStateException("this verticle was deployed before, and its state machine is"
+        + " no longer empty: create a new RaftVerticle with a new state machine"));
     }
     NodeHost server = group.orElseGet(() -> hostFor(options.orElseGet(() -> new RaftOptions(config()).validate())));
     host = Optional.of(server);

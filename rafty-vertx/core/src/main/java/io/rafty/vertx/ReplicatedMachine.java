@@ -112,7 +112,7 @@ public interface ReplicatedMachine {
    * @throws IllegalArgumentException if that number is negative
    */
   default <E> ReadStream<NumberedChange<E>> changes(long after, Codec<E> events) {
-    throw new UnsupportedOperationException(getClass().getName() + " streams no changes");
+    throw new UnsupportedOperationException(getClass().getName() + " does not support change streams");
   }
 
   /** The same state machine, with typed commands and results. */

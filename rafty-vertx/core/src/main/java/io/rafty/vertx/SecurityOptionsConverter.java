@@ -1,6 +1,6 @@
 package io.rafty.vertx;
 
-/** @deprecated has no function: {@link SecurityOptions} reads and writes its JSON itself */
+/** @deprecated does nothing: {@link SecurityOptions} reads and writes its JSON itself */
 @Deprecated
 public class SecurityOptionsConverter {
 

@@ -19,7 +19,7 @@ final class SecurityRules {
     for (String name : List.of(KEY_CERT, TRUST)) {
       if (json.containsKey(name)) {
         throw new IllegalArgumentException("option 'security." + name + "' cannot be set in JSON: set it in"
-          + " the program, or name the files in keyPath, certPath and trustPath");
+          + " the program, or give the file paths in keyPath, certPath and trustPath");
       }
     }
   }
@@ -53,8 +53,8 @@ final class SecurityRules {
     SslJson.check(options);
   }
 
-  static final String UNGUARDED = "only if the routes of servers are protected too, since a client could pose as a"
-    + " server: set secretPath, keyPath and requireCertificates, or clientPort";
+  static final String UNGUARDED = "only if the server-to-server routes are protected too, since a client could pose as"
+    + " a server: set secretPath, keyPath and requireCertificates, or clientPort";
 
   static IllegalArgumentException unguarded(RaftOptions options) {
     return new IllegalArgumentException("the handler that authenticates the clients of server '" + options.getNodeId()

@@ -1,6 +1,6 @@
 package io.rafty.vertx;
 
-/** @deprecated has no function: {@link SnapshotOptions} reads and writes its JSON itself */
+/** @deprecated does nothing: {@link SnapshotOptions} reads and writes its JSON itself */
 @Deprecated
 public class SnapshotOptionsConverter {
 

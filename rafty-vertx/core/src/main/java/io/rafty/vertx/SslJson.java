@@ -40,7 +40,7 @@ final class SslJson {
     try {
       return new SSLOptions(read);
     } catch (IllegalArgumentException e) {
-      throw new IllegalArgumentException("option 'security.ssl' is not what Vert.x reads: " + e.getMessage(), e);
+      throw new IllegalArgumentException("option 'security.ssl' cannot be parsed by Vert.x: " + e.getMessage(), e);
     }
   }
 

@@ -146,7 +146,7 @@ public interface StateMachine {
    */
   default Future<Buffer> query(Buffer query) {
     return Future.failedFuture(new UnsupportedOperationException(getClass().getName()
-      + " answers no queries: implement StateMachine.query, or read with a command"));
+      + " does not support queries: implement StateMachine.query, or read with a command"));
   }
 
   /**

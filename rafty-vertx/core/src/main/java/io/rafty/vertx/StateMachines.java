@@ -42,7 +42,7 @@ public final class StateMachines {
    */
   public StateMachines with(String name, StateMachine machine) {
     if (byName.containsKey(name)) {
-      throw new IllegalArgumentException("there is a state machine with the name '" + name + "' already");
+      throw new IllegalArgumentException("a state machine named '" + name + "' already exists");
     }
     SortedMap<String, StateMachine> more = new TreeMap<>(byName);
     more.put(checkName(name), Objects.requireNonNull(machine, "machine"));
@@ -57,7 +57,7 @@ public final class StateMachines {
    */
   public static String checkName(String name) {
     if (!NAME.matcher(name).matches()) {
-      throw new IllegalArgumentException("'" + name + "' is not a valid name of a state machine; allowed: 1 to 64 ASCII"
+      throw new IllegalArgumentException("'" + name + "' is not a valid state machine name; allowed: 1 to 64 ASCII"
         + " letters, digits and . _ -, beginning with a letter or digit");
     }
     return name;

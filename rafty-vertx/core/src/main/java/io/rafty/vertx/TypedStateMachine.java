@@ -52,7 +52,7 @@ public final class TypedStateMachine<C, R> implements StateMachine {
   @Override
   public Future<Buffer> query(Buffer query) {
     if (this.query.isEmpty()) {
-      return Future.failedFuture(new UnsupportedOperationException("this state machine answers no queries: pass a"
+      return Future.failedFuture(new UnsupportedOperationException("this state machine does not support queries: pass a"
         + " query function to TypedStateMachine.create"));
     }
     return Future.succeededFuture(results.encode(this.query.get().apply(commands.decode(query))));

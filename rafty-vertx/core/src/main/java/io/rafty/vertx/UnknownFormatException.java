@@ -17,9 +17,10 @@ public final class UnknownFormatException extends LogUnavailableException {
    * @param known the newest format that this version knows
    */
   public UnknownFormatException(String file, int found, int known) {
-    super(file + " has format " + found + ", but this version of rafty-vertx knows only formats up to " + known
-      + ": use the version that wrote it. Only if 'rafty status' shows that the other servers have a leader, you can"
-      + " instead move this server's data folder aside, and start it with them as its peers: it joins again");
+    super(file + " has format " + found + ", but this version of rafty-vertx supports only formats up to " + known
+      + ": use the version that wrote it. Alternatively, check with 'rafty status' that the other servers have a"
+      + " leader. Only then move this server's data folder aside, and start this server with the others as its peers,"
+      + " so that it rejoins");
     this.found = found;
     this.known = known;
   }

@@ -66,7 +66,7 @@ class SecurityOptionsTest {
     }
     String bytes = assertThrows(IllegalArgumentException.class, () -> new SecurityOptions(
       new JsonObject().put("ssl", new JsonObject().put("crlValues", new JsonArray().add("?"))))).getMessage();
-    assertTrue(bytes.startsWith("option 'security.ssl' is not what Vert.x reads: "), bytes);
+    assertTrue(bytes.startsWith("option 'security.ssl' cannot be parsed by Vert.x: "), bytes);
   }
 
   @Test
