@@ -15,24 +15,24 @@ import java.util.stream.Stream;
 /**
  * A group that is deployed on this server.
  *
- * @param options  the group's own, with the addresses of servers as peers
+ * @param options  the options of the group; its peers are addresses of servers
  * @param undeploy undeploys its verticle
  */
 public record DeployedGroup(String name, RaftOptions options, LocalNode node, Supplier<Future<?>> undeploy) {
 
-  /** Empty until the node has the first entry. */
+  /** The id of the group's cluster; empty until the node has its first log entry. */
   String clusterId() {
     return node.state().configuration().clusterId();
   }
 
-  /** The address of a member's server; empty if it is unknown, or that of a server without groups. */
+  /** The address of the server that hosts a member; empty if it is unknown, or if that server has no groups. */
   static Optional<String> serverOf(String group, Member member) {
     String path = GroupName.path(group);
     return Optional.of(member.address()).filter(address -> address.endsWith(path))
       .map(address -> address.substring(0, address.length() - path.length()));
   }
 
-  /** The servers of the other members, or of those that may become members. */
+  /** The servers that host the other members, or the configured peers if the group has no members yet. */
   Stream<String> otherServers() {
     NodeState state = node.state();
     return state.configuration().members().isEmpty() ? options.getPeers().stream()
@@ -40,15 +40,15 @@ public record DeployedGroup(String name, RaftOptions options, LocalNode node, Su
         .flatMap(member -> serverOf(name, member).stream());
   }
 
-  /** The member on that server, if it may lead instead of this one for the sake of balance. */
-  Optional<String> equalOn(String server) {
+  /** The id of the member on that server, if the balancer may transfer leadership to it. */
+  Optional<String> transferTargetOn(String server) {
     return node.state().configuration().members().stream()
       .filter(member -> options.isBalanceLeaders() && member.role() == MemberRole.VOTER && !member.readReplica()
         && member.priority() == options.getPriority() && serverOf(name, member).equals(Optional.of(server)))
       .map(Member::id).findFirst();
   }
 
-  /** A verticle that is still starting cannot be undeployed, but fails when its node stops. */
+  /** Stops the node before undeploying: a starting verticle cannot be undeployed, but fails once its node stops. */
   Future<?> end() {
     return node.abandon().transform(stopped -> Guard.call(() -> undeploy.get().mapEmpty()).otherwiseEmpty());
   }

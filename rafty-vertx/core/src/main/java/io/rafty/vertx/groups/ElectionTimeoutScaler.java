@@ -4,20 +4,20 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * By which factor the groups of an overloaded server stretch their election timeouts. Once answers take longer than
- * these, every election fails and causes more questions, so the overload would never end.
+ * Computes the factor by which an overloaded server multiplies the election timeouts of its groups. Once responses take
+ * longer than the timeouts, every election fails and causes more requests, so the overload would never end.
  *
- * <p>Only answers count, and only the time by which they are later than usual: silence may be death, and a far server
- * is no congestion. Of several servers the quickest counts, so that one slow server slows no other down.
+ * <p>Only the delay of a response beyond the usual round trip counts: a silent server may be dead, and a distant server
+ * is not congested. The smallest delay of all servers is used, so that one slow server does not slow down the others.
  */
 final class ElectionTimeoutScaler {
 
   static final int MAX_FACTOR = 16;
 
-  /** So few groups are not the cause of an overload. */
+  /** With fewer groups than this, elections are not the cause of an overload. */
   static final int MIN_GROUPS = 16;
 
-  /** The factor is halved after so many rounds in which less would have done. */
+  /** The factor is halved after this many consecutive rounds in which a smaller factor was sufficient. */
   static final int CALM_ROUNDS_TO_HALVE = 4;
 
   /** An election takes about so many round trips. */
@@ -37,12 +37,12 @@ final class ElectionTimeoutScaler {
     delays.put(server, millis - usual.merge(server, Math.min(millis, minElectionTimeout / 2), Math::min));
   }
 
-  /** The last delay of that server says nothing any more. */
+  /** Discards the last delay of a server that has stopped responding. */
   void silent(String server) {
     delays.remove(server);
   }
 
-  /** Called once a round. Returns the factor from now on. */
+  /** Called once per polling round. Returns the new factor. */
   int round(int groups) {
     long delay = groups < MIN_GROUPS ? 0 : delays.values().stream().min(Long::compare).orElse(0L);
     int needed = 1;

@@ -34,28 +34,31 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * What a server decides for all its groups: when they start, which of them exist, and which it should not lead. Once in
- * an election timeout, it asks each other server one question, however many groups there are.
+ * Makes the decisions that concern all groups of a server: when they start, which groups exist, and which leaderships
+ * to transfer. Once per election timeout, it sends one request to each other server, regardless of the number of
+ * groups.
  *
  * <p><b>Threading.</b> Create it on the context of the server, where it runs. Its methods may be called from any
  * thread, and their Futures complete on that context.
  */
 public final class GroupCoordinator {
 
-  /** The part that the application has in a deletion. Called on the context of the server. */
+  /** The application's callbacks for the deletion of a group. Called on the context of the server. */
   public interface DeletionHandler {
 
-    /** The group is stopped. Its folder stays, and its name is held, until the Future succeeds. */
+    /** The group is stopped. Its folder is kept, and its name stays reserved, until the Future succeeds. */
     Future<Void> deleting(DeletedGroup group);
 
-    /** The folder has gone, and the name is free. */
+    /** The folder has been removed, and the name can be used again. */
     void deleted(DeletedGroup group);
   }
 
-  /** Leaders are balanced only while fewer than one in so many groups lack one. */
+  /** Balancing pauses while more than one in this many groups has no leader. */
   private static final int GROUPS_PER_LEADERLESS = 10;
 
-  /** A server that runs has so many rounds to deploy a new group too, before a majority founds it alone. */
+  /**
+   * How many rounds a running server gets to deploy a new group, before a majority bootstraps it without that server.
+   */
   private static final int BOOTSTRAP_WAIT_ROUNDS = 20;
 
   private final Context context;
@@ -65,7 +68,7 @@ public final class GroupCoordinator {
   private final long process;
   private final Map<String, DeployedGroup> deployedGroups = new HashMap<>();
 
-  /** For how many rounds each group has been without a cluster. */
+  /** For each group that has no cluster yet, the number of rounds it has waited. */
   private final Map<String, Integer> waiting = new HashMap<>();
   private final ServerConditions conditions;
   private final GroupLifecycle lifecycle;
@@ -76,7 +79,7 @@ public final class GroupCoordinator {
   private final ElectionTimeoutScaler timeoutScaler;
   private final Future<?> opened;
 
-  /** Completes when another server has told which groups were deleted meanwhile, or none is likely to. */
+  /** Completes when another server has reported which groups were deleted meanwhile, or no response is likely. */
   private final Promise<Void> informed = Promise.promise();
   private final Promise<Void> sharedGroupHasLeader = Promise.promise();
 
@@ -88,7 +91,7 @@ public final class GroupCoordinator {
   private volatile boolean closed;
 
   /**
-   * Opens the register in the data folder, and begins to ask.
+   * Opens the registry in the data folder, and starts polling the other servers.
    *
    * @param others connects to {@link GroupName#SERVER} on other servers
    */
@@ -101,7 +104,7 @@ public final class GroupCoordinator {
     this.process = env.random().nextLong(1, 1L << 53);
     this.conditions = new ServerConditions(env, options.getNodeId(), deployedGroups);
     this.lifecycle = new GroupLifecycle(env, options, disks, journal, deployedGroups, deletionHandler, conditions);
-    this.neighbours = new NeighbourPoller(env, options, others, new Answers());
+    this.neighbours = new NeighbourPoller(env, options, others, new PollListener());
     this.deletions = new GroupDeletions(options, lifecycle, neighbours);
     this.balancer = new LeaderBalancer(options.getMaxElectionTimeout());
     this.startQueue = new GroupStartQueue(vertx, () -> timeoutFactor * options.getMaxElectionTimeout());
@@ -113,7 +116,7 @@ public final class GroupCoordinator {
     });
   }
 
-  /** A server may leave itself out of its peers. */
+  /** A hash of the peers. It includes the own address, since a server may omit itself from its peers. */
   private static String digest(RaftOptions options) {
     String all = options.getPeers().isEmpty() ? ""
       : Stream.concat(options.getPeers().stream(), Stream.of(options.getAddress())).map(Addresses::normal).distinct()
@@ -131,7 +134,7 @@ public final class GroupCoordinator {
     return sharedGroupHasLeader.future();
   }
 
-  /** The ids of the clusters that hold the name of a group. */
+  /** The ids of the clusters that exist under a group name and are not deleted. */
   public List<String> registeredClusters(String name) {
     return lifecycle.registry().living(name);
   }
@@ -161,7 +164,7 @@ public final class GroupCoordinator {
     }
     Set<String> all = new HashSet<>(options.getPeers());
     for (DeployedGroup group : List.copyOf(deployedGroups.values())) {
-      lifecycle.see(group);
+      lifecycle.observe(group);
       group.otherServers().forEach(all::add);
       vouch(group);
     }
@@ -170,7 +173,7 @@ public final class GroupCoordinator {
     return neighbours.ask(servers);
   }
 
-  /** By which factor the timeouts of groups are stretched, because the server is overloaded. */
+  /** The factor by which the timeouts of the groups are currently multiplied because of overload. */
   public int timeoutFactor() {
     return timeoutFactor;
   }
@@ -193,7 +196,7 @@ public final class GroupCoordinator {
     groups = deployedGroups.size();
   }
 
-  private boolean balances() {
+  private boolean canBalance() {
     return options.isBalanceLeaders() && !closed && !startQueue.isBusy() && timeoutFactor <= 2
       && leaderless <= Math.max(1, groups / GROUPS_PER_LEADERLESS);
   }
@@ -204,34 +207,37 @@ public final class GroupCoordinator {
     } else {
       boolean due = waiting.merge(group.name(), 1, Integer::sum) > BOOTSTRAP_WAIT_ROUNDS * timeoutFactor
         || group.options().getPeers().stream().anyMatch(neighbours::isAway);
-      group.node().vouch(due && lifecycle.works() ? lifecycle.registry().vouchesAmong(group.name(), peers) : List.of());
+      group.node().vouch(due && lifecycle.isUsable() ? lifecycle.registry().vouchesAmong(group.name(), peers)
+        : List.of());
     }
   }
 
-  /** Answers another server. */
+  /** Handles a registry request from another server. */
   public Future<Buffer> respond(Buffer bytes) {
-    Request question = Request.of(bytes);
-    return call(() -> (question.order().isEmpty() ? Future.succeededFuture() : lifecycle.obey(question.order()))
-      .compose(done -> lifecycle.works() ? Future.succeededFuture(respond(question).toBuffer()) : Future.failedFuture(
-        new RejectedException(Reason.STOPPED, "server '" + options.getNodeId() + "' cannot use its register"))));
+    Request request = Request.of(bytes);
+    return call(() -> (request.order().isEmpty() ? Future.succeededFuture()
+      : lifecycle.applyRemoteDeletions(request.order()))
+      .compose(done -> lifecycle.isUsable() ? Future.succeededFuture(respond(request).toBuffer()) : Future.failedFuture(
+        new RejectedException(Reason.STOPPED, "server '" + options.getNodeId() + "' cannot use its group registry"))));
   }
 
-  private Response respond(Request question) {
+  private Response respond(Request request) {
     GroupRegistry registry = lifecycle.registry();
-    int from = question.process() == process ? Math.min(question.from(), registry.size()) : 0;
+    int from = request.process() == process ? Math.min(request.from(), registry.size()) : 0;
     if (from == 0) {
-      // a server that has lost its disk must hear even of a group that was founded a moment ago
-      List.copyOf(deployedGroups.values()).forEach(lifecycle::see);
+      // a server that has lost its disk must also learn of a group that was bootstrapped a moment ago
+      List.copyOf(deployedGroups.values()).forEach(lifecycle::observe);
     }
-    Optional.ofNullable(deployedGroups.get(question.about())).ifPresent(lifecycle::see);
+    Optional.ofNullable(deployedGroups.get(request.about())).ifPresent(lifecycle::observe);
     count();
     List<RegistryEntry> entries = registry.from(from, RegistryMessages.MAX_ENTRIES_PER_MESSAGE);
-    return new Response(options.getNodeId(), options.isReadReplica(), peers, balances() ? leads : -1, process,
+    return new Response(options.getNodeId(), options.isReadReplica(), peers, canBalance() ? leads : -1, process,
       from + entries.size(), from + entries.size() < registry.size(), entries);
   }
 
   /**
-   * Completes when a group may start: in its turn, and after a deleted one of that name has gone. Fails if that cannot.
+   * Completes when a group may start: it has reached the head of the start queue, and any deleted group of the same
+   * name has been removed. Fails if that removal fails.
    *
    * @param deployed completes with the group once it has a node, or fails
    */
@@ -239,14 +245,14 @@ public final class GroupCoordinator {
     Promise<Void> started = Promise.promise();
     Promise<Void> admitted = Promise.promise();
     call(() -> informed.future().compose(told -> startQueue.turn(started.future()))
-      .compose(turn -> lifecycle.inTurn(name, () -> lifecycle.clear(name, false).compose(free -> {
+      .compose(turn -> lifecycle.runExclusively(name, () -> lifecycle.clear(name, false).compose(free -> {
         if (closed) {
           return Future.failedFuture(lifecycle.stopping());
         }
         admitted.complete();
         return Future.<Void>future(done -> deployed.onComplete(end -> context.runOnContext(hop -> {
           if (end.succeeded()) {
-            sit(end.result(), started);
+            register(end.result(), started);
           }
           done.handle(end.mapEmpty());
         })));
@@ -257,7 +263,7 @@ public final class GroupCoordinator {
     return admitted.future();
   }
 
-  private void sit(DeployedGroup group, Promise<Void> started) {
+  private void register(DeployedGroup group, Promise<Void> started) {
     deployedGroups.put(group.name(), group);
     conditions.reportTo(group);
     groups = deployedGroups.size();
@@ -268,34 +274,34 @@ public final class GroupCoordinator {
     group.node().whenStarted().onComplete(end -> context.runOnContext(hop -> started.tryComplete()));
   }
 
-  /** A group is undeployed. */
+  /** Called when a group is undeployed. */
   public void leave(DeployedGroup group) {
     context.runOnContext(hop -> {
       if (deployedGroups.remove(group.name(), group)) {
-        lifecycle.seeLast(group);
+        lifecycle.observeLast(group);
         balancer.forgetGroup(group.name());
         waiting.remove(group.name());
       }
     });
   }
 
-  /** As {@link io.rafty.vertx.RaftGroups#delete}, of all clusters of the name or of one. */
+  /** Implements {@link io.rafty.vertx.RaftGroups#delete}: deletes the given cluster, or all clusters of that name. */
   public Future<Void> delete(String name, Optional<String> clusterId) {
     return call(() -> deletions.delete(name, clusterId, servers,
       Optional.ofNullable(deployedGroups.get(name)).map(DeployedGroup::options).orElse(options).getPeers()));
   }
 
-  /** The groups that exist as far as this server knows, deployed here or not. It waits for no disk. */
+  /** The names of all groups that this server knows of, whether deployed here or not. Does not wait for the disk. */
   public Future<List<String>> names() {
     return Future.future(names -> context.runOnContext(hop -> names.complete(lifecycle.registry().names())));
   }
 
-  /** This server, and those that tell it of their groups. */
+  /** The addresses of this server and of the servers whose registries it polls. */
   public List<String> servers() {
     return Stream.concat(Stream.of(options.getAddress()), servers.stream().sorted()).toList();
   }
 
-  /** From now on, no group starts, and none is taken from other servers. */
+  /** From now on, no group starts, and this server takes over no leadership from other servers. */
   public void stopping() {
     closed = true;
   }
@@ -303,38 +309,38 @@ public final class GroupCoordinator {
   /** Call after the groups have stopped. Never fails. */
   public Future<Void> close() {
     return Future.future(done -> context.runOnContext(hop -> opened.compose(open -> {
-      List.copyOf(deployedGroups.values()).forEach(lifecycle::see);
+      List.copyOf(deployedGroups.values()).forEach(lifecycle::observe);
       return lifecycle.close();
     }).onComplete(end -> done.complete())));
   }
 
-  private final class Answers implements NeighbourPoller.Listener {
+  private final class PollListener implements NeighbourPoller.Listener {
 
     @Override
-    public void answered(String server, Response answer, long millis, boolean inContact) {
-      if (closed || answer.process() == process) {
+    public void answered(String server, Response response, long millis, boolean inContact) {
+      if (closed || response.process() == process) {
         return;
       }
       timeoutScaler.answered(server, millis);
-      lifecycle.learn(answer.entries(), inContact);
-      if (!answer.more() && answer.peers().equals(peers)) {
-        // others found groups without counting a read replica, so what it has heard is void once it votes
+      lifecycle.learn(response.entries(), inContact);
+      if (!response.more() && response.peers().equals(peers)) {
+        // others bootstrap groups without counting a read replica, so this entry must not count once it is a voter
         lifecycle.registry()
-          .add(new RegistryEntry(answer.readReplica() ? Kind.HEARD_REPLICA : Kind.HEARD, server, answer.id(),
+          .add(new RegistryEntry(response.readReplica() ? Kind.HEARD_REPLICA : Kind.HEARD, server, response.id(),
           options.isReadReplica() ? "" : peers));
       }
-      // a late count may be out of date
-      if (millis <= options.getMinElectionTimeout() && answer.leads() >= 0) {
+      // the number of leaderships in a late response may be out of date
+      if (millis <= options.getMinElectionTimeout() && response.leads() >= 0) {
         count();
-        List<String> spare = !balances() ? List.of() : balancer.spare(env.now(), server, answer.leads(),
+        List<String> spare = !canBalance() ? List.of() : balancer.spare(env.now(), server, response.leads(),
           servers.size() + 1, name -> successor(name, server).isPresent());
         spare.stream().map(deployedGroups::get).filter(Objects::nonNull)
-          .forEach(group -> group.equalOn(server).ifPresent(group.node()::lessBusy));
+          .forEach(group -> group.transferTargetOn(server).ifPresent(group.node()::lessBusy));
       }
     }
 
     private Optional<String> successor(String name, String server) {
-      return Optional.ofNullable(deployedGroups.get(name)).flatMap(group -> group.equalOn(server));
+      return Optional.ofNullable(deployedGroups.get(name)).flatMap(group -> group.transferTargetOn(server));
     }
 
     @Override

@@ -19,16 +19,16 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * What a call of {@code delete} means, and when it has succeeded. The other servers are asked first, since they may
- * know clusters of that name which this one does not, and are then given the order. Runs on the context of the server.
+ * Implements {@code RaftGroups.delete}, and decides when a deletion is confirmed. It first queries the other servers,
+ * which may know more clusters of that name, and then sends them the deletion. Runs on the context of the server.
  */
 final class GroupDeletions {
 
   /**
-   * One call.
+   * One call of {@code delete}.
    *
    * @param servers the other servers that this one knows
-   * @param copy    as {@link GroupLifecycle#copyOf}, when the call began
+   * @param copy    the result of {@link GroupLifecycle#copyOf} when the call began
    */
   private record Call(String name, Set<String> servers, Optional<String> copy) {
 
@@ -42,7 +42,7 @@ final class GroupDeletions {
   private final GroupRegistry registry;
   private final NeighbourPoller neighbours;
 
-  /** The cluster of each name whose deletion has had an unknown outcome, so that its caller may try again. */
+  /** By group name, the cluster whose deletion ended with an unknown outcome, so that the caller can retry it. */
   private final Map<String, String> unconfirmed = new HashMap<>();
 
   GroupDeletions(RaftOptions options, GroupLifecycle lifecycle, NeighbourPoller neighbours) {
@@ -53,13 +53,13 @@ final class GroupDeletions {
   }
 
   /**
-   * Deletes one cluster, or all that hold the name.
+   * Deletes the given cluster, or all clusters of that name.
    *
-   * @param peers the servers on which the group would be founded
+   * @param peers the servers on which the group would be bootstrapped
    */
   Future<Void> delete(String name, Optional<String> clusterId, Set<String> servers, List<String> peers) {
-    if (!lifecycle.works()) {
-      return refused(Reason.STOPPED, "cannot use its register of groups: restart it with a working data folder, or"
+    if (!lifecycle.isUsable()) {
+      return rejected(Reason.STOPPED, "cannot use its group registry: restart it with a working data folder, or"
         + " delete the group on another server");
     }
     return lifecycle.copyOf(name).map(copy -> new Call(name, servers, copy)).compose(call -> {
@@ -68,10 +68,10 @@ final class GroupDeletions {
       }
       String earlier = unconfirmed.get(name);
       if (earlier != null && call.copy.filter(id -> !id.equals(earlier)).isPresent()) {
-        return refused(Reason.INVALID_CHANGE, "has a new group '" + name + "', while the deletion of the one before is"
-          + " not confirmed: call " + again(name, earlier) + " first");
+        return rejected(Reason.INVALID_CHANGE, "has a new group '" + name + "', but the deletion of the previous group"
+          + " of that name is not confirmed: call " + retryCall(name, earlier) + " first");
       }
-      return call.own().isPresent() ? own(call, call.own().get()) : withoutCluster(call, founders(call, peers));
+      return call.own().isPresent() ? own(call, call.own().get()) : withoutCluster(call, initialVoters(call, peers));
     });
   }
 
@@ -79,7 +79,7 @@ final class GroupDeletions {
     return votersOf(call, id).compose(voters -> inquire(call, voters).compose(informed ->
       registry.knows(call.name, id) || call.own().equals(Optional.of(id))
         ? order(call, id, registry.deletingOnly(call.name, id), voters, true)
-        : refused(Reason.NO_SUCH_GROUP, "knows no cluster '" + id + "' of group '" + call.name + "': check the id")));
+        : rejected(Reason.NO_SUCH_GROUP, "knows no cluster '" + id + "' of group '" + call.name + "': check the id")));
   }
 
   private Future<Void> own(Call call, String id) {
@@ -87,29 +87,32 @@ final class GroupDeletions {
       if (!registry.isDeleted(call.name, id)) {
         return order(call, id, registry.deleting(call.name, id), voters, informed);
       }
-      // another call was faster, and what lives now is a later group
+      // a concurrent call has deleted this cluster, so any live cluster is a newer group of the same name
       return registry.living(call.name).isEmpty()
-        ? order(call, id, registry.deletingOnly(call.name, id), voters, informed) : elsewhere(call.name);
+        ? order(call, id, registry.deletingOnly(call.name, id), voters, informed) : noLocalCopy(call.name);
     }));
   }
 
-  /** This server has no copy, or one that has joined no cluster. That says nothing about the others. */
-  private Future<Void> withoutCluster(Call call, VoterSets founders) {
-    return inquire(call, founders).compose(informed -> {
+  /**
+   * This server has no copy of the group, or its copy has joined no cluster. Other servers may still have the group.
+   */
+  private Future<Void> withoutCluster(Call call, VoterSets initialVoters) {
+    return inquire(call, initialVoters).compose(informed -> {
       Optional<String> last = registry.lastDeleted(call.name);
       if (!registry.living(call.name).isEmpty()) {
-        return elsewhere(call.name);
+        return noLocalCopy(call.name);
       } else if (!informed && (last.isEmpty() || call.copy.isPresent())) {
-        return refused(Reason.NOT_CONFIRMED, "cannot tell whether others have group '" + call.name + "', since too few"
-          + " of " + founders.others() + " answer: start or upgrade them, or delete it on a server that has it");
+        return rejected(Reason.NOT_CONFIRMED, "cannot tell whether other servers have group '" + call.name + "', since"
+          + " too few of " + initialVoters.others() + " respond: start or upgrade them, or delete the group on a server"
+          + " that has it");
       }
       Future<?> removed = call.copy.isPresent() ? lifecycle.removeUnjoined(call.name) : Future.succeededFuture();
       return removed.compose(gone -> last.map(id -> order(call, id, registry.deletingOnly(call.name, id),
-        registry.voters(call.name, id).orElse(founders), informed)).orElseGet(Future::succeededFuture));
+        registry.voters(call.name, id).orElse(initialVoters), informed)).orElseGet(Future::succeededFuture));
     });
   }
 
-  private VoterSets founders(Call call, List<String> peers) {
+  private VoterSets initialVoters(Call call, List<String> peers) {
     List<String> all = new ArrayList<>((peers.isEmpty() ? call.servers.stream() : peers.stream())
       .filter(server -> !Addresses.same(server, options.getAddress()) && !registry.isReadReplica(server)).toList());
     if (!options.isReadReplica() || all.isEmpty()) {
@@ -122,20 +125,20 @@ final class GroupDeletions {
     return lifecycle.votersOf(call.name, id).map(known -> known.orElseGet(() -> VoterSets.everyOneOf(call.servers)));
   }
 
-  /** Learns what the others know of the name. Completes with true as soon as enough have told that. */
+  /** Fetches the other servers' entries for the name. Completes with true as soon as a quorum has responded. */
   private Future<Boolean> inquire(Call call, VoterSets voters) {
     Promise<Boolean> informed = Promise.promise();
-    Set<String> told = new HashSet<>();
+    Set<String> responded = new HashSet<>();
     askAll(call, voters, server -> neighbours.inquire(server, call.name).onSuccess(answer -> {
-      told.add(server);
-      if (voters.areMetBy(told::contains)) {
+      responded.add(server);
+      if (voters.areMetBy(responded::contains)) {
         informed.tryComplete(true);
       }
     })).onComplete(all -> informed.tryComplete(voters.areMetBy(all.result()::contains)));
     return informed.future();
   }
 
-  /** Completes with the servers that have answered, once the others are overdue. */
+  /** Completes with the servers that have responded, once all others have failed or timed out. */
   private static Future<Set<String>> askAll(Call call, VoterSets voters, Function<String, Future<?>> ask) {
     Set<String> answered = new HashSet<>();
     return Future.join(Stream.concat(call.servers.stream(), voters.others().stream()).distinct()
@@ -144,12 +147,13 @@ final class GroupDeletions {
   }
 
   /**
-   * All servers are told at once, before they can hear of it as if they had been away.
+   * Sends the deletion to all servers at once. If they learned of it by polling, they might treat it as a deletion that
+   * they had missed, and quarantine their folders.
    *
-   * @param informed false if the name may have clusters that the order lacks
+   * @param informed false if there may be clusters of that name which {@code order} does not include
    */
   private Future<Void> order(Call call, String id, List<RegistryEntry> order, VoterSets voters, boolean informed) {
-    Future<?> here = lifecycle.learnOrder(order);
+    Future<?> here = lifecycle.applyDeletions(order);
     return askAll(call, voters, server -> neighbours.order(server, order)).compose(confirmed -> here.transform(done -> {
       if (done.succeeded() && informed && voters.areMetBy(confirmed::contains)) {
         unconfirmed.remove(call.name, id);
@@ -158,25 +162,27 @@ final class GroupDeletions {
       unconfirmed.put(call.name, id);
       Set<String> missing = new TreeSet<>(voters.others());
       missing.removeAll(confirmed);
-      String why = done.failed() ? "it has not finished: " + done.cause().getMessage() + ". Correct that"
-        : "too few voters have answered" + (missing.isEmpty() ? " in time" : ", not " + missing) + ". They may serve it"
-          + " until they hear of that: start or upgrade them";
-      return Future.failedFuture(new UnknownOutcomeException("server '" + options.getNodeId() + "' deletes group '"
-        + call.name + "', but " + why + ", and call " + again(call.name, id) + " to wait for the end"));
+      String why = done.failed() ? "the deletion has not finished: " + done.cause().getMessage() + ". Fix the cause"
+        : "too few voters have responded" + (missing.isEmpty() ? " in time" : " (missing: " + missing + ")") + ". They"
+        + " may serve the group until they learn of the deletion: start or upgrade them";
+      return Future.failedFuture(new UnknownOutcomeException("server '" + options.getNodeId() + "' is deleting group '"
+        + call.name + "', but " + why + ", and call " + retryCall(call.name, id) + " to wait for the deletion to"
+        + " finish"));
     }));
   }
 
-  private Future<Void> elsewhere(String name) {
+  private Future<Void> noLocalCopy(String name) {
     List<String> living = registry.living(name);
-    return refused(Reason.NO_SUCH_GROUP, "has no intact copy of group '" + name + "', whose clusters are " + living
-      + ": delete it on a server that has one. If none has, call delete with the name and each of these ids");
+    return rejected(Reason.NO_SUCH_GROUP, "has no intact copy of group '" + name + "', whose clusters are " + living
+      + ": delete the group on a server that has a copy. If no server has a copy, call delete with the name and each of"
+      + " these ids");
   }
 
-  private static String again(String name, String id) {
+  private static String retryCall(String name, String id) {
     return "delete(\"" + name + "\", \"" + id + "\")";
   }
 
-  private Future<Void> refused(Reason reason, String why) {
+  private Future<Void> rejected(Reason reason, String why) {
     return Future.failedFuture(new RejectedException(reason, "server '" + options.getNodeId() + "' " + why));
   }
 }

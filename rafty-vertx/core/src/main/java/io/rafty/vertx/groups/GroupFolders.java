@@ -21,15 +21,15 @@ import java.util.stream.Stream;
 /** The folders of the groups in the data folder of a server. All methods block. */
 record GroupFolders(Path data) {
 
-  /** Where the folders of deleted groups are set aside. */
+  /** The subfolder in which the folders of deleted groups are quarantined. */
   static final String DELETED = "deleted";
 
-  /** Stands for the cluster of a folder whose hard state cannot be read. */
+  /** Returned instead of a cluster id if the hard state of a folder cannot be read. */
   static final String UNREADABLE = "unreadable";
 
   private static final String GROUPS = "groups";
 
-  /** Ends the name of a folder in {@link #DELETED} that is not meant to stay. */
+  /** The suffix of a folder in {@link #DELETED} that is being erased. */
   private static final String ERASING = ".erasing";
 
   /** True if that result of {@link #clusterId} is the id of a cluster. */
@@ -55,7 +55,7 @@ record GroupFolders(Path data) {
     }
   }
 
-  /** The cluster of a group's folder, which is an empty text before the group has one. Empty without a folder. */
+  /** The cluster id in a group's folder: "" if the group has no cluster yet, and no value if there is no folder. */
   Optional<String> clusterId(String group) throws IOException {
     Path folder = data.resolve(GROUPS).resolve(group);
     // where the file system ignores case, the folder may be that of another group
@@ -72,7 +72,7 @@ record GroupFolders(Path data) {
     }
   }
 
-  /** The last members in the folder of a stopped group; none if it has none. Reads all its files. */
+  /** The latest configuration in the folder of a stopped group, or an empty configuration. Reads all its files. */
   Configuration members(String group) throws IOException {
     Path folder = data.resolve(GROUPS).resolve(group);
     Disk log = FolderDisk.readOnly(folder, bytes -> { });
@@ -87,10 +87,10 @@ record GroupFolders(Path data) {
   }
 
   /**
-   * Moves the folder of a stopped group away in one step, and then what the journal has parked for it. It takes no
-   * lock, so that many groups can go at once: that of the register keeps other processes out.
+   * Atomically moves the folder of a stopped group away, followed by the group's parked journal files. It takes no
+   * lock, so that many groups can be removed concurrently; the lock of the registry keeps other processes out.
    *
-   * @return where it is now; empty if it is erased, or the group had a log of its own instead
+   * @return the new location; empty if the folder was erased, or the group had a custom log and no folder
    */
   Optional<Path> remove(String group, boolean erase) throws IOException {
     Path folder = data.resolve(GROUPS).resolve(group);
@@ -124,7 +124,7 @@ record GroupFolders(Path data) {
     return erase ? Optional.empty() : Optional.of(target);
   }
 
-  /** The folders that a crash has kept from being erased. */
+  /** The folders whose erasure was interrupted by a crash. */
   List<Path> halfErased() throws IOException {
     return list(data.resolve(DELETED)).stream().filter(folder -> nameOf(folder).endsWith(ERASING)).toList();
   }

@@ -27,9 +27,9 @@ import java.util.concurrent.Callable;
 import java.util.function.Supplier;
 
 /**
- * Keeps the {@link GroupRegistry} of a server on its disk, and its groups in line with it: what is deleted is stopped,
- * and its folder goes. The folder goes last, after the application has cleaned up: until then, it is the durable
- * reminder that holds the name. Runs on the context of the server.
+ * Persists the {@link GroupRegistry} of a server, and applies its deletions: a deleted group is stopped, and its folder
+ * is removed. The folder is removed last, after the application has cleaned up, because it is the durable record that
+ * keeps the name reserved until then. Runs on the context of the server.
  */
 final class GroupLifecycle {
 
@@ -44,21 +44,21 @@ final class GroupLifecycle {
   private final RegistryFile file;
   private final GroupFolders folders;
 
-  /** The last step for each name that has one open. A deployment and a deletion must not share the folder. */
+  /** By group name, the last queued step. A deployment and a deletion must not use the folder at the same time. */
   private final Map<String, Future<?>> steps = new HashMap<>();
 
-  /** The groups that are stopped and being removed, each with the end of the application's part in that. */
-  private final Map<String, Promise<Void>> going = new HashMap<>();
+  /** The stopped groups that are being removed. Each promise completes when the application has cleaned up. */
+  private final Map<String, Promise<Void>> removing = new HashMap<>();
 
-  /** The members that {@link #see} has noted last, of each deployed group. */
+  /** For each deployed group, the configuration that {@link #observe} recorded last. */
   private final Map<String, Configuration> seen = new HashMap<>();
 
-  /** The last work on the file. A failure is final: after a gap, a server that counts as heard would not be. */
+  /** The latest file operation. A failure is permanent: after a gap in the file, a HEARD entry would be untrue. */
   private Future<?> stored = Future.succeededFuture();
-  private int storedFacts;
+  private int storedEntries;
   private boolean closed;
 
-  /** {@code seats} is a view of the deployed groups. */
+  /** {@code deployedGroups} is a live view of the coordinator's map. */
   GroupLifecycle(Env env, RaftOptions options, WorkerExecutor disks, Journal journal,
         Map<String, DeployedGroup> deployedGroups, GroupCoordinator.DeletionHandler deletionHandler,
         ServerConditions conditions) {
@@ -77,11 +77,11 @@ final class GroupLifecycle {
     return registry;
   }
 
-  /** Reads the register, and adds the folders that it lacks: those of an earlier release, or of a restore. */
+  /** Reads the registry, and adds groups that only have a folder, as after an upgrade or a restore. */
   Future<?> open() {
     stored = blocking(file::open).compose(entries -> {
       entries.forEach(registry::add);
-      storedFacts = registry.size();
+      storedEntries = registry.size();
       return blocking(folders::names);
     }).compose(names -> {
       List<String> unknown = names.stream().filter(name -> registry.living(name).isEmpty()).toList();
@@ -99,7 +99,7 @@ final class GroupLifecycle {
   }
 
   private void finishErasing(Path folder) {
-    inTurn(folder.toString(), () -> blocking(() -> {
+    runExclusively(folder.toString(), () -> blocking(() -> {
       GroupFolders.erase(folder);
       return folder;
     })).onFailure(cause -> conditions.set(ConditionKind.DELETION_FAILING, String.valueOf(folder.getFileName()),
@@ -108,13 +108,13 @@ final class GroupLifecycle {
   }
 
   private void fileFailed(Throwable cause) {
-    conditions.set(ConditionKind.REGISTRY_FAILING, "", "the register of groups cannot be used: " + cause.getMessage()
-      + ". Until this server is restarted with a working data folder, it deletes no group, and a new group needs all"
-      + " servers");
+    conditions.set(ConditionKind.REGISTRY_FAILING, "", "the group registry cannot be used: " + cause.getMessage()
+      + ". Restart this server with a working data folder. Until then, it cannot delete groups, and a new group can"
+      + " bootstrap only if all servers run");
   }
 
-  /** False if the register may lack facts that it has had. */
-  boolean works() {
+  /** False after a failure to read or write the file, since entries may then be missing. */
+  boolean isUsable() {
     return !stored.failed();
   }
 
@@ -122,12 +122,12 @@ final class GroupLifecycle {
     return Future.succeededFuture().compose(now -> disks.executeBlocking(work, false));
   }
 
-  /** Completes when all facts are durable. */
+  /** Completes when all entries are durable. */
   Future<?> store() {
-    if (works() && storedFacts < registry.size()) {
+    if (isUsable() && storedEntries < registry.size()) {
       stored = stored.compose(before -> {
-        List<RegistryEntry> entries = registry.from(storedFacts, Integer.MAX_VALUE);
-        storedFacts = registry.size();
+        List<RegistryEntry> entries = registry.from(storedEntries, Integer.MAX_VALUE);
+        storedEntries = registry.size();
         return entries.isEmpty() ? Future.succeededFuture() : blocking(() -> {
           file.append(entries);
           return entries;
@@ -137,8 +137,8 @@ final class GroupLifecycle {
     return stored;
   }
 
-  /** Notes the cluster of a deployed group, and its voters. */
-  void see(DeployedGroup group) {
+  /** Records the cluster id and the voters of a deployed group, and removes the group if its cluster is deleted. */
+  void observe(DeployedGroup group) {
     NodeState state = group.node().state();
     Configuration members = state.configuration();
     String id = members.clusterId();
@@ -148,69 +148,72 @@ final class GroupLifecycle {
     // a crash may still undo a bootstrap that is not durable, and the name must then be free
     if (state.durableIndex() > 0 && !members.equals(seen.put(group.name(), members))) {
       registry.add(new RegistryEntry(Kind.EXISTS, group.name(), id));
-      note(group.name(), members);
+      recordVoters(group.name(), members);
     }
     if (registry.isDeleted(group.name(), id) && !steps.containsKey(group.name())) {
       sweep(group.name(), false);
     }
   }
 
-  /** A group is no longer deployed. */
-  void seeLast(DeployedGroup group) {
-    see(group);
+  /** Records the final state of a group that is being undeployed. */
+  void observeLast(DeployedGroup group) {
+    observe(group);
     seen.remove(group.name());
   }
 
-  private void note(String name, Configuration members) {
+  private void recordVoters(String name, Configuration members) {
     if (!members.voters().isEmpty()) {
       registry.add(new RegistryEntry(Kind.VOTERS, name, members.clusterId(),
         VoterSets.of(name, members, options.getNodeId()).toText()));
     }
   }
 
-  /** The voters of a cluster, as far as this server has seen them, or has them in a folder. */
+  /** The voters of a cluster, from the registry or else from the group's folder; empty if neither has them. */
   Future<Optional<VoterSets>> votersOf(String name, String id) {
-    Optional.ofNullable(deployedGroups.get(name)).ifPresent(this::see);
+    Optional.ofNullable(deployedGroups.get(name)).ifPresent(this::observe);
     Future<?> noted = registry.voters(name, id).isPresent() ? Future.succeededFuture()
       : blocking(() -> folders.clusterId(name).equals(Optional.of(id)) ? folders.members(name) : Configuration.NONE)
-        .onSuccess(members -> note(name, members));
+        .onSuccess(members -> recordVoters(name, members));
     return noted.transform(read -> Future.succeededFuture(registry.voters(name, id)));
   }
 
-  /** Adds the facts that come straight from the caller of a deletion, and carries them out. */
-  Future<?> learnOrder(List<RegistryEntry> order) {
+  /** Adds and applies deletions that come directly from a call of {@code delete}. */
+  Future<?> applyDeletions(List<RegistryEntry> order) {
     order.forEach(registry::add);
-    return carryOut(order, true);
+    return removeDeleted(order, true);
   }
 
   /**
-   * Adds the facts of another server, and carries out the new deletions among them.
+   * Adds the entries of another server, and applies any new deletions among them.
    *
-   * @param inContact false if this server was away, and may have commands that the caller of a deletion did not know
-   *                  of. It then only sets the folder aside
+   * @param inContact false if this server was out of contact. It may then have commands that the caller of {@code
+   *                  delete} did not know of, so the folder is quarantined instead of erased
    */
   Future<?> learn(List<RegistryEntry> entries, boolean inContact) {
-    return carryOut(entries.stream().filter(registry::add).toList(), inContact);
+    return removeDeleted(entries.stream().filter(registry::add).toList(), inContact);
   }
 
-  private Future<?> carryOut(List<RegistryEntry> entries, boolean erase) {
+  private Future<?> removeDeleted(List<RegistryEntry> entries, boolean erase) {
     return Future.all(entries.stream().filter(entry -> entry.kind().deletes()).map(RegistryEntry::name).distinct()
       .map(name -> sweep(name, erase)).toList()).compose(swept -> store());
   }
 
-  /** Carries out an order. A group that is stopped for good counts as deleted, however long its data takes to go. */
-  Future<?> obey(List<RegistryEntry> order) {
+  /**
+   * Applies the deletions that another server has sent. After an election timeout, it is enough that the groups have
+   * stopped permanently, because removing their data may take much longer.
+   */
+  Future<?> applyRemoteDeletions(List<RegistryEntry> order) {
     Promise<Void> done = Promise.promise();
     Env.Timer late = env.schedule(options.getMaxElectionTimeout(), () -> {
-      if (order.stream().allMatch(entry -> going.containsKey(entry.name()))) {
+      if (order.stream().allMatch(entry -> removing.containsKey(entry.name()))) {
         store().onSuccess(durable -> done.tryComplete());
       }
     });
-    learnOrder(order).onSuccess(removed -> done.tryComplete()).onFailure(done::tryFail);
+    applyDeletions(order).onSuccess(removed -> done.tryComplete()).onFailure(done::tryFail);
     return done.future().andThen(end -> late.cancel());
   }
 
-  /** The cluster of this server's copy of a group; an empty text if that has none, and empty if there is no copy. */
+  /** The cluster id of this server's copy of a group: "" if it has no cluster yet, and no value if there is no copy. */
   Future<Optional<String>> copyOf(String name) {
     Optional<String> deployed = Optional.ofNullable(deployedGroups.get(name)).map(DeployedGroup::clusterId);
     return deployed.filter(id -> !id.isEmpty()).isPresent() ? Future.succeededFuture(deployed)
@@ -218,10 +221,10 @@ final class GroupLifecycle {
   }
 
   private Future<?> sweep(String name, boolean ordered) {
-    return registry.hasDeletions(name) ? inTurn(name, () -> clear(name, ordered)) : Future.succeededFuture();
+    return registry.hasDeletions(name) ? runExclusively(name, () -> clear(name, ordered)) : Future.succeededFuture();
   }
 
-  /** Removes this server's copy of a group if that is deleted. Only within {@link #inTurn}. */
+  /** Removes this server's copy of a group if its cluster is deleted. Call only within {@link #runExclusively}. */
   Future<?> clear(String name, boolean ordered) {
     return !registry.hasDeletions(name) ? Future.succeededFuture() : copyOf(name).compose(copy -> copy
       .filter(id -> registry.isDeleted(name, id))
@@ -229,41 +232,41 @@ final class GroupLifecycle {
       .orElseGet(Future::succeededFuture));
   }
 
-  /** Removes a copy that is of no known cluster. One that cannot be read may be of any, so it is kept. */
+  /** Removes a copy that belongs to no known cluster. An unreadable copy may belong to any, so it is quarantined. */
   Future<?> removeUnjoined(String name) {
-    return inTurn(name, () -> copyOf(name).compose(copy -> copy.filter(GroupFolders::isCluster).isPresent()
-      ? Future.failedFuture(new RejectedException(Reason.CHANGE_IN_PROGRESS, "group '" + name + "' has just begun to"
-        + " run on server '" + options.getNodeId() + "': call delete again if it is to go"))
+    return runExclusively(name, () -> copyOf(name).compose(copy -> copy.filter(GroupFolders::isCluster).isPresent()
+      ? Future.failedFuture(new RejectedException(Reason.CHANGE_IN_PROGRESS, "group '" + name + "' has just started on"
+      + " server '" + options.getNodeId() + "': call delete again to delete it anyway"))
       : copy.map(id -> remove(name, Configuration.NO_CLUSTER, id.isEmpty())).orElseGet(Future::succeededFuture)));
   }
 
-  /** Runs a step after all earlier ones for that name. */
-  Future<?> inTurn(String name, Supplier<Future<?>> step) {
+  /** Runs a step after all earlier steps for that name have ended. */
+  Future<?> runExclusively(String name, Supplier<Future<?>> step) {
     Future<?> next = steps.getOrDefault(name, Future.succeededFuture()).transform(before -> step.get().mapEmpty());
     steps.put(name, next);
     return next.andThen(over -> steps.remove(name, next));
   }
 
-  /** Stops a group, lets the application clean up, and moves the folder away. Only within {@link #inTurn}. */
+  /** Stops a group, lets the application clean up, and removes the folder. Call only within {@link #runExclusively}. */
   private Future<Void> remove(String name, String id, boolean erase) {
-    Optional<DeployedGroup> seat = Optional.ofNullable(deployedGroups.get(name));
-    DeletedGroup group = new DeletedGroup(name, id, !erase, seat.isPresent());
-    return after(seat.<Future<?>>map(DeployedGroup::end).orElse(Future.succeededFuture()))
+    Optional<DeployedGroup> deployed = Optional.ofNullable(deployedGroups.get(name));
+    DeletedGroup group = new DeletedGroup(name, id, !erase, deployed.isPresent());
+    return after(deployed.<Future<?>>map(DeployedGroup::end).orElse(Future.succeededFuture()))
       .compose(stopped -> cleanUp(group)).compose(clean -> removeFolder(group)).<Void>transform(end -> {
-        going.remove(name);
+        removing.remove(name);
         if (end.succeeded()) {
           conditions.clear(ConditionKind.DELETION_FAILING, name);
           env.execute(() -> deletionHandler.deleted(group));
           return Future.succeededFuture();
         } else if (!closed) {
-          conditions.set(ConditionKind.DELETION_FAILING, name, end.cause().getMessage() + ". Correct that: this server"
-            + " tries again when it restarts, or the name is deployed or deleted");
+          conditions.set(ConditionKind.DELETION_FAILING, name, end.cause().getMessage() + ". Fix the cause: this server"
+            + " retries when it restarts, or when a group of that name is deployed or deleted");
         }
         return Future.failedFuture(end.cause());
       });
   }
 
-  /** Succeeds on this context, however and wherever the other Future ends. */
+  /** Succeeds on this context once the other Future completes, whatever its outcome and thread. */
   private Future<Void> after(Future<?> other) {
     return Future.future(back -> other.onComplete(end -> env.execute(back::complete)));
   }
@@ -272,17 +275,17 @@ final class GroupLifecycle {
     if (closed) {
       return Future.failedFuture(stopping());
     }
-    String but = "group '" + group.name() + "' is deleted, but a handler of onDeleting ";
+    String prefix = "group '" + group.name() + "' is deleted, but a handler of onDeleting ";
     Promise<Void> clean = Promise.promise();
-    going.put(group.name(), clean);
+    removing.put(group.name(), clean);
     Env.Timer slow = env.schedule(options.getRequestTimeout(), () -> conditions.set(ConditionKind.DELETION_FAILING,
-      group.name(), but + "has not ended yet. The name is held until then, so it must not wait for a deployment or"
-        + " deletion of it"));
+      group.name(), prefix + "has not completed yet. The name stays reserved until then, so the handler must not wait"
+        + " for a deployment or deletion of that group"));
     Guard.call(() -> deletionHandler.deleting(group)).onComplete(end -> env.execute(() -> {
       if (end.succeeded()) {
         clean.tryComplete();
       } else {
-        clean.tryFail(new IllegalStateException(but + "has failed: " + end.cause(), end.cause()));
+        clean.tryFail(new IllegalStateException(prefix + "has failed: " + end.cause(), end.cause()));
       }
     }));
     return clean.future().andThen(end -> slow.cancel());
@@ -292,8 +295,8 @@ final class GroupLifecycle {
     // a journal that is opened later would park the entries of a folder that has gone
     return after(journal.open()).compose(open -> blocking(() -> folders.remove(group.name(), !group.setAside())))
       .onSuccess(kept -> kept.ifPresent(folder -> LogLines.advise(env, options.getNodeId(), "group '" + group.name()
-        + "' is deleted. This copy may have commands that the caller did not know of, so its folder is now " + folder
-        + ", which this server does not use any more")))
+        + "' is deleted. This server's copy may have commands that the caller of delete did not know of, so its folder"
+        + " was moved to " + folder + ", which this server does not use any more")))
       .recover(cause -> Future.failedFuture(new LogUnavailableException("group '" + group.name() + "' is deleted, but"
         + " its folder cannot be removed: " + cause, cause)));
   }
@@ -302,10 +305,10 @@ final class GroupLifecycle {
     return new RejectedException(Reason.STOPPED, "server '" + options.getNodeId() + "' is stopping");
   }
 
-  /** Waits for no handler of the application: the next start calls it again. Never fails. */
+  /** Does not wait for the application's deletion handlers: the next start calls them again. Never fails. */
   Future<?> close() {
     closed = true;
-    List.copyOf(going.values()).forEach(clean -> clean.tryFail(stopping()));
+    List.copyOf(removing.values()).forEach(clean -> clean.tryFail(stopping()));
     return Future.join(List.copyOf(steps.values())).transform(over -> store().mapEmpty())
       .transform(over -> blocking(() -> {
         file.close();

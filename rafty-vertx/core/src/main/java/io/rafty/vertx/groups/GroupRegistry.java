@@ -15,11 +15,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 /**
- * Which groups exist, and which are deleted, as far as one server knows. Facts are only added, and name a cluster by
- * its random id, so servers can pass them on in any order, and a deletion never hits a later group of the same name.
+ * One server's knowledge of which groups exist and which are deleted. Entries are only ever added, and identify a
+ * cluster by its random id. So servers can exchange them in any order, and a deletion never affects a later group of
+ * the same name.
  *
- * <p>An empty folder does not prove that a group is new: this server may have lost its disk. But once it has heard all
- * others since then, it knows every group that an earlier life of it can have been in.
+ * <p>An empty folder does not prove that a group is new, because this server may have lost its disk. But once it has
+ * fetched the entries of all other servers, it knows every group of which it may have been a member before.
  */
 final class GroupRegistry {
 
@@ -27,39 +28,39 @@ final class GroupRegistry {
   private final Map<String, Set<RegistryEntry>> byGroup = new HashMap<>();
   private final Map<String, RegistryEntry> heard = new HashMap<>();
 
-  /** By group and cluster. */
+  /** Keyed by group name and cluster id. */
   private final Map<List<String>, RegistryEntry> voters = new HashMap<>();
 
-  /** By group, the clusters that hold its name. */
+  /** By group name, the ids of the clusters that are not deleted. */
   private final Map<String, List<String>> living = new ConcurrentHashMap<>();
 
-  /** True if the fact is news. */
+  /** Adds an entry, and returns true if it was new. */
   boolean add(RegistryEntry entry) {
-    boolean news = switch (entry.kind()) {
+    boolean isNew = switch (entry.kind()) {
       case HEARD, HEARD_REPLICA -> !entry.equals(heard.put(entry.name(), entry));
       case VOTERS -> !entry.equals(voters.put(List.of(entry.name(), entry.id()), entry));
       case EXISTS, DELETED, SUPERSEDED -> byGroup.computeIfAbsent(entry.name(), first -> new LinkedHashSet<>())
         .add(entry);
     };
-    if (news) {
+    if (isNew) {
       entries.add(entry);
     }
-    if (news && entry.kind().isShared()) {
+    if (isNew && entry.kind().isShared()) {
       living.put(entry.name(), about(entry.name()).stream()
         .filter(each -> each.kind() == Kind.EXISTS && !isDeleted(each.name(), each.id())).map(RegistryEntry::id)
         .sorted().toList());
     }
-    return news;
+    return isNew;
   }
 
   int size() {
     return entries.size();
   }
 
-  /** At most so many facts, in the order in which they were added. */
-  List<RegistryEntry> from(int first, int most) {
+  /** At most {@code max} entries from position {@code first}, in the order in which they were added. */
+  List<RegistryEntry> from(int first, int max) {
     int begin = Math.min(first, entries.size());
-    return List.copyOf(entries.subList(begin, begin + Math.min(most, entries.size() - begin)));
+    return List.copyOf(entries.subList(begin, begin + Math.min(max, entries.size() - begin)));
   }
 
   private Set<RegistryEntry> about(String group) {
@@ -70,12 +71,12 @@ final class GroupRegistry {
     return about(group).contains(new RegistryEntry(Kind.EXISTS, group, clusterId)) || isDeleted(group, clusterId);
   }
 
-  /** True if no server may run this cluster any more. Only then does it cease to hold the name. */
+  /** True if no server may run this cluster any more. Only then does it stop reserving the group name. */
   boolean isDeleted(String group, String clusterId) {
     return wasMeant(group, clusterId) || about(group).contains(new RegistryEntry(Kind.SUPERSEDED, group, clusterId));
   }
 
-  /** True if somebody has deleted this very cluster. */
+  /** True if this cluster was the target of a deletion, and was not merely superseded. */
   boolean wasMeant(String group, String clusterId) {
     return about(group).contains(new RegistryEntry(Kind.DELETED, group, clusterId));
   }
@@ -89,12 +90,12 @@ final class GroupRegistry {
     return about(group).stream().anyMatch(entry -> entry.kind().deletes());
   }
 
-  /** The clusters that hold the name. Only this method may be called from any thread. */
+  /** The ids of the group's clusters that are not deleted. This is the only thread-safe method. */
   List<String> living(String group) {
     return living.getOrDefault(group, List.of());
   }
 
-  /** The names that are held. */
+  /** The names of the groups that have a live cluster. */
   List<String> names() {
     return byGroup.keySet().stream().filter(group -> !living(group).isEmpty()).sorted().toList();
   }
@@ -104,12 +105,12 @@ final class GroupRegistry {
     return Optional.ofNullable(voters.get(List.of(group, clusterId))).map(entry -> VoterSets.parse(entry.detail()));
   }
 
-  /** The facts that delete a cluster, and all others that hold its name. */
+  /** The entries that delete a cluster, and supersede all other live clusters of the same name. */
   List<RegistryEntry> deleting(String group, String clusterId) {
     return order(group, clusterId, living(group).stream());
   }
 
-  /** The facts that delete a cluster, and no other one that lives. They repeat what went with an earlier order. */
+  /** The entries that delete a cluster but no other live cluster. They repeat the SUPERSEDED entries of that name. */
   List<RegistryEntry> deletingOnly(String group, String clusterId) {
     return order(group, clusterId, about(group).stream().filter(entry -> entry.kind() == Kind.SUPERSEDED)
       .map(RegistryEntry::id));
@@ -126,8 +127,8 @@ final class GroupRegistry {
   }
 
   /**
-   * The other servers, as members of this group, among which no cluster of it can exist; empty if one may. They must
-   * have had the same peers: otherwise two majorities need not have a server in common.
+   * The other servers that are known to have no cluster of this group, as members of it; empty if a cluster may exist.
+   * Only servers with the same peers count: otherwise two majorities need not overlap.
    */
   List<Member> vouchesAmong(String group, String peers) {
     return !living(group).isEmpty() ? List.of() : heard.values().stream().filter(entry -> entry.detail().equals(peers))

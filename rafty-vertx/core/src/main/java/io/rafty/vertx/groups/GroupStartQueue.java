@@ -8,31 +8,31 @@ import java.util.Queue;
 import java.util.function.LongSupplier;
 
 /**
- * Lets the groups of a server start a few at a time. Thousands at once would fill the event loops for so long that
- * every question times out, those of health checks too. Runs on the context of the server.
+ * Limits how many groups of a server start concurrently. Thousands at once would block the event loops until every
+ * request times out, including health checks. Runs on the context of the server.
  */
 final class GroupStartQueue {
 
   static final int MAX_CONCURRENT_STARTS = 16;
 
   private final Vertx vertx;
-  private final LongSupplier patience;
+  private final LongSupplier maxStartMillis;
   private final Queue<Runnable> waiting = new ArrayDeque<>();
   private int running;
   private boolean admitting;
 
-  /** A start that takes longer than {@code patience} milliseconds, as with a large snapshot, holds up no other. */
-  GroupStartQueue(Vertx vertx, LongSupplier patience) {
+  /** A start that takes longer than {@code maxStartMillis}, as with a large snapshot, gives up its slot. */
+  GroupStartQueue(Vertx vertx, LongSupplier maxStartMillis) {
     this.vertx = vertx;
-    this.patience = patience;
+    this.maxStartMillis = maxStartMillis;
   }
 
-  /** Completes when a start may begin, whose end is {@code over}. */
+  /** Completes when a start may begin. The caller completes {@code over} when that start has ended. */
   Future<Void> turn(Future<?> over) {
     Promise<Void> turn = Promise.promise();
     waiting.add(() -> {
       Promise<Void> done = Promise.promise();
-      long timer = vertx.setTimer(patience.getAsLong(), late -> done.tryComplete());
+      long timer = vertx.setTimer(maxStartMillis.getAsLong(), late -> done.tryComplete());
       over.onComplete(end -> done.tryComplete());
       done.future().onComplete(end -> {
         vertx.cancelTimer(timer);
@@ -49,7 +49,9 @@ final class GroupStartQueue {
     return running > 0;
   }
 
-  /** A start may be over at once, and thousands of these must not nest. */
+  /**
+   * Loops instead of recursing: a start may end immediately, and thousands of nested calls would overflow the stack.
+   */
   private void admit() {
     if (!admitting) {
       admitting = true;

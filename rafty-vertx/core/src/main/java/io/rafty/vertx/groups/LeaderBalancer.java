@@ -8,17 +8,18 @@ import java.util.Map;
 import java.util.function.Predicate;
 
 /**
- * Which groups a server can spare for one that leads fewer. The leader of each still decides whether it hands over.
+ * Chooses the groups whose leadership this server offers to a server that leads fewer groups. Each group's leader still
+ * decides whether to transfer it.
  *
- * <p>A group moves only to a server that leads at least two fewer, so each move brings the counts closer, and the moves
- * end. A group that comes back for another reason, such as a slow disk there, is offered after ever longer pauses.
+ * <p>A group moves only to a server that leads at least two groups fewer, so balancing converges. If a leadership keeps
+ * returning, for example because the other server has a slow disk, the balancer backs off exponentially.
  */
 final class LeaderBalancer {
 
-  /** The most groups that move to one server in one round: requests wait for a moment in each. */
+  /** Limits the transfers to one server per round, because each transfer briefly delays requests. */
   static final int MAX_MOVES_PER_ROUND = 4;
 
-  /** A leader stays for so many election timeouts. A server that restarts needs some time for all its groups. */
+  /** How many election timeouts a new leader stays. A restarting server needs time to start all its groups. */
   static final int MIN_TENURE_TIMEOUTS = 5;
 
   /** The first pause before a group is offered to the same server again, in election timeouts. */
@@ -39,36 +40,36 @@ final class LeaderBalancer {
   private final Map<String, LeaderTenure> led = new HashMap<>();
   private final Map<Move, Offers> offers = new HashMap<>();
 
-  /** When each group was offered that may be on its way. */
+  /** For each group whose transfer may be in progress, the time of the offer. */
   private final Map<String, Long> moving = new HashMap<>();
 
   LeaderBalancer(long electionTimeout) {
     this.timeout = electionTimeout;
   }
 
-  /** This server leads these groups now, in these terms. */
+  /** Records the groups that this server currently leads, each with its term. */
   void leads(long now, Map<String, Long> terms) {
     led.entrySet().removeIf(each -> !Long.valueOf(each.getValue().term()).equals(terms.get(each.getKey())));
     terms.forEach((group, term) -> led.putIfAbsent(group, new LeaderTenure(term, now)));
     moving.entrySet().removeIf(each -> now - each.getValue() > timeout || !led.containsKey(each.getKey()));
   }
 
-  /** A server was away, so it has not handed its groups back for a reason that lasts. */
+  /** Resets the backoff for a server that was unreachable, since that explains why its leaderships came back. */
   void forget(String server) {
-    offers.keySet().removeIf(way -> way.server().equals(server));
+    offers.keySet().removeIf(move -> move.server().equals(server));
   }
 
   /** A group is no longer deployed. */
   void forgetGroup(String group) {
-    offers.keySet().removeIf(way -> way.group().equals(group));
+    offers.keySet().removeIf(move -> move.group().equals(group));
   }
 
   /**
    * The groups to offer to a server now, those with the oldest leaders first.
    *
-   * @param theirs  how many it leads
+   * @param theirs  how many groups the other server leads
    * @param servers how many servers there are: all others may be making offers to it as well
-   * @param canLead whether it may lead a group instead of this server
+   * @param canLead whether the other server is eligible to lead a group
    */
   List<String> spare(long now, String server, int theirs, int servers, Predicate<String> canLead) {
     int surplus = led.size() - moving.size() - theirs;

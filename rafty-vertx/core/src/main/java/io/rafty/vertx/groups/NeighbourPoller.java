@@ -18,26 +18,26 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** The other servers, each of which is asked one question for all groups. Runs on the context of the server. */
+/** Polls the other servers, with one request per server for all groups. Runs on the context of the server. */
 final class NeighbourPoller {
 
-  /** What the answers mean. */
+  /** Receives the results of polling. */
   interface Listener {
 
     /**
-     * A server has answered, after so many milliseconds.
+     * A server has responded after {@code millis} milliseconds.
      *
-     * @param inContact true if this server already had all earlier facts of all others, and none of them is away
+     * @param inContact true if this server already had all earlier entries of all other servers, and all are reachable
      */
     void answered(String server, Response answer, long millis, boolean inContact);
 
-    /** A question has failed or is overdue, or a server is asked no more. */
+    /** A request has failed or timed out, or the server is no longer polled. */
     void silent(String server);
 
-    /** By which factor timeouts are stretched now. */
+    /** The factor by which timeouts are currently multiplied. */
     int timeoutFactor();
 
-    /** A server answers again, after it has not for a while. */
+    /** A server responds again after a restart or a period of silence. */
     void isBack(String server);
   }
 
@@ -47,7 +47,7 @@ final class NeighbourPoller {
     private int next;
     private Future<?> open = Future.succeededFuture();
     private boolean away;
-    /** True if its last answer had all its facts. */
+    /** True if the last response contained all remaining entries. */
     private boolean complete;
 
     private Neighbour(Peer peer) {
@@ -68,7 +68,7 @@ final class NeighbourPoller {
     this.listener = listener;
   }
 
-  /** Asks these servers, and no longer any other. Each Future succeeds once all facts of its server have come. */
+  /** Polls these servers, and drops all others. Each Future succeeds once all entries of its server have arrived. */
   List<Future<?>> ask(Set<String> servers) {
     known.entrySet().removeIf(each -> {
       boolean unused = !servers.contains(each.getKey()) && each.getValue().open.isComplete();
@@ -87,18 +87,18 @@ final class NeighbourPoller {
     }).toList();
   }
 
-  /** True if the last question to that server has failed, or is overdue. */
+  /** True if the last request to that server has failed or timed out. */
   boolean isAway(String server) {
     Neighbour neighbour = known.get(server);
     return neighbour != null && neighbour.away;
   }
 
-  /** Succeeds when the server has carried out these deletions. */
+  /** Succeeds when the server has applied these deletions. */
   Future<?> order(String server, List<RegistryEntry> deletions) {
     return askNow(server, deletions, "");
   }
 
-  /** Succeeds when the server has told all that it knows now of that group. */
+  /** Succeeds when the server has sent all its current entries about that group. */
   Future<?> inquire(String server, String group) {
     return askNow(server, List.of(), group);
   }
@@ -117,14 +117,14 @@ final class NeighbourPoller {
   private Future<?> ask(String server, Neighbour neighbour, List<RegistryEntry> order, String about) {
     long began = env.now();
     Promise<Response> answered = Promise.promise();
-    Env.Timer patience = env.schedule(listener.timeoutFactor() * ElectionTimeoutMultiple.UNCALLABLE.millis(options),
-      () -> answered.tryFail("no answer in time"));
-    Request question = new Request(neighbour.process, neighbour.next, order, about);
-    CommandRequest request = new CommandRequest("", CommandRequest.Kind.INSPECT, question.toBuffer(), 0);
+    Env.Timer timeout = env.schedule(listener.timeoutFactor() * ElectionTimeoutMultiple.UNCALLABLE.millis(options),
+      () -> answered.tryFail("no response before the timeout"));
+    Request poll = new Request(neighbour.process, neighbour.next, order, about);
+    CommandRequest request = new CommandRequest("", CommandRequest.Kind.INSPECT, poll.toBuffer(), 0);
     Guard.call(() -> neighbour.peer.command(request)).compose(CommandResponse::toFuture).map(Response::of)
       .onComplete(end -> env.execute(() -> {
-        patience.cancel();
-        // a late answer counts too, or a server that is always slow would never be heard
+        timeout.cancel();
+        // a late response counts too, or the entries of a permanently slow server would never arrive
         if (end.succeeded()) {
           heard(server, neighbour, end.result(), env.now() - began);
           answered.tryComplete(end.result());

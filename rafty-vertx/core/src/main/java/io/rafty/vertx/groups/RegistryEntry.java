@@ -7,34 +7,35 @@ import io.vertx.core.json.JsonArray;
 import java.util.Locale;
 
 /**
- * One line of a {@link GroupRegistry}.
+ * One entry of a {@link GroupRegistry}.
  *
- * @param name   the name of a group; for a fact about a server, its address
+ * @param name   the name of a group, or the address of a server if the entry is about a server
  * @param id     the id of that group's cluster, or that of the server
- * @param detail for a server, a digest of the peers that both had; for {@link Kind#VOTERS}, those; otherwise empty
+ * @param detail for a server, a hash of the peers that both servers had; for {@link Kind#VOTERS}, the voters; otherwise
+ *               empty
  */
 record RegistryEntry(Kind kind, String name, String id, String detail) {
 
-  /** The names are stored and sent. */
+  /** The names of these constants are stored on disk and sent to other servers. */
   enum Kind {
     /** Some server has had this cluster of the group. */
     EXISTS,
-    /** This cluster of the group is deleted for good. */
+    /** This cluster of the group is permanently deleted. */
     DELETED,
-    /** The same, but only because another cluster of the name was. Nobody has meant its data, so that is kept. */
+    /** Deleted only because another cluster of the same name was deleted. Its data is therefore kept. */
     SUPERSEDED,
     /** The {@link VoterSets} of this cluster, as this server has last seen them. */
     VOTERS,
-    /** This server has all the facts that the other one had. */
+    /** This server has fetched all entries that the other server had. */
     HEARD,
-    /** The same, of a read replica. */
+    /** Like {@link #HEARD}, where the other server is a read replica. */
     HEARD_REPLICA;
 
     boolean deletes() {
       return this == DELETED || this == SUPERSEDED;
     }
 
-    /** True if it is passed on to other servers. */
+    /** True if entries of this kind are sent to other servers. */
     boolean isShared() {
       return this == EXISTS || deletes();
     }
@@ -60,7 +61,7 @@ record RegistryEntry(Kind kind, String name, String id, String detail) {
     return detail.isEmpty() ? json : json.add(detail);
   }
 
-  /** Throws a {@link RuntimeException} if this is no fact. */
+  /** Throws a {@link RuntimeException} if the JSON is not a valid entry. */
   static RegistryEntry of(JsonArray json) {
     return new RegistryEntry(Kind.valueOf(json.getString(0).toUpperCase(Locale.ROOT)),
       requireNonNull(json.getString(1)),

@@ -12,15 +12,15 @@ import java.util.Optional;
 import java.util.zip.CRC32C;
 
 /**
- * The file of a {@link GroupRegistry}: for each fact a line with its CRC and its JSON. A damaged line is left out, and
- * the other servers tell its fact again. All methods block.
+ * The file of a {@link GroupRegistry}: one line per entry, with a CRC and JSON. A damaged line is skipped, and its
+ * entry is fetched from the other servers again. All methods block.
  */
 final class RegistryFile {
 
   /** The folder in the data folder of a server. */
   static final String FOLDER = "register";
 
-  /** The number is that of the format. */
+  /** The suffix is the format version. */
   static final String NAME = "groups-1";
 
   private static final int CRC_DIGITS = 8;
@@ -31,7 +31,7 @@ final class RegistryFile {
     this.disk = disk;
   }
 
-  /** Locks the folder, and reads the facts. After damage, no server counts as heard until it is heard again. */
+  /** Locks the folder, and reads the entries. After damage, the HEARD entries are dropped, since they may be untrue. */
   List<RegistryEntry> open() throws IOException {
     disk.lock();
     List<RegistryEntry> entries = new ArrayList<>();
@@ -86,7 +86,7 @@ final class RegistryFile {
     disk.syncFolder();
   }
 
-  /** Returns when the facts are durable. */
+  /** Returns when the entries are durable. */
   void append(List<RegistryEntry> entries) throws IOException {
     try (Disk.DiskFile file = disk.open(NAME)) {
       boolean first = file.size() == 0;

@@ -7,18 +7,18 @@ import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
 
-/** The messages between two servers about all their groups. Reading one that is malformed throws. */
+/** The messages by which servers exchange their registries. Decoding a malformed message throws. */
 final class RegistryMessages {
 
-  /** The most facts in a message, which then fits the smallest limit. */
+  /** Keeps a message within the smallest allowed size limit. */
   static final int MAX_ENTRIES_PER_MESSAGE = 200;
 
   /**
-   * Asks for the facts of a register, from a position on.
+   * Requests the entries of a registry, starting at a position.
    *
-   * @param process the process whose position that is; any other one begins anew
-   * @param order   deletions to carry out before the answer
-   * @param about   a group of which the answer must tell even if it was founded a moment ago; or empty
+   * @param process the server process to which the position refers; any other process starts at 0
+   * @param order   deletions to apply before responding
+   * @param about   a group that the response must include even if it was only just bootstrapped; or empty
    */
   record Request(long process, int from, List<RegistryEntry> order, String about) {
 
@@ -41,12 +41,12 @@ final class RegistryMessages {
   }
 
   /**
-   * Answers a question.
+   * The response to a {@link Request}.
    *
    * @param peers a digest of the server's peers
-   * @param leads how many groups it leads; negative if it takes no more now
-   * @param next  the position after these facts
-   * @param more  true if there are further ones
+   * @param leads how many groups the server leads; negative if it currently accepts no further leaderships
+   * @param next  the position after these entries
+   * @param more  true if further entries follow
    */
   record Response(String id, boolean readReplica, String peers, int leads, long process, int next, boolean more,
                   List<RegistryEntry> entries) {

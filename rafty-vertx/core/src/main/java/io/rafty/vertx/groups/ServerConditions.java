@@ -32,14 +32,14 @@ public final class ServerConditions {
     }
   }
 
-  /** Ends a condition, if it holds. */
+  /** Clears a condition, if it is set. */
   public void clear(ConditionKind kind, String subject) {
     if (details.remove(new Key(kind, subject)) != null) {
       deployed.values().forEach(group -> group.node().tell(kind, subject, ""));
     }
   }
 
-  /** A group was deployed. */
+  /** Passes the current conditions to a newly deployed group. */
   void reportTo(DeployedGroup group) {
     details.forEach((key, detail) -> group.node().tell(key.kind, key.subject, detail));
   }

@@ -12,16 +12,16 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The servers whose word counts for a group: a majority of each of these sets. There are two while members change.
+ * The servers that form the quorum of a group: a majority of each set. There are two sets during a membership change.
  *
  * @param sets the addresses of servers, or {@link #SELF} or {@link #NOWHERE}
  */
 record VoterSets(List<List<String>> sets) {
 
-  /** This server, which may get another address. */
+  /** Stands for this server, whose address may change. */
   static final String SELF = "self";
 
-  /** A voter without an address, which counts but cannot be asked. */
+  /** Stands for a voter without a known address, which counts toward the size of a set but cannot be contacted. */
   private static final String NOWHERE = "nowhere";
 
   private static final String AND = " & ";
@@ -36,7 +36,7 @@ record VoterSets(List<List<String>> sets) {
     return voter.id().equals(selfId) ? SELF : DeployedGroup.serverOf(group, voter).orElse(NOWHERE);
   }
 
-  /** For a group whose voters are unknown: no majority of it can be without one of these. */
+  /** For a group whose voters are unknown: requires every server, which includes any possible majority. */
   static VoterSets everyOneOf(Collection<String> servers) {
     return new VoterSets(servers.stream().map(List::of).toList());
   }
@@ -46,18 +46,18 @@ record VoterSets(List<List<String>> sets) {
     return new VoterSets(Stream.of(text.split(AND, -1)).map(set -> List.of(set.split(" ", -1))).toList());
   }
 
-  /** This is stored. */
+  /** The form that is stored in the registry. */
   String toText() {
     return sets.stream().map(set -> String.join(" ", set)).collect(Collectors.joining(AND));
   }
 
-  /** The servers to ask. */
+  /** The addresses of the other voters. */
   Set<String> others() {
     return sets.stream().flatMap(List::stream).filter(server -> !server.equals(SELF) && !server.equals(NOWHERE))
       .collect(Collectors.toCollection(TreeSet::new));
   }
 
-  /** True if this server and those that agree are enough. */
+  /** True if this server and the servers that agree form a quorum. */
   boolean areMetBy(Predicate<String> agrees) {
     return sets.stream().allMatch(set -> set.stream().filter(server -> server.equals(SELF) || agrees.test(server))
       .count() >= Quorum.majority(set.size()));

@@ -1,2 +1,2 @@
-/** What a server decides for all its groups, behind {@link io.rafty.vertx.groups.GroupCoordinator}. Not API. */
+/** Coordinates the groups of a server. Start at {@link io.rafty.vertx.groups.GroupCoordinator}. Not API. */
 package io.rafty.vertx.groups;
