@@ -241,8 +241,8 @@ final class Connections {
   private void refuse(HttpServerRequest request) {
     if (!full) {
       full = true;
-      onFull.accept("port " + request.localAddress().port() + " refuses clients at " + limit() + " connections: let"
-        + " them share connections, or raise " + (limit() < most.connections() ? "the heap"
+      onFull.accept("port " + request.localAddress().port() + " is rejecting clients at its limit of " + limit()
+        + " connections: let them share connections, or raise " + (limit() < most.connections() ? "the heap"
         : "option 'security.maxConnections' and the limit of open files"));
     }
     request.response().setStatusCode(503).putHeader(HttpHeaderNames.RETRY_AFTER, "1")

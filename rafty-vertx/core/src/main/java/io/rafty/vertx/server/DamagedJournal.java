@@ -13,15 +13,15 @@ import io.vertx.core.Vertx;
 import java.util.Optional;
 
 /**
- * A damaged journal serves no group: those that need it repair themselves, and the others run without it. Its files
- * are set aside, so that the next start has a journal again.
+ * Handles a damaged journal, which no group can use. Groups that need its entries repair themselves, and the others run
+ * without it. Its files are quarantined, so that the next start creates a new journal.
  */
 public final class DamagedJournal {
 
   private DamagedJournal() {
   }
 
-  /** Reports the damage. With self-repair, waits until a group with other servers has a leader, and sets it aside. */
+  /** Reports the damage. With self-repair, quarantines the journal once a group with other servers has a leader. */
   public static void handle(Vertx vertx, RaftOptions server, CorruptLogException damage, ServerConditions conditions,
                             Future<Void> sharedGroupHasLeader) {
     Env.of(vertx).log(Env.Level.ERROR, String.valueOf(damage.getMessage()), Optional.empty());
@@ -35,9 +35,9 @@ public final class DamagedJournal {
       .compose(quarantine -> quarantine.move().eventually(quarantine::close).map(quarantine.describe()))
       .onComplete(place -> {
         conditions.clear(ConditionKind.JOURNAL_DAMAGED, "");
-        LogLines.advise(Env.of(vertx), server.getNodeId(), "the damaged journal is set aside, in " + place
+        LogLines.advise(Env.of(vertx), server.getNodeId(), "the damaged journal was quarantined in " + place
           + ": groups write to their own files until the next start");
-      }, failure -> conditions.set(ConditionKind.JOURNAL_DAMAGED, "", "the damaged journal cannot be set aside: "
+      }, failure -> conditions.set(ConditionKind.JOURNAL_DAMAGED, "", "the damaged journal cannot be quarantined: "
         + failure.getMessage()));
   }
 }

@@ -44,7 +44,7 @@ record FolderDisks(Vertx vertx, String log, StorageOrigin<SnapshotStore> snapsho
       : FileSnapshots.create(vertx, log + "/" + path);
   }
 
-  /** Only an attempt tells, since two mounts of one file system also refuse a rename between them. */
+  /** Tries a rename, because two mounts of the same file system also reject a rename between them. */
   @Override
   public boolean canMoveSnapshotsUp() throws IOException {
     Path from = resolve(RepairableFolder.SNAPSHOTS).toAbsolutePath().normalize();

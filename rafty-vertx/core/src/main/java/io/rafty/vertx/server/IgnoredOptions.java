@@ -12,11 +12,11 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 
-/** Finds the options that the user has set, but that cannot take effect in the way that a node is hosted. */
+/** Finds options that the user has set, but that have no effect with the chosen way of hosting a node. */
 public final class IgnoredOptions {
 
   private static final RaftOptions DEFAULTS = new RaftOptions();
-  /** They configure a port that the library opens. */
+  /** These options configure a port that the library opens. */
   private static final List<String> OF_PORTS =
     List.of("clientHost", "maxHeaderBytes", "maxConnections", "idleTimeout", "requireClientCertificates");
   private static final List<String> OF_ROUTES = List.of("keyPath", "secretPath", "clientSecretPath",
@@ -42,7 +42,8 @@ public final class IgnoredOptions {
   /** For a verticle on the routers of the application. */
   static List<String> ofMountedNode(RaftOptions options, boolean oneRouter) {
     return Stream.concat(ofSecurity(options, OF_PORTS, OWN_SERVER), !oneRouter ? Stream.empty()
-      : ofSecurity(options, List.of("clientPort"), "mountOn has got one router: pass it a second router for clients"))
+      : ofSecurity(options, List.of("clientPort"),
+      "mountOn was given only one router: pass it a second router for clients"))
       .toList();
   }
 
@@ -59,7 +60,7 @@ public final class IgnoredOptions {
       + " transport applies it: pass the result of Security.load to RaftRouter.create").toList();
   }
 
-  /** The application's own kind of log may well read these options. */
+  /** Ignores a custom log implementation, which may read these options itself. */
   static List<String> ofLog(RaftOptions options, NodeAssembly.Part<Log> log) {
     boolean inMemory = log.instance() instanceof InMemoryLog;
     List<String> warnings = new ArrayList<>();
@@ -88,12 +89,12 @@ public final class IgnoredOptions {
     }
   }
 
-  /** A group has these options from its server. */
+  /** A group inherits these options from its server. */
   public static List<String> ofGroup(RaftOptions group, RaftOptions server) {
     JsonObject set = group.toJson();
     JsonObject ofServer = server.toJson();
     JsonObject defaults = DEFAULTS.toJson();
-    String because = "a group has that of its server: set it in RaftGroups.create";
+    String because = "a group inherits it from its server: set it in RaftGroups.create";
     // an address that only repeats host and port was not set
     defaults.put("address", new RaftOptions().setHost(group.getHost()).setPort(group.getPort()).getAddress());
     return Stream.concat(OF_SERVERS.stream(), Stream.of("security"))

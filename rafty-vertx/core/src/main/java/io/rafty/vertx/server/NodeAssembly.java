@@ -17,8 +17,8 @@ import io.vertx.core.Vertx;
 import java.util.Optional;
 
 /**
- * Puts a node together, however it is hosted. A node whose log and snapshots are the library's files can repair them,
- * and options that cannot take effect are reported.
+ * Creates a node for every way of hosting it. Enables repairs if the log and the snapshots are the library's files, and
+ * reports options that have no effect.
  */
 public final class NodeAssembly {
 

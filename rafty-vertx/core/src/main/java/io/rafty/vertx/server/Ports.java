@@ -77,7 +77,7 @@ public final class Ports {
     boolean unnamed = own.equals(RaftOptions.DEFAULT_HOST + samePort) || own.equals("0.0.0.0" + samePort);
     boolean listed = options.getPeers().stream().anyMatch(peer -> Addresses.same(own, peer));
     if (unnamed && !listed && options.getPeers().stream().anyMatch(peer -> peer.endsWith(samePort))) {
-      advise("this server calls itself " + own + ", which is not among its peers " + options.getPeers()
+      advise("this server's address is " + own + ", which is not among its peers " + options.getPeers()
         + ": set option 'host' or 'address' to the name that the other servers use");
     }
   }

@@ -12,19 +12,19 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * The disk space that repairs need. A repair keeps the old data, and gets its new copy only later, so the free space
- * alone would let all groups of a server begin at once. May be called from any thread.
+ * Reserves disk space for repairs. A repair keeps the old data and receives the new copy only later, so a check of the
+ * free space alone would let all groups of a server start a repair at once. Thread-safe.
  */
 public final class RepairSpace {
 
-  /** That of a server with a single node, which has one repair at a time. */
+  /** For a server with a single node, which runs only one repair at a time. */
   public static final RepairSpace UNSHARED = new RepairSpace(() -> 0, false);
 
   /** A repair may never finish, so its reservation must expire. */
   private static final long COPY_MILLIS = 3_600_000;
-  /** A repair that has not moved its files within this time was given up. */
+  /** A repair that has not moved its files within this time counts as abandoned. */
   private static final long MOVE_MILLIS = 60_000;
-  /** The groups without damage keep a twentieth of the disk, but no more than this. */
+  /** Repairs leave 5% of the disk to the other groups, up to this limit. */
   private static final long MAX_HEADROOM_BYTES = 1L << 30;
   private static final int HEADROOM_DIVISOR = 20;
 
@@ -61,7 +61,7 @@ public final class RepairSpace {
     return check(demand, Objects.requireNonNull(reservations.get()));
   }
 
-  /** The same, and keeps the space. Of two concurrent calls, the second counts the first. */
+  /** Checks and reserves the space. Of two concurrent calls, the second takes the first into account. */
   Future<Void> reserve(Demand demand) {
     long now = clock.getAsLong();
     return !shared ? check(demand) : check(demand, reservations.getAndUpdate(all -> Stream.concat(
@@ -75,7 +75,7 @@ public final class RepairSpace {
       .anyMatch(each -> each.demand.owner.equals(owner) && each.expiresAt > clock.getAsLong());
   }
 
-  /** The files of a data folder have moved, and its new copy begins. */
+  /** Extends a reservation once the old files are moved and the new copy begins. */
   void extend(String owner) {
     long expiresAt = clock.getAsLong() + COPY_MILLIS;
     reservations.updateAndGet(all -> all.stream()
@@ -91,7 +91,7 @@ public final class RepairSpace {
     List<Future<Long>> outstanding = earlier.stream().filter(each -> each.expiresAt > clock.getAsLong())
       .map(Reservation::demand).filter(other -> other.volume.equals(demand.volume) && !other.owner.equals(demand.owner))
       .map(other -> other.copied.get().map(copied -> Math.max(0, other.bytes - copied))).toList();
-    // the free space last, so that what the others copy meanwhile is not missed
+    // measure the free space last, so that the bytes which other repairs copy meanwhile are not missed
     return Future.all(outstanding).compose(measured -> demand.measure.get()).map(usage -> {
       usage.ifPresent(disk -> require(disk, demand.bytes, outstanding.stream().mapToLong(Future::result).sum()));
       return usage;
@@ -102,8 +102,8 @@ public final class RepairSpace {
     long forOthers = reserved + (shared ? Math.min(MAX_HEADROOM_BYTES, disk.totalBytes() / HEADROOM_DIVISOR) : 0);
     if (disk.freeBytes() < needed + forOthers) {
       throw new LogUnavailableException("the disk has " + disk.freeBytes() + " free bytes, and a new copy needs "
-        + needed + (shared ? " besides " + forOthers + " for the other groups" : "")
-        + ": make room, but delete no file of the log, and try again");
+        + needed + (shared ? ", plus " + forOthers + " reserved for the other groups" : "")
+        + ": free up space without deleting any file of the log, and try again");
     }
   }
 }

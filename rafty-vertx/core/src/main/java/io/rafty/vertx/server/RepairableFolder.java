@@ -25,9 +25,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * A data folder whose files can be set aside. They move to a new subfolder {@code aside-<number>}, which is then a data
- * folder itself. Snapshots on another disk move to a subfolder of that name in their own folder. The stage of the
- * repair is the name of an empty file.
+ * A data folder whose files can be quarantined. They move to a new subfolder {@code aside-<number>}, which is then a
+ * data folder itself. Snapshots on another disk move to a subfolder of that name in their own folder. The stage of the
+ * repair is stored as the name of an empty file.
  */
 public final class RepairableFolder implements DataFolder {
 
@@ -60,7 +60,7 @@ public final class RepairableFolder implements DataFolder {
   public static final String SNAPSHOTS = "snapshots";
 
   private static final Pattern ASIDE = Pattern.compile("aside-(\\d{1,9})(/.*)?");
-  /** First, since without a hard state the remaining entries are never taken for a shorter log. */
+  /** These files move first: without a hard state, the remaining entries cannot be mistaken for a shorter log. */
   private static final Pattern HARD_STATE = Pattern.compile("rafty-applied|hard-state(-copy)?");
   private static final Pattern ENTRIES = Pattern.compile("\\d{19}\\.log");
   private static final Pattern SNAPSHOT = Pattern.compile("\\d{19}-\\d{19}\\.snapshot");
@@ -199,7 +199,7 @@ public final class RepairableFolder implements DataFolder {
     return disks.at("").describe();
   }
 
-  /** One for each volume. */
+  /** One demand for each volume. */
   private Future<List<RepairSpace.Demand>> demands(long more) {
     return disks.run(disks.at(""), () -> List.of(disks.volume(""), disks.volume(SNAPSHOTS))).compose(volumes -> {
       List<Future<RepairSpace.Demand>> all = volumes.get(0).equals(volumes.get(1))
@@ -220,7 +220,7 @@ public final class RepairableFolder implements DataFolder {
     return Future.all(sizes).map(measured -> sizes.stream().mapToLong(Future::result).sum());
   }
 
-  /** A folder of the file system measures on the caller's thread. */
+  /** Goes through {@code run}, because a folder in the file system measures its usage on the caller's thread. */
   private Future<Optional<DiskUsage>> usage(String path) {
     Disk disk = disks.at(path);
     return disks.run(disk, disk::usage).compose(Function.identity()).otherwise(Optional.empty());

@@ -19,8 +19,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 public final class RouterHost implements NodeHost {
 
   /**
-   * Before all handlers of the application: a {@code BodyHandler} would wait for the end of an exchange. Each route
-   * gets an order of its own, because a router cannot remove one of two routes with the same order.
+   * Puts the routes before all handlers of the application, since a {@code BodyHandler} would wait for the end of a
+   * stream. Each route gets a unique order, because a router cannot remove one of two routes with the same order.
    */
   private static final AtomicInteger NEXT_ORDER = new AtomicInteger(Integer.MIN_VALUE);
 
@@ -31,7 +31,7 @@ public final class RouterHost implements NodeHost {
   private volatile Optional<Security> security = Optional.empty();
   private Optional<HttpPeers> peers = Optional.empty();
 
-  /** The routers of the application may be the same. */
+  /** The application may use the same router for peers and clients. */
   public RouterHost(RaftOptions options, Routers application) {
     this.options = options;
     this.application = application;
@@ -74,7 +74,7 @@ public final class RouterHost implements NodeHost {
     return made;
   }
 
-  /** The only router of an application is often public, so these routes need a secret or a handler there. */
+  /** A single router is often public, so client routes are mounted there only with a secret or an auth handler. */
   @Override
   public boolean servesClients(boolean authenticates) {
     SecurityOptions rules = options.getSecurity();
@@ -82,7 +82,7 @@ public final class RouterHost implements NodeHost {
       return true;
     }
     boolean hasClientSecret = !rules.getClientSecretPath().isEmpty();
-    // the routes for servers check a certificate themselves only beside the secret of clients or operators
+    // the peer routes check certificates themselves only if a client secret or an operator secret is set
     boolean guardsPeers = !rules.getSecretPath().isEmpty() || (rules.isTls() && rules.isRequireCertificates()
       && (hasClientSecret || !rules.getOperatorSecretPath().isEmpty()));
     if (!guardsPeers && (authenticates || hasClientSecret || !rules.getOperatorSecretPath().isEmpty())) {

@@ -69,6 +69,6 @@ public record Routers(Router peers, Router clients) {
   /** A route of the application may have failed with a reason of its own. */
   private static HttpException mistake(int status, RoutingContext context) {
     return new HttpException(status, context.failure() instanceof HttpException own && own.getPayload() != null
-      ? own.getPayload() : "nothing here accepts " + context.request().method() + " " + context.request().path());
+      ? own.getPayload() : "no route accepts " + context.request().method() + " " + context.request().path());
   }
 }

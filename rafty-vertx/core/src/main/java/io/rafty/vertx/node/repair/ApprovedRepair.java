@@ -3,9 +3,10 @@ package io.rafty.vertx.node.repair;
 import io.rafty.vertx.Configuration;
 
 /**
- * A running server has the permit to set its data aside. It got that first, so that a refusal does not cost its vote.
+ * The leader's permission for a running server to quarantine its data. The server gets it before it stops, so that a
+ * rejection does not take a voter out of service.
  *
- * @param members     those of the cluster to join
+ * @param members     the members of the cluster to rejoin
  * @param stateIsKept true if the newest snapshot has the whole state, so that a database need not be copied again
  */
 public record ApprovedRepair(RepairReason bad, Configuration members, boolean stateIsKept) {

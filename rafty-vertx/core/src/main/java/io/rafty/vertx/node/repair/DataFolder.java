@@ -7,42 +7,44 @@ import io.rafty.vertx.spi.SnapshotStore;
 import io.vertx.core.Future;
 import java.util.Optional;
 
-/** The folder with a node's log and snapshots, as far as a repair needs it. Futures may complete on any thread. */
+/** The operations that a repair needs on a node's log and snapshot folder. Futures may complete on any thread. */
 public interface DataFolder {
 
-  /** How far the last repair has got. This is stored in the folder. */
+  /** The progress of the last repair, which is stored in the folder. */
   enum Stage {
-    /** There was none, or the folder has proved sound since. */
+    /** There was no repair, or the data has been verified as intact since. */
     NONE,
     /** The files are being moved. */
     MOVING,
-    /** The data is set aside, but the state machine may have its old state, and must take the leader's. */
+    /** The files are quarantined, but the state machine may still have its old state, and needs the leader's. */
     COPYING,
-    /** The data is set aside, and nothing of the old state is in use. */
+    /** The files are quarantined, and none of the old state is in use. */
     DONE
   }
 
   /**
-   * What damaged files still tell.
+   * The information that can still be read from damaged files.
    *
    * @param owner   {@link HardState#EMPTY} if the hard state is lost
-   * @param members those in the log or the snapshot; {@link Configuration#NONE} if neither tells
+   * @param members the members in the log or the snapshot; {@link Configuration#NONE} if neither is readable
    */
   record SalvagedState(HardState owner, Configuration members) {
 
     static final SalvagedState NONE = new SalvagedState(HardState.EMPTY, Configuration.NONE);
   }
 
-  /** A subfolder for the data, while log and snapshot store are closed. */
+  /** The subfolder that receives the old data. Use it only while the log and the snapshot store are closed. */
   interface QuarantineFolder {
 
-    /** Where it is, for messages. */
+    /** Its location, for messages. */
     String describe();
 
-    /** A store in it, for the state of a database. */
+    /** A snapshot store inside it, for a copy of the application's database. */
     SnapshotStore database();
 
-    /** Moves all files there. After a crash, the data folder is as it was, empty, or one that no start accepts. */
+    /**
+     * Moves all files there. After a crash, the data folder is unchanged, empty, or in a state that startup rejects.
+     */
     Future<Void> move();
 
     /** Unlocks the data folder. */
@@ -56,28 +58,28 @@ public interface DataFolder {
   Future<SalvagedState> salvage();
 
   /**
-   * Sets the newest snapshot aside, if the start can do without it. The snapshot store must be closed.
+   * Quarantines the newest snapshot, if the node can start without it. The snapshot store must be closed.
    *
    * @param baseIndex the log begins after this entry, so an older snapshot must cover it
-   * @return where it is now; empty if it is needed
+   * @return the new location of the snapshot; empty if the node needs it
    */
   Future<Optional<String>> withoutNewestSnapshot(long baseIndex);
 
-  /** Fails if the disk has no room for a second copy of log and snapshots, and for that many bytes more. */
+  /** Fails unless the disk has space for a second copy of the log and the snapshots, plus {@code more} bytes. */
   Future<Void> requireRoom(long more);
 
-  /** The same check before a node stops, or its files move. The other groups then leave that room free. */
+  /** Checks and reserves that space before a node stops or its files move, so that other groups do not use it. */
   Future<Void> reserveRoom();
 
-  /** The new copy is complete. */
+  /** Releases the reservation once the new copy is complete. */
   void releaseRoom();
 
-  /** Locks the folder. */
+  /** Locks the data folder, and chooses a new quarantine folder. */
   Future<QuarantineFolder> aside();
 
   /** A log in this folder that is not open yet. */
   Log log();
 
-  /** The same for the snapshots. */
+  /** A snapshot store in this folder that is not open yet. */
   SnapshotStore snapshots();
 }

@@ -16,15 +16,15 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * The one cure for a bad copy: with a leader's permit, a server that does not run sets its data aside. It then joins
- * again as a new incarnation, as one with an empty disk does. Nothing is deleted.
+ * Moves the data of a stopped node into a quarantine folder, with the leader's permit. The node then rejoins as a new
+ * incarnation, like a server with an empty disk. Every kind of bad copy is repaired this way. Nothing is deleted.
  */
 final class DataQuarantine {
 
   private final NodeContext context;
   private final DataFolder folder;
   private final RecentRepairs repairs;
-  /** Closes what is open, the latest first. */
+  /** The actions that close open resources, the most recent first. */
   private final Deque<Supplier<Future<?>>> open = new ArrayDeque<>();
   private Future<?> closed = Future.succeededFuture();
 
@@ -39,9 +39,9 @@ final class DataQuarantine {
   }
 
   /**
-   * Moves the files, and gives the context the log and the store of the empty folder. The old ones must be closed.
+   * Moves the files, and gives the context a new, empty log and snapshot store. The old instances must be closed.
    *
-   * @param again asks for the permit once more, after a copy that may have taken long
+   * @param again requests the permit again, because copying a database may take a long time
    */
   Future<Rejoin> run(ApprovedRepair permit, Supplier<Future<?>> again) {
     Future<QuarantineFolder> locked = folder.aside();
@@ -49,8 +49,8 @@ final class DataQuarantine {
     return context.step(() -> locked).compose(quarantine -> keepState(quarantine, permit, again)
       .map(stored -> !context.options().isWitness() && (stored || permit.bad().hasState()))
       .compose(awaitsState -> move(quarantine, awaitsState).map(moved -> {
-        context.lines().advise("this server has set its data aside, in " + quarantine.describe() + ", and joins again: "
-          + permit.bad().what() + ". It does not use that folder any more");
+        context.lines().advise("this server has set its data aside, in the quarantine folder " + quarantine.describe()
+          + ", and is rejoining the cluster: " + permit.bad().what() + ". It does not use that folder any more");
         repairs.add(permit.bad().cause(), "this server was repaired, and its old data is in " + quarantine.describe()
           + ": " + permit.bad().what());
         return new Rejoin(addresses(permit.members()), awaitsState);
@@ -63,7 +63,7 @@ final class DataQuarantine {
       }));
   }
 
-  /** Also for a node that stops in the middle, and whose further steps never run. */
+  /** Also called if the node stops during a repair, in which case the remaining steps never run. */
   Future<?> close() {
     while (!open.isEmpty()) {
       Supplier<Future<?>> next = open.pop();
@@ -72,7 +72,7 @@ final class DataQuarantine {
     return closed;
   }
 
-  /** Work that must end before the folder is unlocked. */
+  /** Runs work that must end before the folder is unlocked. */
   private <T> Future<T> step(Supplier<Future<T>> work) {
     Future<T> begun = Guard.call(work);
     open.push(() -> begun);
@@ -86,7 +86,10 @@ final class DataQuarantine {
         .compose(moved -> step(() -> folder.stage(awaitsState || was == Stage.COPYING ? Stage.COPYING : Stage.DONE))));
   }
 
-  /** The leader's snapshot will replace a database, which may be the only copy of something. True if there is one. */
+  /**
+   * Copies the application's database before the leader's snapshot replaces it, because it may hold the only copy of
+   * some data. Completes with true if there is a database.
+   */
   private Future<Boolean> keepState(QuarantineFolder quarantine, ApprovedRepair permit, Supplier<Future<?>> again) {
     return context.step(context::whenCallsHaveEnded).compose(idle -> context.step(context.machine()::stored))
       .compose(stored -> stored == 0 || permit.stateIsKept() ? Future.succeededFuture(stored > 0)

@@ -11,7 +11,7 @@ import io.vertx.core.buffer.Buffer;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** Writes a snapshot of a database to a store of its own, while no node runs. It gives up before the disk is full. */
+/** Writes a snapshot of a database to a separate store while the node is stopped. Fails before the disk is full. */
 final class DatabaseCopy {
 
   private static final long SPACE_CHECK_INTERVAL_BYTES = 16 << 20;
@@ -47,7 +47,8 @@ final class DatabaseCopy {
   }
 
   private void next() {
-    step(() -> chunks.orElseThrow(() -> new IllegalStateException("it takes no snapshots")).next())
+    step(() -> chunks.orElseThrow(() -> new IllegalStateException(
+      "the state machine does not support snapshots")).next())
       .compose(chunk -> chunk.isPresent() ? write(chunk.get()).map(true)
         : step(() -> folder.requireRoom(2 * bytes)).compose(enough -> step(writer.orElseThrow()::commit)).map(false))
       .onComplete(more -> context.later(more ? this::next : done::complete), done::fail);
@@ -64,7 +65,7 @@ final class DatabaseCopy {
     return written.compose(stored -> step(() -> folder.requireRoom(2 * bytes)));
   }
 
-  /** At the end, after a failure, or because the node stops. */
+  /** Called on completion, after a failure, or when the node stops. */
   Future<?> close() {
     return last.transform(over -> {
       chunks.ifPresent(source -> Guard.run(source::close));

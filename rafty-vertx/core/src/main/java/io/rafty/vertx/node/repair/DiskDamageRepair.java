@@ -21,10 +21,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Decides what a running server does about damage on its disk, whoever has met it. Its state is still right, so it
- * takes a new snapshot, and removes the damaged entries from its log. It votes all the while. If that takes long or is
- * not possible, a leader hands over to a server that can send what a follower needs. A witness has no state, and a
- * second cluster or an outdated copy has no use: they set their data aside, if a leader permits that.
+ * Repairs disk damage that any part of a running server has found. The state machine is still correct, so the server
+ * takes a new snapshot and compacts the damaged entries away. It keeps voting meanwhile. If the repair is slow or
+ * impossible, a leader transfers leadership to a server that can send followers what they need. A witness has no state
+ * to take a snapshot of, and the data of an accidental second cluster or of an outdated copy is useless. In these cases
+ * the server quarantines its data, if the leader permits that.
  */
 public final class DiskDamageRepair implements Feature {
 
@@ -37,7 +38,7 @@ public final class DiskDamageRepair implements Feature {
   private final Announcer announcer;
   private final DiskScrubber check;
   private final RepairPermitIssuer permitIssuer;
-  private final ManualRepair order;
+  private final ManualRepair manualRepair;
   private final StartupRepair start;
   private final Optional<DataFolder> folder;
   private Stage stage;
@@ -47,8 +48,8 @@ public final class DiskDamageRepair implements Feature {
   private long nextAttempt = Long.MAX_VALUE;
   private boolean repairing;
   private boolean asking;
-  private String lastRefusal = "";
-  private boolean holdsRoom;
+  private String lastRejection = "";
+  private boolean holdsReservation;
   private long nextRequestAsOutdated = Long.MIN_VALUE;
 
   public DiskDamageRepair(NodeContext context, RaftCore core, Snapshots snapshots, Reads reads, Announcer announcer,
@@ -62,8 +63,8 @@ public final class DiskDamageRepair implements Feature {
     this.start = start;
     this.folder = start.folder();
     this.stage = start.stage();
-    this.holdsRoom = start.rejoin().isPresent();
-    this.order = new ManualRepair(context, core, snapshots, permitIssuer, start);
+    this.holdsReservation = start.rejoin().isPresent();
+    this.manualRepair = new ManualRepair(context, core, snapshots, permitIssuer, start);
     snapshots.afterRestore(() -> stage != Stage.COPYING ? Future.succeededFuture()
       : context.step(context.machine()::sync).compose(durable -> advance(Stage.COPYING, Stage.DONE)));
     snapshots.onUnreadable((meta, cause) -> {
@@ -80,24 +81,24 @@ public final class DiskDamageRepair implements Feature {
     return folder.get().stage(to);
   }
 
-  /** The check has read everything. If it has found nothing, the next damage is not the second in a row. */
+  /** The scrubber has finished a pass. If it found nothing, later damage does not count as a repeated failure. */
   void checked() {
     if (!repairing && core.lastIndex() > 0) {
       context.ask(() -> advance(stage == Stage.MOVING ? stage : Stage.DONE, Stage.NONE), noted -> { }, unnoted -> { });
     }
   }
 
-  /** Answers the question of another server; empty if it is not about a repair. */
+  /** Handles a request from another server; empty if the request is not about a repair. */
   public Optional<Future<JsonObject>> respond(JsonObject question) {
     if (question.containsKey(ManualRepairRequest.ORDER)) {
-      return Optional.of(order.answer(question).map(RepairPermit::toJson));
+      return Optional.of(manualRepair.answer(question).map(RepairPermit::toJson));
     }
     return question.containsKey(RepairPermit.REQUEST)
       ? Optional.of(permitIssuer.answer(RepairPermit.Request.of(question)).map(RepairPermit::toJson))
       : Optional.empty();
   }
 
-  /** Ends this life to set the data aside, if a leader permits that. Otherwise the server goes on as it is. */
+  /** Restarts the node to quarantine its data, if the leader permits that. Otherwise the node keeps running. */
   public void giveUp(RuntimeException why) {
     giveUp(RepairReason.of(why, true).orElseThrow());
   }
@@ -105,21 +106,21 @@ public final class DiskDamageRepair implements Feature {
   private void giveUp(RepairReason bad) {
     if (!asking && stage == Stage.NONE && StartupRepair.isOn(context, folder)) {
       asking = true;
-      context.back(start.permit(bad, core.state().configuration()), start::endLife, refused -> {
+      context.back(start.permit(bad, core.state().configuration()), start::restartForRepair, refused -> {
         asking = false;
-        if (!lastRefusal.equals(refused.getMessage())) {
-          lastRefusal = String.valueOf(refused.getMessage());
-          context.lines().advise("this server does not repair itself (" + bad.what() + "): " + lastRefusal);
+        if (!lastRejection.equals(refused.getMessage())) {
+          lastRejection = String.valueOf(refused.getMessage());
+          context.lines().advise("this server does not repair itself (" + bad.what() + "): " + lastRejection);
         }
       });
     }
   }
 
-  private void giveUpIfOutdated(long now) {
+  private void quarantineIfOutdated(long now) {
     if (core.members().isOutdatedCopy() && now >= nextRequestAsOutdated) {
       nextRequestAsOutdated = now + context.callTimeout();
       giveUp(new RepairReason(RepairReason.Cause.OUTDATED_COPY,
-        "its data is outdated, because it has run with another folder",
+        "its data is outdated, because this server has since run with another data folder",
         core.clusterId(), List.of(), core.applicable() > 0 || context.machines().furthest() > 0));
     }
   }
@@ -134,17 +135,17 @@ public final class DiskDamageRepair implements Feature {
     });
   }
 
-  /** The check has failed at a piece of the log. The log may have written the damaged part again by itself. */
+  /** The scrubber could not read part of the log. Reads it again, since the log may have rewritten that part itself. */
   void checkFailed(long fromIndex, Throwable cause) {
     report(LOG, cause);
     context.ask("Log.check()", () -> context.log().check(fromIndex, DiskScrubber.PIECE_BYTES), next -> {
       if (damagedUpTo == 0) {
-        healed(LOG);
+        clearDamage(LOG);
       }
     }, this::logFailed);
   }
 
-  /** The damaged file may reach up to the last entry. It takes no further ones. */
+  /** The damaged file may extend to the last entry. The log appends no further entries to that file. */
   private void logFailed(Throwable cause) {
     report(LOG, cause);
     damagedUpTo = core.lastIndex();
@@ -160,7 +161,7 @@ public final class DiskDamageRepair implements Feature {
     }
   }
 
-  /** The same reader, for a backup: damage that it meets is repaired, so that the next backup succeeds. */
+  /** Wraps the reader of a backup, so that any damage it finds is repaired and the next backup succeeds. */
   public SnapshotStore.Reader repairingReader(SnapshotStore.Reader reader) {
     return new SnapshotStore.Reader() {
       @Override
@@ -206,7 +207,7 @@ public final class DiskDamageRepair implements Feature {
     }
   }
 
-  private void healed(String part) {
+  private void clearDamage(String part) {
     announcer.conditions().clear(ConditionKind.DAMAGED, part);
     context.wake();
   }
@@ -229,10 +230,10 @@ public final class DiskDamageRepair implements Feature {
     damagedUpTo = Math.min(damagedUpTo, core.lastIndex());
     if (damagedUpTo > 0 && damagedUpTo <= core.snapshots().baseIndex()) {
       damagedUpTo = 0;
-      healed(LOG);
+      clearDamage(LOG);
     }
     if (!snapshots.isDamaged() && !announcer.conditions().detail(ConditionKind.DAMAGED, SNAPSHOT).isEmpty()) {
-      healed(SNAPSHOT);
+      clearDamage(SNAPSHOT);
     }
     if (damagedUpTo == 0 && !snapshots.isDamaged()) {
       repairing = false;
@@ -250,9 +251,9 @@ public final class DiskDamageRepair implements Feature {
   public void tick(long now) {
     check.tick(now);
     permitIssuer.tick();
-    giveUpIfOutdated(now);
-    if (holdsRoom && core.lastApplied() > 0 && hasVote()) {
-      holdsRoom = false;
+    quarantineIfOutdated(now);
+    if (holdsReservation && core.lastApplied() > 0 && hasVote()) {
+      holdsReservation = false;
       folder.ifPresent(DataFolder::releaseRoom);
     }
     if (now >= nextAttempt && context.options().isWitness()) {
@@ -270,7 +271,7 @@ public final class DiskDamageRepair implements Feature {
     }
   }
 
-  /** A leader gives the new incarnation its vote when it has caught up. */
+  /** The leader promotes the new incarnation to a voter once it has caught up. */
   private boolean hasVote() {
     return core.state().configuration().member(context.options().getNodeId())
       .filter(member -> member.role().votes()).isPresent() && core.lastApplied() == core.lastIndex();

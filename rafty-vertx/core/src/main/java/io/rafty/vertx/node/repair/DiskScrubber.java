@@ -10,7 +10,7 @@ import io.rafty.vertx.spi.SnapshotStore;
  */
 final class DiskScrubber {
 
-  /** One piece in each pause makes 1 MiB per second. A write to the log waits for one piece at most. */
+  /** One piece per pause is 1 MiB per second. A write to the log waits for at most one piece. */
   static final int PIECE_BYTES = 256 << 10;
   static final int PAUSE_MILLIS = 250;
 
@@ -25,7 +25,7 @@ final class DiskScrubber {
   private long nextCheck;
   /** The next entry, or the next byte of the snapshot. */
   private long position;
-  /** The last entry to check, or that of the snapshot. What is written meanwhile is left to the next check. */
+  /** The last entry to check, or the last entry of the snapshot. Entries written meanwhile wait for the next pass. */
   private long last;
 
   DiskScrubber(NodeContext context, RaftCore core, DiskDamageRepair repair) {
@@ -33,7 +33,7 @@ final class DiskScrubber {
     this.core = core;
     this.repair = repair;
     this.interval = context.options().getDiskCheckInterval();
-    // The start has read the files. The address spreads the checks of servers and groups that start together.
+    // Startup has just read the files. The address staggers the passes of servers and groups that start together.
     long spread = Math.floorMod(context.options().getAddress().hashCode() * 0x9E3779B9, 1024);
     this.deadline = interval == 0 ? Long.MAX_VALUE : context.now() + interval / 8 + interval * 7 / 8 * spread / 1024;
   }
@@ -92,7 +92,7 @@ final class DiskScrubber {
     pause();
   }
 
-  /** Each piece has a reader of its own: an open one would keep a replaced snapshot on the disk for hours. */
+  /** Opens a new reader for each piece: an open reader would keep a replaced snapshot on the disk for hours. */
   private void checkSnapshot(SnapshotStore.Reader reader) {
     long index = reader.meta().lastIncludedIndex();
     if ((position > 0 && index != last) || position >= reader.size()) {

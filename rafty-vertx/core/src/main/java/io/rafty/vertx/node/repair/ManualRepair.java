@@ -12,8 +12,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A running server's answer to a {@link ManualRepairRequest}. Whatever can fail or take long comes before it stops: the
- * leader's permit, a snapshot of its state, and the room for another one. So a refused order costs no vote.
+ * Handles a {@link ManualRepairRequest} on the server that is to be repaired. Everything that can fail or take long
+ * happens before the node stops: getting the leader's permit, taking a snapshot, and reserving disk space. So a
+ * rejected request does not take a voter out of service.
  */
 final class ManualRepair {
 
@@ -23,9 +24,9 @@ final class ManualRepair {
   private final RepairPermitIssuer permitIssuer;
   private final StartupRepair start;
   private final String self;
-  /** The snapshot for the present order, and the check of the room after it. */
-  private Optional<Future<Void>> kept = Optional.empty();
-  private long orderedAt;
+  /** The snapshot for the current request, followed by the reservation of disk space. */
+  private Optional<Future<Void>> preparation = Optional.empty();
+  private long requestedAt;
 
   ManualRepair(NodeContext context, RaftCore core, Snapshots snapshots, RepairPermitIssuer permitIssuer,
                StartupRepair start) {
@@ -43,9 +44,10 @@ final class ManualRepair {
       .filter(member -> member.serverId().toString().equals(order.getValue(ManualRepairRequest.INCARNATION)));
     Optional<Member> leader = state.leaderId().flatMap(state.configuration()::member);
     if (own.isEmpty()) {
-      return Future.succeededFuture(RepairPermit.never(self + " is not the member that was meant, or has a new life"));
+      return Future.succeededFuture(RepairPermit.never(self + " has rejoined, or is another server: check 'rafty"
+        + " members'"));
     } else if (start.folder().isEmpty()) {
-      return Future.succeededFuture(byHand("it has a log or a snapshot store of its application's own"));
+      return Future.succeededFuture(byHand("it uses a custom log or snapshot store"));
     } else if (leader.isEmpty()) {
       return Future.succeededFuture(RepairPermit.later(self + " knows no leader"));
     }
@@ -54,40 +56,41 @@ final class ManualRepair {
     Future<RepairPermit> permit = core.isLeader() ? permitIssuer.answer(request)
       : start.ask(leader.get(), core.clusterId(), request);
     return context.step(() -> permit.otherwise(RepairPermit.UNCONFIRMED)).map(answer -> {
-      // another leader knows nothing of this permit, and the caller waits only so long
+      // a new leader does not know of this permit, and the caller's wait is limited
       boolean current = core.state().term() == state.term()
         && context.now() - asked <= context.options().getMaxElectionTimeout() / 2;
-      return !answer.isGranted() ? answer : current ? obey(state.configuration())
-        : RepairPermit.later("the leader has changed, or answers slowly");
+      return !answer.isGranted() ? answer : current ? prepareAndRestart(state.configuration())
+        : RepairPermit.later("the leader has changed, or is responding slowly");
     });
   }
 
-  private RepairPermit obey(Configuration members) {
-    if (kept.filter(Future::isComplete).isPresent() && context.now() - orderedAt > context.callTimeout()) {
-      kept = Optional.empty();
+  private RepairPermit prepareAndRestart(Configuration members) {
+    if (preparation.filter(Future::isComplete).isPresent() && context.now() - requestedAt > context.callTimeout()) {
+      preparation = Optional.empty();
     }
-    orderedAt = context.now();
-    // a state machine that has failed gives no snapshot while its node runs
+    requestedAt = context.now();
+    // a failed state machine cannot take a snapshot while its node runs
     boolean copies = !context.options().isWitness() && core.appliedState().failedAt() == 0;
     DataFolder folder = start.folder().orElseThrow();
-    Future<Void> ready = kept.orElseGet(() -> (copies
+    Future<Void> ready = preparation.orElseGet(() -> (copies
       ? snapshots.request().compose(reader -> reader.close().map(reader.size())) : Future.succeededFuture(0L))
       .compose(folder::requireRoom).compose(enough -> folder.reserveRoom()));
-    kept = Optional.of(ready).filter(attempt -> !attempt.failed());
+    preparation = Optional.of(ready).filter(attempt -> !attempt.failed());
     if (ready.failed()) {
       return byHand(String.valueOf(ready.cause().getMessage()));
     } else if (!ready.isComplete()) {
-      return RepairPermit.busy(self + " is taking a snapshot of its state. If this lasts, see its note");
+      return RepairPermit.busy(self + " is taking a snapshot of its state. If this persists, see its note in 'rafty"
+        + " status'");
     } else if (core.isLeader()) {
-      return new RepairPermit(RepairPermit.Verdict.LEADS, self + " leads");
+      return new RepairPermit(RepairPermit.Verdict.LEADS, self + " is still the leader");
     }
-    start.endLife(new ApprovedRepair(new RepairReason(RepairReason.Cause.OPERATOR, "an operator has asked for it",
-      core.clusterId(), List.of(), true), members, copies));
+    start.restartForRepair(new ApprovedRepair(new RepairReason(RepairReason.Cause.OPERATOR,
+      "an operator has asked for it", core.clusterId(), List.of(), true), members, copies));
     return RepairPermit.GRANTED;
   }
 
   private RepairPermit byHand(String why) {
-    return RepairPermit.never(self + " cannot set its data aside: " + why + ". To repair it by hand, "
+    return RepairPermit.never(self + " cannot quarantine its data: " + why + ". To repair it by hand, "
       + StartupRepair.BY_HAND);
   }
 }

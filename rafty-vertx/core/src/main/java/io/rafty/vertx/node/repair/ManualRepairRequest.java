@@ -10,7 +10,7 @@ import io.rafty.vertx.protocol.raft.ElectionTimeoutMultiple;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
 
-/** Brings an operator's word to the member that shall set its data aside, and repeats it while that is not ready. */
+/** Sends an operator's repair request to the member concerned, and retries while that member is not ready. */
 public final class ManualRepairRequest {
 
   static final String ORDER = "repair";
@@ -53,7 +53,7 @@ public final class ManualRepairRequest {
       throw answer.verdict() == RepairPermit.Verdict.LATER ? refusal(answer.why())
         : new RejectedException(Reason.CHANGE_IN_PROGRESS, answer.why() + ": try again a little later");
     }
-    // not with the context: the member may be this node, whose life ends with the order
+    // not scheduled on the context: the member may be this node, which the repair restarts
     return Future.<Void>future(paused -> context.env().schedule(context.options().getHeartbeatInterval(),
       paused::complete)).compose(paused -> ask());
   }

@@ -6,7 +6,7 @@ import io.rafty.vertx.node.events.Announcer;
 import java.util.EnumMap;
 import java.util.Map;
 
-/** Reports each repair of a node as a condition for an hour, across its lives. Used on the node's thread. */
+/** Reports each repair as a condition for one hour, even across the node's restarts. Used on the node's thread. */
 public final class RecentRepairs {
 
   /** Longer than a rolling restart takes to reach the next server. */

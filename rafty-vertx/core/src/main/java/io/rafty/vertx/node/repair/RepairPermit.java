@@ -5,33 +5,33 @@ import io.vertx.core.json.JsonObject;
 import java.util.Arrays;
 
 /**
- * Whether a server may set its data aside. Request and answer travel as JSON in an INSPECT request. A release that does
- * not know them answers something else, which grants nothing.
+ * The decision whether a server may quarantine its data. Request and response are JSON inside an INSPECT request. An
+ * older release sends some other response, which counts as a rejection.
  *
- * @param why the reason, unless it is granted
+ * @param why the reason for a rejection
  */
 record RepairPermit(Verdict verdict, String why) {
 
-  /** What the leader says. */
+  /** The possible decisions. */
   enum Verdict {
     GRANTED,
-    /** Not now, and perhaps never. */
+    /** Rejected for now; a retry may or may not succeed. */
     LATER,
-    /** Not now, but the cluster works, and the reason passes by itself. */
+    /** Rejected for a temporary reason; the cluster is available. */
     BUSY,
-    /** The answer to an order: the server is ready, but must hand over first. */
+    /** Only in response to a manual repair: the server is ready, but must transfer its leadership first. */
     LEADS,
     NEVER
   }
 
   static final RepairPermit GRANTED = new RepairPermit(Verdict.GRANTED, "");
-  static final RepairPermit UNCONFIRMED = later("the leader does not confirm that a majority answers");
+  static final RepairPermit UNCONFIRMED = later("the leader cannot confirm that it has a quorum");
   static final String REQUEST = "permit";
 
   /**
    * The request for a permit.
    *
-   * @param address    where the member must be, if the server does not know its cluster any more; otherwise empty
+   * @param address    identifies the member if the server has lost its hard state; otherwise empty
    * @param needsState true if the server has a state that only a snapshot can replace
    * @param running    true if that server still runs, and stops as soon as it has the permit
    */
@@ -70,7 +70,7 @@ record RepairPermit(Verdict verdict, String why) {
   static RepairPermit of(JsonObject json) {
     return Arrays.stream(Verdict.values()).filter(known -> known.name().equals(json.getValue("verdict"))).findFirst()
       .map(verdict -> new RepairPermit(verdict, String.valueOf(json.getValue("why"))))
-      .orElseGet(() -> never("the leader or that server runs a release without repairs: upgrade it. Or, "
-        + StartupRepair.BY_HAND));
+      .orElseGet(() -> never("the leader or the server to repair runs a release that does not support repairs: upgrade"
+        + " both. To repair the server by hand instead, " + StartupRepair.BY_HAND));
   }
 }

@@ -16,8 +16,8 @@ import io.vertx.core.Future;
 import java.util.Optional;
 
 /**
- * A leader's answer to a server that wants to set its data aside. The cluster must have all that is committed without
- * that server, and go on committing. Only one server is repaired at a time.
+ * Decides on the leader whether a server may quarantine its data. The other servers must have all committed entries,
+ * and must be able to keep committing without it. Only one server is repaired at a time.
  */
 final class RepairPermitIssuer {
 
@@ -25,10 +25,10 @@ final class RepairPermitIssuer {
   private final RaftCore core;
   private final Reads reads;
   private final Snapshots snapshots;
-  /** The server that has the permit, as it was then. */
+  /** The server that holds the permit, in the incarnation that requested it. */
   private ServerId permitted = ServerId.NONE;
   private long permittedAt;
-  private Future<?> first = Future.succeededFuture();
+  private Future<?> firstSnapshot = Future.succeededFuture();
 
   RepairPermitIssuer(NodeContext context, RaftCore core, Reads reads, Snapshots snapshots) {
     this.context = context;
@@ -37,9 +37,10 @@ final class RepairPermitIssuer {
     this.snapshots = snapshots;
   }
 
-  /** A deposed leader would judge by members and entries that are out of date, so a majority confirms it first. */
+  /** Confirms the leadership with a quorum first: a deposed leader would decide on outdated members and entries. */
   Future<RepairPermit> answer(RepairPermit.Request request) {
-    return !core.isLeader() ? Future.succeededFuture(RepairPermit.later("the server that was asked leads no more"))
+    return !core.isLeader() ? Future.succeededFuture(RepairPermit.later(
+      "the server that was asked is no longer the leader"))
       : reads.barrier(() -> { }).map(confirmed -> decide(request));
   }
 
@@ -55,24 +56,25 @@ final class RepairPermitIssuer {
     }
     String id = member.get().id();
     if (request.needsState() && !snapshots.isAble()) {
-      return RepairPermit.never("the leader takes no snapshots, so it cannot replace a state. Restart server '" + id
-        + "' instead. If its state machine stores its state itself, " + StartupRepair.BY_HAND);
+      return RepairPermit.never("the leader does not support snapshots, so it cannot send its state. Restart server '"
+        + id + "' instead. If its state machine stores its state itself, " + StartupRepair.BY_HAND);
     }
     if (core.isLeader() && !permitted.name().equals(id) && isUnderRepair()) {
       return RepairPermit.busy("server '" + permitted.name() + "' is being repaired");
     }
-    if (!core.isLeader() || !Quorum.of(members, other -> !other.equals(id) && counts(other, request))) {
-      return RepairPermit.later("the other servers do not commit without '" + id + "'");
+    if (!core.isLeader() || !Quorum.of(members, other -> !other.equals(id) && countsForQuorum(other, request))) {
+      return RepairPermit.later("the other servers have no up-to-date quorum without '" + id + "'");
     }
     if (!request.running() && follower(id).filter(Follower::alive).isPresent()) {
-      return RepairPermit.later("the leader still hears from a server '" + id + "'");
+      return RepairPermit.later("the leader is still in contact with a server named '" + id + "'");
     }
     if (request.needsState() && !snapshots.exist()) {
       // only an attempt shows whether a state machine takes snapshots
-      if (first.isComplete()) {
-        first = snapshots.request().compose(SnapshotStore.Reader::close);
+      if (firstSnapshot.isComplete()) {
+        firstSnapshot = snapshots.request().compose(SnapshotStore.Reader::close);
       }
-      return RepairPermit.busy("the leader is taking its first snapshot. If this lasts, see its note");
+      return RepairPermit.busy(
+        "the leader is taking its first snapshot. If this persists, see its note in 'rafty status'");
     }
     permitted = member.get().serverId();
     permittedAt = context.now();
@@ -83,8 +85,11 @@ final class RepairPermitIssuer {
     return core.followers().stream().filter(each -> each.id().equals(id)).findFirst();
   }
 
-  /** While the server still runs, it may be the faster one, so the others need only keep up. */
-  private boolean counts(String id, RepairPermit.Request request) {
+  /**
+   * Whether a member counts toward the quorum. While the requester still runs, it may be ahead of the others, so it is
+   * enough that they keep up.
+   */
+  private boolean countsForQuorum(String id, RepairPermit.Request request) {
     return hasAllCommitted(id) || (request.running() && !core.lagging().contains(id) && !core.setBack().contains(id)
       && (id.equals(context.options().getNodeId())
         || follower(id).filter(each -> each.alive() && each.matchIndex() > 0).isPresent()));
@@ -96,14 +101,14 @@ final class RepairPermitIssuer {
       : follower(id).filter(each -> each.alive() && each.matchIndex() >= committed).isPresent();
   }
 
-  /** A server that has caught up once may lag again later, which is no repair. */
+  /** Releases the permit once the repair has ended, so that later lag is not mistaken for a repair. */
   void tick() {
     if (!permitted.equals(ServerId.NONE) && !isUnderRepair()) {
       permitted = ServerId.NONE;
     }
   }
 
-  /** A repair ends when the server has caught up in its new life, is gone, or goes on in its old life. */
+  /** A repair ends when the new incarnation has caught up, the server stays silent, or it never restarts. */
   private boolean isUnderRepair() {
     long since = context.now() - permittedAt;
     return follower(permitted.name()).filter(server -> {

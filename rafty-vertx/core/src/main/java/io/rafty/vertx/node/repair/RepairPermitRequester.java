@@ -18,8 +18,8 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * A server looks for its leader, and asks for a {@link RepairPermit}. It waits as long as the others may
- * need to start and elect one, and for longer only while a leader says that it is busy.
+ * Finds the leader, and requests a {@link RepairPermit}. It waits long enough for the other servers to start and elect
+ * a leader, and longer only while the leader responds that it is busy.
  */
 final class RepairPermitRequester {
 
@@ -31,14 +31,14 @@ final class RepairPermitRequester {
   private final RepairPermit.Request request;
   private final Set<String> addresses = new TreeSet<>();
   private final Promise<Configuration> granted = Promise.promise();
-  private String why = "no leader answers";
+  private String why = "no leader responds";
   private long deadline;
   private boolean asking;
 
   /**
    * Prepares a search.
    *
-   * @param known   what the files still tell
+   * @param known   the information that could be read from the damaged files
    * @param running true if the server still runs, and wants to know whether it should stop
    */
   RepairPermitRequester(NodeContext context, PeerCache peers, Inspection inspection, RepairReason bad,
@@ -57,7 +57,7 @@ final class RepairPermitRequester {
       .forEach(member -> add(member.address()));
   }
 
-  /** Completes with the members that the leader has named, or fails with the reason. */
+  /** Completes with the leader's configuration, or fails with the reason for the rejection. */
   Future<Configuration> run(Collection<String> discovered) {
     discovered.forEach(this::add);
     deadline = addresses.isEmpty() ? context.now() : context.now() + context.callTimeout();
@@ -74,8 +74,8 @@ final class RepairPermitRequester {
 
   private void round() {
     if (context.now() >= deadline) {
-      granted.tryFail(why + ". Start the others, check its peers, and start it again. If the others cannot"
-        + " get a leader, keep all data, and see 'Disaster recovery' in the manual");
+      granted.tryFail(why + ". Start the other servers, check this server's peers, and restart this server. If the"
+        + " others cannot elect a leader, keep all data, and see 'Disaster recovery' in the manual");
     }
     if (!granted.future().isComplete()) {
       context.after(options.getMinElectionTimeout(), this::round);
@@ -106,7 +106,7 @@ final class RepairPermitRequester {
 
   private void decided(RepairPermit permit, JoinResponse leader) {
     if (permit.verdict() == RepairPermit.Verdict.BUSY && !permit.why().equals(why)) {
-      context.lines().advise("this server waits for the leader's permit to repair itself: " + permit.why());
+      context.lines().advise("this server is waiting for the leader's permission to repair itself: " + permit.why());
     }
     why = permit.why();
     switch (permit.verdict()) {

@@ -10,10 +10,10 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Why a server should set its data aside.
+ * Why a server should quarantine its data.
  *
  * @param what      what is wrong, without advice
- * @param clusterId the cluster to join; empty for the one that the files name
+ * @param clusterId the cluster to join; empty to use the cluster id in the files
  * @param addresses servers of that cluster, besides the peers
  * @param hasState  true if the state machine may have been given commands or a snapshot
  */
@@ -31,10 +31,12 @@ public record RepairReason(Cause cause, String what, String clusterId, List<Stri
     }
   }
 
-  /** A state machine may pass a failure on as a cause of its own, and causes may form a circle. */
+  /**
+   * Causes are searched because a state machine may wrap a failure. The depth is limited because they may be cyclic.
+   */
   private static final int MAX_CAUSE_DEPTH = 16;
 
-  /** The bad copy behind a failure; empty if a new copy of the data would not cure that. */
+  /** The reason for a repair behind a failure; empty if a new copy of the data would not fix the failure. */
   public static Optional<RepairReason> of(Throwable failure, boolean hasState) {
     return Stream.iterate(failure, Objects::nonNull, Throwable::getCause).limit(MAX_CAUSE_DEPTH)
       .flatMap(cause -> itself(cause, hasState).stream()).findFirst();
@@ -50,7 +52,7 @@ public record RepairReason(Cause cause, String what, String clusterId, List<Stri
         what(cause), "", List.of(), hasState)) : Optional.empty();
   }
 
-  /** What is wrong, without the advice for a person that the message has. */
+  /** The description of the problem, without the advice that the exception's message contains. */
   static String what(Throwable cause) {
     if (cause instanceof CorruptLogException damage) {
       return (damage.file().isEmpty() ? "" : "file " + damage.file() + ", offset " + damage.offset() + ": ")

@@ -20,11 +20,11 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** Decides what a server that is starting does about a bad copy, and finishes a repair that a crash has interrupted. */
+/** Repairs bad data that is found at startup, and resumes a repair that a crash has interrupted. */
 public final class StartupRepair {
 
   /**
-   * What a server begins with that has set its data aside, and has no other yet.
+   * The starting point of a server that has quarantined its data, and has not received new data yet.
    *
    * @param members     the addresses of the other members, as far as they are known
    * @param awaitsState true if the state machine has an old state, which the leader's snapshot must replace
@@ -32,42 +32,42 @@ public final class StartupRepair {
   public record Rejoin(List<String> members, boolean awaitsState) {
   }
 
-  static final String BY_HAND = "only if 'rafty status' shows that the other servers have a leader, stop it, move its"
-    + " data folder and any database aside, and start it with them as its peers";
+  static final String BY_HAND = "first check with 'rafty status' that the other servers have a leader. Only then stop"
+    + " this server, move its data folder and any database aside, and start it with the others as its peers";
 
   private final NodeContext context;
   private final Optional<DataFolder> folder;
   private final PeerCache peers;
   private final Inspection inspection;
   private final RecentRepairs repairs;
-  private final Consumer<ApprovedRepair> endLife;
-  private final Optional<DataQuarantine> steps;
+  private final Consumer<ApprovedRepair> restartForRepair;
+  private final Optional<DataQuarantine> dataQuarantine;
   private Stage stage = Stage.NONE;
   private Optional<Rejoin> rejoin = Optional.empty();
 
   /**
    * Prepares one start.
    *
-   * @param folder  empty if the application has a log or a snapshot store of its own
-   * @param endLife ends the life that this start begins, and starts the next one with a permit
+   * @param folder  empty if the application has a custom log or snapshot store
+   * @param restartForRepair stops the node after it has started, and starts it again with a permit
    */
   public StartupRepair(NodeContext context, Optional<DataFolder> folder, PeerCache peers, Inspection inspection,
-                       RecentRepairs repairs, Consumer<ApprovedRepair> endLife) {
+                       RecentRepairs repairs, Consumer<ApprovedRepair> restartForRepair) {
     this.repairs = repairs;
     this.context = context;
     this.folder = folder;
     this.peers = peers;
     this.inspection = inspection;
-    this.endLife = endLife;
-    this.steps = folder.map(own -> new DataQuarantine(context, own, repairs));
+    this.restartForRepair = restartForRepair;
+    this.dataQuarantine = folder.map(own -> new DataQuarantine(context, own, repairs));
   }
 
-  /** Whether a server with these options and this folder sets a bad copy aside by itself. */
+  /** Whether a server with these options and this folder quarantines bad data automatically. */
   public static boolean isOn(NodeContext context, Optional<DataFolder> folder) {
     return folder.isPresent() && context.options().isSelfRepair();
   }
 
-  /** Reads how far the last repair has got. */
+  /** Reads the progress of the last repair. */
   public Future<Stage> readStage() {
     return folder.map(own -> context.step(own::stage)).orElse(Future.succeededFuture(stage))
       .map(found -> stage = found);
@@ -81,14 +81,15 @@ public final class StartupRepair {
     return folder;
   }
 
-  /** Present if the server must join its cluster again, and so must found none. */
+  /** Present if the server must rejoin its cluster, and so must not bootstrap a new cluster. */
   public Optional<Rejoin> rejoin() {
     return rejoin;
   }
 
   /**
-   * Does without a damaged snapshot if an older one or the log has all. The log can only be applied to a state machine
-   * that has got no part of the snapshot, so that is verified first.
+   * Opens the newest snapshot, and skips it if it is damaged and an older snapshot or the log covers all entries. The
+   * log can only be replayed on a state machine that has received no part of the snapshot, so the snapshot is verified
+   * first.
    */
   public Future<Optional<SnapshotMeta>> intactSnapshot(RecoveredLog log,
                                                        Supplier<Future<Optional<SnapshotMeta>>> open) {
@@ -103,18 +104,19 @@ public final class StartupRepair {
           if (place.isEmpty()) {
             return Future.failedFuture(cause);
           }
-          context.lines().advise("this server starts without its newest snapshot, which is now " + place.get() + ": "
-            + RepairReason.what(cause) + ". Check its disk");
-          repairs.add(RepairReason.Cause.DAMAGE, "this server has started without its newest snapshot, which is now "
-            + place.get() + ": " + RepairReason.what(cause));
+          context.lines().advise("this server is starting without its newest snapshot, which was moved to "
+            + place.get() + ": " + RepairReason.what(cause) + ". Check its disk");
+          repairs.add(RepairReason.Cause.DAMAGE, "this server has started without its newest snapshot, which was moved"
+            + " to " + place.get() + ": " + RepairReason.what(cause));
           context.replace(context.log(), folder.orElseThrow().snapshots());
           return intactSnapshot(log, open);
         }));
   }
 
   /**
-   * Log, store and state machine are open. True if the state is about to be replaced, wherever it ends. Entries without
-   * a snapshot have not come from a leader since the repair began: somebody has put the old files back.
+   * Called once the log, the snapshot store and the state machine are open. Returns true if an interrupted repair is
+   * about to replace the state, whatever its last applied entry. Entries without a snapshot cannot have come from a
+   * leader since the repair began: they mean that somebody has put the old files back.
    */
   public boolean resumes(RecoveredLog log, Optional<SnapshotMeta> snapshot, long lastApplied) {
     boolean empty = log.lastIndex() == 0 && snapshot.isEmpty();
@@ -129,13 +131,13 @@ public final class StartupRepair {
     return replaces;
   }
 
-  /** A database whose restore has failed could not be copied any more, so the snapshot for one is read first. */
+  /** Verifies the snapshot before it replaces a database: after a failed restore, the database could not be copied. */
   public Future<Void> beforeRestore() {
     return isOn(context, folder) && context.machine().outlivesRestarts() ? context.step(() -> Restore.verify(context))
       : Future.succeededFuture();
   }
 
-  /** The state is restored. After a start with sound data, the next damage is not the second in a row. */
+  /** Called once the state is restored. After a start with intact data, later damage is not a repeated failure. */
   public Future<?> markDataIntact() {
     if (stage == Stage.NONE) {
       return Future.succeededFuture();
@@ -146,7 +148,9 @@ public final class StartupRepair {
     return durable.compose(synced -> context.step(() -> folder.orElseThrow().stage(stage)));
   }
 
-  /** Sets the data aside if that cures the failure. Otherwise fails with it, and logs why a bad copy stays. */
+  /**
+   * Quarantines the data if that fixes the failure. Otherwise fails with it, and logs why bad data was not repaired.
+   */
   public Future<?> quarantineOrFail(Throwable failure, boolean hasState, Supplier<Future<List<String>>> discover) {
     return RepairReason.of(failure, hasState).map(bad -> readStage().compose(read -> closeIfRepairable())
       .compose(closed -> context.step(() -> folder.orElseThrow().requireRoom(0)))
@@ -159,11 +163,12 @@ public final class StartupRepair {
 
   private Future<?> closeIfRepairable() {
     if (!isOn(context, folder)) {
-      return Future.failedFuture((folder.isEmpty() ? "it has a log or a snapshot store of its application's own"
+      return Future.failedFuture((folder.isEmpty() ? "it uses a custom log or snapshot store"
         : "selfRepair is off") + ". To repair it by hand, " + BY_HAND);
     }
-    return stage == Stage.NONE || stage == Stage.MOVING ? closeFiles() : Future.failedFuture("it has just been"
-      + " repaired, so its disk or its database does not keep what is written. Find the cause. Then, " + BY_HAND);
+    return stage == Stage.NONE || stage == Stage.MOVING ? closeFiles() : Future.failedFuture("its data is bad again"
+      + " right after a repair, so its disk or its database loses writes. Find the cause. To repair it by hand"
+      + " afterwards, " + BY_HAND);
   }
 
   private Future<?> closeFiles() {
@@ -177,7 +182,7 @@ public final class StartupRepair {
       .compose(found -> new RepairPermitRequester(context, peers, inspection, bad, known, false).run(found)));
   }
 
-  /** Sets the data of the last life aside, which has got the permit for that. */
+  /** Quarantines the data with a permit that the node obtained before its restart. */
   public Future<?> quarantine(ApprovedRepair permit, Supplier<Future<List<String>>> discover) {
     return closeFiles().compose(closed -> move(permit, discover));
   }
@@ -185,21 +190,21 @@ public final class StartupRepair {
   private Future<Stage> move(ApprovedRepair permit, Supplier<Future<List<String>>> discover) {
     Supplier<Future<?>> again = () -> search(permit.bad(), () -> discover.get()
       .map(found -> Stream.concat(found.stream(), DataQuarantine.addresses(permit.members()).stream()).toList()));
-    return steps.orElseThrow().run(permit, again).compose(outcome -> {
+    return dataQuarantine.orElseThrow().run(permit, again).compose(outcome -> {
       rejoin = Optional.of(outcome);
       context.machine().forget();
       return readStage();
     });
   }
 
-  /** Closes what a repair has open, because the node ends. */
+  /** Closes the resources of a repair in progress when the node stops. */
   public Future<?> close() {
-    return steps.map(DataQuarantine::close).orElse(Future.succeededFuture());
+    return dataQuarantine.map(DataQuarantine::close).orElse(Future.succeededFuture());
   }
 
   /** Asks for a permit for this server, which still runs with these members. */
   Future<ApprovedRepair> permit(RepairReason bad, Configuration members) {
-    // an outdated copy is not the member, which must be silent and have the same address
+    // an outdated copy is not the current member; that member must be silent and have the same address
     boolean isMember = bad.cause() != RepairReason.Cause.OUTDATED_COPY;
     return context.step(() -> folder.orElseThrow().requireRoom(0))
       .compose(enough -> new RepairPermitRequester(context, peers,
@@ -211,8 +216,8 @@ public final class StartupRepair {
     return inspection.ask(leader, clusterId, request.toBuffer()).map(RepairPermit::of);
   }
 
-  /** After the present task, which may still have to answer. */
-  void endLife(ApprovedRepair permit) {
-    context.later(() -> endLife.accept(permit));
+  /** Deferred until after the current task, which may still have to send a response. */
+  void restartForRepair(ApprovedRepair permit) {
+    context.later(() -> restartForRepair.accept(permit));
   }
 }
