@@ -9,8 +9,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The kinds of conditions, the most urgent first. A row is all that a new kind needs: status, note, log, reports,
- * meters and handlers follow from it. The names are stable, since programs and other servers compare them.
+ * The kinds of conditions, the most urgent first. A new kind only needs a constant here: the status, note, log,
+ * reports, meters and handlers are derived from it. The names are stable, since programs and other servers compare
+ * them.
  */
 public enum ConditionKind {
 
@@ -53,7 +54,7 @@ public enum ConditionKind {
   FOLLOWER_SET_BACK(Impact.NONE, Note.NONE, Log.ADVICE),
   MIGRATING(Impact.NONE, Note.NONE, Log.ADVICE),
   REPAIRED(Impact.NONE, Note.NONE, Log.NONE),
-  // only a diagnosis has these, since they follow from reports
+  // these are derived from reports, so only a Diagnosis has them
   NO_REPORT(Impact.ATTENTION, Note.NONE, Log.NONE),
   FOLDER_LOST(Impact.FAULT_TOLERANCE, Note.NONE, Log.NONE),
   DISK_LOW(Impact.ATTENTION, Note.NONE, Log.NONE),
@@ -64,7 +65,7 @@ public enum ConditionKind {
 
   /** What a condition means for the status of the cluster. It never affects liveness or readiness. */
   public enum Impact {
-    /** It passes by itself, or another condition names its cause. */
+    /** The condition resolves itself, or another condition reports its cause. */
     NONE,
     /** An operator must look at it, so a rolling restart stops. */
     ATTENTION,
@@ -72,24 +73,24 @@ public enum ConditionKind {
     FAULT_TOLERANCE
   }
 
-  /** The part of a condition in the node's note. */
+  /** How a condition appears in the node's note. */
   enum Note {
     NONE,
     /** The most urgent of these is the note. */
     HEADLINE,
-    /** A headline that also follows a more urgent one. */
+    /** Like a headline, but also appended to a more urgent headline. */
     ALWAYS,
     /** Follows the headline of a node that knows no leader, since it may be the reason. */
     CAUSE
   }
 
-  /** How the beginning of a condition is logged. The event of its end is logged as information. */
+  /** How the start of a condition is logged. The event for its end is logged at INFO level. */
   public enum Log {
-    /** The note, another event, or the owner of the condition says it already. */
+    /** Not logged: the note, another event, or the code that sets the condition reports it already. */
     NONE,
     INFO,
     WARNING,
-    /** A warning even of a node that is asked to be quiet, since the whole server is affected. */
+    /** A warning that is logged even by a quiet node, since the whole server is affected. */
     ALARM,
     /** The detail is logged, since the kind has no event. */
     ADVICE
@@ -121,7 +122,9 @@ public enum ConditionKind {
       .map(ConditionKind::impact).orElse(Impact.NONE);
   }
 
-  /** A condition for a report. It has its impact, so that an older release can judge a kind that it lacks. */
+  /**
+   * A condition as JSON for a report. It includes the impact, so that an older release can evaluate an unknown kind.
+   */
   public static JsonObject toReport(NodeCondition condition) {
     return condition.toJson().put("impact", impactOf(condition.kind()).name());
   }
@@ -140,7 +143,7 @@ public enum ConditionKind {
     return stableName.equals(condition.kind());
   }
 
-  /** Why a server with these conditions leaves all callers to another cluster; empty if it does not. */
+  /** Why a server with these conditions has stopped serving in favor of another cluster; empty if it has not. */
   public static Optional<String> retirement(List<NodeCondition> conditions) {
     return conditions.stream().filter(each -> GAVE_WAY.is(each) || FOUNDED_SECOND_CLUSTER.is(each))
       .map(NodeCondition::detail).findFirst();

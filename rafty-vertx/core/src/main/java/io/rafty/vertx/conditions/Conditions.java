@@ -9,22 +9,23 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
- * The one way in which a node tells people something that lasts. A part of the node sets what it knows, as often as it
- * likes, and keeps no flag of its own: only a change is told. Used on the node's thread, except for {@link #all()}.
+ * The ongoing conditions of a node, and the only way to report them to operators. Callers may set a condition as often
+ * as they like, and need no flag of their own: only changes reach the listener. Used on the node's thread, except for
+ * {@link #all()}.
  */
 public final class Conditions {
 
-  /** A note names so many failing connections at most. */
+  /** The maximum number of failing connections in a note. */
   private static final int MAX_CAUSES_IN_NOTE = 3;
 
-  /** Hears of each change. */
+  /** Is notified of each change. */
   public interface Listener {
 
-    /** A condition has begun, has another detail, or has ended: then {@code detail} is empty. */
+    /** A condition has started, changed its detail, or ended. If it has ended, {@code detail} is empty. */
     void changed(ConditionKind kind, String subject, String detail, long figure);
   }
 
-  /** The details by subject. A kind that does not hold has no map. */
+  /** The details by kind and subject. A kind without active conditions has no map. */
   private final Map<ConditionKind, Map<String, String>> details = new EnumMap<>(ConditionKind.class);
   private final Listener listener;
   private volatile List<NodeCondition> all = List.of();
@@ -43,7 +44,7 @@ public final class Conditions {
     set(kind, subject, detail, 0);
   }
 
-  /** The same for a kind whose event has a number. Another number alone is no change. */
+  /** Sets a condition whose event carries a number. A different number alone does not count as a change. */
   public void set(ConditionKind kind, String subject, String detail, long figure) {
     if (!detail(kind, subject).equals(detail)) {
       store(kind, subject, detail);
@@ -55,14 +56,14 @@ public final class Conditions {
     set(kind, subject, "", 0);
   }
 
-  /** Drops conditions that this node can no longer judge. No end is told, since they may still hold. */
+  /** Drops conditions that this node can no longer observe. The listener is not notified, since they may persist. */
   public void forget(ConditionKind kind, Predicate<String> subjects) {
     if (details.containsKey(kind)) {
       subjects(kind).stream().filter(subjects).forEach(subject -> store(kind, subject, ""));
     }
   }
 
-  /** Drops all conditions but those of the server around the node. */
+  /** Drops all conditions except those of the server that hosts the node. */
   public void clearNodeConditions() {
     List.copyOf(details.keySet()).stream().filter(kind -> !kind.isOfServer())
       .forEach(kind -> forget(kind, any -> true));
@@ -79,12 +80,12 @@ public final class Conditions {
     all = List.copyOf(now);
   }
 
-  /** True if a condition of this kind holds, whatever its subject. */
+  /** True if a condition of this kind is active, whatever its subject. */
   public boolean has(ConditionKind kind) {
     return details.containsKey(kind);
   }
 
-  /** Empty if the condition does not hold. */
+  /** Empty if the condition is not active. */
   public String detail(ConditionKind kind, String subject) {
     return details.getOrDefault(kind, Map.of()).getOrDefault(subject, "");
   }
@@ -93,7 +94,7 @@ public final class Conditions {
     return List.copyOf(details.getOrDefault(kind, Map.of()).keySet());
   }
 
-  /** All that hold, the most urgent first. The list is another object after each change. From any thread. */
+  /** All active conditions, the most urgent first. Each change creates a new list. Thread-safe. */
   public List<NodeCondition> all() {
     return all;
   }

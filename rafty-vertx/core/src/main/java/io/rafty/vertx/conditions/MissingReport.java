@@ -3,7 +3,7 @@ package io.rafty.vertx.conditions;
 import java.util.Objects;
 import java.util.stream.Stream;
 
-/** Why a member has given no report. It is the cause of the rejection, whose message is only for people. */
+/** Why a member has sent no report. Attached as the cause of the rejection, whose message is not meant for programs. */
 public final class MissingReport extends RuntimeException {
 
   /** What is known about the member. */

@@ -5,12 +5,12 @@ import java.nio.LongBuffer;
 import java.util.OptionalLong;
 
 /**
- * The {@link RunningChecksum} after some entries, in their order: the first is its origin, the last is the latest. Each
- * busy group compares hundreds of them every second, so they stay in one array.
+ * The values of the {@link RunningChecksum} at selected entries, in log order: the first is its origin, and the last is
+ * the latest. Each busy group compares hundreds of values per second, so they are kept in one array.
  */
 public final class ChecksumHistory {
 
-  /** An entry, then the sum after it. */
+  /** Alternating values: the index of an entry, and the sum after that entry. */
   private final long[] pairs;
 
   /** Keeps the array, which must have at least one pair. */
@@ -48,7 +48,7 @@ public final class ChecksumHistory {
     return pairs[pairs.length - 2];
   }
 
-  /** The first entry up to which the sums have grown differently, of those that both have. */
+  /** The first entry in both histories at which the sums have grown by different amounts. */
   OptionalLong differAt(ChecksumHistory other) {
     OptionalLong offset = OptionalLong.empty();
     int theirs = 0;

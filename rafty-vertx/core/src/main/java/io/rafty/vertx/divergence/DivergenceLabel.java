@@ -1,12 +1,12 @@
 package io.rafty.vertx.divergence;
 
 /**
- * The label of a state that was found to differ. It stays with that state through restarts, and goes with its snapshots
- * to other servers. So a difference stays known even where the checksums have no common beginning, and ends when all
- * servers have copies of one state again.
+ * Marks a state that was found to have diverged. The label survives restarts, and travels with snapshots to other
+ * servers. So a divergence stays known even if the checksums have no common origin, and ends when all servers have
+ * copies of the same state again.
  *
  * @param index the first entry after which the state was known to differ
- * @param id    tells this state from others that differ since the same entry
+ * @param id    distinguishes this state from other states that diverged at the same entry
  */
 public record DivergenceLabel(long index, long id) {
 

@@ -9,15 +9,15 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Names the servers whose state differs. The leader is no judge, since it may be the one that is wrong: a server is
- * named if at least half of all replicas differ from it. While too few have answered for that, each server is named
- * that differs from any other.
+ * Finds the servers whose state has diverged. The leader is not the reference, since its own state may be wrong: a
+ * server is reported if at least half of all replicas differ from it. If too few replicas have responded to decide
+ * that, every server that differs from any other is reported.
  */
 public final class ReplicaComparison {
 
   private final SortedMap<String, StateFingerprint> fingerprints;
   private final int replicas;
-  /** For each server that differs from any: those others, each with the first entry known to differ. */
+  /** For each server, the servers that differ from it, each with the first entry known to differ. */
   private final SortedMap<String, Map<String, Long>> differences = new TreeMap<>();
 
   private ReplicaComparison(Map<String, StateFingerprint> fingerprints, Configuration configuration) {
@@ -48,7 +48,7 @@ public final class ReplicaComparison {
     return named;
   }
 
-  /** True if the servers that are not named are a majority, so that their state is the one to keep. */
+  /** True if the servers that have not diverged are a majority, so that their state should be kept. */
   public boolean hasMajority() {
     return differences.keySet().stream().anyMatch(this::outvoted)
       && replicas - diverged().size() >= Quorum.majority(replicas);
@@ -58,7 +58,7 @@ public final class ReplicaComparison {
     return replicas - differences.getOrDefault(id, Map.of()).size() < Quorum.majority(replicas);
   }
 
-  /** The entry for a new {@link DivergenceLabel}, if the server differs and its label does not tell so yet. */
+  /** The entry for a new {@link DivergenceLabel}, if the server has diverged and its label does not show that yet. */
   public OptionalLong entryForNewLabel(String id) {
     StateFingerprint mine = fingerprints.get(id);
     if (mine == null || !outvoted(id)) {
@@ -69,7 +69,7 @@ public final class ReplicaComparison {
       .mapToLong(other -> others.getOrDefault(other.getKey(), 0L)).filter(index -> index > 0).min();
   }
 
-  /** An entry that the server has refused as unreadable, although another server could decode it. */
+  /** An entry that the server has rejected as unreadable, although another server could decode it. */
   public OptionalLong needsNewerVersion(String id) {
     StateFingerprint mine = fingerprints.get(id);
     return mine == null || mine.refused().unreadable().isEmpty() ? OptionalLong.empty()

@@ -12,8 +12,8 @@ import java.util.zip.CRC32C;
  * compare its growth between two entries even if they began to add at different ones: after an upgrade, or after a
  * restart with a state on disk, whose commands are not applied again.
  *
- * <p>Servers are never at the same entry under load. So each remembers the sum at the last 32 entries, at the last 32
- * multiples of 16, of 256, and so on: two servers have such a mark in common, however far one is behind.
+ * <p>Under load, servers are never at the same entry. So each keeps the sum at the last 32 entries, at the last 32
+ * multiples of 16, of 256, and so on. Two servers then share one of these marks, however far apart they are.
  */
 public final class RunningChecksum {
 
@@ -42,8 +42,8 @@ public final class RunningChecksum {
   /** The entry after which {@link #refusals} is complete. */
   private long listedAfter;
   /**
-   * Commands that could not be decoded. Only the one at which a difference begins shows an outdated server, so a flood
-   * must not displace it: after each fingerprint, just the first few and the last are kept.
+   * Commands that could not be decoded. Only the command at which a divergence starts reveals an outdated server, so a
+   * flood of others must not displace it: after each fingerprint, only the first few and the last are kept.
    */
   private final Deque<Long> unreadable = new ArrayDeque<>();
   private int unreadableSinceFingerprint;
@@ -66,7 +66,7 @@ public final class RunningChecksum {
     add(entry, crc.getValue());
   }
 
-  /** The same for a result of which only the {@link #hash} was kept. */
+  /** Records a result of which only the {@link #hash} was kept. */
   public void result(long entry, long hash) {
     add(entry, hash);
   }
@@ -78,7 +78,7 @@ public final class RunningChecksum {
     return own.getValue();
   }
 
-  /** The command was refused. The reason does not count: messages of parsers and of the JVM vary between versions. */
+  /** The command was rejected. The reason is ignored: messages of parsers and of the JVM vary between versions. */
   public void recordRefusal(long entry) {
     refusals.add(entry);
     if (refusals.size() > MARKS_PER_LEVEL) {
@@ -87,7 +87,7 @@ public final class RunningChecksum {
     add(entry, REFUSED);
   }
 
-  /** The command was refused because it could not be decoded. */
+  /** The command was rejected because it could not be decoded. */
   public void unreadable(long entry) {
     if (unreadableSinceFingerprint < MAX_UNREADABLE_KEPT) {
       unreadableSinceFingerprint++;

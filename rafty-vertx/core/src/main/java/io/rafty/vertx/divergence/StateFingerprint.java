@@ -10,10 +10,11 @@ import java.util.OptionalLong;
 import java.util.stream.LongStream;
 
 /**
- * What one server tells of its state, for a {@link ReplicaComparison}.
+ * A summary of one server's state, for a {@link ReplicaComparison}.
  *
  * @param digests  recent digests of its state machines
- * @param versions stands for the versions of all of them; 0 if none has one. Other versions may give other results
+ * @param versions a hash of the state machines' versions, or 0 if none has a version. Different versions may give
+ *                 different results
  */
 public record StateFingerprint(ChecksumHistory checksums, RefusedCommands refused, DivergenceLabel label,
                                Map<DigestKey, Long> digests, long versions) {
@@ -28,7 +29,7 @@ public record StateFingerprint(ChecksumHistory checksums, RefusedCommands refuse
   }
 
   /**
-   * All commands that the server has refused after an entry.
+   * All commands that the server has rejected after the entry {@code after}.
    *
    * @param unreadable some of the commands that it could not decode, which may precede that entry
    */
@@ -59,7 +60,7 @@ public record StateFingerprint(ChecksumHistory checksums, RefusedCommands refuse
     }
   }
 
-  /** A release that would compare the sums of different versions does not find them, and leaves this server out. */
+  /** Versioned sums use another field, so that an older release ignores them instead of comparing them wrongly. */
   private static String sumsField(long versions) {
     return versions == 0 ? "sums" : "sumsOfVersions";
   }
@@ -94,7 +95,7 @@ public record StateFingerprint(ChecksumHistory checksums, RefusedCommands refuse
     if (label.equals(other.label) || labelled > Math.min(index(), other.index())) {
       return found;
     }
-    // Sums with one origin say more than labels: one server may have lost its label by replaying its log correctly.
+    // Sums with the same origin outweigh labels: a server may have lost its label by replaying its log correctly.
     boolean cleared = comparable && found.isEmpty() && checksums.origin() == other.checksums.origin();
     return cleared ? found : OptionalLong.of(labelled);
   }
@@ -106,8 +107,8 @@ public record StateFingerprint(ChecksumHistory checksums, RefusedCommands refuse
   }
 
   /**
-   * The first command that this server could not decode, and to which the other one has given a result, although their
-   * states were not known to differ before it.
+   * The first command that this server could not decode but the other server has applied, provided that their states
+   * were not known to differ before it.
    */
   OptionalLong outdatedAt(StateFingerprint other) {
     long agreed = versions == other.versions ? checksums.differAt(other.checksums).orElse(0)

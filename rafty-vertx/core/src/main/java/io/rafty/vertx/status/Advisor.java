@@ -54,7 +54,7 @@ record Advisor(Survey survey) {
     return report.needsUpgrade() ? OperatorAdvice.UPGRADE : OperatorAdvice.DEPLOY_FIX;
   }
 
-  /** A kind needs no advice of its own: its detail says what to do. */
+  /** A condition needs no dedicated advice, because its detail says what to do. */
   private OperatorAdvice forFindings(String id) {
     return mostUrgent(id).map(finding -> finding.is(ConditionKind.CERTIFICATE_EXPIRED)
       ? OperatorAdvice.RENEW_EXPIRED_CERTIFICATE

@@ -31,7 +31,7 @@ enum ClusterSituation {
 
   /** The best health that a cluster can have in this situation. */
   final Health health;
-  /** What to do, unless the advice for a server comes first. */
+  /** The recommended action, unless the advice for a particular server takes precedence. */
   final String action;
 
   ClusterSituation(Health health, String action) {

@@ -4,7 +4,7 @@ import io.rafty.vertx.conditions.ConditionKind;
 import io.rafty.vertx.status.ClusterStatus.Health;
 import java.util.List;
 
-/** The sentences about a cluster. No decision depends on them, but released programs match the headlines. */
+/** The status texts of a cluster. No decision depends on them, but released programs match the headlines. */
 final class ClusterStatusText {
 
   private static final String ASK_ANOTHER = "Ask another server.";
@@ -24,10 +24,15 @@ final class ClusterStatusText {
     this.self = survey.own().id();
   }
 
-  /** The headline for people: "1 more" reads as if a server were lost already. */
+  /** The headline in plainer words. Unlike the headline, no released program matches it. */
   String title() {
-    return situation != ClusterSituation.TOLERATES_LOSS ? headline()
-      : "Works; would survive the loss of " + verdict.margin() + (verdict.margin() == 1 ? " server" : " servers");
+    return switch (situation) {
+      case TOLERATES_LOSS -> "Works; would survive the loss of " + verdict.margin()
+        + (verdict.margin() == 1 ? " server" : " servers");
+      case NEXT_LOSS_STOPS -> "Works, but cannot tolerate another failure";
+      case NEXT_LOSS_MAY_STOP -> "Works, but may not tolerate another failure";
+      default -> headline();
+    };
   }
 
   String headline() {
@@ -71,13 +76,13 @@ final class ClusterStatusText {
       .orElse("");
     String next = switch (situation) {
       case SELF_NOT_RUNNING, SELF_REMOVED -> step + " " + ASK_ANOTHER;
-      case SELF_NOT_JOINED -> "If this lasts, check that its peers run and reach it.";
-      case LEADER_SLOW -> "If this lasts, check the load, the disks, and whether the state machine of " + named.get(0)
-        + " hangs.";
-      case LEADER_UNREACHABLE -> "If this lasts, check the network between " + self + " and " + named.get(1) + ". "
+      case SELF_NOT_JOINED -> "If this persists, check that its peers run and can reach it.";
+      case LEADER_SLOW -> "If this persists, check the load, the disks, and whether the state machine of "
+        + named.get(0) + " hangs.";
+      case LEADER_UNREACHABLE -> "If this persists, check the network between " + self + " and " + named.get(1) + ". "
         + ASK_ANOTHER;
       case OTHERS_WITHOUT_DATA -> step + " " + LAST_RESORT;
-      case PERHAPS_CUT_OFF -> "Ask " + list(named, "or") + ". If there is no answer there either, start the servers"
+      case PERHAPS_CUT_OFF -> "Ask " + list(named, "or") + ". If there is no response there either, start the servers"
         + " that are down.";
       case SELF_IS_SECOND_CLUSTER -> "Choose the cluster to keep, as the note of " + self + " says. Until then, keep"
         + " all data folders.";
@@ -86,12 +91,12 @@ final class ClusterStatusText {
       case ELECTING -> "Wait for the election. If it takes more than a few seconds, read the servers' notes, and check"
         + " the network between them.";
       case MACHINES_FAILED -> afterFailure(firstReport());
-      case FAILED_LEADER_NEEDED -> "If this lasts, restart " + named.get(0) + ": a state machine that has failed cannot"
-        + " be copied. If that does not help, restart it with a version that can apply the command.";
-      case NO_QUORUM -> step + " Keep the data folders: the cluster resumes as soon as a majority runs. " + LAST_RESORT;
-      case TWO_CLUSTERS -> "Keep this cluster's servers running, and all data folders. Ask " + rival().address()
-        + " alone for its status. If the two are meant to be separate, correct their peers. Otherwise, see 'Two"
-        + " clusters' in the manual.";
+      case FAILED_LEADER_NEEDED -> "If this persists, restart " + named.get(0) + ": a state machine that has failed"
+        + " cannot be copied. If that does not help, restart it with a version that can apply the command.";
+      case NO_QUORUM -> step + " Keep the data folders: the cluster resumes as soon as it has a quorum. " + LAST_RESORT;
+      case TWO_CLUSTERS -> "This may be a split brain. Keep this cluster's servers running, and keep all data folders."
+        + " Ask " + rival().address() + " alone for its status. If the two are meant to be separate, correct their"
+        + " peers. Otherwise, see 'Two clusters' in the manual.";
       case NEXT_LOSS_STOPS, NEXT_LOSS_MAY_STOP -> !step.isEmpty() ? step : verdict.joining()
         .map(id -> "Wait until " + id + " has joined.")
         .orElse("Add servers: it takes three voters, at most one of them a witness, to survive a loss.");
@@ -105,11 +110,11 @@ final class ClusterStatusText {
       return "Upgrade the servers, or start one that has the newer version. If they have the newest version, put back"
         + " the command or field that it has renamed or removed.";
     } else if (report.failedAtTimer()) {
-      return "Restart the servers with a version that applies the scheduled command in their notes, or refuses it with"
+      return "Restart the servers with a version that applies the scheduled command in their notes, or rejects it with"
         + " a CommandFailedException.";
     } else if (report.needsNewDisk()) {
-      return "Replace no disk now: every voter that answers contains this skipped entry. Start the other servers. If"
-        + " none of them can continue either, restore a backup.";
+      return "Do not replace any disk now: the state of every responding voter contains this skipped entry. Start the"
+        + " other servers. If none of them can continue either, restore a backup.";
     }
     return report.failedAtBatch() ? "Correct any local cause that the servers' notes name, such as a full disk, and"
       + " restart them: they then apply these entries one by one."
@@ -125,7 +130,7 @@ final class ClusterStatusText {
     return survey.rival().orElseThrow();
   }
 
-  /** Which of the missing voters it takes. */
+  /** Lists the missing voters that are needed for a quorum. */
   private String choice() {
     List<String> enough = named.stream().filter(verdict::suffices).toList();
     if (!enough.isEmpty()) {

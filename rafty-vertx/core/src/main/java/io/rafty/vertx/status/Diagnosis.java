@@ -15,13 +15,13 @@ import java.util.OptionalInt;
 import java.util.TreeMap;
 
 /**
- * A {@link ClusterStatus} with the data that programs decide by. The exit code of {@code rafty status}, the health
- * check, the meters and the cluster page all follow from it. Every server responds to {@code GET /status/cluster} with
- * its {@link #toJson()}.
+ * A {@link ClusterStatus} with machine-readable details. The exit code of {@code rafty status}, the health check, the
+ * meters and the cluster page are all derived from it. Every server responds to {@code GET /status/cluster} with its
+ * {@link #toJson()}.
  */
 public final class Diagnosis {
 
-  /** A handover takes a round trip and a write or two. */
+  /** A leadership transfer takes a round trip and one or two writes. */
   private static final int ROUNDS_DURING_HANDOVER = 5;
 
   private final Verdict verdict;
@@ -48,8 +48,9 @@ public final class Diagnosis {
   }
 
   /**
-   * Asks all members for their reports, and judges them. Waits one election timeout for a member, and never fails.
-   * While all voters run and leadership is moving, it asks again, for up to five heartbeat intervals.
+   * Requests a report from every member, and evaluates the reports. Waits up to one election timeout for a member, and
+   * never fails. If all voters run and a leadership transfer is in progress, it retries for up to five heartbeat
+   * intervals.
    */
   public static Future<Diagnosis> of(RaftNode node) {
     return of(node, ROUNDS_DURING_HANDOVER);
@@ -69,23 +70,23 @@ public final class Diagnosis {
   }
 
   /**
-   * Judges reports that the caller has collected.
+   * Evaluates reports that the caller has collected.
    *
-   * @param own     the state of the node that has asked
+   * @param own     the state of the node that requested the reports
    * @param answers the results of {@link RaftNode#inspect} by member id, including that of the node itself
    */
   public static Diagnosis of(NodeState own, Map<String, ? extends AsyncResult<JsonObject>> answers) {
     return new Diagnosis(new Verdict(new Survey(own, answers)));
   }
 
-  /** The health, the margin, and the sentences for people. */
+  /** The health, the fault tolerance, and the human-readable texts. */
   public ClusterStatus status() {
     return status;
   }
 
   /**
-   * True if the cluster is not known to work, or a server is missing or has a condition that an operator must look at.
-   * Never use it for a probe that restarts or removes servers: such a condition may hold on all of them.
+   * True if the cluster is not known to be available, a server is missing, or a server has a condition that an operator
+   * must look at. Never use it for a probe that restarts or removes servers: the condition may affect all of them.
    */
   public boolean needsAttention() {
     return verdict.needsAttention();

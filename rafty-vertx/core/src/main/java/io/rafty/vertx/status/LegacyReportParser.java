@@ -6,8 +6,8 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * The only place that reads sentences: those of older releases, and the failures that a caller of {@link
- * ClusterStatus#of(NodeState, Map)} has collected itself. A sentence that is not recognized proves nothing.
+ * The only class that parses human-readable text: the notes of older releases, and the failures that a caller of {@link
+ * ClusterStatus#of(NodeState, Map)} has collected itself. Unrecognized text leads to no conclusion.
  */
 final class LegacyReportParser {
 

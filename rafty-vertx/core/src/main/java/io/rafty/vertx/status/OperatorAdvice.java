@@ -1,6 +1,6 @@
 package io.rafty.vertx.status;
 
-/** What an operator should do about one server. {@link ClusterStatusText} has the sentences. */
+/** What an operator should do about one server. {@link ServerStatusText} has the texts. */
 enum OperatorAdvice {
 
   NONE(""),

@@ -3,7 +3,7 @@ package io.rafty.vertx.status;
 import io.rafty.vertx.conditions.ConditionKind;
 import io.rafty.vertx.status.ServerStatus.Condition;
 
-/** The sentences about one server. No decision depends on them. */
+/** The status texts of one server. No decision depends on them. */
 record ServerStatusText(Survey survey, String id) {
 
   private static final String FIND_DIVERGENCE = "Find the cause: a state machine that is not deterministic, two"
@@ -17,32 +17,32 @@ record ServerStatusText(Survey survey, String id) {
       case WELL -> survey.certificateExpired(id) ? " has a certificate that has expired"
         : survey.certificateExpiring(id) ? " has a certificate that expires soon"
         : new Advisor(survey).mostUrgent(id).map(finding -> " needs attention (" + finding.kind() + ")")
-          .orElse(repaired ? " is well, and was repaired within the last hour" : " is well");
+          .orElse(repaired ? " is healthy, and was repaired within the last hour" : " is healthy");
       case STANDBY -> replica ? " is a read replica, and up to date" : " is up to date, and has no vote";
       case JOINING -> repaired ? " is being repaired, and has no vote yet"
         : replica ? " is a read replica, and not up to date" : " is joining, and has no vote yet";
       case LEAVING -> " is being removed";
       case REMOVED -> " was removed from the cluster";
-      case LEADERLESS -> " runs, but no leader answers";
+      case LEADERLESS -> " is running, but no leader responds";
       case BEHIND -> survey.setBack(id) ? " has lost entries that it had stored, and is getting them again"
         : " is behind";
-      case CUT_OFF -> " runs, but the leader does not hear from it";
-      case UNREACHABLE -> " does not answer " + survey.own().id() + ", but the leader has not lost it";
-      case SILENT -> survey.own().running() ? " does not answer" : " cannot be asked";
+      case CUT_OFF -> " is running, but the leader gets no response from it";
+      case UNREACHABLE -> " does not respond to " + survey.own().id() + ", but the leader has not lost contact with it";
+      case SILENT -> survey.own().running() ? " does not respond" : " cannot be asked";
       case DOWN -> " is down";
       case DISK_FULL -> survey.outOfSpace(id) ? " has stopped: its disk is full"
         : " is down, and its disk was almost full at its last report";
-      case EMPTY -> survey.neverJoined(id) ? " runs, but has not joined yet" : " runs without its data";
-      case FOREIGN -> " is missing: another cluster answers at its address";
+      case EMPTY -> survey.neverJoined(id) ? " is running, but has not joined yet" : " is running without its data";
+      case FOREIGN -> " is missing: another cluster responds at its address";
       case DISK_LOW -> " is running out of disk space";
-      case DISK_STALLED -> survey.folderLost(id) ? " has lost its data folder" : " has a disk that does not answer";
+      case DISK_STALLED -> survey.folderLost(id) ? " has lost its data folder" : " has a stalled disk";
       case SNAPSHOTS_FAILING -> " cannot store snapshots";
       case DIVERGED -> " has a state that differs from others, at the latest since entry " + survey.diverged().get(id);
       case MACHINE_FAILED -> " has a state machine that failed at " + survey.report(id).orElseThrow().failed();
     });
   }
 
-  /** A finding that follows from the reports has no detail of its own. */
+  /** Adds a detail to a finding that was derived from the reports, and so has none. */
   ServerFinding described(ServerFinding finding) {
     return !finding.detail().isEmpty() ? finding : new ServerFinding(finding.kind(), finding.subject(),
       finding.is(ConditionKind.REPAIRED_REPEATEDLY) ? "another server was repaired for the same cause" : summary(),
@@ -53,11 +53,11 @@ record ServerStatusText(Survey survey, String id) {
     String detail = new Advisor(survey).mostUrgent(id).map(ServerFinding::detail).orElse("");
     return switch (advice) {
       case SEE_FINDING -> "On " + id + ", " + detail + (detail.endsWith(".") ? "" : ".");
-      case FIX_KEYS -> "Correct the files with the keys and secrets of " + id + " (" + detail + "). Until then, restart"
-        + " no server: it may not return.";
-      case FIND_CAUSE_OF_REPAIRS -> "Restart no further server: " + id + " and another server have needed a repair for"
-        + " the same cause within an hour (" + survey.reported(id, ConditionKind.REPAIRED).orElse("") + "). Check that"
-        + " the data folder and any database are on a durable volume.";
+      case FIX_KEYS -> "Fix the key and secret files of " + id + " (" + detail + "). Until then, do not restart any"
+        + " server: it may be unable to rejoin.";
+      case FIND_CAUSE_OF_REPAIRS -> "Do not restart any more servers: " + id + " and another server have needed a"
+        + " repair for the same cause within an hour (" + survey.reported(id, ConditionKind.REPAIRED).orElse("")
+        + "). Check that the data folder and any database are on a durable volume.";
       default -> template(advice).replace("%s", id);
     };
   }
@@ -68,34 +68,36 @@ record ServerStatusText(Survey survey, String id) {
       case NONE, SEE_FINDING, FIX_KEYS, FIND_CAUSE_OF_REPAIRS -> "";
       case LEAVE_AS_IT_IS -> "Leave %s as it is until you know which cluster is the right one.";
       case REPAIR_IF_DAMAGE_LASTS, KEEP_DAMAGED_DATA -> "Keep %s running while it replaces its damaged files, and check"
-        + " its disk. If this lasts, see its note, "
+        + " its disk. If this persists, see its note, "
         + (advice == OperatorAdvice.KEEP_DAMAGED_DATA ? "and keep its data."
         : "or run rafty repair %s.");
-      case RENEW_EXPIRED_CERTIFICATE -> "Renew the expired certificate that the note of %s names. Until then, restart"
-        + " no server: it may not return.";
+      case RENEW_EXPIRED_CERTIFICATE -> "Renew the expired certificate that the note of %s names. Until then, do not"
+        + " restart any server: it may be unable to rejoin.";
       case RENEW_CERTIFICATE -> "Renew the certificate that the note of %s names, before it expires.";
       case FIX_TRANSPORT -> "Fix the transport of the application, as the note of %s says.";
       case USE_DURABLE_SNAPSHOTS -> "Give %s a durable snapshot store: its snapshots are in memory, so its log keeps"
         + " growing.";
       case STOP_REMOVED -> "Stop %s. To use it again, move its data folder aside and start it.";
-      case AWAIT_LOST_ENTRIES -> "Stop no server until %s has caught up. Find out whether it has an old copy of its"
-        + " data folder, or a disk that loses synced data.";
+      case AWAIT_LOST_ENTRIES -> "Do not stop any server until %s has caught up. Find out whether it has an old copy of"
+        + " its data folder, or a disk that loses synced data.";
       case AWAIT_CATCH_UP -> "If %s does not catch up, check its disk, CPU and network.";
-      case CHECK_LINK_TO_LEADER -> "If this lasts, check the network and the keys between %s and the leader.";
+      case CHECK_LINK_TO_LEADER -> "If this persists, check the network and the keys between %s and the leader.";
       case CHECK_REACHABILITY -> "Check that %s runs, and that every server can reach it.";
       case CHECK_SILENT -> "Check that %s runs, and check its network and keys.";
       case AWAIT_JOIN -> "Wait for %s to join. If it does not, check its peers.";
-      case RESTART_WITH_DATA -> "If this lasts, restart %s with its own data folder: an empty server cannot vote.";
+      case RESTART_WITH_DATA -> "If this persists, restart %s with its own data folder: an empty server cannot vote.";
       case START_OR_REPLACE -> "Start %s. If it is permanently lost, replace it.";
       case START_OR_REMOVE -> "Start %s. If it is permanently lost, remove it.";
       case START_WITH_DATA -> "Start %s with its data folder.";
       case START_INITIAL_MEMBERS -> "Start the other servers: %s was absent when this group was created, and cannot"
         + " vote until a leader admits it. Do not delete the group.";
-      case FREE_SPACE -> "Make room on the disk of %s, or the server will stop. Delete nothing in its data folder.";
-      case FREE_SPACE_AND_RESTART -> "Make room on the disk of %s, then restart the server. Delete nothing in its data"
+      case FREE_SPACE -> "Free up space on the disk of %s, or the server will stop. Do not delete anything in its data"
         + " folder.";
-      case RETURN_FOLDER_OR_REJOIN, RETURN_FOLDER -> "Put the data folder of %s back, or it stops at the next command."
-        + " If the folder is gone, " + (advice == OperatorAdvice.RETURN_FOLDER ? "first read what you need."
+      case FREE_SPACE_AND_RESTART -> "Free up space on the disk of %s, then restart the server. Do not delete anything"
+        + " in its data folder.";
+      case RETURN_FOLDER_OR_REJOIN, RETURN_FOLDER -> "Put the data folder of %s back, or the server will stop at the"
+        + " next command. If the folder is gone, " + (advice == OperatorAdvice.RETURN_FOLDER ? "read the data that you"
+        + " need from the server before it stops."
         : "restart the server with its peers.");
       case CHECK_DISK_OR_REPLACE -> "Check the disk of %s. If it is broken, replace the server.";
       case CHECK_DISK -> "Check the disk of %s. Keep its data.";
@@ -103,7 +105,7 @@ record ServerStatusText(Survey survey, String id) {
       case REPAIR_DIVERGED -> FIND_DIVERGENCE + "Then run rafty repair %s, so that it gets the state of the others.";
       case CHOOSE_STATE -> FIND_DIVERGENCE + "No majority agrees: choose the state to keep, move the leadership there"
         + " with rafty lead, and run rafty repair for the other servers, one at a time.";
-      case REPAIR_FAILED -> "Run rafty repair %s. A restart is no cure.";
+      case REPAIR_FAILED -> "Run rafty repair %s. A restart does not fix this.";
       case KEEP_FAILED_DATA -> "Keep the disk of %s until the cluster works: there is no state that could replace it.";
       case UPGRADE -> "%s cannot decode an entry. If its version is older than the leader's, upgrade it. If it is"
         + " newer, put back the command or field that it has renamed or removed.";

@@ -45,7 +45,8 @@ final class Survey {
         missing.put(id, cause != MissingReport.Cause.UNKNOWN ? cause : LegacyReportParser.cause(id, detail(id)));
       } else {
         Report.read(answer.result()).filter(report -> id.equals(report.id())).ifPresentOrElse(
-          report -> reports.put(id, report), () -> errors.put(id, "the answer is not a report of server '" + id + "'"));
+          report -> reports.put(id, report),
+          () -> errors.put(id, "the response is not a report of server '" + id + "'"));
       }
     });
     this.leader = reports.values().stream().filter(report -> report.leads() && !deposed(report))

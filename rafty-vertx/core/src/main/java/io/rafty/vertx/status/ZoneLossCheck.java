@@ -15,7 +15,7 @@ final class ZoneLossCheck {
   private ZoneLossCheck() {
   }
 
-  /** A sentence for people; empty if no member names a zone. {@code works} tells whose vote can be counted on. */
+  /** A human-readable sentence; empty if no member has a zone. {@code works} selects the available voters. */
   static String describe(Configuration members, Predicate<String> works) {
     List<Member> able = members.everybody().stream().filter(member -> !member.readReplica()).toList();
     List<String> zones = able.stream().map(Member::zone).filter(zone -> !zone.isEmpty()).distinct().sorted().toList();
@@ -23,11 +23,11 @@ final class ZoneLossCheck {
       .map(Member::id).toList();
     for (String zone : zones) {
       if (!survives(members, zone, works)) {
-        return "The loss of zone " + zone + " stops it: " + why(members, able, zone, works) + ".";
+        return "The loss of zone " + zone + " would stop the cluster: " + why(members, able, zone, works) + ".";
       }
     }
-    return zones.isEmpty() ? "" : unnamed.isEmpty() ? "It survives the loss of any one zone."
-      : "It may not survive the loss of a zone: set the zone of " + String.join(", ", unnamed) + ".";
+    return zones.isEmpty() ? "" : unnamed.isEmpty() ? "The cluster would survive the loss of any one zone."
+      : "The cluster may not survive the loss of a zone: set the zone of " + String.join(", ", unnamed) + ".";
   }
 
   /** Besides a majority, a voter with the state must be left. */
@@ -40,13 +40,13 @@ final class ZoneLossCheck {
   private static String why(Configuration members, List<Member> able, String zone, Predicate<String> works) {
     List<Member> voters = able.stream().filter(member -> members.isVoter(member.id())).toList();
     long votes = voters.stream().filter(member -> member.zone().equals(zone)).count();
-    String share = "it has " + votes + " of " + voters.size() + " votes, and ";
+    String share = "that zone has " + votes + " of " + voters.size() + " votes, and ";
     List<String> missing = able.stream().filter(member -> !member.zone().equals(zone)).map(Member::id)
       .filter(works.negate()).toList();
     long zones = able.stream().map(member -> member.zone().isEmpty() ? " " + member.id() : member.zone()).distinct()
       .count();
     if (zones < MIN_ZONES) {
-      return share + "it takes servers in three zones, not in " + zones;
+      return share + "the servers must be in three zones, not in " + zones;
     } else if (!missing.isEmpty()) {
       return share + String.join(", ", missing) + " cannot be counted on now";
     }
