@@ -9,8 +9,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Temporary folders for {@code ChunkSource.ofCheckpoint}. Each has a new name, because the one before may still be
- * read or deleted. Those that this process does not use were left by a crash.
+ * Temporary folders for {@code ChunkSource.ofCheckpoint}. Each gets a new name, because the previous folder may still
+ * be being read or deleted. Folders that this process is not using are leftovers of a crash.
  */
 public final class Checkpoints {
 

@@ -73,7 +73,7 @@ public final class FolderChunks {
     }
   }
 
-  /** Puts the content of a folder first in line, sorted so that equal folders give equal bytes. */
+  /** Queues the content of a folder at the front, sorted so that equal folders give equal bytes. */
   private void list(Path folder, String prefix) throws IOException {
     try (Stream<Path> children = Files.list(folder)) {
       children.map(child -> new Entry(child, prefix + child.getFileName()))

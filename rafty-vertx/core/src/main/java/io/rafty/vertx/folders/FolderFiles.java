@@ -11,7 +11,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The steps by which snapshots of folders change a disk. Tests override them, to play crashes and full disks. */
+/** The file operations of folder snapshots. Tests override them to simulate crashes and full disks. */
 public class FolderFiles {
 
   void write(FileChannel file, ByteBuffer bytes) throws IOException {
@@ -47,7 +47,7 @@ public class FolderFiles {
     Files.deleteIfExists(path);
   }
 
-  /** False if the system does not tell; the attempt to rename the folder then fails. */
+  /** False if that cannot be determined; renaming a mount point then fails later. */
   boolean isMountPoint(Path folder) {
     try {
       return folder.getParent() == null || !Files.getFileStore(folder).equals(Files.getFileStore(folder.getParent()));

@@ -14,8 +14,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Replaces a folder with the one in some chunks. The new folder is built beside it, and gets its name in the very last
- * step. So whenever a crash leaves something behind, the node restores again, which cleans up.
+ * Replaces a folder with the folder that a stream of chunks contains. The new folder is built beside the old folder,
+ * and is renamed in the very last step. So after a crash the node restores again, which removes any leftovers.
  */
 public final class FolderRestore {
 

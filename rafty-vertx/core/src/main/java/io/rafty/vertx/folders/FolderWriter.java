@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Fills an empty folder from bytes in the {@link FolderFormat}, however they are divided. Blocks. */
+/** Fills an empty folder from bytes in the {@link FolderFormat}, which may be split anywhere. Blocks. */
 final class FolderWriter implements Closeable {
 
   /** The JDK copies what is written through memory outside the heap, which each thread keeps. */
@@ -143,7 +143,7 @@ final class FolderWriter implements Closeable {
       + "' in the snapshot leaves the folder, or is not valid on this system: if it is only unusual, start the server"
       + " with a UTF-8 locale; otherwise restore another snapshot"));
     if (Files.exists(path) || !Files.isDirectory(path.resolveSibling("."))) {
-      throw damaged("'" + name + "' comes twice, or before its folder");
+      throw damaged("'" + name + "' appears twice, or before its parent folder");
     }
     expect(Part.ENTRY, FolderFormat.ENTRY_BYTES);
     if (kind == FolderFormat.FOLDER) {

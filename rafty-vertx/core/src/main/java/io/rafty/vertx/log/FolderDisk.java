@@ -198,7 +198,7 @@ public class FolderDisk implements Disk {
       throw new IOException(e.getCause().getMessage(), e.getCause());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new InterruptedIOException("interrupted while a file was made durable");
+      throw new InterruptedIOException("interrupted while syncing a file");
     }
   }
 

@@ -106,7 +106,7 @@ public final class InMemorySnapshots implements SnapshotStore, BuiltInComponent 
     }
     if (meta.lastIncludedIndex() < covered || meta.lastIncludedIndex() == covered && !replaces) {
       return Future.failedFuture(new IllegalArgumentException("a snapshot of entry " + meta.lastIncludedIndex()
-        + " is not needed: there is one of entry " + covered));
+        + " is not needed: there is already a snapshot of entry " + covered));
     }
     MemoryWriter writer = new MemoryWriter(meta);
     writing = Optional.of(writer);

@@ -9,8 +9,8 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * The bytes of a chunk of a snapshot, with the way to make them again. A chunk passes through the node as a {@link
- * Buffer}, which only Vert.x can implement; so this is the Netty buffer inside it.
+ * The bytes of a snapshot chunk, with a function that recreates them. A chunk passes through the node as a {@link
+ * Buffer}, which only Vert.x can implement, so this class is the Netty buffer inside it.
  */
 final class ReproducibleChunk extends UnpooledHeapByteBuf {
 
@@ -26,7 +26,7 @@ final class ReproducibleChunk extends UnpooledHeapByteBuf {
     return BufferInternal.buffer(new ReproducibleChunk(source.get(), source).asReadOnly());
   }
 
-  /** How to make the bytes of a buffer again; empty unless it is such a chunk, as a whole. */
+  /** The function that recreates the bytes of a buffer; empty unless the buffer is one complete chunk of this class. */
   static Optional<Supplier<byte[]>> sourceOf(Buffer buffer) {
     ByteBuf bytes = buffer instanceof BufferInternal internal ? internal.getByteBuf() : null;
     while (bytes != null && !(bytes instanceof ReproducibleChunk)) {

@@ -129,8 +129,8 @@ public final class Verifier {
     lastTerm = termAt(lastIndex);
     for (String name : scan.below()) {
       files.add(FileReport.plain(name, "log, covered by the snapshot", size(disk, name)));
-      findings.add(new Finding(Severity.NOTE, name, 0, "all its entries are covered by the snapshot, so it was to be"
-        + " used again or removed", Damage.NOTHING, "nothing: the next start removes it"));
+      findings.add(new Finding(Severity.NOTE, name, 0, "all its entries are covered by the snapshot, so it was due to"
+        + " be reused or removed", Damage.NOTHING, "nothing: the next start removes it"));
     }
     for (Segment segment : scan.segments()) {
       long first = Math.max(segment.first(), base.index() + 1);
@@ -198,13 +198,13 @@ public final class Verifier {
     for (TermRun run : runs) {
       if (run.term() < term) {
         findings.add(new Finding(Severity.DAMAGE, SegmentHeader.name(run.firstIndex()), 0, "entry " + run.firstIndex()
-          + " has term " + run.term() + ", the one before it has " + term + ": terms never go back",
+          + " has term " + run.term() + ", the one before it has " + term + ": terms must never decrease",
           "the order of the log", Damage.REPLACE));
       }
       term = run.term();
     }
     if (lastTerm > hard.term()) {
-      findings.add(new Finding(Severity.DAMAGE, HardStateFile.NAME, 0, "it knows of term " + hard.term()
+      findings.add(new Finding(Severity.DAMAGE, HardStateFile.NAME, 0, "it records term " + hard.term()
         + ", but entry " + lastIndex + " has term " + lastTerm, "the vote in terms up to " + lastTerm,
         Damage.REPLACE));
     }
@@ -224,7 +224,7 @@ public final class Verifier {
     if (findings.stream().noneMatch(finding -> finding.severity() == Severity.DAMAGE)) {
       findings.add(new Finding(Severity.DAMAGE, refusal.file(), refusal.offset(), refusal.what(),
         refusal.file().equals(HardStateFile.NAME) ? "term and vote"
-          : "what was written last on this server; other servers may have it", Damage.REPLACE));
+          : "the last writes on this server; other servers may have them", Damage.REPLACE));
     }
   }
 
@@ -272,7 +272,7 @@ public final class Verifier {
         "entries " + (covered + 1) + " to " + base.index()));
     Optional<Mismatch> foreign = SnapshotLogMatch.otherCluster(newest, hard);
     if (foreign.isPresent()) {
-      misfit(foreign.get(), "", "everything, as long as they are together");
+      misfit(foreign.get(), "", "everything, while this log and this snapshot are in the same folder");
       return;
     }
     newest.ifPresent(meta -> {
@@ -284,8 +284,9 @@ public final class Verifier {
         if (endKnown && lastIndex > 0
           && findings.stream().noneMatch(finding -> finding.severity() == Severity.DAMAGE)) {
           findings.add(new Finding(Severity.REPAIRABLE, HardStateFile.NAME, 0, "the log ends with entry " + lastIndex
-            + " and lacks what the newest snapshot ends with, entry " + covered + " of term " + meta.lastIncludedTerm()
-            + ": a crash came while the snapshot replaced the log", Damage.NOTHING, Damage.NEXT_START));
+            + " and lacks the last entry of the newest snapshot, entry " + covered + " of term "
+            + meta.lastIncludedTerm() + ": the server crashed while the snapshot was replacing the log", Damage.NOTHING,
+            Damage.NEXT_START));
         }
         lastIndex = covered;
         lastTerm = meta.lastIncludedTerm();

@@ -31,8 +31,8 @@ public record FolderLock(Path key, FileChannel channel) {
   public static FolderLock take(Path folder) throws IOException {
     Optional<Path> link = PrivateFiles.linkOfAnybody(folder);
     if (link.isPresent()) {
-      throw new LogUnavailableException("The folder " + folder + " is not used: " + link.get() + " is a link that any"
-        + " user could have created. Name the folder that it leads to, or chmod o-w " + link.get().getParent());
+      throw new LogUnavailableException("The folder " + folder + " is unsafe to use: " + link.get() + " is a link that"
+        + " any user could have created. Name the folder that it leads to, or chmod o-w " + link.get().getParent());
     }
     makeFolder(folder);
     Path key = folder.toRealPath();

@@ -24,8 +24,8 @@ public final class LocalizedFileNames {
   }
 
   /**
-   * The files with local digits, by the names that they are to have. If one of these names is taken, a server that did
-   * not see the files has begun again in this folder. Its log must not be mixed with theirs, so all are set aside.
+   * The files with localized digits, keyed by their new names. If any new name is taken, a server that did not see the
+   * files has started a new log in this folder. The two logs must not be mixed, so all get the suffix ".superseded".
    */
   public static Map<String, Path> find(Path folder) throws IOException {
     List<Path> local = DescriptorReserve.open(() -> {
@@ -40,7 +40,9 @@ public final class LocalizedFileNames {
     return found;
   }
 
-  /** Renames the files of a locked folder. Those whose names are taken go last, so that a crash changes no decision. */
+  /**
+   * Renames the files of a locked folder. Files whose names are taken go last, so that a rerun decides the same way.
+   */
   public static void rename(Path folder) throws IOException {
     for (Map.Entry<String, Path> file : find(folder).entrySet().stream()
       .sorted(Comparator.comparing(each -> taken(each.getValue()))).toList()) {

@@ -10,9 +10,9 @@ import io.rafty.vertx.log.Disk;
 public final class Damage {
 
   public static final String NOTHING = "nothing that was durable";
-  public static final String NEXT_START = "nothing: the next start puts it right";
+  public static final String NEXT_START = "nothing: the next start repairs it";
   public static final String NO_JOURNAL = "its newest entries are in the journal of a server with groups, and that"
-    + " journal is not here, or is of another time";
+    + " journal is missing, or does not match this log";
   public static final String REJOIN = SnapshotLogMatch.REJOIN;
   public static final String BRING_JOURNAL = "deploy the group in a RaftGroups whose folder 'journal' was written"
     + " together with this folder. If that is lost, " + REJOIN;
@@ -32,23 +32,23 @@ public final class Damage {
   public static CorruptLogException ofParked(Disk journal, String file) {
     String what = "the checksum of the parked entries is wrong";
     return new CorruptLogException("The file " + file + " in " + journal.describe() + " is damaged: " + what
-      + ". To go on, " + REJOIN, file, 0, what);
+      + ". To continue, " + REJOIN, file, 0, what);
   }
 
   public static CorruptLogException ofJournal(Disk journal, CorruptLogException found) {
     return new CorruptLogException("The journal in " + journal.describe() + " is damaged: file " + found.file()
       + ", offset " + found.offset() + ": " + found.what() + ". Groups that need it do not start with their data;"
-      + " the others run without it. To go on, " + REJOIN, found.file(), found.offset(), found.what());
+      + " the others run without it. To continue, " + REJOIN, found.file(), found.offset(), found.what());
   }
 
   public static LogUnavailableException withoutJournal(Disk disk) {
     return new LogUnavailableException("The log in " + disk.describe() + " is incomplete: " + NO_JOURNAL
-      + ". To go on, " + BRING_JOURNAL, new CorruptLogException("the journal is missing"));
+      + ". To continue, " + BRING_JOURNAL, new CorruptLogException("the journal is missing"));
   }
 
   private static CorruptLogException damaged(String kind, Disk disk, String file, long offset, String what) {
     return new CorruptLogException(kind + disk.describe() + " is damaged: file " + file + ", offset " + offset
-      + ": " + what + ". Nothing was changed. Do not repair it by hand: " + REJOIN, file, offset, what);
+      + ": " + what + ". Nothing was changed. Do not edit the file: " + REJOIN, file, offset, what);
   }
 
   /** A right checksum proves that a file is as it was written, so what cannot be read in it is no damage. */

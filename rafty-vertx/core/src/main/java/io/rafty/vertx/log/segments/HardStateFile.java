@@ -84,7 +84,7 @@ public final class HardStateFile {
       .max(Comparator.comparingLong(StateRecord::number));
     if (newest.isEmpty()) {
       if (entriesExist || !contents.stream().allMatch(Content::isTornCreation)) {
-        throw Damage.at(disk, NAME, 0, "no copy of the hard state is whole, so term and vote are unknown");
+        throw Damage.at(disk, NAME, 0, "no copy of the hard state is intact, so term and vote are unknown");
       }
     } else {
       refuseDoubt(disk, contents, newest.get());
@@ -155,7 +155,7 @@ public final class HardStateFile {
       }
       Content content = Content.read(disk, name);
       if (!content.has(newest) || content.records().size() < records) {
-        return Optional.of(Damage.at(disk, name, 0, "durable data has changed here"));
+        return Optional.of(Damage.at(disk, name, 0, "durable data is corrupted here"));
       }
     }
     return Optional.empty();

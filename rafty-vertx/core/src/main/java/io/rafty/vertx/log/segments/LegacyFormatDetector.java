@@ -24,7 +24,7 @@ public final class LegacyFormatDetector {
   private LegacyFormatDetector() {
   }
 
-  /** Refuses a hard state that is one file of four records. */
+  /** Rejects a hard state in the old format: a single file with four records. */
   static void refuseLog(Disk disk, List<String> hardStateFiles) throws IOException {
     if (!hardStateFiles.equals(List.of(HardStateFile.NAME))) {
       return;
@@ -38,7 +38,7 @@ public final class LegacyFormatDetector {
   }
 
   /**
-   * Refuses a snapshot whose members have no incarnations, and whose data begins with the length of its sessions.
+   * Rejects a snapshot in the old format: members without incarnations, and data that starts with a length field.
    *
    * @param dataAt where the data of the first block begins
    */
@@ -58,8 +58,9 @@ public final class LegacyFormatDetector {
   }
 
   /**
-   * Refuses migrated files if af37554 has gone on with the original: the two logs have different entries under the same
-   * indexes and terms. The migration leaves a copy of the original's hard state, which every new term changes.
+   * Rejects migrated files if af37554 has run on the original since: the two logs then have different entries with the
+   * same index and term. To detect this, the migration leaves a copy of the original hard state, which every new term
+   * changes.
    */
   public static void refuseAbandoned(Path folder) throws IOException {
     Path atMigration = folder.resolve("hard-state-af37554");
@@ -67,9 +68,9 @@ public final class LegacyFormatDetector {
     Path now = original.resolve(HardStateFile.NAME);
     if (Files.exists(atMigration) && Files.exists(now) && Files.mismatch(atMigration, now) >= 0) {
       throw new UnknownFormatException("The folder " + folder + " was migrated, but a server has run on the original"
-        + " in " + original + " since. Decide alike for all servers: to go on with the original, move the other files"
-        + " aside, put it in their place, and run 'rafty migrate'. To go on with the migrated data, move the original"
-        + " aside");
+        + " in " + original + " since. Make the same choice on all servers. To continue with the original, move the"
+        + " other files aside, put the original in their place, and run 'rafty migrate'. To continue with the migrated"
+        + " data, move the original aside");
     }
   }
 

@@ -33,8 +33,8 @@ public record Recovery(Disk disk, StateRecord state) {
       recovery.repair(scan);
       scan = Scan.of(disk, stateFile.newest());
       if (!scan.clean()) {
-        throw recovery.damagedEnd(scan, "a torn write was repaired, but the repair cannot be read back, so the disk"
-          + " does not keep what is written");
+        throw recovery.damagedEnd(scan,
+          "a torn write was repaired, but the repair cannot be read back, so the disk loses writes");
       }
     }
     Storage.remove(disk, scan.below());
@@ -103,7 +103,7 @@ public record Recovery(Disk disk, StateRecord state) {
       }
       boolean later = frame.writeFirst() > scan.lastIndex() + 1;
       if (later || anyRefuses) {
-        String proof = " is damaged or missing, but entry " + frame.index() + ", written later, is whole in file "
+        String proof = " is damaged or missing, but entry " + frame.index() + ", written later, is intact in file "
           + name + ", offset " + offset;
         throw anyRefuses ? Damage.at(disk, name, 0, "the header" + proof)
           : damagedEnd(scan, "entry " + (scan.lastIndex() + 1) + proof);
@@ -135,8 +135,8 @@ public record Recovery(Disk disk, StateRecord state) {
     SegmentReader frame = new SegmentReader(file, SegmentHeader.first(name), file.size(), Segment.WINDOW);
     for (long offset = from; offset < end; offset += Frame.ALIGNMENT) {
       if (frame.moveToChanged(offset, scan.lastIndex() + 1) && scan.follows(frame)) {
-        throw Damage.at(disk, name, offset, "entry " + frame.index() + " is damaged: it was whole once, and one bit of"
-          + " it has changed");
+        throw Damage.at(disk, name, offset, "entry " + frame.index() + " is damaged: it was written completely, and one"
+          + " bit has flipped since");
       }
     }
   }

@@ -274,6 +274,6 @@ public final class Segment {
   }
 
   private CorruptLogException changed(long offset, long wanted) {
-    return Damage.at(disk, name(), offset, "durable data has changed here; found while reading entry " + wanted);
+    return Damage.at(disk, name(), offset, "durable data is corrupted here; found while reading entry " + wanted);
   }
 }

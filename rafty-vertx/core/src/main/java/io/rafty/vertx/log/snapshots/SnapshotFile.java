@@ -146,7 +146,7 @@ public record SnapshotFile(SnapshotMeta meta, int headerSize, int headerCrc) {
   public void checkBlock(Disk disk, String name, long block, ByteBuffer raw, int at, int length) {
     boolean whole = raw.position() >= at + CRC + length && raw.getInt(at) == crc(block, raw.slice(at + CRC, length));
     if (!whole) {
-      throw Damage.ofSnapshot(disk, name, offsetOf(block), "durable data has changed here");
+      throw Damage.ofSnapshot(disk, name, offsetOf(block), "durable data is corrupted here");
     }
   }
 

@@ -75,7 +75,7 @@ public final class SnapshotFolder {
         .map(SnapshotMeta::lastIncludedIndex).orElse(0L);
       if (meta.lastIncludedIndex() < covered || (meta.lastIncludedIndex() == covered && !replaces)) {
         throw new IllegalArgumentException("a snapshot of entry " + meta.lastIncludedIndex() + " is not needed: there"
-          + " is one of entry " + covered);
+          + " is already a snapshot of entry " + covered);
       }
       SnapshotWriter writer = new SnapshotWriter(this, disk, SnapshotFile.of(meta));
       writing = true;

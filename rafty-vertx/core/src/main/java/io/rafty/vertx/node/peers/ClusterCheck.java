@@ -155,11 +155,10 @@ public final class ClusterCheck {
 
   /** If the node has started meanwhile, the exception stops it. */
   private void refuse(String address, String successor) {
-    var refusal = new LogUnavailableException("the log belongs to cluster " + clusterId + ", of which no majority"
-      + " answers, and " + address + " belongs to cluster " + successor + ", which was recovered or restored from it."
-      + " Keep this data folder: it may have commands that the new cluster lacks. If the new one is a mistake, stop the"
-      + " server at " + address + ", and start this one again. Only if the new cluster has replaced it on purpose,"
-      + " move this folder aside, and start the server with an empty one");
+    var refusal = new LogUnavailableException("the log belongs to cluster " + clusterId + ", which has no reachable"
+      + " quorum, and " + address + " belongs to cluster " + successor + ", which was recovered or restored from it."
+      + " Keep this data folder: it may have commands that the new cluster lacks. To choose between the two clusters,"
+      + " see 'Two clusters' in the manual");
     if (!verdict.tryFail(refusal) && verdict.future().succeeded()) {
       throw new NodeFailedException(refusal.getMessage(), refusal);
     }

@@ -2,7 +2,10 @@ package io.rafty.vertx.node.peers;
 
 import io.rafty.vertx.spi.HardState;
 
-/** What another cluster is to this one, by the ids that a restore or a recovery gives. It proves no authority. */
+/**
+ * How another cluster is related to this cluster, derived from the ids of restored clusters. It does not prove which of
+ * them is authoritative.
+ */
 enum ClusterLineage {
   /** This cluster was made from the other. */
   PREDECESSOR,

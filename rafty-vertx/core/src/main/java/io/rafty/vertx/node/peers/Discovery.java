@@ -68,7 +68,7 @@ final class Discovery {
   }
 
   private void fail(String why) {
-    conditions.set(ConditionKind.DISCOVERY_FAILING, "discovery fails: " + why);
+    conditions.set(ConditionKind.DISCOVERY_FAILING, "discovery is failing: " + why);
   }
 
   /** The cluster has come into question: does not wait for the next rare occasion. */

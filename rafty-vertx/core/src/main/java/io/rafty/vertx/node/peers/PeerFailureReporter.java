@@ -34,7 +34,7 @@ final class PeerFailureReporter {
     this.condition = condition;
   }
 
-  /** A call that began at that time has failed. */
+  /** A call that started at {@code began} has failed. */
   void failed(String method, long began, Throwable cause) {
     long now = context.now();
     long first = failing.getOrDefault(method, new Series(began, now)).first();

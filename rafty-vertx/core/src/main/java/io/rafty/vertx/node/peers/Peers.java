@@ -36,9 +36,9 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * The other servers: finds them, and calls them. Timeouts use the node's own clock, so a peer that never answers costs
- * only a little memory. Entries and chunks of snapshots have none, because a link may be slow: their senders limit how
- * many are in flight, and ask for those that are overdue.
+ * Discovers and calls the other servers. Timeouts use the node's own clock, so a peer that never responds costs only a
+ * little memory. Entries and snapshot chunks have no timeout, because a link may be slow: their senders limit how many
+ * are in flight, and probe when they are overdue.
  */
 public final class Peers implements Feature {
 
@@ -67,8 +67,9 @@ public final class Peers implements Feature {
   /**
    * Creates the peers of one node.
    *
-   * @param idleLeaders whether an idle leader may have yet to call; empty if no cluster can know this server
-   * @param discovered  called when the protocol has got addresses, on which it should act at once
+   * @param idleLeaders whether an idle leader might not have contacted this server yet; empty if no cluster can know
+   *                    this server
+   * @param discovered  called when the protocol has received addresses, so that it acts on them immediately
    */
   public Peers(NodeContext context, RaftCore core, PeerCache peerCache, Instrumentation instrumentation,
                Conditions conditions, Optional<BooleanSupplier> idleLeaders, Runnable discovered) {
@@ -122,12 +123,14 @@ public final class Peers implements Feature {
     }
   }
 
-  /** The other clusters that were meant to be one with this, for the report of this server. */
+  /** The rival clusters that should be the same cluster as this server's (split brain), for its report. */
   public JsonArray otherClusters() {
     return watch.toJson();
   }
 
-  /** A server introduces itself. Throws if it gets no answer. {@code join} is called if this one should join it. */
+  /**
+   * Handles a join request, or throws to reject it. Calls {@code join} if this server should join the sender's cluster.
+   */
   public void onJoinRequest(JoinRequest request, Consumer<SecondClusterException> join) {
     if (request.clusterId().equals(core.clusterId())) {
       transportCheck.received(request);
@@ -182,12 +185,12 @@ public final class Peers implements Feature {
   private void adviseMigration(String address) {
     if (!advisedMigration && !context.machine().kinds().services().isEmpty()) {
       advisedMigration = true;
-      context.lines().advise("the server at " + address + " refuses this server. If they are meant to be one cluster,"
+      context.lines().advise("the server at " + address + " rejects this server. If they are meant to be one cluster,"
         + " check that both use Service.create, or both Service.of. " + WrongKindException.MIGRATION);
     }
   }
 
-  /** A late answer counts like any other. */
+  /** A late response is processed like any other. */
   private void append(Ready.SendAppend append) {
     int entries = append.message().entries().size();
     Optional<Calls.Call> timed = entries == 0 ? Optional.of(messages.begin(env.now(), () -> lost(append)))
@@ -265,7 +268,7 @@ public final class Peers implements Feature {
       throw new RejectedException(Reason.TOO_MANY_HOPS, "the request was forwarded " + hops
         + " times without reaching the leader: retry a little later", core.leaderId());
     }
-    // the turn sets the timer for its deadline
+    // the next turn of the node sets the timer for this request's deadline
     context.wake();
     return forward(leader, new CommandRequest(core.clusterId(), kind, body, hops + 1));
   }
@@ -282,7 +285,7 @@ public final class Peers implements Feature {
       }
     });
     Calls.Call call = commands.begin(env.now(), () -> promise.fail(new UnknownOutcomeException(
-      "the leader at " + address + " did not answer in time; the request may still take effect")));
+      "the leader at " + address + " did not respond before the timeout; the request may still take effect")));
     context.ask(() -> peerCache.at(address, env.now()).command(request), response -> {
       if (commands.end(call)) {
         response.toFuture().onComplete(promise::complete, failure -> promise.fail(forCaller(address, failure)));
@@ -334,8 +337,8 @@ public final class Peers implements Feature {
   }
 
   /**
-   * The number of requests that this term's leader has not answered yet. An earlier leader may have lost power, and its
-   * silence must not take the room of new requests.
+   * The number of forwarded requests to which the leader of this term has not responded yet. Requests to an earlier
+   * leader do not count: it may have lost power, and its requests must not use up the limit for new requests.
    */
   public int forwarded() {
     return forwardedInTerm == core.term() ? forwarded : 0;

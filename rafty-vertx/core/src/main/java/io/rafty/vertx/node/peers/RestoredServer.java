@@ -6,14 +6,15 @@ import io.rafty.vertx.protocol.members.MemberManager;
 import java.util.Optional;
 
 /**
- * The only voter of a cluster that a restore or a recovery has made. That may have been a mistake, so it gives way to a
- * working majority. Once others have joined it, it is part of a majority itself, and only a person can choose.
+ * The only voter of a cluster that was created by a restore or a recovery. That may have been a mistake, so the server
+ * stops serving if it finds a related cluster with a quorum. Once other servers have joined it, it is part of a quorum
+ * itself, and only an operator can choose between the clusters.
  *
  * @param untouched true if it has never led, and so has acknowledged nothing
  */
 record RestoredServer(String clusterId, String address, Stage stage, boolean untouched) {
 
-  /** How far a server has got. Of several that were restored, the one that has got furthest stays. */
+  /** The progress of a server's startup. If several servers were restored, the most advanced one keeps serving. */
   enum Stage { STARTING, LISTENING, LEADING }
 
   /** Empty for any other server. The only voter votes for itself before it leads. */
@@ -27,7 +28,7 @@ record RestoredServer(String clusterId, String address, Stage stage, boolean unt
     return !members.joint() && members.voters().size() == 1;
   }
 
-  /** Why it must not serve, given this answer of another cluster at that address; empty if it may. */
+  /** Why this server must stop serving, given the response of another cluster at that address; empty if it need not. */
   Optional<String> givesWayTo(String at, JoinResponse answer) {
     Configuration theirs = answer.configuration();
     boolean led = !answer.leaderAddress().isEmpty();
@@ -44,14 +45,15 @@ record RestoredServer(String clusterId, String address, Stage stage, boolean unt
     return led && concerned ? Optional.of(refusal(found + ", which has a leader", lineage)) : Optional.empty();
   }
 
-  /** The same for a message of a leader, which does not say where that is. */
+  /** Like {@link #givesWayTo}, for a message from a leader, which does not contain the leader's address. */
   Optional<String> givesWayToLeaderOf(String other) {
     ClusterLineage lineage = ClusterLineage.of(other, clusterId);
     return lineage == ClusterLineage.PREDECESSOR || lineage == ClusterLineage.SIBLING
-      ? Optional.of(refusal("the leader of cluster " + other + " calls it as a member", lineage)) : Optional.empty();
+      ? Optional.of(refusal("the leader of cluster " + other + " still contacts it as a member", lineage))
+      : Optional.empty();
   }
 
-  /** Only the cluster that the data has come from is known to have all of it. Any other may be from an older backup. */
+  /** Only the cluster that the data came from is known to have all of it. Any other may come from an older backup. */
   boolean losesNothingTo(String other) {
     return untouched && ClusterLineage.of(other, clusterId) == ClusterLineage.PREDECESSOR;
   }
@@ -65,11 +67,11 @@ record RestoredServer(String clusterId, String address, Stage stage, boolean unt
       + " its peers";
     String choose = "keep all data folders, and choose a cluster as 'Two clusters' in the manual says";
     if (!untouched) {
-      return "This server has led cluster " + clusterId + ", so it may have acknowledged commands that the other one"
-        + " lacks: " + choose;
+      return "This server has led cluster " + clusterId + ", so it may have acknowledged commands that the other"
+        + " cluster lacks: " + choose;
     }
     return other == ClusterLineage.PREDECESSOR ? "It joins that cluster by itself if it is a member. Otherwise, " + join
-      : "That cluster may lack commands that this server has. Only if it was made from the same backup or from newer"
-        + " data, " + join + ". Otherwise, " + choose;
+      : "That cluster may lack commands that this server has. Only if that cluster was made from the same backup or"
+        + " from newer data, " + join + ". Otherwise, " + choose;
   }
 }

@@ -25,9 +25,10 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * Notices other clusters that were meant to be one with this, for as long as a node runs: {@link ClusterCheck} sees
- * only those that answer at the start. A {@link RestoredServer} may have to stop serving. Any other server only reports
- * them. Members are called anyway, so the watch asks only the peers that are none.
+ * Detects a split brain while a node runs: other clusters that should be the same cluster as this node's. {@link
+ * ClusterCheck} sees only those that respond at startup. A {@link RestoredServer} may have to stop serving; any other
+ * server only reports its rivals. Members are contacted anyway, so this class probes only the peers that are not
+ * members.
  */
 final class RivalClusterDetector {
 
@@ -48,7 +49,7 @@ final class RivalClusterDetector {
   private final Map<String, ServerId> aliases = new TreeMap<>();
   private List<String> peers = List.of();
   private boolean gaveWay;
-  /** This server as it was when it gave way. */
+  /** The state of this server when it stopped serving. */
   private Optional<RestoredServer> former = Optional.empty();
 
   /** {@code on} is false if the node's owner decides what happens when two clusters meet. */
@@ -60,7 +61,7 @@ final class RivalClusterDetector {
     this.on = on;
   }
 
-  /** A restored server listens before it leads, so that it acknowledges nothing beside a majority that it can hear. */
+  /** Delays the election of a restored server, so that it acknowledges nothing while a reachable quorum exists. */
   void begin() {
     if (restored().isPresent()) {
       core.campaignNotBefore(context.now() + MemberManager.calledWithin(options));
@@ -76,7 +77,7 @@ final class RivalClusterDetector {
       state.isLeader() ? RestoredServer.Stage.LEADING : RestoredServer.Stage.LISTENING, state.votedFor().isPresent());
   }
 
-  /** True if the peers should be asked once an election timeout, instead of seldom. */
+  /** True if the peers should be probed once per election timeout, instead of at the normal, longer interval. */
   boolean isAlert() {
     return !gaveWay && (!rivals.isEmpty() || restored().isPresent());
   }
@@ -120,8 +121,8 @@ final class RivalClusterDetector {
   }
 
   /**
-   * A server introduces itself. One that has given way tells other clusters nothing of its own: their servers must
-   * start as if it were down, also those of a release that yields to any successor.
+   * Handles a join request. A server that has stopped serving does not reveal its cluster to other clusters: their
+   * servers must start as if it were down, including those of a release that yields to any successor.
    */
   void introduced(JoinRequest request) {
     if (request.fresh() || request.clusterId().equals(core.clusterId())) {
@@ -130,7 +131,7 @@ final class RivalClusterDetector {
     if (gaveWay) {
       throw new RejectedException(RejectedException.Reason.STOPPED, core.retirement());
     }
-    // a question is returned only to a server that would not be asked anyway, or two would ask each other for ever
+    // probe back only a server that is not probed anyway, or two servers would probe each other forever
     boolean news = MemberManager.isOfStranger(request)
       ? restored().isPresent() && peers.stream().noneMatch(peer -> MemberManager.samePlace(peer, request.address()))
       : on && ClusterLineage.isRestored(core.clusterId());
@@ -140,8 +141,8 @@ final class RivalClusterDetector {
   }
 
   /**
-   * A leader introduces itself to a member that answers for another cluster. If this server has stopped serving, and
-   * has acknowledged nothing that the leader lacks, nobody needs to choose between the two.
+   * Handles the join request that a leader sends to a member which responds for another cluster. If this server has
+   * stopped serving, and has acknowledged nothing that the leader lacks, it can join without an operator's decision.
    */
   void invited(JoinRequest request, Consumer<SecondClusterException> join) {
     String theirs = request.clusterId();
@@ -164,12 +165,14 @@ final class RivalClusterDetector {
     }
   }
 
-  /** Two majorities may each begin to found a group. Only one gets a leader, and the other has nothing to lose. */
+  /**
+   * Two majorities may each start to bootstrap a group. Only one elects a leader, and the other has nothing to lose.
+   */
   static boolean isOnlyFounded(RaftOptions options, long lastIndex) {
     return lastIndex == 1 && Beat.of(options).shared();
   }
 
-  /** The server at that address has answered a question or an introduction. */
+  /** The server at that address has responded to a probe or a join request. */
   void answered(String address, JoinResponse answer) {
     String theirs = answer.configuration().clusterId();
     if (!on || theirs.isEmpty() || core.clusterId().isEmpty()) {
@@ -185,13 +188,13 @@ final class RivalClusterDetector {
     }
   }
 
-  /** The server at that address has not answered. */
+  /** The server at that address has not responded, or is no rival. */
   void silent(String address) {
     rivals.remove(address);
     conditions.clear(ConditionKind.OTHER_CLUSTER, address);
   }
 
-  /** Among strangers, one wrong address is no reason for an alarm: both must name each other. */
+  /** Unrelated clusters are rivals only if each lists the other: one wrong address is no reason for an alarm. */
   private void met(String address, JoinResponse answer) {
     Configuration theirs = answer.configuration();
     boolean named = names(peers, core.state().configuration(), address);
@@ -203,7 +206,7 @@ final class RivalClusterDetector {
       rivals.put(address, new Rival(theirs.clusterId(), !answer.leaderAddress().isEmpty()));
       conditions.set(ConditionKind.OTHER_CLUSTER, address, "this server belongs to cluster " + core.clusterId()
         + ", but " + address + " to cluster " + theirs.clusterId()
-        + ": keep all data folders, and see what 'rafty status' says at each of the two");
+        + " (possible split brain): keep all data folders, and run 'rafty status' against each of the two servers");
     }
   }
 

@@ -1,6 +1,6 @@
 package io.rafty.vertx.node.peers;
 
-/** This server has a cluster of its own by mistake. It has acknowledged nothing that the right one lacks. */
+/** This server is in a second cluster by mistake. It has acknowledged nothing that the correct cluster lacks. */
 public final class SecondClusterException extends IllegalStateException {
 
   private final String clusterId;
@@ -8,13 +8,14 @@ public final class SecondClusterException extends IllegalStateException {
   private final boolean hasState;
 
   SecondClusterException(String clusterId, String address, boolean hasState) {
-    super("it has a second cluster, which has acknowledged nothing, and is a member of cluster " + clusterId);
+    super("its data belongs to a second cluster, which has acknowledged nothing, but it is a member of cluster "
+      + clusterId);
     this.clusterId = clusterId;
     this.address = address;
     this.hasState = hasState;
   }
 
-  /** The right cluster. */
+  /** The id of the correct cluster. */
   public String clusterId() {
     return clusterId;
   }

@@ -58,7 +58,9 @@ final class TimeLimitedPeer implements Peer {
   private Optional<Peer> peer;
   /** Counts the peers that were closed. Their late results say nothing about the current peer. */
   private int generation;
-  /** Doubles whenever data is given up, so that the largest message finally arrives on any slow link. */
+  /**
+   * Doubles whenever a call with data times out, so that even the largest message eventually arrives on a slow link.
+   */
   private long dataTimeoutFactor = 1;
   private long dataGivenUpAt;
   private volatile boolean closeHasFailed;

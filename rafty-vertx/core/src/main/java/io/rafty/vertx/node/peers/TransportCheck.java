@@ -36,7 +36,7 @@ final class TransportCheck {
     conditions.clear(ConditionKind.TRANSPORT_FAULTY, DATA);
   }
 
-  /** Only a question to this server's own identity depends on the number of the process. */
+  /** The process number only matters in a request that probes this server's own identity. */
   void received(JoinRequest request) {
     if (request.process() == 0 && !request.fresh() && request.server().name().equals(context.options().getNodeId())) {
       report(PROCESS, "drops " + PROCESS + ", so this server cannot detect every copy of its data");

@@ -18,21 +18,21 @@ import java.util.Queue;
 import java.util.function.Consumer;
 
 /**
- * A snapshot on its way to one follower: a {@link FlowControlWindow} of chunks at a time, no faster than the options
- * allow, and only while this server is the leader. An empty chunk asks how much the follower has. It is sent first,
- * after a failure, and when chunks are overdue; only its answer leads to data being sent again.
+ * The transfer of a snapshot to one follower. It sends a {@link FlowControlWindow} of chunks at a time, within the
+ * configured rate, and only while this server is the leader. An empty chunk is a probe that asks how much the follower
+ * has. A probe is sent at the start, after a failure, and when chunks time out; data is resent only after its response.
  */
 final class SnapshotDelivery {
 
   static final int MAX_STALL_TIMEOUTS = 10;
   static final String UNREADABLE = "the snapshot cannot be read";
 
-  /** The most chunks in flight. A follower lets as many wait for its disk. */
+  /** The maximum number of chunks in flight. A follower queues the same number for its disk. */
   static final int MAX_CHUNKS_IN_FLIGHT = 32;
 
   /**
-   * Some followers drop a chunk that arrives while they store another, and some transports reorder chunks. So after one
-   * was dropped they are sent singly, with one more in flight for every so many that are taken.
+   * Some followers drop a chunk that arrives while they store another, and some transports reorder chunks. So after a
+   * drop, chunks are sent one at a time, and the window grows by one chunk per this many acknowledgements.
    */
   private static final int ACKS_PER_EXTRA_CHUNK = 16;
 
@@ -62,9 +62,9 @@ final class SnapshotDelivery {
   private long next;
   private long sent;
   private int trust = MAX_CHUNKS_IN_FLIGHT * ACKS_PER_EXTRA_CHUNK;
-  /** Counts how often the chunks in flight were given up: what has become of earlier ones is no news. */
+  /** Incremented whenever the chunks in flight are abandoned, so that the fate of earlier chunks can be ignored. */
   private int attempt;
-  /** Whether the follower has said how much it has. Until then no data is sent, which might be in vain. */
+  /** Whether the follower has reported its offset. Until then no data is sent, since it might be wasted. */
   private boolean agreed;
   private boolean reading;
   private boolean pausing;
@@ -119,7 +119,8 @@ final class SnapshotDelivery {
 
   private void fill() {
     if (over || !agreed || reading || pausing || next == reader.size() || !window.hasRoom()
-      || inFlight.size() >= trust / ACKS_PER_EXTRA_CHUNK || next - stored >= mostBytes() || !protocol.wanted(install)) {
+      || inFlight.size() >= trust / ACKS_PER_EXTRA_CHUNK || next - stored >= maxBytesInFlight()
+      || !protocol.wanted(install)) {
       return;
     }
     long early = began + sent * 1000 / options.getSnapshots().getMaxBytesPerSecond() - context.now();
@@ -137,8 +138,8 @@ final class SnapshotDelivery {
     }
   }
 
-  /** Chunks take the place of entries, in the memory of both servers. */
-  private long mostBytes() {
+  /** Chunks use the memory budget of log entries, on both servers. */
+  private long maxBytesInFlight() {
     return (long) options.getMaxBytesPerAppend() * options.getMaxAppendsInFlight();
   }
 
@@ -194,7 +195,7 @@ final class SnapshotDelivery {
       installed.run();
       end();
     } else if (response.offset() < sentChunk.had()) {
-      // The follower has lost what it had: it gets the newest snapshot, and the log can forget more.
+      // The follower has lost its partial snapshot. Start over with the newest, so the log can be compacted further.
       giveUp();
     } else {
       advanceTo(Math.min(response.offset(), reader.size()));
@@ -220,7 +221,7 @@ final class SnapshotDelivery {
     }
   }
 
-  /** If the chunk was sent singly, the follower is busy with something else, and is asked only after a pause. */
+  /** If the chunk was the only one in flight, the follower is busy, so the next probe waits for the timer. */
   private void dropped() {
     boolean singly = trust < 2 * ACKS_PER_EXTRA_CHUNK;
     trust = ACKS_PER_EXTRA_CHUNK;

@@ -81,7 +81,7 @@ final class SnapshotSender {
     }, SnapshotDelivery.UNREADABLE);
   }
 
-  /** To copy a database is expensive, so it waits until the follower answers: one that is down may stay down. */
+  /** Copying a database is expensive, so this waits until the follower responds: it may stay down for a long time. */
   private void takeWholeFor(Ready.Install install) {
     if (!core.snapshots().wanted(install)) {
       return;

@@ -1,13 +1,13 @@
 package io.rafty.vertx.node.snapshots;
 
-/** Says who writes to the snapshot store, which takes one snapshot at a time. A leader's snapshot goes first. */
+/** Grants write access to the snapshot store, one snapshot at a time. A snapshot from the leader has priority. */
 final class SnapshotStoreLock {
 
   enum State {
     FREE,
     /** The {@link SnapshotTaker} writes. */
     TAKING,
-    /** The taker still writes, but must give up at its next chunk, because the receiver waits. */
+    /** The taker is still writing, but must abort at its next chunk, because the receiver is waiting. */
     YIELDING,
     /** The {@link SnapshotReceiver} writes, or waits for its next chunk. */
     RECEIVING

@@ -18,12 +18,13 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * Takes snapshots of the state machine, one at a time and chunk by chunk, while commands go on (Raft paper, section 7;
- * dissertation, section 5.1). Each server takes its own. A snapshot that fails is given up: nothing is lost,
- * because the log still has all entries, and the next snapshot begins after as many bytes have been applied again.
+ * Takes snapshots of the state machine, one at a time and chunk by chunk, while commands continue (Raft paper, section
+ * 7; dissertation, section 5.1). Each server takes its own snapshots. A failed snapshot is abandoned: nothing is lost,
+ * because the log still has all entries, and the next attempt starts after the same number of bytes has been applied
+ * again.
  *
- * <p>A snapshot is <i>whole</i> if it contains all states. A state on disk is left out, and only made durable where it
- * is, unless a follower, a witness or a backup needs it.
+ * <p>A snapshot is <i>whole</i> if it contains the state of every state machine. A state that lives on disk is normally
+ * only synced in place and left out, unless a follower, a witness or a backup needs it.
  */
 final class SnapshotTaker {
 
@@ -39,13 +40,13 @@ final class SnapshotTaker {
   private Future<Optional<ChunkSource>> source = Future.succeededFuture(Optional.empty());
   private Future<?> reading = Future.succeededFuture();
   private final Spacing spacing;
-  /** The spacing of whole snapshots for witnesses, where the others leave a state on disk out. */
+  /** Schedules whole snapshots for witnesses, if ordinary snapshots omit a state that lives on disk. */
   private final Spacing copies;
   private boolean whole;
   private boolean replaces;
   private long size;
   private boolean warned;
-  /** The skipped entries that the last snapshot notes, and when it began. */
+  /** The skipped entries that the last snapshot records. */
   private List<Long> skips = List.of();
   private long begunAt = Long.MIN_VALUE / 2;
   private final long startedAt;
@@ -62,14 +63,14 @@ final class SnapshotTaker {
   }
 
   /**
-   * Requests a snapshot that contains everything applied before this call. One that has begun already may lack some of
-   * that, so the request gets the next one. All requests that wait for it share it.
+   * Requests a snapshot that contains everything applied before this call. A snapshot in progress may lack some of
+   * that, so the request waits for the next snapshot. All waiting requests share that snapshot.
    */
   Future<SnapshotStore.Reader> request() {
-    Promise<SnapshotStore.Reader> wish = context.env().promise();
-    waiting.add(wish);
+    Promise<SnapshotStore.Reader> request = context.env().promise();
+    waiting.add(request);
     context.wake();
-    return wish.future();
+    return request.future();
   }
 
   /** True if a request waits for a snapshot that has not begun yet. */
@@ -81,7 +82,7 @@ final class SnapshotTaker {
     return able;
   }
 
-  /** True if the state waits for a snapshot that notes a skipped entry. One that has failed is not repeated at once. */
+  /** True if a snapshot is needed to record a skipped entry. A failed attempt is not repeated immediately. */
   boolean isNoteDue() {
     List<Long> unnoted = core.appliedState().skipped().unnoted();
     return !unnoted.isEmpty() && writers.state() == State.FREE && core.appliedState().failedAt() == 0
@@ -102,7 +103,7 @@ final class SnapshotTaker {
 
   /** No such snapshot can be taken: fails all requests. */
   void failRequests(Throwable cause) {
-    takeRequests().forEach(wish -> wish.fail(cause));
+    takeRequests().forEach(request -> request.fail(cause));
   }
 
   private List<Promise<SnapshotStore.Reader>> takeRequests() {
@@ -116,11 +117,11 @@ final class SnapshotTaker {
     return all;
   }
 
-  private void give(Promise<SnapshotStore.Reader> wish) {
+  private void give(Promise<SnapshotStore.Reader> request) {
     Future<SnapshotStore.Reader> newest = context.watch("SnapshotStore.newest()", Guard.call(context.store()::newest))
       .map(found -> found.orElseThrow(() -> new IllegalStateException("the snapshot is gone")));
-    // Not with the context, which drops answers once the node has stopped: the caller must close the file.
-    newest.onComplete(found -> context.env().execute(() -> wish.handle(found)));
+    // Bypasses the context, which drops results once the node has stopped: the caller must close the file.
+    newest.onComplete(found -> context.env().execute(() -> request.handle(found)));
   }
 
   /**
@@ -252,7 +253,7 @@ final class SnapshotTaker {
     if (closing.succeeded() && last.isComplete()) {
       closing.result().ifPresent(this::close);
     } else {
-      // the state machine is still at work with them, perhaps on another thread
+      // the state machine is still using the chunks, perhaps on another thread
       closing.onSuccess(found -> found.ifPresent(chunks -> last.onComplete(over -> close(chunks))));
     }
   }
@@ -268,7 +269,7 @@ final class SnapshotTaker {
     writers.release();
   }
 
-  /** A snapshot changes no state, so the state machine is still right. All servers may fail at the same entry. */
+  /** Taking a snapshot changes no state, so the node continues. All servers may fail at the same entry. */
   private void machineFailed(Throwable cause) {
     String why = "the state machine failed with " + cause;
     failRequests(new RejectedException(Reason.OVERLOADED, "a snapshot could not be taken: " + why));
@@ -306,7 +307,7 @@ final class SnapshotTaker {
       return logBytes > 0 && appliedBytes - bytesAtLast >= Math.max(logBytes, lastSize);
     }
 
-    /** Whether the log has grown to twice what a snapshot should have left of it. */
+    /** Whether the log has grown to twice the size at which a snapshot was due. */
     boolean overdue(long appliedBytes) {
       return logBytes > 0 && appliedBytes / 2 >= logBytes;
     }

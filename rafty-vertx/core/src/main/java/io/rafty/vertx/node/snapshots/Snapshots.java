@@ -67,14 +67,14 @@ public final class Snapshots implements Feature {
   }
 
   /**
-   * Tells the protocol what this server's disk says is committed. A whole snapshot needs the log to be applied as far
-   * as the databases are, and beyond any entry that they have passed over. To wait for the next commit could be for
-   * ever, because the follower that needs the snapshot may be needed for that commit.
+   * Tells the protocol which entries this server's disk proves to be committed. A whole snapshot needs the log to be
+   * applied as far as the databases are, and beyond any entry that they have skipped. Waiting for the next commit could
+   * take forever, because that commit may depend on the follower that needs the snapshot.
    */
   private void recall(AppliedState state, long furthest, boolean needsWhole) {
     boolean notes = context.machines().syncs() && taker.isAble();
     state.skipped().notesFirst(notes);
-    // a state on disk that cannot note a decision is taken to have obeyed all that its log has
+    // an on-disk state that cannot record skips is assumed to have applied all skip decisions in its log
     state.skipped().startedWith(furthest, index -> context.machine().notedSkip(index).isPresent()
       || (!notes && index < furthest));
     for (long index : core.state().configuration().skipped()) {
@@ -136,7 +136,7 @@ public final class Snapshots implements Feature {
       && (index == wholeAt || (!context.machines().syncs() && context.machine().restoredWhole()));
   }
 
-  /** Sets who decides what happens when a snapshot cannot be read for a follower. */
+  /** Sets the handler for a snapshot that cannot be read for a follower. */
   public void onUnreadable(BiConsumer<SnapshotMeta, Throwable> owner) {
     unreadable = owner;
   }
@@ -145,7 +145,7 @@ public final class Snapshots implements Feature {
     unreadable.accept(meta, cause);
   }
 
-  /** A snapshot is damaged. If it is the newest, whoever needs one gets a new one. */
+  /** Marks a snapshot as damaged. If it is the newest, the next request gets a new snapshot. */
   public void damaged(SnapshotMeta meta) {
     damagedAt = meta.lastIncludedIndex() == compaction.newest() ? meta.lastIncludedIndex() : damagedAt;
   }
@@ -251,7 +251,7 @@ public final class Snapshots implements Feature {
   public void restore(LongConsumer done) {
     Restore.run(context, index -> {
       taker.stored(context.machine().restoredBytes(), true);
-      context.demand("the note of a repair", afterRestore, noted -> {
+      context.demand("recording the stage of a repair", afterRestore, noted -> {
         done.accept(index);
         context.wake();
       }, "the restored state could not be made durable");
