@@ -154,7 +154,7 @@ public final class ClusterPage {
       connection.runOnContext(hop -> {
         if (!joined.result()) {
           Statuses.fail(context, new HttpException(503, "this server already has " + maxViewers
-            + " viewers, the most it allows: open the page at another server, or poll /state"));
+            + " viewers, which is the maximum: open the page at another server, or poll /state"));
         } else if (context.response().closed()) {
           poller.orElseThrow().leave(viewer);
         }

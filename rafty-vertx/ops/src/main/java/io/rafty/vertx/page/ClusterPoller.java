@@ -174,7 +174,7 @@ final class ClusterPoller {
     long now = env.now();
     askedAt.forEach((id, at) -> {
       if (now - at > OVERDUE_MILLIS) {
-        answers.put(id, Future.failedFuture("no answer in time"));
+        answers.put(id, Future.failedFuture("no response before the timeout"));
       }
     });
     reports.keySet().retainAll(members());

@@ -2,8 +2,10 @@ package io.rafty.vertx.page;
 
 import static io.rafty.vertx.Waiting.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.rafty.vertx.Configuration;
 import io.rafty.vertx.Member;
 import io.rafty.vertx.MemberRole;
 import io.rafty.vertx.RaftEvent;
@@ -104,12 +106,41 @@ class ClusterPageBrowserTest {
     browser.until("/^Server [^" + killed + "] leads/.test(document.querySelector('#summary').innerText)");
     browser.until("document.querySelector('" + card(killed) + " .badge').innerText === 'down'");
     browser.until("[...document.querySelectorAll('.feed .what')].some(line => line.innerText.startsWith("
-      + Browser.quoted(leader() + " is elected leader") + "))");
-    browser.until("document.querySelector('#spoken').textContent.includes('Works; the next loss stops it')");
+      + Browser.quoted("Server " + leader() + " is elected leader") + "))");
+    browser.until(
+      "document.querySelector('#spoken').textContent.includes('Works, but cannot tolerate another failure')");
     assertEquals("unknown", browser.text(card(killed) + " [data-fact=perSecond] span"));
     assertEquals("leader", browser.text(card(leader()) + " .badge"));
     browser.pictures("killed");
     thePageOfADeadServerLinksToTheOthers(page);
+    assertEquals(List.of(), browser.errors());
+  }
+
+  @Test
+  @Tag("trials")
+  void fiveServersFitInOneRowAndARepairAppearsAsARepair() throws Exception {
+    List<String> ids = List.of("1", "2", "3", "4", "5");
+    for (String id : ids) {
+      servers.reserve(id);
+    }
+    for (String id : ids) {
+      servers.launchOnDisk(id);
+    }
+    browser.open(servers.page("1"));
+    browser.until("document.title === 'Works; would survive the loss of 2 servers'");
+    write(30);
+    String repaired = servers.otherThan("1", leader());
+    assertEquals(200, browser.evaluate("fetch('../repair', {method: 'POST', body: JSON.stringify({id: '" + repaired
+      + "'}), headers: {'Content-Type': 'application/json'}}).then(response => response.status)"));
+    browser.until("document.querySelector('#feed').innerText.includes('Server " + repaired + " gets its vote')");
+    String feed = browser.text("#feed");
+    assertTrue(feed.contains("Server " + repaired + " is being repaired"), feed);
+    assertTrue(feed.contains("Server " + repaired + " rejoins after a repair"), feed);
+    assertFalse(feed.contains("lost contact with server " + repaired) || feed.contains("is removed"), feed);
+    browser.look(1400, 900, false);
+    assertEquals(1, browser.evaluate("new Set([...document.querySelectorAll('#servers .server')]"
+      + ".map(card => card.offsetTop)).size"));
+    browser.pictures("five");
     assertEquals(List.of(), browser.errors());
   }
 
@@ -144,7 +175,7 @@ class ClusterPageBrowserTest {
     assertEquals("solid", browser.evaluate("getComputedStyle(document.activeElement).outlineStyle"));
     browser.press("Enter", ENTER);
     browser.until("document.querySelector('#summary').innerText.startsWith('Server " + to + " leads')");
-    browser.until("document.querySelector('#said').innerText === 'Server " + to + " leads now.'");
+    browser.until("document.querySelector('#said').innerText === 'Server " + to + " is now the leader.'");
     return to;
   }
 
@@ -192,7 +223,7 @@ class ClusterPageBrowserTest {
     assertEquals("25%", browser.evaluate(bar + ".firstChild.style.width"));
     String behind = browser.text(card("2"));
     assertTrue(behind.contains("Snapshot from the leader: 3.0 MiB of 8.0 MiB"), behind);
-    assertTrue(behind.contains("does not answer") && behind.contains("40 · 960 behind"), behind);
+    assertTrue(behind.contains("has a stalled disk") && behind.contains("40 · 960 behind"), behind);
     assertTrue(browser.text(card("5")).contains("server '5' is silent"), browser.text(card("5")));
     browser.pictures("progress");
     assertEquals(List.of(), browser.errors());
@@ -217,7 +248,7 @@ class ClusterPageBrowserTest {
         new JsonObject().put("id", "3").put("alive", true))))
       .reports("2", 9, withResult("yes")).reports("3", 9, withResult("no").put("events",
         list(new RaftEvent.Diverged("3", "3", 9).toJson().put("number", 1).put("ago", 5)))));
-    assertTrue(browser.text("#feed").contains("the state of 3 differs"), browser.text("#feed"));
+    assertTrue(browser.text("#feed").contains("The state of server 3 differs"), browser.text("#feed"));
     assertEquals("Replicas differ: 3, at the latest since entry 9", browser.text("#headline"));
     assertEquals("bad", browser.evaluate("document.getElementById('verdict').dataset.tone"));
     assertTrue(browser.text(card("3")).contains("machine 4"), browser.text(card("3")));
@@ -235,6 +266,17 @@ class ClusterPageBrowserTest {
   }
 
   @Test
+  void onlyTheLossOfContactThatARepairCausesIsHidden() {
+    JsonObject reset = new RaftEvent.ConfigurationChanged("2", Configuration.NONE).toJson().put("number", 1)
+      .put("ago", 2000);
+    serve(new FakeNode(FakeNode.voter("1"), FakeNode.voter("2"))
+      .reports("1", 9, new JsonObject().put("events", list(lost("1", "2", 1, 60_000), lost("1", "2", 2, 1000))))
+      .reports("2", 9, new JsonObject().put("events", list(reset))));
+    assertEquals("Server 2 is being repaired|Server 1 has lost contact with server 2",
+      browser.evaluate("[...document.querySelectorAll('.what')].map(line => line.innerText).join('|')"));
+  }
+
+  @Test
   void textFromServersIsNeverMarkup() throws Exception {
     String image = "<img src=x onerror=\"document.title='caught'\"><b>6</b>";
     String script = "<script>document.title='caught'</script>";
@@ -244,7 +286,8 @@ class ClusterPageBrowserTest {
     browser.until("document.querySelectorAll('.server').length === 2");
     assertTrue(browser.text("#servers").contains(image), browser.text("#servers"));
     assertTrue(browser.text("#servers").contains(script), browser.text("#servers"));
-    assertTrue(browser.text("#feed").contains(image + " has lost contact with " + script), browser.text("#feed"));
+    assertTrue(browser.text("#feed").contains(image + " has lost contact with server " + script),
+      browser.text("#feed"));
     assertEquals(browser.text("#headline"), browser.evaluate("document.title"));
     assertEquals(0, browser.evaluate("document.querySelectorAll('main img, main b, main script').length"));
     assertEquals(List.of(), browser.errors());

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ClusterPageStatesTrial {
 
   private static final String WELL = "Works; would survive the loss of 1 server";
-  private static final String AT_RISK = "Works; the next loss stops it";
+  private static final String AT_RISK = "Works, but cannot tolerate another failure";
 
   @TempDir
   private Path folder;
@@ -106,14 +106,14 @@ class ClusterPageStatesTrial {
   private void theOthersFallSilent() throws Exception {
     says(WELL, "d", "removed");
     assertEquals(0, shell("kill -STOP " + servers.pid("b") + " " + servers.pid("c")));
-    shows("cut-off", "Unknown: 1 of 3 voters answers; a may be cut off", "b", "no answer");
+    shows("cut-off", "Unknown: 1 of 3 voters answers; a may be cut off", "b", "no response");
     assertEquals(0, shell("kill -CONT " + servers.pid("b") + " " + servers.pid("c")));
     browser.until("document.title === '" + WELL + "'");
   }
 
   private void theLeaderDies() throws IOException {
     servers.kill("b");
-    browser.until("document.querySelector('#feed').innerText.includes('has lost contact with b')");
+    browser.until("document.querySelector('#feed').innerText.includes('has lost contact with server b')");
     shows("one-lost", AT_RISK, "b", "down");
     servers.launchOnDisk("b");
     says(WELL, "b", "follower");
@@ -127,7 +127,7 @@ class ClusterPageStatesTrial {
     shell("cat /dev/zero > " + ballast + "/rest");
     writeMegabytes("last");
     shows("full-disk", AT_RISK, "c", "disk full");
-    assertTrue(browser.text("#next").contains("Make room on the disk of c"), browser.text("#next"));
+    assertTrue(browser.text("#next").contains("Free up space on the disk of c"), browser.text("#next"));
   }
 
   private void keepWriting(String address, int count) {
