@@ -80,7 +80,7 @@ public final class RaftHealth {
   private static List<String> unready(RaftNode node, NodeVitals vitals) {
     NodeState state = vitals.state();
     if (!state.running()) {
-      return List.of("it does not run: " + state.note());
+      return List.of("it is not running: " + state.note());
     }
     Optional<String> retirement = ConditionKind.retirement(node.conditions());
     if (retirement.isPresent()) {
@@ -107,7 +107,7 @@ public final class RaftHealth {
         + Math.max(vitals.leaderCommit(), state.commitIndex()) + " known to be committed");
     }
     if (vitals.diskStalled()) {
-      reasons.add("its disk has not answered for " + vitals.maxElectionTimeout() + " ms");
+      reasons.add("its disk has not responded for " + vitals.maxElectionTimeout() + " ms");
     }
     return reasons;
   }

@@ -32,9 +32,9 @@ public final class ClusterManagerMeters implements AutoCloseable {
     this.meters = new MeterSet(registry, Tags.empty(), false);
     meters.gauge("rafty.cluster.ready", "", "1 while this node has joined, is up to date, and is not isolated",
       () -> NodeMeters.bit(latest.filter(ClusterOverview::ready).isPresent()));
-    meters.total("rafty.cluster.isolations", "How often this node was isolated, or taken for dead", () -> isolations);
+    meters.total("rafty.cluster.isolations", "How often this node was isolated, or declared dead", () -> isolations);
     gauge("nodes", "Vert.x nodes in the cluster", cluster -> cluster.nodes().size());
-    gauge("voters", "Nodes that vote; with fewer than three, none may die", ClusterOverview::voters);
+    gauge("voters", "Nodes that vote; with fewer than three, no failure is tolerated", ClusterOverview::voters);
     gauge("addresses", "Event bus addresses that have a consumer", ClusterOverview::addresses);
     gauge("registrations", "Consumers on all nodes, without local ones", ClusterOverview::registrations);
     gauge("own.registrations", "Consumers on this node, without local ones", cluster -> cluster.nodes().stream()

@@ -60,7 +60,7 @@ final class NodeMeters {
     this.electionsStarted = meters.counter("rafty.elections.started", "Elections in which the node was a candidate");
     this.electionsWon = meters.counter("rafty.elections.won", "Elections that the node won");
     this.damageFound = meters.counter("rafty.damage.found", "How often the log or the snapshot was found damaged");
-    this.repairs = meters.counter("rafty.repairs", "How often the node has set its data or a snapshot aside");
+    this.repairs = meters.counter("rafty.repairs", "How often the node has quarantined its data or a snapshot");
     this.handlerFailures = meters.counter("rafty.handler.failures", "Exceptions of the handlers of a service");
     this.leaderChanges = meters.counter("rafty.leader.changes", "How often the node got a new leader, itself included");
     this.write = meters.timer("rafty.log.write", "Duration of a write to the log, including its fsync");
@@ -100,7 +100,7 @@ final class NodeMeters {
     meters.gauge("rafty.disk.stalled", "", "1 while a write to the log is stalled", () -> bit(vitals.diskStalled()));
     meters.gauge("rafty.state.machine.failed", "", "1 if the state machine has failed at a command and applies no more",
       () -> bit(vitals.failedAt() > 0));
-    meters.total("rafty.messages.refused", "Refused messages that no server of the cluster can have sent",
+    meters.total("rafty.messages.refused", "Rejected messages that no server of the cluster can have sent",
       () -> vitals.refusedMessages());
     meters.gauge("rafty.snapshots.failing", "", "1 while the node cannot store snapshots",
       () -> bit(!vitals.snapshotTrouble().isEmpty()));

@@ -24,17 +24,17 @@ final class PeerMeters {
     meters.gauge("rafty.peer.match.index", "", "Index of the last log entry that the peer is known to have",
       () -> seen.matchIndex());
     meters.gauge("rafty.peer.lag", "", "Log entries that the peer is not known to have", () -> seen.lag());
-    meters.gauge("rafty.peer.alive", "", "1 if the peer has answered recently", () -> NodeMeters.bit(seen.alive()));
-    meters.gauge("rafty.peer.inflight.entries", "", "Log entries sent to the peer and not answered yet",
+    meters.gauge("rafty.peer.alive", "", "1 if the peer has responded recently", () -> NodeMeters.bit(seen.alive()));
+    meters.gauge("rafty.peer.inflight.entries", "", "Log entries sent to the peer and not acknowledged yet",
       () -> seen.entries());
-    meters.gauge("rafty.peer.inflight.bytes", "bytes", "Bytes sent to the peer and not answered yet",
+    meters.gauge("rafty.peer.inflight.bytes", "bytes", "Bytes sent to the peer and not acknowledged yet",
       () -> seen.bytes());
     meters.gauge("rafty.peer.snapshot.sent", "bytes", "Bytes of the current snapshot that the peer has received",
       () -> seen.sent());
     meters.gauge("rafty.peer.snapshot.size", "bytes", "Size of the snapshot being sent to the peer, 0 if there is none",
       () -> seen.size());
     this.roundTrip = meters.timer("rafty.peer.roundtrip",
-      "Time from an AppendEntries message to its answer, with the peer's fsync");
+      "Time from an AppendEntries message to its response, including the peer's fsync");
   }
 
   void turned(Follower follower, NodeVitals vitals) {

@@ -122,7 +122,7 @@ final class PolledMeters {
       certificateExpiry = expiry.doubleValue();
       if (first) {
         meters.gauge("rafty.certificate.expiry", "seconds",
-          "Unix time at which the server's certificate, or one of its authorities, expires; only with TLS",
+          "Unix time at which the server's certificate, or one of its CA certificates, expires; only with TLS",
           () -> certificateExpiry);
       }
     }

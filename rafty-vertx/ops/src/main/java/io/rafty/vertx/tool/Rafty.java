@@ -36,11 +36,13 @@ import java.nio.file.NoSuchFileException;
 import java.security.Security;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -126,10 +128,23 @@ public final class Rafty {
     return words;
   }
 
+  /** The exit codes that the help of a command lists. */
+  private static Set<ExitCode> exitCodes(String command) {
+    Set<ExitCode> codes = EnumSet.of(ExitCode.OK, ExitCode.USAGE, ExitCode.NO_INPUT, ExitCode.FAILED,
+      ExitCode.IO_ERROR);
+    codes.addAll(switch (command) {
+      case "status" -> List.of(ExitCode.DEGRADED, ExitCode.STOPPED, ExitCode.UNAVAILABLE, ExitCode.DENIED);
+      case "repair" -> List.of(ExitCode.REFUSED, ExitCode.UNKNOWN_OUTCOME, ExitCode.UNAVAILABLE, ExitCode.DENIED);
+      case "verify" -> List.of(ExitCode.REPAIRABLE, ExitCode.DAMAGED, ExitCode.CANNOT_CREATE, ExitCode.IN_USE);
+      default -> List.of(ExitCode.values());
+    });
+    return codes;
+  }
+
   private static void describe(CommandLine line) {
     Map<String, String> codes = new LinkedHashMap<>();
-    for (ExitCode code : ExitCode.values()) {
-      codes.merge(" " + code.number(), code.meaning(), (first, second) -> first + "%n" + second);
+    for (ExitCode code : exitCodes(line.getCommandName())) {
+      codes.merge(" " + code.number(), code.meaningIn(line.getCommandName()), (first, second) -> first + "%n" + second);
     }
     line.getCommandSpec().exitCodeOnExecutionException(ExitCode.FAILED.number()).usageMessage().width(100)
       .longOptionsMaxWidth(26).abbreviateSynopsis(true).sortOptions(false).optionListHeading("%nOptions:%n")

@@ -34,10 +34,10 @@ record GroupBackups(ToolContext context, Format format, Path folder) {
   /** This file is there until every group has its backup. */
   private static final String INCOMPLETE = "incomplete";
 
-  /** Follows the name of a backup whose group has gone, so that a restore does not bring that back. */
+  /** The suffix for the backup of a group that no longer exists, so that a restore does not bring the group back. */
   private static final String OLD = ".old";
 
-  /** A second attempt takes all backups again: each must have what was acknowledged before the command began. */
+  /** A retry takes all backups again: each must contain everything that was acknowledged before the command began. */
   int take(Cluster.HasGroups groups, Duration timeout, boolean overwrite) throws IOException {
     if (Files.exists(folder) && (!Files.isDirectory(folder)
       || (!overwrite && !names().isEmpty() && !Files.exists(folder.resolve(INCOMPLETE))))) {
@@ -113,7 +113,7 @@ record GroupBackups(ToolContext context, Format format, Path folder) {
     });
   }
 
-  /** A run that is killed leaves no half of a group, which the next one would refuse. No group has such a name. */
+  /** Restores atomically, because a rerun would reject a partial folder. The temporary name is no valid group name. */
   private void restoreAtOnce(Path backup, Path target, Member member) throws IOException {
     Path part = target.resolveSibling("." + target.getFileName() + ".restoring");
     FileChanges changes = new FileChanges();
@@ -122,7 +122,7 @@ record GroupBackups(ToolContext context, Format format, Path folder) {
     changes.move(part, target);
   }
 
-  /** True if the folder is what this command would make: of this backup and member, and without anything since. */
+  /** True if the folder was restored from this backup for this member, and has not changed since. */
   private boolean isRestored(DataFolder target, Path backup, Member member) throws IOException {
     if (!Files.isDirectory(target.snapshots())) {
       return false;

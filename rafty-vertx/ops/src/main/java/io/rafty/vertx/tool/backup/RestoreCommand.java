@@ -23,7 +23,8 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** The command {@code rafty restore}. */
-@Command(name = "restore", description = {"Makes the data folder of the first server of a new cluster from a backup.",
+@Command(name = "restore", description = {
+  "Creates the data folder for the first server of a new cluster from a backup.",
   "The new cluster has an id of its own, so servers of the old one can never mix with it. Start the server, and let"
     + " others with empty folders join it."})
 public final class RestoreCommand implements Callable<Integer> {
@@ -31,10 +32,11 @@ public final class RestoreCommand implements Callable<Integer> {
   private final ToolContext context;
 
   @Parameters(index = "0", paramLabel = "FILE",
-    description = "the backup, the folder with those of all groups, or - for standard input")
+    description = "the backup, a folder with the backups of all groups, or - for standard input")
   private Path file = Path.of("");
 
-  @Parameters(index = "1", paramLabel = "FOLDER", description = "the data folder to create; empty if it exists")
+  @Parameters(index = "1", paramLabel = "FOLDER", description =
+    "the data folder to create; if it exists, it must be empty")
   private Path folder = Path.of("");
 
   @Option(names = "--id", required = true, paramLabel = "ID", description = "nodeId of the server")
@@ -45,7 +47,7 @@ public final class RestoreCommand implements Callable<Integer> {
   private String address = "";
 
   @Option(names = "--snapshots", paramLabel = "FOLDER",
-    description = "where the snapshots are to be, if not in the data folder")
+    description = "where to put the snapshots, if not in the data folder")
   private Optional<Path> snapshots = Optional.empty();
 
   @Mixin
@@ -73,10 +75,10 @@ public final class RestoreCommand implements Callable<Integer> {
           out.println(folder + ": server '" + id + "', the only member of the new cluster " + clusterId);
           out.println("Start it with nodeId '" + id + "' and the address " + address + ". Then start others,"
             + " with empty folders and " + address + " among their peers: they join.");
-          out.println("Restore no other server. This one does not serve if it meets the old cluster with a leader: a"
-            + " server that has lost its disk needs no backup, only an empty folder.");
-          out.println("The files belong to user " + owner + ". If the server runs as another, hand them over with"
-            + " 'chown -R'.");
+          out.println("Do not restore any other server. This server stops serving if it finds that the old cluster has"
+            + " a leader: a server that has lost its disk needs no backup, only an empty folder.");
+          out.println("The files belong to user " + owner + ". If the server runs as another user, change their owner"
+            + " with 'chown -R'.");
         });
     }
     return ExitCode.OK.number();

@@ -19,12 +19,12 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Gives the files that a command writes to the user of the server. They are private, so a server could not read what
- * root has written for it.
+ * Transfers the files that a command writes to the server's user. The files are private, so a server could not
+ * otherwise read what root has written for it.
  */
 public final class FileOwnership {
 
-  /** Whatever else lies in the folder is the operator's. */
+  /** The files that the library writes. Any other file in the folder is left alone. */
   private static final Pattern WRITTEN = Pattern.compile(
     "lock|rafty-applied|hard-state(-copy)?|[0-9-]{19,39}\\.(log|snapshot)(\\.part)?|" + Pattern.quote(AuditLog.NAME));
 
@@ -39,15 +39,15 @@ public final class FileOwnership {
     this.newFolders = newFolders;
     this.wanted = Files.getFileAttributeView(like, PosixFileAttributeView.class) == null ? Optional.empty()
       : Optional.of(Files.readAttributes(like, PosixFileAttributes.class));
-    // as where each start of a container has another user, but the same group
+    // for example in containers that get a new user on each start, but keep their group
     this.shared = wanted.filter(file -> file.isRegularFile()
       && file.permissions().contains(PosixFilePermission.GROUP_WRITE)).isPresent();
   }
 
   /**
-   * For the folder of a server. Its hard state shows its user, while a volume may belong to root.
+   * For the folder of an existing server. The owner of its hard state counts, since a volume may belong to root.
    *
-   * @throws ToolException if this user cannot give files to that one
+   * @throws ToolException if the current user cannot transfer files to that owner
    */
   public static FileOwnership ofServer(DataFolder folder) throws IOException {
     Path like = Stream.of("hard-state", "hard-state-copy").map(folder.log()::resolve).filter(Files::exists).findFirst()

@@ -21,7 +21,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** The command {@code rafty migrate}. */
-@Command(name = "migrate", description = {"Converts a data folder or backup of release af37554 to today's formats.",
+@Command(name = "migrate", description = {"Converts a data folder or backup of release af37554 to the current formats.",
   "Stop all servers, run this on the data folder of each, and start them with the new version. It needs free space for"
     + " a second copy: the original stays in FOLDER/af37554, or in FILE.af37554.",
   "If it is interrupted, run it again. Data of later releases is left as it is."})

@@ -79,7 +79,7 @@ public final class VerifyCommand implements Callable<Integer> {
         Reports.print(context.out(), BackupFile.json(place, found));
       } else {
         BackupFile.print(context.out(), place, found);
-        context.out().println("Sound.");
+        context.out().println("No damage found.");
       }
       return ExitCode.OK;
     } catch (CorruptLogException e) {

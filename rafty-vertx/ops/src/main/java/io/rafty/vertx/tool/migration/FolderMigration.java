@@ -124,8 +124,9 @@ final class FolderMigration {
       throw FileChanges.occupied(original);
     }
     if (!withLog && !Files.exists(original.resolve(OldHardState.NAME))) {
-      throw new MigrationException(MigrationException.Reason.NO_DATA, "the snapshots in " + snapshots + " are of"
-        + " release af37554, but " + folder + " has no log of that release: name the data folder that belongs to them");
+      throw new MigrationException(MigrationException.Reason.NO_DATA, "the snapshots in " + snapshots + " were written"
+        + " by release af37554, but " + folder + " has no log of that release: name the data folder that belongs to"
+        + " them");
     }
     OldHardState state = Migration.read(withLog ? folder : original, OldHardState::read);
     Optional<SnapshotConversion> snapshot = Optional.empty();
@@ -161,7 +162,7 @@ final class FolderMigration {
       .filter(each -> each.getValue().clusterId().equals(state.clusterId())).findFirst()
       .filter(first -> first.getKey() > meta.lastIncludedIndex() && first.getValue().members().size() == 1).isEmpty()) {
       throw new MigrationException(MigrationException.Reason.NO_DATA, "the snapshot " + snapshots.resolve(name)
-        + " is of cluster " + cluster + ", but the log in " + folder + " belongs to cluster " + state.clusterId()
+        + " belongs to cluster " + cluster + ", but the log in " + folder + " belongs to cluster " + state.clusterId()
         + ": name the snapshots that belong to this log");
     }
   }

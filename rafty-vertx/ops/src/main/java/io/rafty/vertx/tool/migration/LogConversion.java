@@ -122,7 +122,7 @@ final class LogConversion {
     }
   }
 
-  /** The snapshot was read back already, so the finding that it is missing here is no news. */
+  /** The snapshot was verified separately, so the finding that it is missing here is expected. */
   private static void check(Disk written, long lastIndex) throws IOException {
     FolderReport report = Verifier.verify(written, Optional.empty(), "");
     long findings = report.findings().stream().filter(each -> each.severity() != Finding.Severity.NOTE).count();

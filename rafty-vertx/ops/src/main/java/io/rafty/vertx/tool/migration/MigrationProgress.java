@@ -3,7 +3,7 @@ package io.rafty.vertx.tool.migration;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** Is told how a migration goes. */
+/** Receives the progress of a migration. */
 public interface MigrationProgress {
 
   /** A step begins that reads about so many bytes. */

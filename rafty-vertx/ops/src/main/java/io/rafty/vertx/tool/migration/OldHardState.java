@@ -56,7 +56,7 @@ record OldHardState(long number, long durableIndex, long cutIndex, long cutWrite
     List<OldHardState> slots = IntStream.range(0, 2).mapToObj(slot -> newest(content, slot)).flatMap(Optional::stream)
       .sorted(Comparator.comparingLong(OldHardState::number).reversed()).toList();
     if (slots.isEmpty()) {
-      throw LegacyDamageMessage.at(disk, NAME, 0, "no copy of the hard state is whole, so term and vote are unknown");
+      throw LegacyDamageMessage.at(disk, NAME, 0, "no copy of the hard state is intact, so term and vote are unknown");
     }
     if (slots.size() == 2 && slots.get(0).number != slots.get(1).number + 1) {
       throw LegacyDamageMessage.at(disk, NAME, 0, "records " + slots.get(1).number + " and " + slots.get(0).number

@@ -120,7 +120,7 @@ final class OldLog {
       if ((headerDamaged || frame.get().writeFirst() > lastIndex + 1) && state.needs(index, frame.get().write())) {
         throw LegacyDamageMessage.at(disk, lastFile, lastOffset,
           (headerDamaged ? "the header" : "entry " + (lastIndex + 1))
-          + " is damaged or missing, but entry " + index + ", written later, is whole in file " + name);
+          + " is damaged or missing, but entry " + index + ", written later, is intact in file " + name);
       }
     }
   }

@@ -13,8 +13,9 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Decides as af37554 did which commands of a log were applied. That takes the sessions and keys, but neither their
- * answers nor the state machine. Numbered sessions end here: they belong to processes that have stopped.
+ * Replays the duplicate detection of af37554, to decide which commands of a log were applied. That needs the sessions
+ * and keys, but neither their responses nor the state machine. Numbered sessions are dropped: they belong to processes
+ * that have stopped.
  *
  * <p>An envelope of af37554 is a kind (1 byte) and a time (8), followed by: 0 the command; 1 the timeout of a new
  * session; 2 session, number and lowest open number (8 each), and the command; 3 timeout and since (8 each), the length

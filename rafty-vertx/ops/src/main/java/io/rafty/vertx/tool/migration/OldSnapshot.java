@@ -11,8 +11,8 @@ import java.util.zip.CRC32C;
 
 /**
  * The data of a snapshot or backup of af37554, checked as it is read. Header: magic (8 bytes), version (4), length of
- * the JSON (4), last index, its term and the index of the configuration (8 each), the configuration as JSON, CRC_BYTES
- * (4). Then blocks of 64 KiB, each after its CRC_BYTES (4); then the length of the data (8) and its CRC_BYTES (4).
+ * the JSON (4), last index, its term and the index of the configuration (8 each), the configuration as JSON, CRC (4).
+ * Then blocks of 64 KiB, each after its CRC (4); then the length of the data (8) and its CRC (4).
  */
 final class OldSnapshot extends InputStream {
 
@@ -61,8 +61,9 @@ final class OldSnapshot extends InputStream {
     Disk.DiskFile file = disk.open(name);
     ByteBuffer header = header(file).orElseThrow(() -> LegacyDamageMessage.at(disk, name, 0, "the header is damaged"));
     if (hasIncarnations(header)) {
-      throw new MigrationException(MigrationException.Reason.NO_DATA, "the log is of release af37554, but the snapshot "
-        + name + " in " + disk.describe() + " is of a later one: put the snapshots of af37554 in its place");
+      throw new MigrationException(MigrationException.Reason.NO_DATA, "the log was written by release af37554, but the"
+        + " snapshot " + name + " in " + disk.describe() + " was written by a later release: put the snapshots of"
+        + " af37554 in its place");
     }
     return new OldSnapshot(disk, name, file, header);
   }
@@ -131,7 +132,7 @@ final class OldSnapshot extends InputStream {
       long offset = header.limit() + blocks * (CRC_BYTES + BLOCK_BYTES);
       file.read(offset, block.clear().limit(CRC_BYTES + size));
       if (block.hasRemaining() || block.getInt(0) != crc(blocks, block.slice(CRC_BYTES, size))) {
-        throw LegacyDamageMessage.at(disk, name, offset, "durable data has changed here");
+        throw LegacyDamageMessage.at(disk, name, offset, "durable data is corrupted here");
       }
       block.position(CRC_BYTES);
       blocks++;

@@ -31,15 +31,16 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** The command {@code rafty recover}. */
-@Command(name = "recover", description = {"Makes a new cluster from one survivor if a majority is lost permanently.",
+@Command(name = "recover", description = {"Creates a new cluster from one survivor after a permanent loss of quorum.",
   "Acknowledged commands are lost if only lost servers had them. Stop all survivors first. Then run this on each one:",
   "  rafty recover FOLDER --dry-run",
   "It prints the name of the survivor, with the end of its log. It also asks the other members whether they are up: a"
-    + " recovery is refused if they can continue, with or without this server.",
+    + " recovery is rejected if they can continue, with or without this server.",
   "Then run the command on the survivor with the best log, and name all survivors. It becomes the only member of a new"
-    + " cluster. On every other survivor the command refuses: once the new cluster has a leader, move their folders"
+    + " cluster. The command is rejected on every other survivor: once the new cluster has a leader, move their folders"
     + " aside, and start them to let them join."
-    + " Keep the lost servers from coming back: a majority of them would accept writes as a second cluster."})
+    + " Keep the lost servers from coming back: a majority of them would accept writes as a second cluster (split"
+    + " brain)."})
 public final class RecoverCommand implements Callable<Integer> {
 
   private final ToolContext context;
@@ -63,7 +64,7 @@ public final class RecoverCommand implements Callable<Integer> {
   private boolean dryRun;
 
   @Option(names = "--offline", description = "do not ask the other members whether they are up: for machines without"
-    + " a network, or if something else answers at their addresses")
+    + " a network, or if something else responds at their addresses")
   private boolean offline;
 
   @Option(names = "--snapshots", paramLabel = "FOLDER",
@@ -156,10 +157,10 @@ public final class RecoverCommand implements Callable<Integer> {
     List<String> ids = new ArrayList<>(present.running().stream().map(Member::id).toList());
     String running = names(present.running());
     if (Quorum.of(configuration, ids::contains)) {
-      throw RecoveryPlan.refused(ids.size() + " of " + configuration.everybody().size() + " servers answer: there is"
-        + " nothing to recover. These can go on without this one: " + running + ". " + (interrupted
-        ? "The recovery of this one has begun: move its folder aside, and start it to let it join them"
-        : "Start this one again, and keep its folder until it follows them") + ". --offline skips this check");
+      throw RecoveryPlan.refused(ids.size() + " of " + configuration.everybody().size() + " servers respond: there is"
+        + " nothing to recover. These servers can continue without this server: " + running + ". " + (interrupted
+        ? "The recovery of this server has begun: move its folder aside, and start it to let it join them"
+        : "Start this server again, and keep its folder until it follows them") + ". --offline skips this check");
     }
     if (!interrupted) {
       ids.add(self.id());
@@ -168,7 +169,7 @@ public final class RecoverCommand implements Callable<Integer> {
     present.stopped().forEach(member -> ids.add(member.id()));
     boolean allSuffice = Quorum.of(configuration, ids::contains);
     if (!present.stopped().isEmpty()) {
-      object(allSuffice && !runningSuffice, "these members answer, but their node has stopped: "
+      object(allSuffice && !runningSuffice, "these members respond, but their node has stopped: "
         + names(present.stopped()) + ". Restart each one: its data may be complete. If its disk is broken, stop its"
         + " process and repeat this command");
     }
@@ -235,7 +236,7 @@ public final class RecoverCommand implements Callable<Integer> {
     out.println("                  2. Once it is the leader, move the data folders of all other servers aside,");
     out.println("                     and start them with " + self.address() + " among their peers: they join.");
     out.println("                  3. Never start a server again with a folder of the old cluster:");
-    out.println("                     a majority of them would accept writes as a second cluster.");
+    out.println("                     a majority of them would accept writes as a second cluster (split brain).");
     out.println();
   }
 }

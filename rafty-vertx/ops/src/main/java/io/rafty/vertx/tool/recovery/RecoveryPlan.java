@@ -57,7 +57,7 @@ public record RecoveryPlan(List<Survivor> survivors, Survivor self, Configuratio
     Survivor found = name(report);
     List<Survivor> sorted = survivors.stream().sorted(Survivor.BEST_FIRST).toList();
     Survivor self = sorted.stream().filter(survivor -> survivor.id().equals(found.id())).findFirst()
-      .orElseThrow(() -> refused("the folder is that of server '" + found.id() + "', which is not among the survivors"
+      .orElseThrow(() -> refused("the folder belongs to server '" + found.id() + "', which is not among the survivors"
         + " " + sorted));
     if (sorted.stream().map(Survivor::id).distinct().count() < sorted.size()) {
       throw refused("a survivor is named twice: " + sorted);
@@ -73,8 +73,8 @@ public record RecoveryPlan(List<Survivor> survivors, Survivor self, Configuratio
         + " copy: recover another survivor");
     }
     if (sorted.get(0) != self) {
-      throw refused("server '" + sorted.get(0).id() + "' has the better log: recover that one. Once it is the leader,"
-        + " move the folder of this server aside, and let it join");
+      throw refused("server '" + sorted.get(0).id() + "' has a more up-to-date log: recover that server. Once it is the"
+        + " leader, move the folder of this server aside, and let it join");
     }
     Configuration after = new Configuration(clusterId, List.of(new Member(self.id(), self.address(),
       MemberRole.VOTER).in(server.incarnation()))).skipping(passedOver(report));

@@ -18,7 +18,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** The command {@code rafty add}. */
-@Command(name = "add", description = {"Makes servers voters, and can remove others in the same step.",
+@Command(name = "add", description = {"Adds servers as voters, and can remove others in the same step.",
   "Start each new server first, with an empty data folder and the address of a member among its peers.",
   "  rafty add d=host4:8080 e=host5:8080 --remove a,b"})
 public final class AddCommand implements Callable<Integer> {

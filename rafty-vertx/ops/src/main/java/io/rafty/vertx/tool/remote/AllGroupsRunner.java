@@ -18,7 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
-/** Carries a command out for each group: a few at a time, with progress, and whether others fail or not. */
+/** Runs a command for each group, with limited concurrency and a progress display. A failure does not stop the rest. */
 public final class AllGroupsRunner {
 
   /** For changes that are small for the servers. */
@@ -27,7 +27,7 @@ public final class AllGroupsRunner {
   /** For work with the whole state of a group. */
   public static final int HEAVY_WORK_CONCURRENCY = 4;
 
-  /** Without a terminal, progress is a line after so many groups. */
+  /** Without a terminal, one line of progress is printed per this many groups. */
   private static final int GROUPS_PER_PROGRESS_LINE = 100;
 
   /** The command for one group. */

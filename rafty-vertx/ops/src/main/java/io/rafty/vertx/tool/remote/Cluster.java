@@ -192,8 +192,8 @@ public final class Cluster {
       try {
         return find(servers.stream().map(server -> server.group(name)).toList(), timeout);
       } catch (ToolException e) {
-        throw !list.absent().contains(name) ? e : new ToolException(ExitCode.UNAVAILABLE, "it exists, but none of the"
-          + " servers that answer has deployed it: wait until one has, or add one to --servers", e);
+        throw !list.absent().contains(name) ? e : new ToolException(ExitCode.UNAVAILABLE, "the group exists, but no"
+          + " responding server has deployed it: wait until one has, or add one to --servers", e);
       }
     }
 
@@ -217,7 +217,7 @@ public final class Cluster {
       for (String id : ids) {
         if (!known.contains(id)) {
           throw new ToolException(unasked.map(ToolException::code).orElse(ExitCode.REFUSED), "'" + id + "' is a member"
-            + " of no group" + unasked.map(e -> " that answers (" + e.getMessage() + ")").orElse("") + ": choose from "
+            + " of no group" + unasked.map(e -> " that responds (" + e.getMessage() + ")").orElse("") + ": choose from "
             + String.join(", ", known) + ". Nothing was changed");
         }
       }
@@ -232,8 +232,8 @@ public final class Cluster {
           return cluster;
         }
       } while (deadline.allowsRetry());
-      throw new ToolException(ExitCode.UNAVAILABLE, "it has no leader, or its members are changing; see 'rafty status"
-        + " --group " + name + "'");
+      throw new ToolException(ExitCode.UNAVAILABLE, "the group has no leader, or its members are changing; see 'rafty"
+        + " status --group " + name + "'");
     }
   }
 
@@ -324,7 +324,7 @@ public final class Cluster {
       throw reply.failure();
     }
     String why = reply.server() + (reply instanceof Reply.Answer answer
-      ? ": " + answer.body().getValue("reason", "unexpected answer " + answer.status()) : " did not answer");
+      ? ": " + answer.body().getValue("reason", "unexpected response " + answer.status()) : " did not respond");
     return reply.as(reader).orElseThrow(() -> new ToolException(ExitCode.UNKNOWN_OUTCOME, "the outcome is unknown ("
       + why + "): check with 'rafty " + check + "', and repeat the command if necessary"));
   }

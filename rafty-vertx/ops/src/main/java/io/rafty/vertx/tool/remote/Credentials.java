@@ -46,7 +46,7 @@ public final class Credentials {
   private List<String> headers = List.of();
 
   @Option(names = "--ca", paramLabel = "FILE",
-    description = "use TLS, and trust these authorities: PEM, .p12, .pfx or .jks [RAFTY_CA]")
+    description = "use TLS, and trust these CA certificates: PEM, .p12, .pfx or .jks [RAFTY_CA]")
   private Optional<Path> authorities = Optional.empty();
 
   @Option(names = "--key", paramLabel = "FILE",
@@ -57,7 +57,7 @@ public final class Credentials {
   private Optional<Path> certificate = Optional.empty();
 
   @Option(names = "--password-file", paramLabel = "FILE",
-    description = "has the password of the key stores [RAFTY_PASSWORD_FILE]")
+    description = "the file with the password of the key stores [RAFTY_PASSWORD_FILE]")
   private Optional<Path> passwordFile = Optional.empty();
 
   @Option(names = "--any-host",

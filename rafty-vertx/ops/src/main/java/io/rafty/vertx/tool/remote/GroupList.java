@@ -11,15 +11,15 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * What some servers have answered to GET {@code /groups}.
+ * The combined responses of several servers to GET {@code /groups}.
  *
  * @param leaders the id of the leader of each deployed group; empty if it has none
  * @param absent  the groups that exist, but are deployed on none of these servers
- * @param unheard the named servers that have not answered, and of whose groups the others do not learn either
+ * @param unheard the given servers that have not responded, and whose registries the other servers do not poll
  */
 record GroupList(Map<String, String> leaders, Set<String> absent, List<Server> unheard) {
 
-  /** {@code servers} begins with this one's own address. A release without a register tells only its groups. */
+  /** One response. {@code servers} starts with the responder's address. An older release lists only its groups. */
   private record Page(Server server, Map<String, String> leaders, List<String> absent, List<String> servers) {
 
     private static Page of(Server server, JsonObject json) {
@@ -34,7 +34,7 @@ record GroupList(Map<String, String> leaders, Set<String> absent, List<Server> u
       return json.getJsonArray(name, new JsonArray()).stream().map(String.class::cast).toList();
     }
 
-    /** Where clients have other addresses than servers, as with a port of their own, only the number can tell. */
+    /** If clients use other addresses than servers do, as with a client port, only the counts can be compared. */
     private boolean covers(Server other, int named) {
       return has(server) ? has(other) : named <= servers.size();
     }

@@ -17,13 +17,13 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** The command {@code rafty lead}. */
-@Command(name = "lead", description = "Hands leadership over to another voter.")
+@Command(name = "lead", description = "Transfers leadership to another voter.")
 public final class LeadCommand implements Callable<Integer> {
 
   private final ToolContext context;
 
-  @Parameters(arity = "0..1", paramLabel = "ID", description = "the new leader; default: the leader chooses the best,"
-    + " and for all groups one that leads fewer")
+  @Parameters(arity = "0..1", paramLabel = "ID", description = "the new leader; default: the leader chooses; for all"
+    + " groups, a server that leads fewer groups")
   private Optional<String> id = Optional.empty();
 
   @Mixin
@@ -42,7 +42,7 @@ public final class LeadCommand implements Callable<Integer> {
       return leadIn(options.cluster());
     } catch (Cluster.HasGroups groups) {
       groups.mustKnow(id.stream().toList(), false);
-      id.ifPresent(named -> context.err().println("rafty: note: the servers spread their leaders again within seconds,"
+      id.ifPresent(named -> context.err().println("rafty: note: the servers rebalance their leaders within seconds,"
         + " unless balanceLeaders is off. To keep them on " + named + ", give it a higher priority"));
       Map<String, Integer> counts = new HashMap<>();
       groups.leaders.values().forEach(leader -> counts.merge(leader, 1, Integer::sum));

@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Adds the fields that programs decide by to the status of a server up to fdcaaf62, which has only sentences. No other
- * code of the command line reads a sentence.
+ * Adds the machine-readable fields to the status of a server of release fdcaaf62 or older, which sends only text. No
+ * other code of the command line parses status texts.
  */
 final class LegacyStatusAdapter {
 
@@ -37,7 +37,9 @@ final class LegacyStatusAdapter {
     return json.put("situation", headline.startsWith("Two clusters") ? "two-clusters" : "")
       .put("settled", headline.startsWith("Works") && !attention && isSettled(servers))
       .put("title", headline.replaceFirst("can lose (\\d+) more$", "would survive the loss of $1 servers")
-        .replace("loss of 1 servers", "loss of 1 server"));
+        .replace("loss of 1 servers", "loss of 1 server")
+        .replace("; the next loss stops it", ", but cannot tolerate another failure")
+        .replace("; the next loss may stop it", ", but may not tolerate another failure"));
   }
 
   private static Stream<String> conditionKinds(JsonObject server) {

@@ -162,7 +162,7 @@ record Overview(ExitCode code, String headline, String next, Table table, JsonOb
     String worst = Collections.max(groups.keySet(), Comparator.comparing(name -> groups.get(name).code.number()));
     ExitCode code = groups.get(worst).code;
     long well = groups.values().stream().filter(group -> group.code == ExitCode.OK).count();
-    return new Overview(code, "Groups that are well: " + well + " of " + groups.size(),
+    return new Overview(code, "Healthy groups: " + well + " of " + groups.size(),
       code == ExitCode.OK ? "" : "See 'rafty status --group " + worst + "'.", table,
       new JsonObject().put("groups", json).put("leaders", leaders));
   }

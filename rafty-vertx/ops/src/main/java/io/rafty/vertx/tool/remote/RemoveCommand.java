@@ -17,7 +17,8 @@ import picocli.CommandLine.Parameters;
   "To let a removed server join again, move its data folder aside."})
 public final class RemoveCommand implements Callable<Integer> {
 
-  static final String FORCE = "even if no majority of the remaining voters answers: the cluster stops until one does";
+  static final String FORCE =
+    "even if no majority of the remaining voters responds: the cluster stops until it has a quorum again";
 
   private final ToolContext context;
 

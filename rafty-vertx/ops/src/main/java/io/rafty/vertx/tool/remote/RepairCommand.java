@@ -12,14 +12,15 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** The command {@code rafty repair}. */
-@Command(name = "repair", description = {"Has a server set its data aside, and take the state of the leader.",
-  "Nothing is deleted. It is refused unless the other servers commit without this one.",
-  "Without --group, it repairs the server in those groups whose status advises that."})
+@Command(name = "repair", description = {"Rebuilds a server from the leader, keeping its old data.",
+  "The old data is moved to a quarantine folder. The repair is rejected unless the other servers have a quorum without"
+    + " this server.",
+  "Without --group, it repairs the server in each group whose status recommends a repair."})
 public final class RepairCommand implements Callable<Integer> {
 
   private final ToolContext context;
 
-  @Parameters(paramLabel = "ID", description = "the server, which must run")
+  @Parameters(paramLabel = "ID", description = "the server, which must be running")
   private String id = "";
 
   @Mixin
@@ -46,7 +47,7 @@ public final class RepairCommand implements Callable<Integer> {
             throw new ToolException(ExitCode.REFUSED, "no majority agrees on a state, so you must choose it: see 'rafty"
               + " status --group " + name + "', and then run 'rafty repair " + id + " --group " + name + "'");
           }
-          // sound copies stay, so that the command can be repeated without filling the disk with folders
+          // intact copies are skipped, so that repeating the command does not fill the disk with quarantine folders
           boolean advised = action.equals("repair");
           if (advised) {
             cluster.change("/repair", new JsonObject().put("id", id), answer -> answer, "status");
@@ -65,8 +66,8 @@ public final class RepairCommand implements Callable<Integer> {
   private int repairIn(Cluster cluster) {
     JsonObject request = new JsonObject().put("id", cluster.member(id).id());
     cluster.change("/repair", request, answer -> answer.getString("id"), "status");
-    format.print(context.out(), request, out -> out.println("Server " + id + " sets its data aside, and joins again:"
-      + " follow it with 'rafty status --wait'."));
+    format.print(context.out(), request, out -> out.println("Server " + id + " is being rebuilt from the leader: follow"
+      + " the progress with 'rafty status --wait'."));
     return ExitCode.OK.number();
   }
 }

@@ -87,7 +87,7 @@ public sealed interface Reply {
           + ": 'rafty status' without --group lists the groups");
       }
       return switch (status) {
-        case 200 -> new ToolException(ExitCode.UNAVAILABLE, server + " does not answer as a rafty-vertx server does:"
+        case 200 -> new ToolException(ExitCode.UNAVAILABLE, server + " does not respond like a rafty-vertx server:"
           + " check the address");
         case 400 -> new ToolException(ExitCode.USAGE, server + " rejects the request: " + reason);
         case 401 -> new ToolException(ExitCode.DENIED, server + " denies access: give an operator's secret with"
@@ -99,7 +99,7 @@ public sealed interface Reply {
           + ". Servers of release af37554 lack most routes: migrate them");
         case 409 -> new ToolException(ExitCode.REFUSED, reason + ". Nothing was changed; see 'rafty status'");
         case 503 -> new ToolException(ExitCode.UNAVAILABLE, server + ": " + reason + "; see 'rafty status'");
-        default -> new ToolException(ExitCode.UNAVAILABLE, server + " answered " + status + ": " + reason);
+        default -> new ToolException(ExitCode.UNAVAILABLE, server + " responded with status " + status + ": " + reason);
       };
     }
   }
@@ -126,11 +126,12 @@ public sealed interface Reply {
     public ToolException failure() {
       String message = String.valueOf(cause.getMessage());
       if (cause instanceof ConnectException) {
-        return unavailable("does not answer: start it, or name a running server with --servers or RAFTY_SERVERS");
+        return unavailable("does not respond: start it, or name a running server with --servers or RAFTY_SERVERS");
       } else if (cause instanceof UnknownHostException) {
         return unavailable("has an unknown host: check --servers or RAFTY_SERVERS");
       } else if (cause instanceof TimeoutException || cause instanceof SocketTimeoutException) {
-        return unavailable("does not answer in time: name another server with --servers, or raise --timeout");
+        return unavailable(
+          "does not respond before the timeout: name another server with --servers, or raise --timeout");
       } else if (cause.getCause() instanceof CertificateException || message.contains("hostname")) {
         return new ToolException(ExitCode.DENIED, server + " has a certificate that is not trusted ("
           + message.replaceFirst(".*Exception: ", "") + "): check --ca, and use a host that the certificate names");
@@ -138,7 +139,7 @@ public sealed interface Reply {
         return new ToolException(ExitCode.DENIED, server + " requires a certificate that it trusts: give --key and"
           + " --cert");
       }
-      return unavailable("gave no answer (" + message + "): " + (server.tls()
+      return unavailable("sent no response (" + message + "): " + (server.tls()
         ? "if it requires a certificate, give --key and --cert; if it has no TLS, write http://" + server
         : "if it uses TLS, give --ca"));
     }

@@ -34,7 +34,7 @@ public final class ServerOptions {
   private Optional<String> group = Optional.empty();
 
   @Option(names = "--timeout", paramLabel = "TIME",
-    description = "how long to wait for an answer, and to keep trying, such as 30s or 5m; default: 10s, and 10m for"
+    description = "how long to wait for a response, and to keep trying, such as 30s or 5m; default: 10s, and 10m for"
       + " snapshot, backup and --wait [RAFTY_TIMEOUT]")
   private Optional<Duration> timeout = Optional.empty();
 

@@ -18,7 +18,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The command {@code rafty status}. */
-@Command(name = "status", description = {"Says whether the cluster is well, with a line for each server.",
+@Command(name = "status", description = {"Shows whether the cluster is healthy, with a line for each server.",
   "LAG counts the committed entries that a server has not applied. DISK is the size of its log and snapshots."})
 public final class StatusCommand implements Callable<Integer> {
 

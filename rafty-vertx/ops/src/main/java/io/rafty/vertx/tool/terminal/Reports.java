@@ -55,7 +55,7 @@ public final class Reports {
     report.findings().forEach(finding -> print(out, finding));
     out.println();
     out.println(switch (report.worst()) {
-      case NOTE -> "Sound.";
+      case NOTE -> "No damage found.";
       case REPAIRABLE -> "Repairable: the next start of the server repairs it, and no durable data is lost.";
       case DAMAGE -> "Damaged: the server will not start.";
     });
