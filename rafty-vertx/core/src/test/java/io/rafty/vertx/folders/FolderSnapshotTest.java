@@ -169,8 +169,8 @@ class FolderSnapshotTest {
     refused(entries(FolderFormat.entry((byte) 9, "a", 0)), "the kind 9");
     refused(entries(FolderFormat.entry(FolderFormat.FILE, "a", -1)), "the size -1");
     refused(entries(file("")), "a name of 0 bytes");
-    refused(entries(file("a").appendBuffer(file("a"))), "'a' comes twice");
-    refused(entries(file("sub/a")), "before its folder");
+    refused(entries(file("a").appendBuffer(file("a"))), "'a' appears twice");
+    refused(entries(file("sub/a")), "before its parent folder");
   }
 
   @Test

@@ -249,7 +249,7 @@ class FileLogTest {
     for (String name : HardStateFile.NAMES) {
       Files.write(folder.resolve(name), new byte[HardStateFile.SIZE]);
     }
-    assertTrue(refusal().contains("no copy of the hard state is whole"));
+    assertTrue(refusal().contains("no copy of the hard state is intact"));
     for (String name : HardStateFile.NAMES) {
       Files.delete(folder.resolve(name));
     }

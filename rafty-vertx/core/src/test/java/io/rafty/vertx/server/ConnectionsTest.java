@@ -98,8 +98,8 @@ class ConnectionsTest {
     assertEquals(0, admitted(port, "curl"));
     open.forEach(NetSocket::close);
     until("the port has room", () -> told.size() > 1);
-    assertEquals(List.of("port " + port + " refuses clients at 4 connections: let them share connections, or raise"
-      + " option 'security.maxConnections' and the limit of open files", ""), told);
+    assertEquals(List.of("port " + port + " is rejecting clients at its limit of 4 connections: let them share"
+      + " connections, or raise option 'security.maxConnections' and the limit of open files", ""), told);
   }
 
   @Test

@@ -94,7 +94,7 @@ class ClusterStatusTest {
     cluster("abc");
     kill("c");
     report("a").put("failedAt", 7).put("lagging", new JsonArray().add("b"));
-    assertEquals("If this lasts, restart a", says("Stopped: a has failed at entry 7, and the majority needs a server"
+    assertEquals("If this persists, restart a", says("Stopped: a has failed at entry 7, and the majority needs a server"
       + " that is behind").next().split(":")[0]);
     report("a").put("transfers", new JsonArray().add(new JsonObject()));
     says("Stopped: 1 of 3 voters can store commands; repair b or c");
@@ -105,7 +105,7 @@ class ClusterStatusTest {
     cluster("abc");
     List.of("a", "b", "c").forEach(id -> report(id).put("failedAt", 7).put("cure", "REPLACE"));
     ClusterStatus status = says("Stopped: the state machine has failed at entry 7");
-    assertEquals("Replace no disk now", status.next().split(":")[0]);
+    assertEquals("Do not replace any disk now", status.next().split(":")[0]);
     assertEquals(-1, status.toJson().encode().indexOf("rafty repair"));
   }
 
@@ -147,7 +147,7 @@ class ClusterStatusTest {
   void aLostVoteIsMoreUrgentThanLittleSpace() {
     cluster("abc");
     report("b").put("disk", new JsonObject().put("freeBytes", 1L << 30).put("totalBytes", 100L << 30));
-    assertTrue(says("Works; can lose 1 more").next().startsWith("Make room on the disk of b"));
+    assertTrue(says("Works; can lose 1 more").next().startsWith("Free up space on the disk of b"));
     kill("c");
     assertTrue(says("Works; the next loss stops it").next().startsWith("Start c."));
   }
@@ -174,7 +174,7 @@ class ClusterStatusTest {
     cluster("abc");
     kill("c");
     report("b").put("lastSeen", JsonObject.of("c", JsonObject.of("freeBytes", 0, "ago", 9000)));
-    assertTrue(says("Works; the next loss stops it").next().startsWith("Make room on the disk of c"));
+    assertTrue(says("Works; the next loss stops it").next().startsWith("Free up space on the disk of c"));
     report("a").put("lastSeen", JsonObject.of("c", JsonObject.of("freeBytes", 1L << 40, "ago", 2000)));
     assertTrue(says("Works; the next loss stops it").next().startsWith("Start c."));
   }

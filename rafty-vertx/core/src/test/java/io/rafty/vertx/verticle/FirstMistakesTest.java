@@ -145,7 +145,7 @@ class FirstMistakesTest {
   @Test
   void aWrongPathOrMethodIsNamed() {
     deploy(verticle(ECHO));
-    assertEquals(JsonObject.of("error", "NOT_FOUND", "reason", "nothing here accepts GET /typo"), get("/typo"));
+    assertEquals(JsonObject.of("error", "NOT_FOUND", "reason", "no route accepts GET /typo"), get("/typo"));
     assertEquals("METHOD_NOT_ALLOWED", get("/command").getString("error"));
   }
 

@@ -136,7 +136,7 @@ class AllGroupsTest {
 
       await(servers.vertx().undeploy(idle));
       assertTrue(servers.rafty("a", "backup", backup, "--overwrite").ends(ExitCode.UNAVAILABLE).err()
-        .contains("group idle: it exists, but"));
+        .contains("group idle: the group exists, but"));
       assertTrue(Files.exists(backup.resolve("incomplete")));
 
       await(host.delete("idle"));

@@ -70,7 +70,7 @@ class BackupTest {
       servers.stopAll();
     }
     Program checked = Program.run("verify", file).ends(ExitCode.OK);
-    assertTrue(checked.out().contains("Sound."), checked::toString);
+    assertTrue(checked.out().contains("No damage found."), checked::toString);
     try (Servers servers = new Servers(temp.resolve("new"), "a", "b", "c")) {
       Program restored = Program.run("restore", file, servers.data("a"), "--id", "a", "--address",
         servers.address("a")).ends(ExitCode.OK);

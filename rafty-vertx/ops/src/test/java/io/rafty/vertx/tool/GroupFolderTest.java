@@ -148,7 +148,7 @@ class GroupFolderTest {
   @Tag("full")
   void withoutItsJournalTheFolderIsDamaged() throws IOException {
     Files.move(temp.resolve("killed/journal"), temp.resolve("elsewhere"));
-    Program.run("verify", killed).ends(ExitCode.DAMAGED).prints(".*that journal is not here.*");
+    Program.run("verify", killed).ends(ExitCode.DAMAGED).prints(".*that journal is missing.*");
     Program.run("recover", killed, "--dry-run", "--offline").ends(ExitCode.DAMAGED);
   }
 

@@ -66,9 +66,10 @@ class OperatorTest {
         "[abc] +127\\S+ +leader +\\d+ +\\d +\\S+ +\\S+ +" + RaftyVersion.current());
 
       servers.stop("c");
-      eventually(() -> servers.rafty("a", "status"), run -> run.out().startsWith("Works; the next loss stops it"))
+      eventually(() -> servers.rafty("a", "status"), run -> run.out().startsWith(
+        "Works, but cannot tolerate another failure"))
         .ends(ExitCode.DEGRADED).prints("c +\\S+( +-){6} +c .*");
-      servers.rafty("c", "status").fails(ExitCode.UNAVAILABLE, "does not answer: start it");
+      servers.rafty("c", "status").fails(ExitCode.UNAVAILABLE, "does not respond: start it");
       servers.rafty("c", "-s", servers.address("c") + "," + servers.address("a"), "members").ends(ExitCode.OK);
 
       servers.stop("b");

@@ -79,7 +79,7 @@ class RecoverTest {
       String best = first ? "5" : "4";
       String other = first ? "4" : "5";
       Program refused = recoverNow(servers.data(other), survivors).ends(ExitCode.REFUSED);
-      assertTrue(refused.err().contains("server '" + best + "' has the better log"), refused::toString);
+      assertTrue(refused.err().contains("server '" + best + "' has a more up-to-date log"), refused::toString);
       Program done = recoverNow(servers.data(best), survivors).ends(ExitCode.OK);
       assertTrue(done.out().contains("lost              entries stored only on: 1 ("), done::toString);
       assertTrue(recoverNow(servers.data(best), survivors).ends(ExitCode.OK).out().contains("done before"));
@@ -174,9 +174,9 @@ class RecoverTest {
     Folders.write(folder, "4", 100);
     refused(folder, "5=h5:1@6:100,3=h3:1@6:100", "not among the survivors");
     refused(folder, "4=h4:1@6:99", "ends with 6:100, not 6:99");
-    refused(folder, "4=h4:1@6:100,5=h5:1@6:101", "server '5' has the better log");
-    refused(folder, "4=h4:1@6:100,5=h5:1@7:1", "server '5' has the better log");
-    refused(folder, "4=h4:1@6:100,3=h3:1@6:100", "server '3' has the better log");
+    refused(folder, "4=h4:1@6:100,5=h5:1@6:101", "server '5' has a more up-to-date log");
+    refused(folder, "4=h4:1@6:100,5=h5:1@7:1", "server '5' has a more up-to-date log");
+    refused(folder, "4=h4:1@6:100,3=h3:1@6:100", "server '3' has a more up-to-date log");
     refused(folder, "4=h4:1@6:100,4=h4:1@6:100", "named twice");
     refused(folder, "4=h4:1@6:100,5=h5:1@6:1,1=h1:1@6:1", "are a majority of the voters");
     Program.run("recover", folder).ends(ExitCode.USAGE);

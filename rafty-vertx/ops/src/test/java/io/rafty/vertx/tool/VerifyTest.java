@@ -107,7 +107,8 @@ class VerifyTest {
     Folders.compact(folder, 50);
     Program result = verify().ends(ExitCode.OK);
     for (String text : List.of("server '1' of cluster oldcluster", "term      6", "1 (host1:8080), 2 (host2:8080)",
-      "snapshot  of entry 60, term 4", "entries 51 to 100", "state after entry 60, term 4", "hard-state", "Sound.")) {
+      "snapshot  of entry 60, term 4", "entries 51 to 100", "state after entry 60, term 4", "hard-state",
+        "No damage found.")) {
       assertTrue(result.out().contains(text), () -> text + " is not in " + result);
     }
     for (String segment : segments()) {
@@ -165,9 +166,10 @@ class VerifyTest {
     String last = segments().get(segments().size() - 1);
     flip(last, endOf(last) - 20);
     Program result = verify().ends(ExitCode.DAMAGED);
-    assertTrue(result.out().contains("DAMAGE  " + last + ", offset 32\n  what    entry 100 is damaged: it was whole"),
+    assertTrue(result.out().contains("DAMAGE  " + last + ", offset 32\n  what    entry 100 is damaged: it was written"
+      + " completely"),
       result::toString);
-    assertTrue(result.out().contains("lost    what was written last on this server"), result::toString);
+    assertTrue(result.out().contains("lost    the last writes on this server"), result::toString);
   }
 
   private long endOf(String segment) throws IOException {

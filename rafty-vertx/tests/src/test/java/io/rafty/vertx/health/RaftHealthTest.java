@@ -206,7 +206,7 @@ class RaftHealthTest {
     follower.disk().stall(true);
     cluster.await(cluster.request(leader().id(), "one"));
     cluster.run(3_000);
-    assertTrue(reasons(follower).toString().contains("its disk has not answered for 1000 ms"),
+    assertTrue(reasons(follower).toString().contains("its disk has not responded for 1000 ms"),
       () -> reasons(follower).toString());
     assertTrue(alive(follower));
     follower.disk().stall(false);
@@ -217,7 +217,7 @@ class RaftHealthTest {
     cluster.request(leader().id(), "two");
     cluster.run(1_000);
     assertFalse(alive(follower));
-    assertTrue(reasons(follower).get(0).toString().startsWith("it does not run: failed: the log failed"),
+    assertTrue(reasons(follower).get(0).toString().startsWith("it is not running: failed: the log failed"),
       () -> reasons(follower).toString());
   }
 

@@ -205,7 +205,7 @@ class DatabaseTest {
     List.of("a", "b", "c", "c").forEach(tallies::restart);
     assertTrue(tallies.ask("c").failed());
     assertTrue(cluster.server("c").state().note().contains("a restart does not help"));
-    assertEquals("Run rafty repair c. A restart is no cure.", tallies.status().next());
+    assertEquals("Run rafty repair c. A restart does not fix this.", tallies.status().next());
     assertEquals("0", tallies.read("a"));
   }
 

@@ -23,7 +23,8 @@ class RestoredServerTest extends Story {
 
   private static final List<String> ALL = List.of("a", "b", "c");
   private static final String JOIN = "It joins that cluster by itself if it is a member. Otherwise, move this data";
-  private static final String IF_SAME = "Only if it was made from the same backup or from newer data, move this";
+  private static final String IF_SAME =
+    "Only if that cluster was made from the same backup or from newer data, move this";
 
   private final SimCluster cluster = newCluster();
   private final SimulatedTool tool = new SimulatedTool(cluster);
@@ -146,7 +147,7 @@ class RestoredServerTest extends Story {
     cluster.await(start("b", List.of("c")));
     cluster.run(5_000);
     assertFalse(cluster.server("c").state().isLeader());
-    assertTrue(status("c").next().contains("may have acknowledged commands that the other one lacks: keep all"));
+    assertTrue(status("c").next().contains("may have acknowledged commands that the other cluster lacks: keep all"));
     assertFalse(status("c").next().contains("aside"));
   }
 

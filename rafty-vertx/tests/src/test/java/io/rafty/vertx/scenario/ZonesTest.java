@@ -51,7 +51,7 @@ public class ZonesTest extends Story {
     assertEquals(List.of("x1", "x2", "y1", "y2", "z1"), voters(cluster));
 
     for (String lost : List.of("x", "y", "z")) {
-      assertEquals("It survives the loss of any one zone.", aboutZones(cluster));
+      assertEquals("The cluster would survive the loss of any one zone.", aboutZones(cluster));
       zone(cluster, lost).forEach(SimServer::crash);
       write(cluster, "without " + lost);
       cluster.run(25_000);
@@ -97,7 +97,8 @@ public class ZonesTest extends Story {
     SimCluster cluster = withWitnesses(maxVoters, "z1", "x3");
 
     assertEquals(List.of("x1", "x2", "x3", "y1", "z1"), voters(cluster));
-    assertEquals("The loss of zone x stops it: it has 3 of 5 votes, and the other voters are witnesses.",
+    assertEquals(
+      "The loss of zone x would stop the cluster: that zone has 3 of 5 votes, and the other voters are witnesses.",
       aboutZones(cluster));
   }
 
@@ -106,7 +107,7 @@ public class ZonesTest extends Story {
     SimCluster cluster = withWitnesses(3, "z1", "y2");
 
     assertEquals(List.of("y2", "z1"), voters(cluster).subList(1, 3));
-    assertEquals("It survives the loss of any one zone.", aboutZones(cluster));
+    assertEquals("The cluster would survive the loss of any one zone.", aboutZones(cluster));
   }
 
   @Test
@@ -130,19 +131,20 @@ public class ZonesTest extends Story {
     other.kill();
     cluster.run(2_000);
     String critical = other.id().equals("x1") ? "y" : "x";
-    assertEquals("The loss of zone " + critical + " stops it: it has 1 of 3 votes, and " + other.id()
-      + " cannot be counted on now.", aboutZones(cluster));
+    assertEquals("The loss of zone " + critical + " would stop the cluster: that zone has 1 of 3 votes, and "
+      + other.id() + " cannot be counted on now.", aboutZones(cluster));
 
     other.options(options -> options.setZone(critical));
     other.start();
     cluster.run(2_000);
-    assertEquals("The loss of zone " + critical + " stops it: it has 2 of 3 votes, and it takes servers in three zones,"
-      + " not in 2.", aboutZones(cluster));
+    assertEquals("The loss of zone " + critical + " would stop the cluster: that zone has 2 of 3 votes, and the servers"
+      + " must be in three zones, not in 2.", aboutZones(cluster));
 
     other.kill();
     other.options(options -> options.setZone(""));
     other.start();
     cluster.run(2_000);
-    assertEquals("It may not survive the loss of a zone: set the zone of " + other.id() + ".", aboutZones(cluster));
+    assertEquals("The cluster may not survive the loss of a zone: set the zone of " + other.id() + ".",
+      aboutZones(cluster));
   }
 }

@@ -164,7 +164,8 @@ class StoppedDamageTest {
         if (cluster.leader().isPresent()) {
           ClusterStatus status = cluster.await(ClusterStatus.of(cluster.leader().get().node()));
           // a second repair for the same cause needs attention, although all servers are well again
-          if (status.health() == ClusterStatus.Health.WELL || (status.next().startsWith("Restart no further server")
+          if (status.health() == ClusterStatus.Health.WELL || (status.next().startsWith(
+            "Do not restart any more servers")
             && status.margin().orElse(0) == 1
             && status.servers().stream().allMatch(server -> server.condition() == ServerStatus.Condition.WELL))) {
             return;

@@ -51,11 +51,11 @@ class DiagnosisTest {
   void theSecondRepairForOneCauseNeedsAttentionForAnHour() {
     damage("b");
     assertTrue(diagnosis().getBoolean("settled"));
-    assertEquals("b is well, and was repaired within the last hour",
+    assertEquals("b is healthy, and was repaired within the last hour",
       diagnosis().getJsonArray("servers").getJsonObject(1).getString("summary"));
     damage("c");
     assertTrue(diagnosis().getBoolean("attention"));
-    assertTrue(diagnosis().getString("next").startsWith("Restart no further server"));
+    assertTrue(diagnosis().getString("next").startsWith("Do not restart any more servers"));
     cluster.run(3_600_000);
     assertTrue(diagnosis().getBoolean("settled"));
   }

@@ -115,7 +115,7 @@ class ClusterCheckTest {
     Promise<JoinResponse> late = at("q");
     assertTrue(started().succeeded());
     late.complete(of("new" + HardState.successorSuffix("own")));
-    assertTrue(broken.toString().contains("has replaced it"), broken::toString);
+    assertTrue(broken.toString().contains("was recovered or restored from it"), broken::toString);
   }
 
   @Test

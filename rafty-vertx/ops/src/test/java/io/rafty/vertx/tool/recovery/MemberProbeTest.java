@@ -72,7 +72,7 @@ class MemberProbeTest {
       for (Program refused : new Program[] {recover(folder), recover(folder, "--dry-run"),
         Program.run("recover", folder, "--dry-run")}) {
         refused.ends(ExitCode.REFUSED);
-        assertTrue(refused.err().contains("2 of 3 servers answer: there is nothing to recover"), refused::toString);
+        assertTrue(refused.err().contains("2 of 3 servers respond: there is nothing to recover"), refused::toString);
         assertTrue(refused.err().contains("keep its folder"), "another program may have answered: " + refused);
       }
       assertArrayEquals(hard, Files.readAllBytes(folder.resolve("hard-state")), "something was changed");

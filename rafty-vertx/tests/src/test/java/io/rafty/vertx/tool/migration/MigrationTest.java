@@ -103,7 +103,7 @@ class MigrationTest {
     Map<String, String> original = contents(folder);
     says(0, "The original is kept in " + folder.resolve("af37554"), "migrate", folder);
     assertEquals(original, contents(folder.resolve("af37554")));
-    says(0, "Sound.", "verify", folder);
+    says(0, "No damage found.", "verify", folder);
     refuses(0, "nothing to migrate", "migrate", folder);
   }
 
@@ -122,7 +122,7 @@ class MigrationTest {
     String original = contents(temporary).get("kv.backup");
     says(0, "migrated", "migrate", backup);
     assertEquals(original, contents(temporary).get("kv.backup.af37554"));
-    says(0, "Sound.", "verify", backup);
+    says(0, "No damage found.", "verify", backup);
     refuses(0, "nothing to migrate", "migrate", backup);
   }
 
@@ -178,7 +178,7 @@ class MigrationTest {
     refuses(2, "entry 1 is damaged or missing, but entry 2", "migrate", temporary);
     flipBit(temporary.resolve(FIRST_SEGMENT), 80);
     flipBit(FileChanges.list(temporary.resolve("snapshots")).get(0), 150_000);
-    refuses(2, "durable data has changed", "migrate", temporary);
+    refuses(2, "durable data is corrupted", "migrate", temporary);
     assertFalse(Files.exists(temporary.resolve("snapshots/rafty-migration")));
   }
 
@@ -227,7 +227,7 @@ class MigrationTest {
   void theSnapshotOfAnotherClusterIsRefused() throws IOException {
     new OldFolder(temporary, 0).configuration(1, OldFolder.members("c", "a:1")).command(1, COMMAND).endSegment()
       .hardState(1, 1, 0, 0).snapshot(2, 1, OldFolder.members("other", "a:1"), 1);
-    refuses(66, "is of cluster other", "migrate", temporary);
+    refuses(66, "belongs to cluster other", "migrate", temporary);
   }
 
   @Test
@@ -293,7 +293,7 @@ class MigrationTest {
     Path elsewhere = Files.move(folder.resolve("snapshots"), temporary.resolve("elsewhere"));
     refuses(66, "--snapshots", "migrate", folder);
     says(0, "migrated", "migrate", folder, "--snapshots", elsewhere);
-    says(0, "Sound.", "verify", folder, "--snapshots", elsewhere);
+    says(0, "No damage found.", "verify", folder, "--snapshots", elsewhere);
   }
 
   @Test
@@ -305,7 +305,7 @@ class MigrationTest {
     says(0, "migrated", "migrate", folder);
     refuses(66, "rafty migrate", "verify", folder, "--snapshots", snapshots);
     says(0, "migrated", "migrate", folder, "--snapshots", snapshots);
-    says(0, "Sound.", "verify", folder, "--snapshots", snapshots);
+    says(0, "No damage found.", "verify", folder, "--snapshots", snapshots);
   }
 
   @Test
