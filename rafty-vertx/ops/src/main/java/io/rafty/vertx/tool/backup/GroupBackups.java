@@ -49,8 +49,8 @@ record GroupBackups(ToolContext context, Format format, Path folder) {
     try {
       disk.open(INCOMPLETE).close();
       disk.syncFolder();
-      int code = new AllGroupsRunner(context, format).run(groups.names(), AllGroupsRunner.HEAVY_WORK_CONCURRENCY,
-        folder + " has new backups of", name -> {
+      int code = new AllGroupsRunner(context, format)
+        .run(groups.names(), AllGroupsRunner.HEAVY_WORK_CONCURRENCY, folder + " has new backups of", name -> {
           Cluster cluster = groups.cluster(name);
           new Download(context, cluster.reach(cluster.withState()), timeout, false)
             .to(folder.resolve(name + SUFFIX), true);

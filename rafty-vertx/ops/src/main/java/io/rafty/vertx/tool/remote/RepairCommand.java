@@ -39,8 +39,8 @@ public final class RepairCommand implements Callable<Integer> {
       return repairIn(options.cluster());
     } catch (Cluster.HasGroups groups) {
       groups.mustKnow(List.of(id), false);
-      return new AllGroupsRunner(context, format).run(groups, AllGroupsRunner.HEAVY_WORK_CONCURRENCY,
-        "Server " + id + " is being repaired in", name -> {
+      return new AllGroupsRunner(context, format)
+        .run(groups, AllGroupsRunner.HEAVY_WORK_CONCURRENCY, "Server " + id + " is being repaired in", name -> {
           Cluster cluster = groups.settled(name);
           String action = cluster.members().member(id).isEmpty() ? "" : cluster.read("/status/cluster", this::action);
           if (action.equals("choose-state")) {
