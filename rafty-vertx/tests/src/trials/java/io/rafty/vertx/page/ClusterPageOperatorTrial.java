@@ -99,8 +99,8 @@ class ClusterPageOperatorTrial {
         + " {method: 'PUT', body: 'value '.repeat(10000)}); })()");
       browser.until("document.querySelectorAll('.behind').length === 0");
       browser.click(button("Take snapshot", leader));
-      browser.until("[...document.querySelectorAll('.feed .what')].filter(line => line.innerText.startsWith('" + leader
-        + " has a snapshot up to entry')).length === " + count);
+      browser.until("[...document.querySelectorAll('.feed .what')].filter(line => line.innerText.startsWith('Server "
+        + leader + " has a snapshot up to entry')).length === " + count);
       browser.until(SAID + " === 'Server " + leader + " has a new snapshot.'");
     }
   }
