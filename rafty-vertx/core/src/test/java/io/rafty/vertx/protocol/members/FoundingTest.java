@@ -88,9 +88,9 @@ class FoundingTest {
   @Test
   void theFirstServerFoundsTheClusterOnceAllOthersHaveReportedThatTheyAreFresh() {
     Replica a = server("a");
-    waits("waiting for an answer from at-b", a);
+    waits("waiting for a response from at-b", a);
     areFresh("b");
-    waits("waiting for an answer from at-c", a);
+    waits("waiting for a response from at-c", a);
     answers.put("at-c", answer("c", Standing.NOT_LEADER, Configuration.NONE, NAMES));
     waits("discovered a cluster at at-c", a);
     areFresh("c");
@@ -109,7 +109,7 @@ class FoundingTest {
     answers.clear();
     areFresh("a", "c");
     Replica b = server("b");
-    waits("waiting for at-a to found the cluster", b);
+    waits("waiting for at-a to bootstrap the cluster", b);
     hasFounded("a", a.configuration());
     assertEquals("", together(b));
     assertEquals(a.applied().inMemory(1).orElseThrow(), b.applied().inMemory(1).orElseThrow());
@@ -121,7 +121,7 @@ class FoundingTest {
   void aServerThatAnsweredLongAgoIsAskedAgain() {
     areFresh("b", "c");
     Replica a = server("a");
-    assertEquals("waiting for another answer from at-c",
+    assertEquals("waiting for a new response from at-c",
       new Founding(a).together(NAMES, answers, address -> address.equals("at-b")));
     assertTrue(a.fresh());
   }
@@ -130,7 +130,7 @@ class FoundingTest {
   void serversWithDifferentAddressListsFoundNoCluster() {
     areFresh("b");
     answers.put("at-c", answer("c", Standing.FRESH, Configuration.NONE, List.of("at-c", "at-d")));
-    waits("at-c was given the addresses [at-c, at-d], this server " + NAMES, server("a"));
+    waits("at-c was given the addresses [at-c, at-d], but this server was given " + NAMES, server("a"));
   }
 
   @Test
@@ -149,7 +149,7 @@ class FoundingTest {
     assertTrue(a.configuration().isVoter("a"));
     hasFounded("a", a.configuration());
     hasFounded("c", a.configuration().of("another"));
-    waits("two clusters were founded", server("b"));
+    waits("split brain: two clusters were bootstrapped", server("b"));
   }
 
   /** It was one of the founders, but has lost its disk since. */
@@ -158,7 +158,7 @@ class FoundingTest {
     areFresh("c");
     hasFounded("a", new Configuration("c1", List.of(CoreBench.member("a", MemberRole.VOTER, 0),
       CoreBench.member("b", MemberRole.VOTER, 0).in(9))));
-    waits("the cluster was founded without this server", server("b"));
+    waits("the cluster was bootstrapped without this server", server("b"));
   }
 
   @Test
