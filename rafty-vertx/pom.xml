@@ -167,6 +167,7 @@
                     <include>rafty/vertx/cluster/*.java</include>
                     <include>rafty/vertx/health/*.java</include>
                     <include>rafty/vertx/http/*.java</include>
+                    <include>rafty/vertx/input/*.java</include>
                     <include>rafty/vertx/kv/*.java</include>
                     <include>rafty/vertx/log/*.java</include>
                     <include>rafty/vertx/message/*.java</include>

@@ -244,7 +244,7 @@ class MovingNamesTest {
   @Test
   void aServerWhoseDiscoveryFailsSaysWhy() {
     notes(server().peers(DnsPeersProvider.create(vertx, options, "db", 1)),
-      "; discovery fails: DNS has no address for service 'db': the host 'db' is unknown");
+      "; discovery is failing: DNS has no address for service 'db': the host 'db' is unknown");
   }
 
   @Test

@@ -35,7 +35,7 @@ class RepairTest {
       Program.run("verify", servers.data("c").resolve("aside-1")).ends(ExitCode.DAMAGED);
 
       assertFalse(Files.exists(servers.data("b").resolve("aside-1")));
-      servers.rafty("a", "repair", "b").ends(ExitCode.OK).prints("Server b sets its data aside.*");
+      servers.rafty("a", "repair", "b").ends(ExitCode.OK).prints("Server b is being rebuilt from the leader.*");
       servers.rafty("a", "status", "--wait").ends(ExitCode.OK);
       assertTrue(Files.exists(servers.data("b").resolve("aside-1/hard-state")));
       servers.awaitVoters(3);

@@ -137,10 +137,10 @@ class ClusterManagerPageTest {
       browser.until("document.querySelectorAll('#addresses tr').length === 3");
       browser.pictures("cluster-manager", "light");
       await(all.get(2).close());
-      shows(browser, "Works; no voter may die", "2 nodes · 4 addresses · 8 consumers");
+      shows(browser, "Works, but cannot tolerate a failure", "2 nodes · 4 addresses · 8 consumers");
       assertEquals(List.of(), browser.errors());
       await(server.close());
-      shows(browser, "Unknown: the node does not answer");
+      shows(browser, "Unknown: the node does not respond");
     }
   }
 

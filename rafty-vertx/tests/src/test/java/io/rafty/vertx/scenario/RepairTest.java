@@ -282,7 +282,7 @@ class RepairTest extends Story {
     writeMore();
     cluster.run(3_000);
 
-    assertTrue(assertInstanceOf(RejectedException.class, order.cause()).getMessage().contains("do not commit without"));
+    assertTrue(assertInstanceOf(RejectedException.class, order.cause()).getMessage().contains("have no up-to-date quorum without"));
     assertEquals(before, server.serverId());
     assertNotEquals(0, server.state().lastApplied());
   }

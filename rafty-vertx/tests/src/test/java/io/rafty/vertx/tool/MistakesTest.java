@@ -69,7 +69,7 @@ class MistakesTest {
     servers.start("a", List.of());
     Future<?> old = servers.tryStart("b", List.of("a", "b", "c")).compose(id -> servers.server("b").node().ended());
     until("b has given up", old::isComplete);
-    assertTrue(old.failed() && old.cause().getMessage().contains("has replaced it"), old::toString);
+    assertTrue(old.failed() && old.cause().getMessage().contains("was recovered or restored from it"), old::toString);
   }
 
   @Test
@@ -118,7 +118,7 @@ class MistakesTest {
     servers.adjust(options -> options.setDataFolder(servers.data("spare").toString()));
     servers.start("b", List.of("a"));
     String status = once("belongs to cluster", "a", "status", "--json").out();
-    assertTrue(status.contains("b runs without its data"), status);
+    assertTrue(status.contains("b is running without its data"), status);
     assertFalse(status.contains("network and keys"), status);
   }
 
@@ -166,7 +166,7 @@ class MistakesTest {
     servers.adjust(options -> options.setDataFolder(servers.data("new-" + options.getNodeId()).toString())
       .setSecurity(new SecurityOptions().setSecretPath("" + peers).setClientSecretPath("" + secret)));
     servers.startTogether("b", "c");
-    Program.run("recover", servers.data("a"), "--dry-run").fails(ExitCode.REFUSED, "2 of 3 servers answer");
+    Program.run("recover", servers.data("a"), "--dry-run").fails(ExitCode.REFUSED, "2 of 3 servers respond");
     Program.Shell.with(Map.of("RAFTY_SECRET_FILE", "" + secret)).run("recover", servers.data("a"), "--dry-run")
       .ends(ExitCode.OK);
   }
