@@ -6,7 +6,6 @@ import com.fasterxml.jackson.core.JsonToken;
 import io.rafty.vertx.service.json.Shape;
 import io.rafty.vertx.service.state.StateStore;
 import io.rafty.vertx.service.state.UnstorableException;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,22 +31,28 @@ final class EncodedWrites {
    */
   static byte[] encode(StateStore store, int mark, Shape.Rules rules, long lastId, List<LedgerEffect> effects,
                        int maxBytes) {
-    LimitedBytes bytes = new LimitedBytes(maxBytes);
-    if (store.mark() > mark || lastId > 0 || !effects.isEmpty()) {
-      StateStore.write(bytes, out -> {
-        out.writeStartArray();
-        long nextCollection = store.nextId();
-        store.encode(out, mark, rules);
-        writeNumber(out, NEXT_COLLECTION, store.nextId() == nextCollection ? 0 : store.nextId());
-        writeNumber(out, LAST_ID, lastId);
-        for (LedgerEffect effect : effects) {
-          write(out, effect);
-        }
-        out.writeEndArray();
-      });
+    if (store.mark() == mark && lastId == 0 && effects.isEmpty()) {
+      requireSize(0, maxBytes);
+      return new byte[0];
     }
-    bytes.require(0);
-    return bytes.toByteArray();
+    return StateStore.writeEntry(out -> {
+      out.writeStartArray();
+      long nextCollection = store.nextId();
+      store.encode(out, mark, rules);
+      writeNumber(out, NEXT_COLLECTION, store.nextId() == nextCollection ? 0 : store.nextId());
+      writeNumber(out, LAST_ID, lastId);
+      for (LedgerEffect effect : effects) {
+        write(out, effect);
+      }
+      out.writeEndArray();
+    }, size -> requireSize(size, maxBytes));
+  }
+
+  private static void requireSize(int size, int maxBytes) {
+    if (size > maxBytes) {
+      throw new UnstorableException("its result, writes and events are too large for the option maxCommandBytes:"
+        + " split the command into several");
+    }
   }
 
   private static void writeNumber(JsonGenerator out, String name, long number) throws IOException {
@@ -77,30 +82,36 @@ final class EncodedWrites {
       return List.of();
     }
     List<LedgerEffect> effects = new ArrayList<>(2);
-    Shape.Rules rules = AbstractServiceMachine.rules(ledger);
-    try (JsonParser in = StateStore.parser(writes)) {
-      in.nextToken();
-      while (in.nextToken() == JsonToken.START_ARRAY) {
-        String name = text(in);
-        switch (name) {
-          case LAST_ID -> ledger.reset(in.nextLongValue(0), ledger.time());
-          case NEXT_COLLECTION -> store.nextId(in.nextLongValue(0));
-          default -> {
-            Optional<LedgerEffect> effect = LedgerEffect.read(name, in);
-            if (effect.isEmpty()) {
-              store.apply(in, name, rules);
-              continue;
-            }
-            effects.add(effect.get());
-          }
-        }
-        in.nextToken();
-        Shape.expect(in, JsonToken.END_ARRAY, "the end of an operation");
-      }
-      Shape.expect(in, JsonToken.END_ARRAY, "the end of the writes");
+    try {
+      StateStore.readEntry(writes, in -> apply(in, store, ledger, effects));
     } catch (IOException e) {
       throw new IllegalArgumentException("the writes cannot be read: " + e.getMessage(), e);
     }
+    return effects;
+  }
+
+  private static List<LedgerEffect> apply(JsonParser in, StateStore store, ServiceLedger ledger,
+                                          List<LedgerEffect> effects) throws IOException {
+    Shape.Rules rules = AbstractServiceMachine.rules(ledger);
+    in.nextToken();
+    while (in.nextToken() == JsonToken.START_ARRAY) {
+      String name = text(in);
+      switch (name) {
+        case LAST_ID -> ledger.reset(in.nextLongValue(0), ledger.time());
+        case NEXT_COLLECTION -> store.nextId(in.nextLongValue(0));
+        default -> {
+          Optional<LedgerEffect> effect = LedgerEffect.read(name, in);
+          if (effect.isEmpty()) {
+            store.apply(in, name, rules);
+            continue;
+          }
+          effects.add(effect.get());
+        }
+      }
+      in.nextToken();
+      Shape.expect(in, JsonToken.END_ARRAY, "the end of an operation");
+    }
+    Shape.expect(in, JsonToken.END_ARRAY, "the end of the writes");
     return effects;
   }
 
@@ -108,30 +119,5 @@ final class EncodedWrites {
     in.nextToken();
     Shape.expect(in, JsonToken.VALUE_STRING, "a text");
     return in.getText();
-  }
-
-  /** Ends the encoding at the limit, so that a huge value is never in memory as JSON. */
-  @SuppressWarnings("UnsynchronizedOverridesSynchronized") // one thread uses it
-  private static final class LimitedBytes extends ByteArrayOutputStream {
-
-    private final int limit;
-
-    private LimitedBytes(int limit) {
-      super(0);
-      this.limit = limit;
-    }
-
-    private void require(int more) {
-      if ((long) size() + more > limit) {
-        throw new UnstorableException("its result, writes and events are too large for the option maxCommandBytes:"
-          + " split the command into several");
-      }
-    }
-
-    @Override
-    public void write(byte[] bytes, int from, int length) {
-      require(length);
-      super.write(bytes, from, length);
-    }
   }
 }

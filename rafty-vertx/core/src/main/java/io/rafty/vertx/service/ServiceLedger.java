@@ -6,11 +6,9 @@ import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.Iterator;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -53,7 +51,10 @@ final class ServiceLedger {
   private long changeHash;
   // not final, because a restore sets them by reflection
   private NavigableMap<String, Timer> timers = new TreeMap<>();
+  /** The events in a snapshot of {@link #REPLAYING_FORMAT}. Empty in a ledger that is in use. */
   private NavigableMap<Long, String> changes = new TreeMap<>();
+  /** The latest events; the last has the number {@link #lastChange}. */
+  private final transient EventRing events = new EventRing();
   private final transient NavigableSet<Due> order = new TreeSet<>(Due.ORDER);
   /** The timers that have met a migration on this server. They are not in {@link #order}. */
   private final transient NavigableSet<Due> postponed = new TreeSet<>(Due.ORDER);
@@ -65,10 +66,10 @@ final class ServiceLedger {
   private transient Optional<Frozen> frozen = Optional.empty();
 
   /** The ledger as it was when a snapshot began; {@code numbers} has neither timers nor events. */
-  record Frozen(ServiceLedger numbers, FrozenMap<String, Timer> timers, FrozenMap<Long, String> changes) {
+  record Frozen(ServiceLedger numbers, FrozenMap<String, Timer> timers, EventRing events) {
   }
 
-  /** Begins a snapshot in constant time. */
+  /** Begins a snapshot. Only the references to the events are copied. */
   Frozen freeze() {
     ServiceLedger numbers = new ServiceLedger();
     numbers.format = NEWEST_FORMAT;
@@ -78,7 +79,7 @@ final class ServiceLedger {
     numbers.lastChange = lastChange;
     numbers.changeHash = changeHash;
     numbers.positions = positions;
-    frozen = Optional.of(new Frozen(numbers, new FrozenMap<>(timers), new FrozenMap<>(changes)));
+    frozen = Optional.of(new Frozen(numbers, new FrozenMap<>(timers), events.copy()));
     return frozen.get();
   }
 
@@ -87,9 +88,16 @@ final class ServiceLedger {
     frozen = frozen.filter(current -> !current.equals(ended));
   }
 
-  /** Adds an event of a snapshot. */
-  void load(long number, String event) {
-    changes.put(number, event);
+  /** Puts the events into the copy of this ledger for a snapshot of {@link #REPLAYING_FORMAT}. */
+  void copyEventsTo(ServiceLedger copy) {
+    for (int i = 0; i < events.size(); i++) {
+      copy.changes.put(firstKept() + i, events.get(i));
+    }
+  }
+
+  /** Adds the next event of a snapshot. Its events are consecutive, and end with the latest event. */
+  void load(String event) {
+    events.add(event);
     changeBytes += weight(event);
   }
 
@@ -97,7 +105,8 @@ final class ServiceLedger {
   ServiceLedger restored() {
     timers.forEach((key, timer) -> order.add(new Due(timer.due(), key)));
     timerHash = order.stream().mapToLong(Due::hash).sum();
-    changeBytes = changes.values().stream().mapToLong(ServiceLedger::weight).sum();
+    changes.values().forEach(this::load);
+    changes.clear();
     return this;
   }
 
@@ -205,8 +214,9 @@ final class ServiceLedger {
     long before = consumedByAll();
     positions = next;
     long after = consumedByAll();
-    for (String event : changes.subMap(Math.min(before, after), false, Math.max(before, after), true).values()) {
-      backlogBytes += after < before ? weight(event) : -weight(event);
+    long last = Math.min(lastChange, Math.max(before, after));
+    for (long number = Math.max(firstKept(), Math.min(before, after) + 1); number <= last; number++) {
+      backlogBytes += after < before ? weight(event(number)) : -weight(event(number));
     }
     if (after > before) {
       dropOldEvents(keptBytes);
@@ -223,7 +233,11 @@ final class ServiceLedger {
 
   /** An event that is kept. */
   String event(long number) {
-    return Objects.requireNonNull(changes.get(number), "the event is not kept");
+    return events.get(Math.toIntExact(number - firstKept()));
+  }
+
+  private long firstKept() {
+    return lastChange - events.size() + 1;
   }
 
   long lastChange() {
@@ -231,8 +245,8 @@ final class ServiceLedger {
   }
 
   void emit(String event, long keptBytes) {
-    saveEvent(lastChange + 1);
-    changes.put(++lastChange, event);
+    lastChange++;
+    events.add(event);
     changeHash = mix(changeHash, event.hashCode());
     changeBytes += weight(event);
     backlogBytes += positions.consumers().isEmpty() ? 0 : weight(event);
@@ -242,15 +256,8 @@ final class ServiceLedger {
   /** The latest event is kept whatever its size. */
   private void dropOldEvents(long keptBytes) {
     long consumed = consumedByAll();
-    while (changeBytes > keptBytes && changes.size() > 1 && changes.firstKey() <= consumed) {
-      saveEvent(changes.firstKey());
-      changeBytes -= weight(changes.pollFirstEntry().getValue());
-    }
-  }
-
-  private void saveEvent(long number) {
-    if (frozen.isPresent()) {
-      frozen.get().changes.beforeWrite(changes, number);
+    while (changeBytes > keptBytes && events.size() > 1 && firstKept() <= consumed) {
+      changeBytes -= weight(events.removeOldest());
     }
   }
 
@@ -259,14 +266,13 @@ final class ServiceLedger {
   }
 
   ChangePage after(long number) {
-    NavigableMap<Long, String> later = changes.tailMap(number, false);
-    List<Buffer> events = new ArrayList<>();
-    long bytes = 0;
-    for (Iterator<String> each = later.values().iterator(); each.hasNext() && bytes < PAGE_BYTES; ) {
-      String event = each.next();
+    long first = Math.max(firstKept(), Math.min(number, lastChange) + 1);
+    List<Buffer> page = new ArrayList<>();
+    for (long bytes = 0; first + page.size() <= lastChange && bytes < PAGE_BYTES; ) {
+      String event = event(first + page.size());
       bytes += weight(event);
-      events.add(Buffer.buffer(event));
+      page.add(Buffer.buffer(event));
     }
-    return new ChangePage(events.isEmpty() ? lastChange + 1 : later.firstKey(), events, lastChange);
+    return new ChangePage(first, page, lastChange);
   }
 }

@@ -163,6 +163,7 @@ final class ServiceMachine<S, E> extends AbstractServiceMachine<S, E> implements
     Image image = new Image((ServiceLedger) Objects.requireNonNull(copy.of(LEDGER, ledger)),
       Objects.requireNonNull(copy.of(service.stateShape(), state)));
     copy.requireFaithful();
+    ledger.copyEventsTo(image.ledger());
     return image;
   }
 

@@ -81,7 +81,7 @@ public final class Step<E> {
   /** Empty for a value that an older member could not have made. */
   private Optional<String> stored(Shape shape, Object value, Shape.Use use) {
     try {
-      return Optional.of(Json.encode(shape, value, new Shape.Rules(version(), use)).toString());
+      return Optional.of(Json.encodeText(shape, value, new Shape.Rules(version(), use)));
     } catch (UnknownKindException tooNew) {
       return Optional.empty();
     }

@@ -65,12 +65,13 @@ final class TransactionSnapshot implements ChunkSource {
   }
 
   private boolean writeEvent(JsonGenerator out) throws IOException {
-    Map.Entry<Long, String> event = frozen.changes().next();
-    if (event != null) {
-      out.writeNumber(event.getKey());
-      out.writeString(event.getValue());
+    EventRing events = frozen.events();
+    if (events.size() == 0) {
+      return false;
     }
-    return event != null;
+    out.writeNumber(frozen.numbers().lastChange() - events.size() + 1);
+    out.writeString(events.removeOldest());
+    return true;
   }
 
   @Override
@@ -97,7 +98,7 @@ final class TransactionSnapshot implements ChunkSource {
       }
       beginArray(in);
       while (in.nextToken() != JsonToken.END_ARRAY) {
-        ledger.load(in.getLongValue(), in.nextTextValue());
+        ledger.load(in.nextTextValue());
       }
     }
     if (ledger.format() > ServiceLedger.FORMAT_WITHOUT_POSITIONS) {

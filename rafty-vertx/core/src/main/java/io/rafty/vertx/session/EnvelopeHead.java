@@ -73,6 +73,12 @@ final class EnvelopeHead {
     return command > address ? data.getString(address + 1, command) : "";
   }
 
+  /** For a {@link TransactionEntry}, the name of its state machine without the prefix. */
+  String transactionalMachine(Buffer data) {
+    int name = address + 1 + TransactionEntry.PREFIX.length();
+    return command > name ? data.getString(name, command) : "";
+  }
+
   /** True for the envelope of a {@link TransactionEntry}. No other name has a colon. */
   boolean isTransaction(Buffer data) {
     int colon = address + TransactionEntry.PREFIX.length();

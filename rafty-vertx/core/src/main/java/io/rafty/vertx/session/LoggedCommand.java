@@ -1,5 +1,6 @@
 package io.rafty.vertx.session;
 
+import io.rafty.vertx.entries.ArrayBackedBuffer;
 import io.rafty.vertx.guard.Guard;
 import io.vertx.core.buffer.Buffer;
 import java.util.LinkedHashMap;
@@ -24,7 +25,7 @@ public record LoggedCommand(long time, String machine, Map<String, Buffer> parts
       return Optional.of(new LoggedCommand(head.time(), head.machine(data), Map.of("command", head.command(data))));
     }
     return Guard.value(() -> {
-      TransactionEntry entry = TransactionEntry.read(data, head.commandStart(), head.end(),
+      TransactionEntry entry = TransactionEntry.read(ArrayBackedBuffer.of(data), head.commandStart(), head.end(),
         head.kind() == Envelope.KEYED);
       Map<String, Buffer> parts = new LinkedHashMap<>();
       parts.put("writes", entry.writes().length == 0 ? Buffer.buffer("[]") : Buffer.buffer(entry.writes()));

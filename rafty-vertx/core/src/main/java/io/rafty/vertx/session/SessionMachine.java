@@ -239,7 +239,7 @@ public final class SessionMachine implements StateMachine {
       throw slot.wrongKind();
     }
     slot.requireVersion();
-    TransactionEntry entry = TransactionEntry.read(run.buffer(), head.commandStart(), head.end(),
+    TransactionEntry entry = TransactionEntry.read(run, head.commandStart(), head.end(),
       head.kind() == Envelope.KEYED);
     if (entry.answer().isPresent() && entry.predecessor() != slot.lastTransaction()) {
       return Future.succeededFuture(Answer.VOID);
@@ -251,7 +251,7 @@ public final class SessionMachine implements StateMachine {
   }
 
   private MachineSlot transactionSlot(ArrayBackedBuffer run) {
-    return machines.get(head.machine(run.buffer()).substring(TransactionEntry.PREFIX.length()));
+    return machines.get(head.transactionalMachine(run.buffer()));
   }
 
   private Future<Answer> commit(long index, ArrayBackedBuffer run, TransactionEntry entry) {

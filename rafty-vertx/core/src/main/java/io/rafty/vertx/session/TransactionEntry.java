@@ -1,7 +1,10 @@
 package io.rafty.vertx.session;
 
+import io.rafty.vertx.entries.ArrayBackedBuffer;
 import io.rafty.vertx.transaction.TransactionalMachine;
 import io.vertx.core.buffer.Buffer;
+import java.util.Arrays;
+import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -28,27 +31,40 @@ record TransactionEntry(long predecessor, long digest, Optional<Answer> answer, 
   private static final byte FORMAT = 1;
 
   Buffer toBuffer(boolean keyed) {
-    Buffer bytes = Buffer.buffer(MAX_OVERHEAD_BYTES + answer.map(Answer::length).orElse(0) + writes.length)
-      .appendByte(FORMAT).appendLong(predecessor);
+    int lengthAt = lengthPosition(keyed);
+    byte[] answerBytes = answer.isPresent() ? answer.get().bytes() : new byte[0];
+    int writesAt = lengthAt + Integer.BYTES + answerBytes.length;
+    byte[] bytes = new byte[writesAt + writes.length];
+    bytes[0] = FORMAT;
+    ArrayBackedBuffer.putLong(bytes, 1, predecessor);
     if (keyed) {
-      bytes.appendLong(digest);
+      ArrayBackedBuffer.putLong(bytes, 1 + Long.BYTES, digest);
     }
-    bytes.appendInt(answer.map(Answer::length).orElse(-1));
-    answer.map(Answer::bytes).ifPresent(bytes::appendBytes);
-    return bytes.appendBytes(writes);
+    ArrayBackedBuffer.putInt(bytes, lengthAt, answer.isPresent() ? answerBytes.length : -1);
+    System.arraycopy(answerBytes, 0, bytes, lengthAt + Integer.BYTES, answerBytes.length);
+    System.arraycopy(writes, 0, bytes, writesAt, writes.length);
+    return Buffer.buffer(bytes);
   }
 
-  /** Reads the bytes between two positions. */
-  static TransactionEntry read(Buffer bytes, int start, int end, boolean keyed) {
-    if (bytes.getByte(start) != FORMAT) {
+  private static int lengthPosition(boolean keyed) {
+    return 1 + (keyed ? 2 : 1) * Long.BYTES;
+  }
+
+  /** Reads the bytes between two positions of a buffer. */
+  static TransactionEntry read(ArrayBackedBuffer memory, int from, int to, boolean keyed) {
+    byte[] bytes = memory.array();
+    int start = memory.start() + from;
+    if (bytes[start] != FORMAT) {
       throw new OutdatedException("this server needs a newer release of rafty-vertx",
-        new IllegalArgumentException("the entry has the format " + bytes.getByte(start)));
+        new IllegalArgumentException("the entry has the format " + bytes[start]));
     }
-    int lengthAt = start + 1 + (keyed ? 2 : 1) * Long.BYTES;
-    int length = bytes.getInt(lengthAt);
-    int writesAt = lengthAt + Integer.BYTES + Math.max(0, length);
-    return new TransactionEntry(bytes.getLong(start + 1), keyed ? bytes.getLong(start + 1 + Long.BYTES) : 0,
-      length < 0 ? Optional.empty() : Optional.of(Answer.of(bytes.getBytes(writesAt - length, writesAt))),
-      bytes.getBytes(writesAt, end));
+    int answerAt = start + lengthPosition(keyed) + Integer.BYTES;
+    int length = ArrayBackedBuffer.intAt(bytes, answerAt - Integer.BYTES);
+    int writesAt = answerAt + Math.max(0, length);
+    Objects.checkFromToIndex(answerAt, writesAt, memory.start() + to);
+    return new TransactionEntry(ArrayBackedBuffer.longAt(bytes, start + 1),
+      keyed ? ArrayBackedBuffer.longAt(bytes, start + 1 + Long.BYTES) : 0,
+      length < 0 ? Optional.empty() : Optional.of(Answer.of(Arrays.copyOfRange(bytes, answerAt, writesAt))),
+      Arrays.copyOfRange(bytes, writesAt, memory.start() + to));
   }
 }

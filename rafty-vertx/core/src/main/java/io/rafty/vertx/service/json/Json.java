@@ -7,11 +7,11 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import io.vertx.core.buffer.Buffer;
 import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.SequenceInputStream;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.Deque;
@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 /** Whole documents. */
 public final class Json {
 
+  private static final char REPLACEMENT_CHARACTER = 0xFFFD;
   private static final int CHUNK_BYTES = 64 << 10;
 
   /** Whatever was written must be readable, and the keys of a large map are not worth remembering. */
@@ -38,27 +39,60 @@ public final class Json {
     .streamReadConstraints(FACTORY.streamReadConstraints().rebuild().maxNestingDepth(InputCheck.MAX_DEPTH).build())
     .build();
 
+  private static final ReusedGenerator GENERATOR = new ReusedGenerator(FACTORY);
+  private static final ReusedParser PARSER = new ReusedParser(FACTORY);
+  private static final ReusedParser INPUT_PARSER = new ReusedParser(INPUT);
+
   private Json() {
   }
 
   /** Writes a value as one line. */
   public static Buffer encode(Shape shape, @Nullable Object value, Shape.Rules rules) {
-    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-    write(bytes, out -> shape.write(out, value, rules));
-    return Buffer.buffer(bytes.toByteArray());
+    return Buffer.buffer(bytes(shape, value, rules));
+  }
+
+  /** The same as text. */
+  public static String encodeText(Shape shape, @Nullable Object value, Shape.Rules rules) {
+    return new String(bytes(shape, value, rules), StandardCharsets.UTF_8);
+  }
+
+  private static byte[] bytes(Shape shape, @Nullable Object value, Shape.Rules rules) {
+    try {
+      return GENERATOR.write(out -> shape.write(out, value, rules), anySize -> { });
+    } catch (IOException e) {
+      throw unwritable(e);
+    }
   }
 
   /** Throws an {@link IllegalArgumentException} unless the bytes are one value of that shape. */
   public static @Nullable Object decode(Shape shape, Buffer bytes, Shape.Rules rules) {
-    return read(List.of(bytes.getBytes()), in -> next(in, shape, rules));
+    byte[] document = bytes.getBytes();
+    Reading reading = in -> next(in, shape, rules);
+    try {
+      return ReusedParser.accepts(document) ? PARSER.read(document, reading) : read(List.of(document), reading);
+    } catch (IOException notJson) {
+      // a new parser, so that the message has the right position
+      return read(List.of(document), reading);
+    }
   }
 
   /** The same for a new request, which must also pass the checks. */
   public static Object decodeInput(Shape shape, Buffer bytes, int version, Shape.View view, InputCheck check) {
     Shape.Rules rules = new Shape.Rules(version, Shape.Use.REQUEST, view, check);
-    try (JsonParser in = INPUT.createParser(bytes.getBytes())) {
+    byte[] document = bytes.getBytes();
+    Reading reading = in -> next(in, shape, rules);
+    try {
+      return ReusedParser.accepts(document) ? Objects.requireNonNull(INPUT_PARSER.read(document, reading))
+        : readInput(document, reading);
+    } catch (IOException notJson) {
+      return readInput(document, reading);
+    }
+  }
+
+  private static Object readInput(byte[] document, Reading reading) {
+    try (JsonParser in = parser(INPUT, document)) {
       try {
-        return Objects.requireNonNull(toEnd(in, all -> next(all, shape, rules)));
+        return Objects.requireNonNull(toEnd(in, reading));
       } catch (IOException e) {
         throw InputCheck.notJson(in, e);
       }
@@ -101,8 +135,12 @@ public final class Json {
     try (JsonGenerator out = FACTORY.createGenerator(bytes)) {
       writing.to(out);
     } catch (IOException e) {
-      throw new IllegalArgumentException("the value cannot be written: " + e.getMessage(), e);
+      throw unwritable(e);
     }
+  }
+
+  private static IllegalArgumentException unwritable(IOException cause) {
+    return new IllegalArgumentException("the value cannot be written: " + cause.getMessage(), cause);
   }
 
   /** Reads the next value of a document. */
@@ -115,22 +153,44 @@ public final class Json {
 
   /** Reads a document to its end. */
   public static @Nullable Object read(List<byte[]> chunks, Reading reading) {
-    return read(() -> chunks.size() == 1 ? FACTORY.createParser(chunks.get(0)) : FACTORY.createParser(
+    return read(() -> chunks.size() == 1 ? parser(FACTORY, chunks.get(0)) : FACTORY.createParser(
       new SequenceInputStream(Collections.enumeration(chunks.stream().map(ByteArrayInputStream::new).toList()))),
       reading);
   }
 
-  /** The same for a document of any depth. */
+  /** The JDK decodes text several times faster than the reader through which Jackson would get these bytes. */
+  private static JsonParser parser(JsonFactory factory, byte[] document) throws IOException {
+    String text = isPlainUtf8(document) ? new String(document, StandardCharsets.UTF_8) : "";
+    // invalid bytes take the way that every release takes, so that all servers read an entry alike
+    return text.isEmpty() || text.indexOf(REPLACEMENT_CHARACTER) >= 0 ? factory.createParser(document)
+      : factory.createParser(text.toCharArray());
+  }
+
+  /** True if Jackson takes the bytes for UTF-8 without a byte order mark. */
+  static boolean isPlainUtf8(byte[] document) {
+    for (int i = 0; i < Math.min(Integer.BYTES, document.length); i++) {
+      if (document[i] == 0) {
+        return false;
+      }
+    }
+    return document.length > 0 && document[0] > 0;
+  }
+
+  /** As {@link #read(List, Reading)}, for a document of any depth. */
   public static @Nullable Object read(InputStream bytes, Reading reading) {
     return read(() -> DEEP.createParser(bytes), reading);
   }
 
   private static @Nullable Object toEnd(JsonParser in, Reading reading) throws IOException {
     Object value = reading.from(in);
+    requireEnd(in);
+    return value;
+  }
+
+  static void requireEnd(JsonParser in) throws IOException {
     if (in.nextToken() != null) {
       throw Shape.wrong(in, "the end of the text");
     }
-    return value;
   }
 
   private interface Opening {

@@ -2,6 +2,7 @@ package io.rafty.vertx.service.json;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.io.NumberOutput;
 import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
@@ -44,6 +45,9 @@ record ScalarShape(Class<?> type, Function<String, Object> parser, Function<Obje
                    @Nullable Object empty, String expected, @Nullable UnaryOperator<Object> copier)
                      implements TextShape {
 
+  /** Every number of so many digits fits its type. */
+  private static final int SAFE_LONG_DIGITS = 18;
+  private static final int SAFE_INT_DIGITS = 9;
   private static final Map<Class<?>, ScalarShape> ALL = new HashMap<>();
 
   static {
@@ -168,8 +172,24 @@ record ScalarShape(Class<?> type, Function<String, Object> parser, Function<Obje
   }
 
   @Override
+  public Object readValue(JsonParser in, Rules rules) throws IOException {
+    // the most frequent values need neither a text nor a check
+    if (type == Long.class && in.hasToken(JsonToken.VALUE_NUMBER_INT) && in.getTextLength() <= SAFE_LONG_DIGITS) {
+      return in.getLongValue();
+    } else if (type == Integer.class && in.hasToken(JsonToken.VALUE_NUMBER_INT)
+      && in.getTextLength() <= SAFE_INT_DIGITS) {
+      return in.getIntValue();
+    }
+    return TextShape.super.readValue(in, rules);
+  }
+
+  @Override
   public void writeValue(JsonGenerator out, Object value, Rules rules) throws IOException {
-    if (quoted || (value instanceof Number number && !Double.isFinite(number.doubleValue()))) {
+    if (type == Long.class || type == Integer.class) {
+      out.writeNumber(((Number) value).longValue());
+    } else if (type == String.class) {
+      out.writeString((String) value);
+    } else if (quoted || (value instanceof Number number && !Double.isFinite(number.doubleValue()))) {
       out.writeString(format.apply(value));
     } else {
       out.writeRawValue(format.apply(value));

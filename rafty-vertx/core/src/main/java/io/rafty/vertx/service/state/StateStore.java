@@ -6,6 +6,8 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import io.rafty.vertx.service.json.Json;
+import io.rafty.vertx.service.json.ReusedGenerator;
+import io.rafty.vertx.service.json.ReusedParser;
 import io.rafty.vertx.service.json.Shape;
 import io.rafty.vertx.service.json.Shapes;
 import java.io.IOException;
@@ -18,6 +20,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.IntConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -38,6 +41,8 @@ public final class StateStore {
   private static final JsonFactory FACTORY = JsonFactory.builder()
     .streamReadConstraints(StreamReadConstraints.builder().maxStringLength(Integer.MAX_VALUE)
       .maxNestingDepth(MAX_ENTRY_NESTING).build()).build();
+  private static final ReusedGenerator GENERATOR = new ReusedGenerator(FACTORY);
+  private static final ReusedParser PARSER = new ReusedParser(FACTORY);
 
   /** The map in which an error has interrupted a write. */
   @Nullable StoredMap interrupted;
@@ -365,25 +370,37 @@ public final class StateStore {
 
   void write(CollectionWriter collections, OutputStream bytes, Json.Writing writing) {
     writer = collections;
-    try {
-      write(bytes, writing);
+    try (JsonGenerator out = FACTORY.createGenerator(bytes)) {
+      writing.to(out);
+    } catch (IOException e) {
+      throw tooDeep(e);
     } finally {
       writer = CollectionWriter.PLAIN;
     }
   }
 
-  /** Writes an entry, or a part of a snapshot. */
-  public static void write(OutputStream bytes, Json.Writing writing) {
-    try (JsonGenerator out = FACTORY.createGenerator(bytes)) {
-      writing.to(out);
+  private static UnstorableException tooDeep(IOException cause) {
+    return new UnstorableException("the state is nested too deeply, or contains itself: " + cause.getClass().getName());
+  }
+
+  /** Returns the bytes of an entry. {@code sizeCheck} gets their number while it grows. */
+  public static byte[] writeEntry(Json.Writing writing, IntConsumer sizeCheck) {
+    try {
+      return GENERATOR.write(writing, sizeCheck);
     } catch (IOException e) {
-      throw new UnstorableException("the state is nested too deeply, or contains itself: " + e.getClass().getName());
+      throw tooDeep(e);
     }
   }
 
-  /** A parser for an entry. */
-  public static JsonParser parser(byte[] entry) throws IOException {
-    return FACTORY.createParser(entry);
+  /** Reads an entry. */
+  public static void readEntry(byte[] entry, Json.Reading reading) throws IOException {
+    if (ReusedParser.accepts(entry)) {
+      PARSER.read(entry, reading);
+      return;
+    }
+    try (JsonParser in = FACTORY.createParser(entry)) {
+      reading.from(in);
+    }
   }
 
   // Snapshots
