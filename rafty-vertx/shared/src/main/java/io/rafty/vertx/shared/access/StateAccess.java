@@ -46,6 +46,7 @@ public final class StateAccess {
   private final RejectedWriteLogger full;
   private final MapListings listings;
   private final LockRequestThrottle turnstile = new LockRequestThrottle();
+  private final OverloadRetries retries;
   private final Set<Watch> watches = new LinkedHashSet<>();
   private final Set<Runnable> closeHooks = new LinkedHashSet<>();
   private long tickets;
@@ -61,6 +62,8 @@ public final class StateAccess {
     this.tooLarge = new RejectedWriteLogger(env);
     this.full = new RejectedWriteLogger(env);
     this.listings = new MapListings(this);
+    this.retries = new OverloadRetries(env, this::send,
+      Math.min(HeapShare.AMPLE_BYTES, HeapShare.CLUSTER_CALLS.bytes()));
     this.measuredAt = env.now() - MEASURE_MILLIS;
   }
 
@@ -89,6 +92,7 @@ public final class StateAccess {
     new ArrayList<>(closeHooks).forEach(Runnable::run);
     closeHooks.clear();
     listings.close();
+    retries.close();
   }
 
   public LockRequestThrottle turnstile() {
@@ -142,6 +146,10 @@ public final class StateAccess {
   }
 
   public Future<SharedReply> command(Command command) {
+    return LaterWrites.isWrite(command) ? retries.write(command) : send(command);
+  }
+
+  private Future<SharedReply> send(Command command) {
     if (command.grows() && env.now() - measuredAt >= MEASURE_MILLIS) {
       measure();
     }
@@ -186,7 +194,11 @@ public final class StateAccess {
 
   /** Reads from a state that contains everything acknowledged before the call. */
   public Future<SharedReply> read(Query query) {
-    return machine.get().read(query.encode()).map(StateAccess::readable);
+    Buffer bytes = query.encode();
+    Supplier<Future<SharedReply>> read = () -> machine.get().read(bytes).map(StateAccess::readable);
+    // listings and long polls have their own limits and retries
+    return query instanceof Query.Get || query instanceof Query.Size || query instanceof Query.Count
+      ? retries.read(bytes.length(), read) : read.get();
   }
 
   /** Reads from this server's copy of the state, which may be behind. */

@@ -1,0 +1,172 @@
+package io.rafty.vertx.shared.access;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertSame;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.rafty.vertx.RaftException;
+import io.rafty.vertx.RejectedException;
+import io.rafty.vertx.UnknownOutcomeException;
+import io.rafty.vertx.node.PassingTime;
+import io.rafty.vertx.shared.SharedDataException;
+import io.rafty.vertx.shared.format.Command;
+import io.rafty.vertx.shared.format.Condition;
+import io.rafty.vertx.shared.format.SharedReply;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.buffer.Buffer;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class OverloadRetriesTest {
+  private record Sent(Command command, Promise<SharedReply> reply) {
+  }
+
+  private static final SharedReply OK = SharedReply.of(SharedReply.Status.OK);
+  private static final RejectedException OVERLOADED =
+    new RejectedException(RejectedException.Reason.OVERLOADED, "full");
+  private static final int WAITING_CALLS = 200;
+
+  private final PassingTime time = new PassingTime();
+  private final Deque<Sent> sent = new ArrayDeque<>();
+  private final OverloadRetries retries = new OverloadRetries(time, command -> {
+    sent.add(new Sent(command, Promise.promise()));
+    return sent.getLast().reply().future();
+  }, WAITING_CALLS * (OverloadRetries.CALL_OVERHEAD_BYTES + 4L));
+
+  private static Command put(String key, int value) {
+    return new Command.Put("map", key, Condition.ANY, 0, 0, Buffer.buffer("%03d".formatted(value)));
+  }
+
+  private void accept() {
+    sent.remove().reply().complete(OK);
+  }
+
+  private void reject() {
+    sent.remove().reply().fail(OVERLOADED);
+  }
+
+  private List<Command> afterDelay() {
+    time.pass(OverloadRetries.RETRY_DELAY_MILLIS);
+    return sent.stream().map(Sent::command).toList();
+  }
+
+  @Test
+  void newWritesWaitBehindARejectedWrite() {
+    Future<SharedReply> first = retries.write(put("k", 1));
+    reject();
+    Future<SharedReply> second = retries.write(put("k", 2));
+    assertTrue(sent.isEmpty());
+    assertEquals(List.of(put("k", 1), put("k", 2)), afterDelay());
+    accept();
+    accept();
+    assertTrue(first.succeeded() && second.succeeded());
+    assertFalse(retries.write(put("k", 3)).isComplete());
+    assertEquals(1, sent.size(), "writes are sent at once again");
+  }
+
+  @Test
+  void anUnknownOutcomeAndOtherRejectionsAreNotRetried() {
+    for (RaftException failure : List.of(new UnknownOutcomeException("lost"),
+      new RejectedException(RejectedException.Reason.TOO_LARGE, "large"))) {
+      Future<SharedReply> add = retries.write(new Command.Add("counter", 1));
+      sent.remove().reply().fail(failure);
+      assertSame(failure, add.cause());
+      assertEquals(List.of(), afterDelay());
+    }
+  }
+
+  @Test
+  void aRejectedWriteFailsRatherThanOvertakeALaterWriteOfItsKey() {
+    Command remove = new Command.Remove("map", "k", Condition.ANY);
+    for (List<Command> pair : List.of(List.of(put("k", 1), remove), List.of(remove, put("k", 1)),
+      List.of(put("k", 1), new Command.Clear("map")), List.of(new Command.Clear("map"), put("k", 1)),
+      List.<Command>of(new Command.Add("c", 1), new Command.Swap("c", 0, 5)))) {
+      Future<SharedReply> earlier = retries.write(pair.get(0));
+      Future<SharedReply> later = retries.write(pair.get(1));
+      reject();
+      assertEquals(List.of(pair.get(1)), afterDelay(), "no retry while the later write is on its way");
+      accept();
+      assertEquals(List.of(), afterDelay());
+      assertSame(OVERLOADED, earlier.cause());
+      assertTrue(later.succeeded());
+    }
+  }
+
+  @Test
+  void aLaterPutWithAnUnknownOutcomeIsNotOvertakenEither() {
+    Future<SharedReply> earlier = retries.write(put("k", 1));
+    Future<SharedReply> later = retries.write(put("k", 2));
+    reject();
+    sent.remove().reply().fail(new UnknownOutcomeException("lost"));
+    assertEquals(List.of(), afterDelay());
+    assertSame(OVERLOADED, earlier.cause());
+    assertTrue(later.failed());
+  }
+
+  @Test
+  void underRandomRejectionsAllCallsSucceedAndTheLastPutOfEachKeyStays() {
+    for (int seed = 0; seed < 200; seed++) {
+      SplittableRandom random = new SplittableRandom(seed);
+      Map<String, String> expected = new HashMap<>();
+      Map<String, String> stored = new HashMap<>();
+      List<Future<SharedReply>> calls = new ArrayList<>();
+      long counter = 0;
+      for (int i = 0; i < 100 || !calls.stream().allMatch(Future::isComplete); i++) {
+        if (i < 100) {
+          String key = Integer.toString(random.nextInt(5));
+          expected.put(key, "%03d".formatted(i));
+          calls.addAll(List.of(retries.write(put(key, i)), retries.write(new Command.Add("counter", 1))));
+        }
+        for (int ended = random.nextInt(4); ended > 0 && !sent.isEmpty(); ended--) {
+          if (random.nextInt(4) == 0) {
+            reject();
+            continue;
+          } else if (sent.element().command() instanceof Command.Put put) {
+            stored.put(put.key(), put.value().toString());
+          } else {
+            counter++;
+          }
+          accept();
+        }
+        time.pass(10);
+      }
+      assertTrue(calls.stream().allMatch(Future::succeeded), "seed " + seed);
+      assertEquals(expected, stored, "seed " + seed);
+      assertEquals(100, counter, "seed " + seed);
+    }
+  }
+
+  @Test
+  void aLastingOverloadIsReportedAfterTheTimeout() {
+    Future<SharedReply> write = retries.write(put("k", 1));
+    Future<SharedReply> read = retries.read(1, () -> Future.failedFuture(OVERLOADED));
+    while (time.now() < OverloadRetries.TIMEOUT_MILLIS) {
+      assertFalse(write.isComplete() || read.isComplete());
+      reject();
+      afterDelay();
+    }
+    assertSame(OVERLOADED, write.cause());
+    assertSame(OVERLOADED, read.cause());
+  }
+
+  @Test
+  void waitingWritesAreLimitedAndFailWhenTheSharedDataIsClosed() {
+    List<Future<SharedReply>> calls = new ArrayList<>(List.of(retries.write(put("k", 0))));
+    reject();
+    IntStream.range(1, WAITING_CALLS).forEach(i -> calls.add(retries.write(put("k", i))));
+    assertSame(OVERLOADED, retries.write(put("k", 0)).cause());
+    assertTrue(calls.stream().noneMatch(Future::isComplete));
+    retries.close();
+    assertTrue(calls.stream().allMatch(call -> call.cause() instanceof SharedDataException));
+    assertEquals(List.of(), afterDelay());
+  }
+}
