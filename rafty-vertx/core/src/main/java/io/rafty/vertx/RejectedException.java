@@ -75,6 +75,7 @@ public final class RejectedException extends RaftException {
     super(message);
     this.reason = Objects.requireNonNull(reason, "reason");
     this.leaderId = Objects.requireNonNull(leaderId, "leaderId");
+    fillInStackTrace();
   }
 
   /** A rejection that names no leader. */
@@ -85,6 +86,13 @@ public final class RejectedException extends RaftException {
   /** The reason for the rejection. */
   public Reason reason() {
     return reason;
+  }
+
+  /** {@link Reason#OVERLOADED} has no stack trace, which would cost more than to carry out the request. */
+  @Override
+  public synchronized Throwable fillInStackTrace() {
+    // the constructor of Throwable calls this before the reason is set
+    return reason == null || reason == Reason.OVERLOADED ? this : super.fillInStackTrace();
   }
 
   /** The id of the leader, as far as this server knows, or {@link Member#NO_ID}. */

@@ -8,6 +8,7 @@ import io.rafty.vertx.UnknownOutcomeException;
 import io.rafty.vertx.guard.Guard;
 import io.rafty.vertx.http.exchange.ConnectionLoad;
 import io.rafty.vertx.http.exchange.MemoryLimit;
+import io.rafty.vertx.round.BulkWork;
 import io.vertx.core.Handler;
 import io.vertx.core.MultiMap;
 import io.vertx.core.buffer.Buffer;
@@ -31,6 +32,7 @@ public final class Bodies {
   /** How many bytes of a rejected body may still arrive before the connection is closed. */
   private static final long PATIENCE = 1 << 20;
 
+  private static final char REPLACEMENT_CHARACTER = 0xFFFD;
   private static final String FULL = "unread responses have reached their memory limit";
   private static final Pattern WIDE = Pattern.compile("(?i)charset=\"?(utf-?(16|32)|ucs)");
 
@@ -63,12 +65,13 @@ public final class Bodies {
   /** As {@link #read}, and answers 400 unless the body is text in UTF-8. */
   public static void readText(RoutingContext context, int limit, Handler<String> then) {
     read(context, limit, body -> {
+      String text = body.toString();
       // ASCII in a wide encoding is valid UTF-8 too, with NULs between the letters
-      if (!isUtf8(body) || context.request().headers().getAll(HttpHeaderNames.CONTENT_TYPE).stream()
+      if (!isUtf8(body, text) || context.request().headers().getAll(HttpHeaderNames.CONTENT_TYPE).stream()
         .anyMatch(WIDE.asPredicate())) {
         throw new MalformedMessageException("the body is not text in UTF-8: send it in that encoding");
       }
-      then.handle(body.toString());
+      then.handle(text);
     });
   }
 
@@ -79,7 +82,12 @@ public final class Bodies {
   }
 
   static boolean isUtf8(Buffer bytes) {
-    return Buffer.buffer(bytes.toString()).equals(bytes);
+    return isUtf8(bytes, bytes.toString());
+  }
+
+  /** Decoding turns each invalid sequence into the replacement character, which valid text may have too. */
+  private static boolean isUtf8(Buffer bytes, String decoded) {
+    return decoded.indexOf(REPLACEMENT_CHARACTER) < 0 || Buffer.buffer(decoded).equals(bytes);
   }
 
   /** As {@link #read} for another server or an operator, who have memory when clients have used up theirs. */
@@ -177,7 +185,7 @@ public final class Bodies {
         // the request refers to this object, and may be kept long after its answer
         Buffer whole = body;
         body = Buffer.buffer();
-        hand(whole);
+        BulkWork.run(whole.length(), () -> hand(whole));
       }
     });
     request.resume();

@@ -2,6 +2,7 @@ package io.rafty.vertx.node;
 
 import io.rafty.vertx.RaftOptions;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.function.Consumer;
 
 /**
@@ -12,12 +13,9 @@ import java.util.function.Consumer;
 public final class ApplyStopwatch {
 
   private static final int RECENT_SAMPLES = 16;
-  /** So many samples show the mix of cheap and costly commands. */
-  private static final int HISTORY_SAMPLES = 128;
-  /** After so many request timeouts, a sample no longer says which commands are being sent. */
-  private static final int HISTORY_IN_TIMEOUTS = 4;
-  /** Standard deviations by which a backlog may take longer than the history suggests. */
-  private static final int MARGIN_DEVIATIONS = 3;
+  private static final int OUTLIERS = 2;
+  /** A state machine that takes batches gets a backlog for so many calls, so that its batches can grow. */
+  private static final int BATCHES_AHEAD = 4;
   /** Fewer prove nothing: the first commands of a process are slow because their code is being loaded. */
   private static final int MIN_SAMPLES = 6;
   private static final long SAMPLE_NANOS = 10_000_000;
@@ -32,37 +30,25 @@ public final class ApplyStopwatch {
   private static final long WARNING_INTERVAL_MILLIS = 10_000;
   private static final double NANOS_PER_MILLI = 1e6;
 
-  private record Sample(long nanos, long entries, long calls, long endedAt) {
+  private record Sample(long nanos, long entries, long calls) {
+    static final Sample NONE = new Sample(0, 0, 0);
+
+    Sample plus(Sample other) {
+      return new Sample(nanos + other.nanos, entries + other.entries, calls + other.calls);
+    }
+
 
     double each() {
       return (double) nanos / entries;
     }
   }
 
-  /** The milliseconds of an entry and their variance, as measured on so many entries in these samples. */
-  private record Spread(long firstSample, long samples, long entries, double mean, double variance) {
-
-    static Spread of(long firstSample, long samples, Sample[] history) {
-      Sample all = sum(history);
-      double mean = all.each() / NANOS_PER_MILLI;
-      double squares = Arrays.stream(history)
-        .mapToDouble(sample -> Math.pow(sample.nanos() / NANOS_PER_MILLI - sample.entries() * mean, 2)).sum();
-      return new Spread(firstSample, samples, all.entries(), mean, squares / all.entries());
-    }
-
-    /** The backlog may have more costly commands than usual, and the history may have had fewer. */
-    long worstMillisFor(double backlog) {
-      return (long) (backlog * mean + MARGIN_DEVIATIONS * Math.sqrt(variance * backlog * (1 + backlog / entries)));
-    }
-  }
-
   private final Env env;
   private final int largestBatch;
   private final long sliceMillis;
-  private final long historyNanos;
   private final long blockMillis;
   private final Consumer<String> warn;
-  private final Sample[] samples = new Sample[HISTORY_SAMPLES];
+  private final Sample[] samples = new Sample[RECENT_SAMPLES];
   private long taken;
   private boolean working;
   private long since;
@@ -70,12 +56,11 @@ public final class ApplyStopwatch {
   private long nanos;
   private long entries;
   private long calls;
-  private Sample usual = new Sample(0, 0, 0, 0);
-  private Spread spread = new Spread(0, 0, 0, 0, 0);
+  private Sample usual = Sample.NONE;
   private long callMillis;
   private double millisPerEntry;
   private double millisPerCall;
-  private long slice = Long.MAX_VALUE;
+  private long slice = MIN_SLOW_SAMPLE_ENTRIES;
   private long nextWarning = Long.MIN_VALUE;
 
   public ApplyStopwatch(Env env, RaftOptions options, Consumer<String> warn) {
@@ -84,7 +69,6 @@ public final class ApplyStopwatch {
     this.blockMillis = Math.max(MIN_BLOCK_MILLIS, options.getMinElectionTimeout() / 2);
     this.largestBatch = options.getMaxEntriesPerAppend();
     this.sliceMillis = Math.max(SAMPLE_NANOS / 1_000_000, options.getHeartbeatInterval() / 2);
-    this.historyNanos = (long) (NANOS_PER_MILLI * HISTORY_IN_TIMEOUTS * (double) options.getRequestTimeout());
   }
 
   /** The state machine gets work. */
@@ -112,11 +96,11 @@ public final class ApplyStopwatch {
       slice = sliceAt(nanos / NANOS_PER_MILLI / entries);
     }
     if (nanos >= SAMPLE_NANOS || entries >= SAMPLE_ENTRIES) {
-      samples[(int) (taken++ % HISTORY_SAMPLES)] = new Sample(nanos, entries, calls, now);
+      samples[(int) (taken++ % RECENT_SAMPLES)] = new Sample(nanos, entries, calls);
       nanos = 0;
       entries = 0;
       calls = 0;
-      usual = sum(withoutSlowest(RECENT_SAMPLES));
+      usual = sumWithoutOutliers();
     }
     if (taken >= MIN_SAMPLES) {
       millisPerEntry = (usual.nanos() + nanos) / NANOS_PER_MILLI / (usual.entries() + entries);
@@ -152,41 +136,20 @@ public final class ApplyStopwatch {
     working = false;
   }
 
-  /** Leaves out the slowest samples: one long command, or a pause of the process, says nothing about the next. */
-  private Sample[] withoutSlowest(int newest) {
-    Sample[] sorted = new Sample[(int) Math.min(taken, newest)];
-    Arrays.setAll(sorted, age -> samples[(int) ((taken - 1 - age) % HISTORY_SAMPLES)]);
-    Arrays.sort(sorted, (one, other) -> Double.compare(one.each(), other.each()));
-    return Arrays.copyOf(sorted, Math.max(0, sorted.length - 2));
+  /** Adds up all but the slowest samples: one long command, or a pause of the process, says nothing about the next. */
+  private Sample sumWithoutOutliers() {
+    Sample[] sorted = Arrays.copyOf(samples, (int) Math.min(taken, RECENT_SAMPLES));
+    Arrays.sort(sorted, Comparator.comparingDouble(Sample::each));
+    Sample sum = Sample.NONE;
+    for (int i = 0; i < sorted.length - OUTLIERS; i++) {
+      sum = sum.plus(sorted[i]);
+    }
+    return sum;
   }
 
-  private static Sample sum(Sample[] some) {
-    long allNanos = 0;
-    long allEntries = 0;
-    long allCalls = 0;
-    for (Sample sample : some) {
-      allNanos += sample.nanos();
-      allEntries += sample.entries();
-      allCalls += sample.calls();
-    }
-    return new Sample(allNanos, allEntries, allCalls, 0);
-  }
-
-  /** How long a command waits behind so many entries with bad luck, if commands differ much in their cost. */
-  public long worstWaitBehind(long backlog) {
-    long wait = waitBehind(backlog);
-    long first = Math.max(spread.firstSample(), taken - HISTORY_SAMPLES);
-    long now = env.nanos();
-    while (first < taken && now - samples[(int) (first % HISTORY_SAMPLES)].endedAt() > historyNanos) {
-      first++;
-    }
-    if (taken - first < MIN_SAMPLES || millisPerCall > 0) {
-      return wait;
-    }
-    if (spread.samples() != taken || spread.firstSample() != first) {
-      spread = Spread.of(first, taken, withoutSlowest((int) (taken - first)));
-    }
-    return Math.max(wait, spread.worstMillisFor((double) backlog));
+  /** True if so many entries keep the state machine busy for that long, and fill its next batches. */
+  public boolean lastsFor(long backlog, long millis) {
+    return waitBehind(backlog) > Math.max(millis, BATCHES_AHEAD * millisPerCall);
   }
 
   /** Called once a turn, with the committed entries that wait: how long they will take. */

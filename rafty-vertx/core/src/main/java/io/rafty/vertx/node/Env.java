@@ -61,6 +61,11 @@ public interface Env {
     execute(task);
   }
 
+  /** Runs a task after the node's thread has read from the network. An event loop may run other tasks for a second. */
+  default void afterNetwork(Runnable task) {
+    execute(task);
+  }
+
   /** The state machine has held the node's thread for so many milliseconds, during which passed tasks have waited. */
   default void held(long millis) {
   }

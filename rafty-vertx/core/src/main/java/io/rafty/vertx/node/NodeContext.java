@@ -155,6 +155,12 @@ public final class NodeContext {
     env.execute(() -> run(own, task));
   }
 
+  /** The same, and not before the thread has read from the network. */
+  public void afterNetwork(Runnable task) {
+    int own = life;
+    env.afterNetwork(() -> run(own, task));
+  }
+
   /** Runs a task after a delay. */
   public Env.Timer after(long delayMillis, Runnable task) {
     int own = life;

@@ -2,6 +2,7 @@ package io.rafty.vertx.node;
 
 import io.rafty.vertx.Printable;
 import io.rafty.vertx.options.HeapShare;
+import io.rafty.vertx.round.BulkWork;
 import io.rafty.vertx.round.EventLoopRound;
 import io.vertx.core.Closeable;
 import io.vertx.core.Context;
@@ -88,6 +89,11 @@ final class VertxEnv implements Env {
   @Override
   public void pass(Runnable task) {
     EventLoopRound.pass(context, task);
+  }
+
+  @Override
+  public void afterNetwork(Runnable task) {
+    BulkWork.afterNetwork(context, task);
   }
 
   @Override

@@ -3,6 +3,7 @@ package io.rafty.vertx.service;
 import io.rafty.vertx.CommandFailedException;
 import io.rafty.vertx.NumberedChange;
 import io.rafty.vertx.ReplicatedMachine;
+import io.rafty.vertx.guard.EarlyRejection;
 import io.rafty.vertx.guard.Guard;
 import io.rafty.vertx.http.Bodies;
 import io.rafty.vertx.http.IdempotencyKey;
@@ -19,6 +20,7 @@ import io.vertx.core.streams.ReadStream;
 import io.vertx.ext.web.RoutingContext;
 import io.vertx.ext.web.handler.HttpException;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -76,10 +78,16 @@ public final class ServiceNode<E> {
   }
 
   private <R> Future<R> send(Command<R> command, Function<Buffer, Future<Buffer>> way) {
-    Future<Buffer> result = way.apply(service.commands().encode(command));
+    Future<Buffer> result = encodeAndSend(command, way);
     return (!service.isTransactional() ? result
       : result.recover(failure -> Future.failedFuture(RejectedCommand.mark(failure, command))))
       .map(service.resultOf(command)::decode);
+  }
+
+  private Future<Buffer> encodeAndSend(Command<?> command, Function<Buffer, Future<Buffer>> way) {
+    Optional<Future<Buffer>> rejected =
+      machine instanceof EarlyRejection node ? node.rejectIfFull() : Optional.empty();
+    return rejected.isPresent() ? rejected.get() : way.apply(service.commands().encode(command));
   }
 
   private <A> Future<A> ask(Query<A> query, Function<Buffer, Future<Buffer>> way) {
@@ -98,7 +106,7 @@ public final class ServiceNode<E> {
    */
   public void serve(RoutingContext context, Command<?> command) {
     respond(context, service.outputOf(command),
-      () -> IdempotencyKey.request(context, machine, service.commands().encode(command)));
+      () -> encodeAndSend(command, bytes -> IdempotencyKey.request(context, machine, bytes)));
   }
 
   /** The same for the answer to a query, as {@link #read} gives it. */

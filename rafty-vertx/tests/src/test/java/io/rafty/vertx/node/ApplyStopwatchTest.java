@@ -1,6 +1,8 @@
 package io.rafty.vertx.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.Simulated;
@@ -58,6 +60,13 @@ class ApplyStopwatchTest {
   }
 
   @Test
+  void theBacklogLetsSlowBatchesGrow() {
+    apply(10, 2, 200, true);
+    assertFalse(stopwatch.lastsFor(8, 50));
+    assertTrue(stopwatch.lastsFor(9, 50));
+  }
+
+  @Test
   void fullBatchesDo() {
     apply(10, 1024, 100, true);
     assertEquals(5000, stopwatch.millisFor(50 * 1024));
@@ -66,7 +75,7 @@ class ApplyStopwatchTest {
   @Test
   void commandsHoldTheThreadForHalfAHeartbeat() {
     apply(1, 1, 300, false);
-    assertEquals(Long.MAX_VALUE, stopwatch.slice(), "the process may have been paused");
+    assertEquals(64, stopwatch.slice(), "as at the start, since the process may have been paused");
     apply(1, 100, 200, false);
     assertEquals(25, stopwatch.slice());
   }

@@ -34,6 +34,12 @@ public class OverloadTest extends Story {
 
   /** Sends 200 commands a second. Each rejection must come at once. */
   private static List<Future<Buffer>> load(SimCluster cluster, String id, int seconds, IntFunction<String> commands) {
+    return load(cluster, id, seconds, commands, 0);
+  }
+
+  /** The same, but that share of the commands may first wait for their turn, as those of a burst do. */
+  private static List<Future<Buffer>> load(SimCluster cluster, String id, int seconds, IntFunction<String> commands,
+                                           double lateShare) {
     List<Future<Buffer>> sent = new ArrayList<>();
     List<Boolean> atOnce = new ArrayList<>();
     for (int i = 0; i < 200 * seconds; i++) {
@@ -42,7 +48,8 @@ public class OverloadTest extends Story {
         || cluster.world().millis() - began < 20)));
       cluster.run(5);
     }
-    assertTrue(atOnce.stream().allMatch(quick -> quick), "rejections come at once");
+    long late = atOnce.stream().filter(quick -> !quick).count();
+    assertTrue(late <= lateShare * sent.size(), late + " rejections have not come at once");
     return sent;
   }
 
@@ -91,7 +98,7 @@ public class OverloadTest extends Story {
       SimCluster cluster = measured();
       List<String> costs = new SplittableRandom(seed).ints(5000, 0, 20).mapToObj(dice -> dice == 0 ? "200" : "1")
         .toList();
-      List<Future<Buffer>> sent = load(cluster, leader(cluster).id(), 25, costs::get);
+      List<Future<Buffer>> sent = load(cluster, leader(cluster).id(), 25, costs::get, 0.05);
       cluster.run(5000);
 
       long worked = IntStream.range(0, sent.size()).filter(i -> sent.get(i).succeeded())
@@ -111,6 +118,26 @@ public class OverloadTest extends Story {
     List<Future<Buffer>> sent = burst(cluster, 440, "10");
     cluster.run(5000);
     assertEquals(440, answered(sent));
+  }
+
+  /** As in a JVM that has just started: at the measured speed, the burst would take 50 s. */
+  @Test
+  public void aBurstSucceedsThatIsMuchFasterThanTheCommandsBeforeIt() {
+    SimCluster cluster = measured();
+    List<Future<Buffer>> sent = burst(cluster, 20, "10");
+    sent.addAll(burst(cluster, 3000, "1"));
+    cluster.run(5000);
+    assertEquals(sent.size(), answered(sent));
+  }
+
+  @Test
+  public void aFewCallersAreNotRejectedAfterAPauseOfTheStateMachine() {
+    SimCluster cluster = measured();
+    List<Future<Buffer>> sent = burst(cluster, 3, "1200");
+    cluster.run(2000);
+    sent.addAll(burst(cluster, 20, "1"));
+    cluster.run(3000);
+    assertEquals(sent.size(), answered(sent));
   }
 
   @Test

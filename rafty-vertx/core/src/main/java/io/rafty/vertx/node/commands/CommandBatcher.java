@@ -13,7 +13,8 @@ import java.util.concurrent.atomic.AtomicInteger;
  * follower. They wait for the next turn, and briefly for the end of a write in progress, for which their answers
  * would have to wait anyway. If many groups of the server are busy, they even wait until the earlier entries are
  * committed: load that is spread over many groups otherwise gives each command its own messages and turns, which cost
- * several times as much as the command. To the protocol, a held command is one that arrives later.
+ * several times as much as the command. They also wait for {@link ReturningCallers}. To the protocol, a held command is
+ * a command that arrives later.
  */
 final class CommandBatcher {
 
@@ -33,23 +34,26 @@ final class CommandBatcher {
 
   private final AtomicInteger busyLeaders;
   private final RaftOptions options;
+  private final ReturningCallers callers;
   private List<Command> held = new ArrayList<>();
   private long bytes;
   private long since;
   private boolean busy;
 
   /** {@code busyLeaders} counts the nodes of the server that wait for a commit. */
-  CommandBatcher(AtomicInteger busyLeaders, RaftOptions options) {
+  CommandBatcher(AtomicInteger busyLeaders, RaftOptions options, ReturningCallers callers) {
     this.busyLeaders = busyLeaders;
     this.options = options;
+    this.callers = callers;
   }
 
   int size() {
     return held.size();
   }
 
-  /** Adds a command. It never overtakes another one. */
-  void hold(long now, Command command) {
+  /** Adds a command. It never overtakes another command. {@code open} counts all that await a response. */
+  void hold(long now, Command command, int open) {
+    callers.arrived(open, held.size() + 1);
     since = held.isEmpty() ? now : since;
     held.add(command);
     bytes += command.envelope.length();
@@ -63,18 +67,26 @@ final class CommandBatcher {
     if (isCrowded()) {
       return held.size() >= FULL_BATCH_COMMANDS || bytes >= FULL_BATCH_BYTES;
     }
+    if (bytes < FULL_BATCH_BYTES && callers.areExpected(held.size())) {
+      return false;
+    }
     return !writing || now - since >= WRITE_MILLIS || held.size() >= options.getMaxEntriesPerAppend()
       || bytes >= options.getMaxBytesPerAppend();
   }
 
-  /** For how many more milliseconds the commands wait for a write. */
+  /** For how many more milliseconds the commands wait for a write, or until the callers are checked again. */
   long untilOverdue(long now) {
-    return since + WRITE_MILLIS - now;
+    return Math.max(1, since + WRITE_MILLIS - now);
   }
 
   /** True if commands wait for the commit. That causes a turn, and so does the next heartbeat, which ends the wait. */
   boolean isCrowded() {
     return busy && busyLeaders.get() >= MIN_BUSY_LEADERS;
+  }
+
+  /** Called at the end of each turn, with the number of released commands that have no response yet. */
+  void observe(boolean writing, int released) {
+    callers.observe(writing, released);
   }
 
   /** Sets whether this leader waits for a commit. */
@@ -86,7 +98,10 @@ final class CommandBatcher {
   }
 
   /** Returns all commands. One that a caller makes again meanwhile is held for a later turn. */
-  List<Command> release() {
+  List<Command> release(int open) {
+    if (!held.isEmpty()) {
+      callers.released(open);
+    }
     List<Command> all = held;
     held = new ArrayList<>();
     bytes = 0;

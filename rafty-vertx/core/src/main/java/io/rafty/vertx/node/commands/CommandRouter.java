@@ -52,7 +52,7 @@ public final class CommandRouter implements Feature, RequestTable.Performer {
   private final CommandBatcher batcher;
   private final Proposals proposals;
   private final EntryBatch batch;
-  private final TransactionQueue transactions;
+  private final AdmissionQueue queue;
   private final ClusterTime clusterTime = new ClusterTime();
   private final Map<String, RequestTable> tables = new HashMap<>();
   /** Requests of operators. They can take long, and a session remembers all commands after its oldest open request. */
@@ -76,9 +76,9 @@ public final class CommandRouter implements Feature, RequestTable.Performer {
     this.proposals =
       new Proposals(Math.max(options.getMaxCommandBytes(), HeapShare.largestMessage(context.env().heap())));
     this.overloadGuard = new OverloadGuard(options, stopwatch, machine::isUrgent);
-    this.batcher = new CommandBatcher(busyLeaders, options);
+    this.batcher = new CommandBatcher(busyLeaders, options, new ReturningCallers(context.env()));
     this.batch = new EntryBatch(context, core, limits, overloadGuard, proposals);
-    this.transactions = new TransactionQueue(context, core, failures);
+    this.queue = new AdmissionQueue(context, core, failures, batch, overloadGuard);
     this.operations = new RequestTable(StateMachines.UNNAMED, context, limits, this);
     this.readIndexes = new RequestTable(StateMachines.UNNAMED, context, limits, this);
   }
@@ -166,11 +166,11 @@ public final class CommandRouter implements Feature, RequestTable.Performer {
    * once, on the node's thread. To return a Future instead would cost several objects for each command.
    */
   private void gather(long now, Envelope command, int hops, Completable<Answer> handler) {
-    if (!core.isLeader() && batcher.size() == 0 && transactions.size() == 0) {
+    if (!core.isLeader() && batcher.size() == 0 && queue.size() == 0) {
       forward(command, hops, handler);
       return;
     }
-    batcher.hold(now, new CommandBatcher.Command(command, hops, handler));
+    batcher.hold(now, new CommandBatcher.Command(command, hops, handler), open() + 1);
     wakeWhenDue(now);
   }
 
@@ -199,22 +199,14 @@ public final class CommandRouter implements Feature, RequestTable.Performer {
 
   /** Puts the gathered commands into the log, unless they are rejected or this server leads no more. */
   private void release(long now) {
-    List<CommandBatcher.Command> commands = batcher.release();
-    if (transactions.isUsed()) {
-      transactions.hold(now, commands);
-      commands = core.isLeader() ? List.of() : transactions.removeAll();
-    }
+    List<CommandBatcher.Command> commands = batcher.release(open());
     if (!core.isLeader()) {
-      commands.forEach(command -> forward(command.envelope(), command.hops(), command.handler()));
+      Stream.concat(queue.removeAll().stream(), commands.stream())
+        .forEach(command -> forward(command.envelope(), command.hops(), command.handler()));
       return;
     }
     batch.begin(now, timeForEntries(now), commands.size());
-    for (CommandBatcher.Command command : commands) {
-      if (batch.admits(command)) {
-        batch.add(command.envelope(), command.handler());
-      }
-    }
-    transactions.release(now, batch);
+    queue.submit(now, commands);
     batch.propose();
   }
 
@@ -291,7 +283,7 @@ public final class CommandRouter implements Feature, RequestTable.Performer {
 
   /** The commands that are gathered, or wait in the log. */
   public int open() {
-    return batcher.size() + transactions.size() + proposals.size();
+    return batcher.size() + queue.size() + proposals.size();
   }
 
   /** The commands that wait for their entries to be applied. */
@@ -299,13 +291,20 @@ public final class CommandRouter implements Feature, RequestTable.Performer {
     return proposals;
   }
 
+  /** Schedules a turn if commands that wait before the log can go on, for example because entries were applied. */
+  public void wakeIfQueueIsDue() {
+    if (queue.size() > 0 && queue.isDue(context.now())) {
+      context.wakeForEntries();
+    }
+  }
+
   @Override
   public void beforeTurn() {
     overloadGuard.committed(context.env(), core.appliedState().commitIndex());
     batcher.busy(core.uncommittedBytes() > 0);
-    if (batcher.size() > 0 || transactions.size() > 0) {
+    if (batcher.size() > 0 || queue.size() > 0) {
       long now = context.now();
-      if (!core.isLeader() || batcher.isDue(now, core.isWriting()) || transactions.isDue(now)) {
+      if (!core.isLeader() || batcher.isDue(now, core.isWriting()) || queue.isDue(now)) {
         release(now);
         batcher.busy(core.uncommittedBytes() > 0);
       }
@@ -314,6 +313,7 @@ public final class CommandRouter implements Feature, RequestTable.Performer {
 
   @Override
   public void turn(Ready ready) {
+    batcher.observe(core.isWriting(), queue.size() + proposals.size());
     if (limits.areEntriesTight()) {
       core.releaseEntries();
     }
@@ -322,9 +322,7 @@ public final class CommandRouter implements Feature, RequestTable.Performer {
       // they may have come while this turn began, or its end may have changed the role
       wakeWhenDue(context.now());
     }
-    if (transactions.size() > 0 && transactions.isDue(context.now())) {
-      context.wakeForEntries();
-    }
+    wakeIfQueueIsDue();
     boolean hasLeader = !core.leaderId().isEmpty();
     if (clusterTime.isBehind(hasLeader, machine.commands())) {
       clusterTime.follow(context.now() + context.env().skipped(), hasLeader, machine.commands(), machine.time());
@@ -337,20 +335,20 @@ public final class CommandRouter implements Feature, RequestTable.Performer {
 
   @Override
   public long deadline() {
-    return Math.min(proposals.deadline(), transactions.deadline());
+    return Math.min(proposals.deadline(), queue.deadline());
   }
 
   @Override
   public void tick(long now) {
     proposals.expire(now);
-    transactions.tick(now);
+    queue.tick(now);
   }
 
   @Override
   public void abandon(String why) {
     allTables().forEach(table -> table.abandon(why));
     batcher.busy(false);
-    Stream.concat(transactions.removeAll().stream(), batcher.release().stream())
+    Stream.concat(queue.removeAll().stream(), batcher.release(0).stream())
       .forEach(held -> held.handler().fail(new RejectedException(Reason.STOPPED, why)));
     proposals.abandon(why);
     limits.countEntries(0);

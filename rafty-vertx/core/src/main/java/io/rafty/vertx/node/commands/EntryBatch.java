@@ -6,6 +6,7 @@ import io.rafty.vertx.node.NodeContext;
 import io.rafty.vertx.node.RequestLimits;
 import io.rafty.vertx.protocol.RaftCore;
 import io.rafty.vertx.protocol.raft.Invariant;
+import io.rafty.vertx.round.BulkWork;
 import io.rafty.vertx.session.Answer;
 import io.rafty.vertx.session.Envelope;
 import io.rafty.vertx.session.SessionMachine;
@@ -33,6 +34,8 @@ final class EntryBatch {
   private long time;
   private long index;
   private long waiting;
+  /** The bytes of the commands that this batch has checked. Once at the limit, they count until the next pass. */
+  private long bytesInPass;
 
   EntryBatch(NodeContext context, RaftCore core, RequestLimits limits, OverloadGuard overloadGuard,
              Proposals proposals) {
@@ -52,6 +55,7 @@ final class EntryBatch {
   void begin(long beganAt, long clusterTime, int expectedSize) {
     now = beganAt;
     time = clusterTime;
+    bytesInPass = bytesInPass < BulkWork.BYTES_PER_PASS ? 0 : bytesInPass;
     index = core.lastIndex();
     waiting = core.uncommittedBytes();
     admitted = new ArrayList<>(expectedSize);
@@ -66,20 +70,41 @@ final class EntryBatch {
     return index + 1;
   }
 
+  /** True if the log takes another command now. Otherwise a later turn follows when it does. */
+  boolean hasRoom() {
+    return bytesInPass < BulkWork.BYTES_PER_PASS
+      && (core.appliedState().failedAt() > 0 || overloadGuard.hasRoomBehind(backlog()));
+  }
+
+  /** The entries that are not applied yet, with those of this batch. */
+  long backlog() {
+    return core.appliedState().backlog() + admitted.size();
+  }
+
+  private void countBytes(int length) {
+    if (bytesInPass < BulkWork.BYTES_PER_PASS && bytesInPass + length >= BulkWork.BYTES_PER_PASS) {
+      context.afterNetwork(() -> {
+        bytesInPass = 0;
+        context.wakeForEntries();
+      });
+    }
+    bytesInPass += length;
+  }
+
   /** Returns true if the command may enter the log now, and otherwise rejects it. */
   boolean admits(CommandBatcher.Command command) {
     Envelope envelope = command.envelope();
     try {
+      // the limits first, so that a command is not decoded only to be rejected
+      core.admit();
+      overloadGuard.admitToCommit(now, core.term(), waiting, envelope);
+      limits.admitEntry(envelope, waiting);
+      countBytes(envelope.length());
       Optional<Answer> refusal = refusal(envelope);
       if (refusal.isPresent()) {
         rejections.add(() -> command.handler().succeed(refusal.get()));
         return false;
       }
-      core.admit();
-      overloadGuard.admitToMachine(now, core.appliedState().backlog() + admitted.size(), proposals.deadline(),
-        envelope);
-      overloadGuard.admitToCommit(now, core.term(), waiting, envelope);
-      limits.admitEntry(envelope, waiting);
       return true;
     } catch (RejectedException e) {
       reject(command, e);

@@ -5,20 +5,26 @@ import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.node.ApplyStopwatch;
 import io.rafty.vertx.node.Env;
 import io.rafty.vertx.session.Envelope;
+import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * Keeps commands out of a leader's log that would be answered too late: they would cost their time, and answer nobody.
- * A command waits in two queues: to be committed, and to be applied. A burst may use nearly the whole timeout in
- * either. Once that is not enough, the load is no burst, and a long queue would only add delay. So that queue is kept
- * short for as long as commands have to be rejected.
+ * Keeps commands out of a leader's log that would get their response too late. A command waits in two queues: to be
+ * committed, and to be applied. A burst may use nearly the whole timeout in either queue. If that is not enough, the
+ * load is a lasting overload, and a long queue would only add delay. So the queue is kept short for as long as commands
+ * have to be rejected.
+ *
+ * <p>The log gets only enough commands to keep the state machine busy. The others wait in the {@link AdmissionQueue},
+ * where they can still be rejected. So a wrong estimate of the speed neither fails a burst nor leaves outcomes unknown.
  */
 final class OverloadGuard {
 
-  /** This part of the timeout is left for the other queue, and for errors of the estimate. */
+  /** This part of the timeout is left for the other queue. */
   private static final int TIMEOUT_MARGIN_DIVISOR = 10;
   /** The state machine must not run dry, however slow it is. */
   private static final int MIN_BACKLOG_ENTRIES = 2;
+  /** The work that the log should have for the state machine, besides the work that lasts for two commits. */
+  private static final long MIN_BACKLOG_MILLIS = 50;
   private static final long SHORT_QUEUE_MILLIS = 500;
   /** An overload is over when nothing was rejected for so long. */
   private static final long CALM_MILLIS = 1000;
@@ -44,6 +50,7 @@ final class OverloadGuard {
   private boolean moved;
   private long movedAt;
   private long commitsFullAt = Long.MIN_VALUE / 2;
+  private long lastQueuedAt;
   private long machineFullAt = Long.MIN_VALUE / 2;
 
   OverloadGuard(RaftOptions options, ApplyStopwatch stopwatch, Predicate<Envelope> urgent) {
@@ -54,27 +61,44 @@ final class OverloadGuard {
     this.shortQueue = Math.min(SHORT_QUEUE_MILLIS, timeout / TIMEOUT_MARGIN_DIVISOR);
   }
 
+  /** True if the state machine needs more commands than the entries that are not applied yet. */
+  boolean hasRoomBehind(long backlog) {
+    return backlog < MIN_BACKLOG_ENTRIES || !stopwatch.lastsFor(backlog, MIN_BACKLOG_MILLIS + 2 * unqueued);
+  }
+
+  /** The milliseconds for which a command may wait before the log. */
+  long maxQueueMillis() {
+    return timeout - timeout / TIMEOUT_MARGIN_DIVISOR;
+  }
+
   /**
-   * Rejects a command that would wait too long behind so many entries that are not applied yet, unless it is urgent.
+   * Rejects a new command that would wait too long, unless it is urgent.
    *
-   * @param oldestDeadline when the oldest command in the log times out
+   * @param ahead        the commands that are applied before it
+   * @param oldestWaited the milliseconds for which the oldest command has waited before the log
    */
-  void admitToMachine(long now, long backlog, long oldestDeadline, Envelope command) {
-    long wait = stopwatch.waitBehind(backlog);
-    if (backlog < MIN_BACKLOG_ENTRIES || wait <= shortQueue) {
-      return;
-    }
-    long spare = timeout / TIMEOUT_MARGIN_DIVISOR;
-    long worst = stopwatch.worstWaitBehind(backlog);
-    // if even the worst estimate was too low, the oldest command is about to time out
-    boolean full = worst > timeout - spare || oldestDeadline - now < spare / 2;
-    if ((full || now - machineFullAt < CALM_MILLIS) && !urgent.test(command)) {
+  void admitToQueue(long now, long ahead, long oldestWaited, Envelope command) {
+    lastQueuedAt = now;
+    long wait = stopwatch.waitBehind(ahead);
+    boolean tooLong = now - machineFullAt < CALM_MILLIS ? Math.max(wait, oldestWaited) > shortQueue
+      : oldestWaited > shortQueue && wait > maxQueueMillis();
+    if (tooLong && !urgent.test(command)) {
       machineFullAt = now;
-      throw new RejectedException(RejectedException.Reason.OVERLOADED, "the state machine is overloaded: " + backlog
-        + " entries wait to be applied, which takes about " + wait + " ms"
-        + (worst > 2 * wait ? ", or " + worst + " ms if costly ones are among them" : "") + ". Retry a little later",
-        nodeId);
+      throw new RejectedException(RejectedException.Reason.OVERLOADED, "the state machine is overloaded: " + ahead
+        + " commands wait to be applied, which takes about " + Math.max(wait, oldestWaited) + " ms. Retry a little"
+        + " later", nodeId);
     }
+  }
+
+  /** Returns the rejection of a command that has waited too long before the log, unless it is urgent. */
+  Optional<RejectedException> expired(long waited, Envelope command) {
+    if (urgent.test(command)) {
+      return Optional.empty();
+    }
+    // the end of a single burst is no lasting overload
+    machineFullAt = Math.max(machineFullAt, lastQueuedAt);
+    return Optional.of(new RejectedException(RejectedException.Reason.OVERLOADED, "the state machine is overloaded: the"
+      + " command has waited " + waited + " ms for earlier commands. Retry a little later", nodeId));
   }
 
   /**

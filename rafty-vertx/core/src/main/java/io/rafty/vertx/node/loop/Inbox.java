@@ -109,6 +109,12 @@ final class Inbox {
         .onComplete(end -> reserved.get().run());
   }
 
+  /** Rejects a command that is not encoded yet, if the node is full and the state machine has no urgent commands. */
+  Optional<Future<Buffer>> rejectIfFull(String machine) {
+    return limits.refusalAtInbox(0).filter(full -> !reserve.mayBeUsedBy(machine))
+      .map(full -> reject(RequestKind.COMMAND, full));
+  }
+
   private Future<Buffer> reject(RequestKind kind, RejectedException refusal) {
     if (env.callsAtOnce()) {
       return request(kind, 0, (node, now, caller) -> caller.fail(refusal));

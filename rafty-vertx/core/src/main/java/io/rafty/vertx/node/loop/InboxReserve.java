@@ -1,9 +1,12 @@
 package io.rafty.vertx.node.loop;
 
+import io.rafty.vertx.StateMachine;
 import io.rafty.vertx.guard.ThreadSafeUrgencyCheck;
 import io.rafty.vertx.node.RequestLimits;
 import io.rafty.vertx.options.FixedLimits;
 import io.rafty.vertx.session.Machines;
+import io.rafty.vertx.transaction.ReplayingService;
+import io.rafty.vertx.transaction.TransactionalMachine;
 import io.vertx.core.buffer.Buffer;
 import java.util.HashMap;
 import java.util.Map;
@@ -28,7 +31,17 @@ final class InboxReserve {
 
   InboxReserve(Machines machines) {
     this.machines = machines;
-    machines.names().forEach(name -> taken.put(name, new AtomicReference<>(Map.of())));
+    machines.names().stream().filter(name -> !isService(machines.named(name)))
+      .forEach(name -> taken.put(name, new AtomicReference<>(Map.of())));
+  }
+
+  private static boolean isService(StateMachine machine) {
+    return machine instanceof ReplayingService || machine instanceof TransactionalMachine;
+  }
+
+  /** False for a service, which has no urgent commands. */
+  boolean mayBeUsedBy(String machine) {
+    return taken.containsKey(machine);
   }
 
   /** Takes room for a command of the current thread, and returns the task that frees it; empty if there is none. */

@@ -3,6 +3,7 @@ package io.rafty.vertx.node.loop;
 import io.rafty.vertx.Codec;
 import io.rafty.vertx.NumberedChange;
 import io.rafty.vertx.ReplicatedMachine;
+import io.rafty.vertx.guard.EarlyRejection;
 import io.rafty.vertx.node.Env;
 import io.rafty.vertx.node.changes.ChangeStream;
 import io.rafty.vertx.session.Envelope;
@@ -12,10 +13,17 @@ import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.streams.ReadStream;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Function;
 
 /** The application's requests to one of the node's state machines. */
-record MachineRequests(String name, LocalNode node, Inbox inbox, Env env) implements ReplicatedMachine {
+record MachineRequests(String name, LocalNode node, Inbox inbox, Env env)
+  implements ReplicatedMachine, EarlyRejection {
+  @Override
+  public Optional<Future<Buffer>> rejectIfFull() {
+    return inbox.rejectIfFull(name);
+  }
+
 
   @Override
   public Future<Buffer> request(Buffer command) {

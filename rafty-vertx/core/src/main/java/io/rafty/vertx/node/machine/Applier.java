@@ -17,6 +17,7 @@ import io.rafty.vertx.node.snapshots.Snapshots;
 import io.rafty.vertx.protocol.RaftCore;
 import io.rafty.vertx.protocol.raft.Invariant;
 import io.rafty.vertx.protocol.raft.Ready;
+import io.rafty.vertx.round.BulkWork;
 import io.rafty.vertx.session.Answer;
 import io.rafty.vertx.session.MachineBatch;
 import io.rafty.vertx.session.SessionMachine;
@@ -44,14 +45,12 @@ public final class Applier implements Feature {
   private static final int AT_ONCE = 256;
   private static final int QUICK_WRITE_MILLIS = 2;
 
-  /** After so many bytes of results, the event loop gets a turn to send them: until then they are in memory. */
-  private static final int RESULT_BYTES = 1 << 20;
-
   private static final String APPLY = "apply() of the state machine";
 
   private final NodeContext context;
   private final RaftCore core;
   private final LocalResults localResults;
+  private final CommandRouter commands;
   private final Proposals proposals;
   private final Reads reads;
   private final Snapshots snapshots;
@@ -74,7 +73,8 @@ public final class Applier implements Feature {
   private long appliedBytes;
   private long appliedEntries;
   private long appliedCommands;
-  private int resultBytes;
+  /** The bytes of commands and results since the event loop could last send results and read heartbeats. */
+  private long bytesInPass;
   /** The commands that have completed at once since the thread was last free. */
   private long inARow;
   /** The last entry in the restored state, if the log does not reach that far yet; otherwise 0. */
@@ -88,6 +88,7 @@ public final class Applier implements Feature {
     this.context = context;
     this.core = core;
     this.localResults = new LocalResults(context, core, commands, inspection);
+    this.commands = commands;
     this.proposals = commands.proposals();
     this.reads = reads;
     this.snapshots = snapshots;
@@ -311,6 +312,7 @@ public final class Applier implements Feature {
     // An operator may decide to skip an entry meanwhile: the protocol must know which ones are applied already.
     tellApplied();
     rest.run();
+    commands.wakeIfQueueIsDue();
   }
 
   /**
@@ -367,10 +369,10 @@ public final class Applier implements Feature {
     context.machine().settle();
     reached(run, index);
     answer(run, index, result.result());
-    resultBytes += result.result().length();
-    if (resultBytes > RESULT_BYTES) {
-      resultBytes = 0;
-      return Optional.of(this::yieldTurn);
+    bytesInPass += run.length(index) + result.result().length();
+    if (bytesInPass > BulkWork.BYTES_PER_PASS) {
+      bytesInPass = 0;
+      return Optional.of(() -> context.afterNetwork(this::continueBatch));
     }
     return ++inARow >= stopwatch.slice() ? Optional.of(this::rest) : Optional.empty();
   }
@@ -427,6 +429,7 @@ public final class Applier implements Feature {
       context.wakeForEntries();
     } else {
       inARow = 0;
+      bytesInPass = 0;
     }
   }
 

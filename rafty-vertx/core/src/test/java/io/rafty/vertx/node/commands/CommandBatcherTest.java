@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.RaftOptions;
+import io.rafty.vertx.node.PassingTime;
 import io.rafty.vertx.session.Envelope;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
@@ -19,11 +20,13 @@ class CommandBatcherTest {
 
   private final RaftOptions options = new RaftOptions().setMaxEntriesPerAppend(100);
   private final AtomicInteger busyLeaders = new AtomicInteger();
-  private final CommandBatcher batcher = new CommandBatcher(busyLeaders, options);
+  private final CommandBatcher batcher = new CommandBatcher(busyLeaders, options,
+    new ReturningCallers(new PassingTime()));
 
   private void hold(String command) {
     batcher.hold(0,
-      new CommandBatcher.Command(new Envelope.Writer().plain(Buffer.buffer(command)), 0, Promise.promise()));
+      new CommandBatcher.Command(new Envelope.Writer().plain(Buffer.buffer(command)), 0, Promise.promise()),
+      batcher.size() + 1);
   }
 
   @Test
@@ -35,7 +38,7 @@ class CommandBatcherTest {
     assertFalse(batcher.isDue(0, WRITING));
     assertTrue(batcher.isDue(0, !WRITING), "the commit of earlier entries may take a round trip");
     assertEquals(List.of("a", "b"),
-      batcher.release().stream().map(held -> held.envelope().command().toString()).toList());
+      batcher.release(0).stream().map(held -> held.envelope().command().toString()).toList());
     assertEquals(0, batcher.size());
   }
 
@@ -53,7 +56,7 @@ class CommandBatcherTest {
       hold("small");
     }
     assertTrue(batcher.isDue(0, WRITING));
-    batcher.release();
+    batcher.release(0);
     hold("x".repeat(options.getMaxBytesPerAppend()));
     assertTrue(batcher.isDue(0, WRITING));
   }

@@ -7,6 +7,7 @@ import io.rafty.vertx.scenario.LostReadIndexTest;
 import io.rafty.vertx.scenario.OldDiskTest;
 import io.rafty.vertx.scenario.OverloadTest;
 import io.rafty.vertx.scenario.ReplayTest;
+import io.rafty.vertx.scenario.SharedSyncTest;
 import io.rafty.vertx.scenario.StalledVoterTest;
 import io.rafty.vertx.scenario.Story;
 import java.util.List;
@@ -63,9 +64,13 @@ final class FieldMutations {
       bug("The queue stays as long as the timeout during an overload", "node/commands/OverloadGuard",
         "now - machineFullAt < CALM_MILLIS", "false", OverloadTest::new,
         OverloadTest::atTwiceItsCapacityItAnswersWhatItCanAndRejectsTheRest),
-      bug("All commands are taken to cost the same", "node/commands/OverloadGuard",
-        "stopwatch.worstWaitBehind(backlog)",
-        "wait", OverloadTest::new, OverloadTest::commandsOfVeryDifferentCostAreAnsweredToo),
+      bug("A wrong estimate of the speed rejects a burst", "node/commands/OverloadGuard",
+        "oldestWaited > shortQueue && ", "", OverloadTest::new,
+        OverloadTest::aBurstSucceedsThatIsMuchFasterThanTheCommandsBeforeIt),
+      bug("Callers that wait for their responses need two syncs", "node/commands/ReturningCallers", "expected <= 1",
+        "expected >= 0", SharedSyncTest::new, SharedSyncTest::callersThatWaitForTheirResponsesNeedOneSync),
+      bug("Commands always wait for the callers before them", "node/commands/ReturningCallers",
+        "penalty > TOLERATED_PENALTY", "false", SharedSyncTest::new, SharedSyncTest::independentCallersWaitForNobody),
       bug("A burst is taken for an overload", "node/commands/OverloadGuard", "now - machineFullAt < CALM_MILLIS",
         "true", OverloadTest::new, OverloadTest::aBurstThatFitsIntoTheTimeoutIsAnsweredEvenAfterAnOverload),
       bug("A preferred server leads while it replays its log", "protocol/raft/LeaderPreference",

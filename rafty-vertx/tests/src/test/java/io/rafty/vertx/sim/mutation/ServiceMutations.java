@@ -28,7 +28,7 @@ final class ServiceMutations {
         List.of(new MutatedSources.Edit("session/MachineSlot", "lastTransaction = index;", "lastTransaction++;"),
           new MutatedSources.Edit("session/EvaluationBatch", "predecessors.put(slot, index);",
             "predecessors.put(slot, predecessors.getOrDefault(slot, slot.lastTransaction()) + 1);"),
-          new MutatedSources.Edit("node/commands/TransactionQueue", "boolean current = isStateCurrent();",
+          new MutatedSources.Edit("node/commands/AdmissionQueue", "boolean current = isStateCurrent();",
             "boolean current = true;")), TransactionRun.OUTCOMES).by(TransactionRun::run),
       edit("A transaction takes effect although the sessions have dropped its predecessor", "Transactions",
         "session/SessionMachine", "entry.predecessor() != slot.lastTransaction()", "false", TransactionRun.OUTCOMES)

@@ -15,11 +15,11 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The queue of a leader whose handlers run before the log. A batch is evaluated only on a state that has all earlier
- * entries, so commands wait here while the previous batch is committed. Commands for other state machines wait behind
- * them, because all commands of a caller keep their order.
+ * The commands of a leader that cannot enter its log yet, in their order. They wait while the log has enough work for
+ * the state machine, and between the passes of the event loop if they are large. Transactions also wait until the
+ * previous batch is applied, because their handlers run before the log, on a state that has all earlier entries.
  */
-final class TransactionQueue {
+final class AdmissionQueue {
 
   private static final int MAX_ENTRIES = 4096;
   private static final int MAX_BYTES = 2 << 20;
@@ -29,6 +29,8 @@ final class TransactionQueue {
   private final NodeContext context;
   private final RaftCore core;
   private final HandlerFailureReporter failures;
+  private final EntryBatch batch;
+  private final OverloadGuard overloadGuard;
   private final Deque<Waiting> queue = new ArrayDeque<>();
   /** Commands whose entries were void, in their order. They come before the queue. */
   private final Deque<Waiting> voided = new ArrayDeque<>();
@@ -36,24 +38,52 @@ final class TransactionQueue {
   private long lastTerm;
   private long lastIndex;
 
-  TransactionQueue(NodeContext context, RaftCore core, HandlerFailureReporter failures) {
+  AdmissionQueue(NodeContext context, RaftCore core, HandlerFailureReporter failures, EntryBatch batch,
+                 OverloadGuard overloadGuard) {
     this.context = context;
     this.core = core;
     this.failures = failures;
-  }
-
-  boolean isUsed() {
-    return !context.machines().transactional().isEmpty();
+    this.batch = batch;
+    this.overloadGuard = overloadGuard;
   }
 
   int size() {
     return queue.size() + voided.size();
   }
 
-  void hold(long now, List<CommandBatcher.Command> commands) {
-    // the other half of the timeout is for the commit
-    long deadline = now + context.options().getRequestTimeout() / 2;
-    commands.forEach(command -> queue.add(new Waiting(command, deadline)));
+  /** Adds commands to the batch or, if they must wait, to the queue. Rejects those that would wait too long. */
+  void submit(long now, List<CommandBatcher.Command> commands) {
+    for (CommandBatcher.Command command : commands) {
+      if (size() > 0 || hasTransactions() || !batch.hasRoom()) {
+        enqueue(now, command);
+      } else if (batch.admits(command)) {
+        batch.add(command.envelope(), command.handler());
+      }
+    }
+    release(now);
+  }
+
+  private void enqueue(long now, CommandBatcher.Command command) {
+    try {
+      overloadGuard.admitToQueue(now, batch.backlog() + size(), size() == 0 ? 0 : now - oldest().since,
+        command.envelope());
+      queue.add(new Waiting(command, now));
+    } catch (RejectedException overloaded) {
+      batch.reject(command, overloaded);
+    }
+  }
+
+  private boolean hasTransactions() {
+    return !context.machines().transactional().isEmpty();
+  }
+
+  private Waiting oldest() {
+    return voided.isEmpty() ? queue.element() : voided.element();
+  }
+
+  /** The other half of a transaction's timeout is for the commit of its whole batch. */
+  private long maxWaitMillis() {
+    return hasTransactions() ? context.options().getRequestTimeout() / 2 : overloadGuard.maxQueueMillis();
   }
 
   /** Returns all commands, none of which has taken effect. */
@@ -67,7 +97,8 @@ final class TransactionQueue {
 
   /** True if a waiting command can go on, or must be rejected. */
   boolean isDue(long now) {
-    return size() > 0 && (!core.isLeader() || isStateCurrent() || now >= deadline());
+    return size() > 0 && (!core.isLeader() || now >= deadline()
+      || (batch.hasRoom() && (!hasTransactions() || isStateCurrent())));
   }
 
   /** A failed state machine counts too: it lets the commands be rejected at once. */
@@ -77,7 +108,7 @@ final class TransactionQueue {
   }
 
   long deadline() {
-    return !voided.isEmpty() ? voided.element().deadline : queue.isEmpty() ? Long.MAX_VALUE : queue.element().deadline;
+    return size() == 0 ? Long.MAX_VALUE : oldest().since + maxWaitMillis();
   }
 
   void tick(long now) {
@@ -85,7 +116,7 @@ final class TransactionQueue {
   }
 
   /** Adds the commands to the batch that can go on now. */
-  void release(long now, EntryBatch batch) {
+  private void release(long now) {
     if (size() == 0) {
       return;
     }
@@ -102,15 +133,17 @@ final class TransactionQueue {
       while (!queue.isEmpty() && voided.isEmpty()) {
         Waiting next = queue.element();
         boolean transactional = context.machines().isTransactional(next.command.envelope().machine());
-        if (now >= next.deadline) {
-          batch.reject(queue.remove().command, waitedTooLong());
-        } else if (transactional
-          && (!current || entries == MAX_ENTRIES || bytes >= MAX_BYTES || (entries > 0 && context.now() >= end))) {
+        boolean overdue = now - next.since >= maxWaitMillis();
+        Optional<RejectedException> rejection = overdue ? waitedTooLong(now, next, transactional) : Optional.empty();
+        if (rejection.isPresent()) {
+          batch.reject(queue.remove().command, rejection.get());
+        } else if ((!overdue && !batch.hasRoom()) || (transactional
+          && (!current || entries == MAX_ENTRIES || bytes >= MAX_BYTES || (entries > 0 && context.now() >= end)))) {
           return;
         } else if (!batch.admits(next.command)) {
           queue.remove();
         } else if (transactional) {
-          bytes += evaluate(evaluations, batch);
+          bytes += evaluate(evaluations);
           entries++;
         } else {
           batch.add(queue.remove().command.envelope(), next.command.handler());
@@ -120,12 +153,12 @@ final class TransactionQueue {
   }
 
   /** Evaluates a due timer or else the first command, and returns the size of its entry. */
-  private int evaluate(EvaluationBatch evaluations, EntryBatch batch) {
+  private int evaluate(EvaluationBatch evaluations) {
     String machine = queue.element().command.envelope().machine();
     if (evaluations.hasDueTimer(machine)) {
       EvaluationBatch.Evaluated timer = evaluations.scheduled(machine, batch.nextIndex());
       Optional<Evaluation.Bug> bug = timer.bug();
-      return timer.rejection().isPresent() ? 0 : add(batch, timer, (answer, failure) ->
+      return timer.rejection().isPresent() ? 0 : add(timer, (answer, failure) ->
         bug.filter(any -> failure == null && answer != Answer.VOID).ifPresent(own -> failures.failed(machine, own)));
     }
     Waiting first = queue.remove();
@@ -135,35 +168,35 @@ final class TransactionQueue {
       return 0;
     }
     first.bug = command.bug();
-    return add(batch, command, first);
+    return add(command, first);
   }
 
-  private int add(EntryBatch batch, EvaluationBatch.Evaluated evaluated, Completable<Answer> handler) {
+  private int add(EvaluationBatch.Evaluated evaluated, Completable<Answer> handler) {
     lastTerm = core.term();
     lastIndex = batch.nextIndex();
     batch.add(evaluated.entry(), handler);
     return evaluated.entry().length();
   }
 
-  private RejectedException waitedTooLong() {
-    if (!context.machine().commandCheck().hasOpened(core.term())) {
-      return new RejectedException(Reason.NO_LEADER, "the leader is still applying its log: retry a little later");
+  /** Empty for an urgent command, which enters the log however full that is. No transaction is urgent. */
+  private Optional<RejectedException> waitedTooLong(long now, Waiting waiting, boolean transactional) {
+    if (transactional && !context.machine().commandCheck().hasOpened(core.term())) {
+      return Optional.of(new RejectedException(Reason.NO_LEADER,
+        "the leader is still applying its log: retry a little later"));
     }
-    return new RejectedException(Reason.OVERLOADED, "the command has waited "
-      + context.options().getRequestTimeout() / 2 + " ms for earlier commands, whose handlers or commits are too slow."
-      + " Retry a little later", context.options().getNodeId());
+    return overloadGuard.expired(now - waiting.since, waiting.command.envelope());
   }
 
   /** A command, which also receives the answer to its entry. */
   private final class Waiting implements Completable<Answer> {
 
     private final CommandBatcher.Command command;
-    private final long deadline;
+    private final long since;
     private Optional<Evaluation.Bug> bug = Optional.empty();
 
-    private Waiting(CommandBatcher.Command command, long deadline) {
+    private Waiting(CommandBatcher.Command command, long since) {
       this.command = command;
-      this.deadline = deadline;
+      this.since = since;
     }
 
     @Override
