@@ -205,8 +205,8 @@ public final class NodeContext {
   /** Names the calls that are overdue; empty if there are none. */
   public String overdue(long now) {
     return openCalls.openSince(now - callTimeout()).map(method -> "the Future of " + method + " has not"
-      + " completed for more than " + callTimeout() + " ms, and this server waits for it: if it never completes,"
-      + " correct that code, and restart the server").orElse("");
+      + " completed for more than " + callTimeout() + " ms, and this server is waiting for it: if it never"
+      + " completes, fix that method and restart the server").orElse("");
   }
 
   /** Handles an answer on the node's thread. */

@@ -83,7 +83,7 @@ public final class RequestLimits {
         + options.getMaxPendingRequests() + ". Retry a little later"));
     }
     if (waiting >= options.getMaxPendingBytes()) {
-      return Optional.of(overloaded("requests of " + waiting + " bytes wait for the node's thread; option"
+      return Optional.of(overloaded("requests of " + waiting + " bytes are waiting for the node's thread; option"
         + " maxPendingBytes allows " + options.getMaxPendingBytes() + ". Retry a little later"));
     }
     return shared.inbox().lacks(length) ? Optional.of(shared.inbox().refusal(leaderId.get())) : Optional.empty();
@@ -169,7 +169,7 @@ public final class RequestLimits {
         + options.getMaxPendingRequests() + ". Retry a little later");
     }
     return hasOwnBytes(body) ? shared.requests().refusal(leaderId.get())
-      : overloaded("requests of " + bytes + " bytes are open, and this one has " + body.length()
+      : overloaded("requests of " + bytes + " bytes are open, and this request has " + body.length()
         + "; option maxPendingBytes allows " + options.getMaxPendingBytes() + ". Retry a little later");
   }
 

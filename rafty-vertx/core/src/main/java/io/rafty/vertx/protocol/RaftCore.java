@@ -138,7 +138,7 @@ public final class RaftCore {
     }
     if (!members.follows()) {
       replica.refuse(call, RejectedException.Reason.NOT_CONFIRMED, "server '" + replica.selfId()
-        + "' is a read replica, and waits for the leader to confirm that");
+        + "' is a read replica, and is waiting for the leader to confirm that role");
       return;
     }
     electionTimer.stretch(request.timeoutFactor());

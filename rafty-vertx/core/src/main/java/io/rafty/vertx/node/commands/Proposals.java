@@ -68,14 +68,15 @@ public final class Proposals {
   private void settle(Pending pending, long index, long term, Answer result) {
     if (term == HIDDEN) {
       pending.handler().fail(new UnknownOutcomeException("this server fell behind and received a snapshot; entry "
-        + pending.index() + " of term " + pending.term() + " may be part of it"));
+        + pending.index() + " of term " + pending.term() + " may be included in that snapshot"));
     } else if (pending.index() == index && pending.term() == term) {
       pending.handler().succeed(withinLimit(result));
     } else if (pending.index() == index) {
       pending.handler().fail(new RejectedException(RejectedException.Reason.NOT_LEADER,
         "leadership was lost, and another leader's entry has replaced the command"));
     } else {
-      pending.handler().fail(new UnknownOutcomeException("the result of entry " + pending.index() + " was missed"));
+      pending.handler().fail(new UnknownOutcomeException("this server did not see the result of entry "
+        + pending.index()));
     }
   }
 

@@ -241,7 +241,7 @@ public final class RequestTable {
       case REUSED -> request.end(new RejectedException(Reason.KEY_REUSED,
         "the idempotency key was used before, for another command: use a key for one command only"));
       case MALFORMED -> request.end(new RejectedException(Reason.MALFORMED,
-        "the leader could not read the command: do all servers run the same version?"));
+        "the leader could not read the command: check that all servers run the same version"));
     }
   }
 
@@ -249,7 +249,7 @@ public final class RequestTable {
   private void forgotten(PendingRequest request, Answer answer) {
     boolean withheld = answer.length() > 1;
     UnknownOutcomeException unknown = new UnknownOutcomeException(withheld ? answer.result().toString()
-      : "the command was already applied or given up, and its answer is no longer known");
+      : "the command was already applied or abandoned, and its result is no longer known");
     if (withheld || performer.isLeader() || options.isWitness() || request.ownSession().isEmpty()) {
       request.end(unknown);
     } else if (request.isHeld()) {
@@ -526,7 +526,7 @@ public final class RequestTable {
     /** Ends the request with what is known about its outcome. */
     void giveUp() {
       end(latest.filter(failure -> allRejected() || !(failure instanceof RejectedException)).orElseGet(() ->
-        new UnknownOutcomeException("not answered in time; the command may still be applied")));
+        new UnknownOutcomeException("no response before the timeout; the command may still be applied")));
     }
   }
 }

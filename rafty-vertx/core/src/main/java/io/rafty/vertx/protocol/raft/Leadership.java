@@ -251,10 +251,10 @@ public final class Leadership {
     for (Progress follower : followers.all()) {
       String id = follower.id();
       conditions.set(ConditionKind.FOLLOWER_SET_BACK, id, !follower.hasLostEntries() ? "" : "server '" + id
-        + "' has lost entries that it had stored, and gets them again: its data folder is an old copy, or its disk does"
-        + " not keep what is synced. Find out which: on two servers, this can lose commands");
+        + "' has lost entries that it had stored, and is getting them again: its data folder is an old copy, or its"
+        + " disk loses synced data. Find the cause: if this happens on two servers, commands can be lost");
       if (!health.mayBeAlive(id)) {
-        conditions.set(ConditionKind.FOLLOWER_LOST, id, "it has fallen silent, and has not recovered yet");
+        conditions.set(ConditionKind.FOLLOWER_LOST, id, "it stopped responding, and has not recovered yet");
       } else if (health.storesSlowly(id)) {
         conditions.set(ConditionKind.FOLLOWER_BEHIND, id, "it has fallen behind, and has not recovered yet",
           replica.log().lastIndex() - follower.matchIndex());

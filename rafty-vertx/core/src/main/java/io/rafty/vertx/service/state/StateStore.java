@@ -137,7 +137,7 @@ public final class StateStore {
     StoredCollection found = find(id);
     if (found == null) {
       throw new UnstorableException("the entry uses collection " + id + ", which this version drops, because it removes"
-        + " a field or copies it in a constructor. Take that change back, run 'rafty snapshot' when no handler changes"
+        + " a field or copies it in a constructor. Revert that change, run 'rafty snapshot' when no handler changes"
         + " or moves that collection any more, and then deploy the change again");
     }
     return found;

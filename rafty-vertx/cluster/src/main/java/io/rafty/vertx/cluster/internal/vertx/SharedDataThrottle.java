@@ -89,7 +89,8 @@ final class SharedDataThrottle {
     long before = waitingBytes.getAndAdd(bytes);
     if (kind != Kind.RELEASE && before > 0 && before + bytes > room) {
       waitingBytes.addAndGet(-bytes);
-      result.fail(overloaded("calls of " + before + " bytes wait for the cluster, and this node has room for " + room));
+      result.fail(overloaded("calls of " + before + " bytes are waiting for the cluster, and this node's limit is "
+        + room));
       return;
     }
     waiting.add(new Call<>(kind, size, env.now(), work, result));
@@ -148,7 +149,8 @@ final class SharedDataThrottle {
     }
     long answer = call.size.answer.getAsLong();
     if (answer > SMALL_RESPONSE_BYTES && unreadBytes.get() > room) {
-      call.result.fail(overloaded("answers of more than " + room + " bytes wait for callers whose threads are busy"));
+      call.result.fail(overloaded("responses of more than " + room + " bytes are waiting for callers whose threads are"
+        + " busy"));
       return;
     }
     Future<T> outcome = Future.succeededFuture().compose(begun -> call.work.get());
