@@ -8,12 +8,13 @@ import java.util.Queue;
 import java.util.concurrent.RejectedExecutionException;
 
 /**
- * One turn for all groups of an event loop: the tasks that wait on it now. Waking another thread costs more than most
- * tasks do, and a thread that wakes early finds only one. So a round wakes each thread once, at its end. Its messages
- * then share one write to each server, and its entries one append to the journal.
+ * Batches the wake-ups and writes of all groups on an event loop. A round consists of the tasks that are queued on the
+ * event loop when the round begins. Waking another thread costs more than most tasks, and a thread that wakes early
+ * finds only one task. A round therefore wakes each thread once, at its end. Its messages then share one write to each
+ * server, and its entries share one append to the journal.
  *
- * <p>Only messages and writes wait for the end of a round, and not for long behind a slow state machine. Calls of an
- * application, and their answers, never do.
+ * <p>Only messages and writes wait for the end of a round, and a slow state machine delays them only briefly. The
+ * application's calls and their responses never wait.
  */
 public final class EventLoopRound {
 
@@ -21,7 +22,7 @@ public final class EventLoopRound {
   private static final int MAX_HOLD_MILLIS = 5;
 
   private final Queue<SingleThreadEventLoop> toWake = new ArrayDeque<>();
-  private final Queue<Runnable> endings = new ArrayDeque<>();
+  private final Queue<Runnable> endTasks = new ArrayDeque<>();
   private boolean open;
   private long heldMillis;
 
@@ -29,25 +30,28 @@ public final class EventLoopRound {
   }
 
   /**
-   * As {@link Context#runOnContext}, and in the same order. But an event loop that sleeps wakes only at the end of the
+   * Like {@link Context#runOnContext}, and in the same order, but a sleeping event loop is woken only at the end of the
    * caller's round.
    */
   public static void pass(Context target, Runnable task) {
     if (target instanceof ContextInternal to && to.nettyEventLoop() instanceof SingleThreadEventLoop loop
-      && to.isEventLoopContext() && (loop.inEventLoop() || OF_THREAD.get().takes(loop))) {
+      && to.isEventLoopContext() && (loop.inEventLoop() || OF_THREAD.get().defersWakeUp(loop))) {
       loop.lazyExecute(() -> to.dispatch(task));
     } else {
       target.runOnContext(hop -> task.run());
     }
   }
 
-  /** Runs a task once at the end of the caller's round, however often it is given. Without a round, runs it now. */
+  /**
+   * Runs a task once at the end of the caller's round, even if it is submitted several times. Outside a round, the task
+   * runs immediately.
+   */
   public static void atEnd(Runnable task) {
     EventLoopRound round = OF_THREAD.get();
     if (!round.begin()) {
       task.run();
-    } else if (!round.endings.contains(task)) {
-      round.endings.add(task);
+    } else if (!round.endTasks.contains(task)) {
+      round.endTasks.add(task);
     }
   }
 
@@ -65,23 +69,26 @@ public final class EventLoopRound {
     }
   }
 
-  /** A state machine has held this thread for so long. After a few milliseconds, what has waited goes ahead. */
+  /**
+   * Records that a state machine has occupied this thread for {@code millis}. After a few milliseconds in total, the
+   * pending wake-ups and tasks are flushed before the round ends.
+   */
   public static void held(long millis) {
     EventLoopRound round = OF_THREAD.get();
     round.heldMillis += round.open ? millis : 0;
     if (round.heldMillis >= MAX_HOLD_MILLIS) {
-      round.handOver();
+      round.flush();
     }
   }
 
-  private boolean takes(SingleThreadEventLoop loop) {
+  private boolean defersWakeUp(SingleThreadEventLoop loop) {
     if (begin() && !toWake.contains(loop)) {
       toWake.add(loop);
     }
     return open;
   }
 
-  /** Returns false if this thread has no round, and cannot have one, because it is no running event loop. */
+  /** Begins a round if none is open. Returns false if that fails because this thread is not a running event loop. */
   private boolean begin() {
     ContextInternal current = open ? null : ContextInternal.current();
     if (current != null && current.nettyEventLoop() instanceof SingleThreadEventLoop own && own.inEventLoop()
@@ -94,10 +101,10 @@ public final class EventLoopRound {
 
   private void end() {
     open = false;
-    handOver();
+    flush();
   }
 
-  private void handOver() {
+  private void flush() {
     heldMillis = 0;
     while (!toWake.isEmpty()) {
       try {
@@ -106,9 +113,9 @@ public final class EventLoopRound {
         // an event loop runs the tasks that it has accepted before it ends
       }
     }
-    // an ending may begin the next round
-    for (int left = endings.size(); left > 0 && !endings.isEmpty(); left--) {
-      endings.remove().run();
+    // one of these tasks may begin the next round
+    for (int left = endTasks.size(); left > 0 && !endTasks.isEmpty(); left--) {
+      endTasks.remove().run();
     }
   }
 }

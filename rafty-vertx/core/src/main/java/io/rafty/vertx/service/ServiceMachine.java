@@ -24,10 +24,10 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** The state of a service of {@code Service.of} on one server, which runs every handler itself. */
+/** The state machine of a {@code Service.of} service, in which every server runs every handler. */
 final class ServiceMachine<S, E> extends AbstractServiceMachine<S, E> implements ReplayingService {
 
-  /** The most scheduled commands in one turn, so that the event loop is not held up. */
+  /** The maximum number of scheduled commands in one event loop task, so that the event loop is not blocked. */
   private static final int MAX_DUE_COMMANDS_PER_TURN = 1000;
   private static final String WORKERS = "rafty-service";
 
@@ -61,7 +61,10 @@ final class ServiceMachine<S, E> extends AbstractServiceMachine<S, E> implements
     ledger.version(version);
   }
 
-  /** What a server has put into them depends on when it was upgraded, and on the snapshot from which it has begun. */
+  /**
+   * Resets the fields that are newer than the cluster's version. Their content may differ between servers, because it
+   * depends on when a server was upgraded, and on the snapshot from which it started.
+   */
   private void emptyNewFields() {
     RoundTripCopy copy = RoundTripCopy.in(ledger.version());
     Object emptied = Objects.requireNonNull(copy.of(service.stateShape(), state));
@@ -95,7 +98,10 @@ final class ServiceMachine<S, E> extends AbstractServiceMachine<S, E> implements
     return Future.future(result -> catchUp(context.orElseThrow().owner(), command.get(), result));
   }
 
-  /** A command must see nothing that has expired. A timer, so that the event loop reads from the network meanwhile. */
+  /**
+   * Applies all due scheduled commands before the command, which must not see expired data. A timer lets the event loop
+   * read from the network between the batches.
+   */
   private void catchUp(Vertx vertx, Command<?> command, Promise<Buffer> result) {
     vertx.timer(1).onComplete(later -> Guard.run(() -> {
       applyDue();
@@ -115,7 +121,7 @@ final class ServiceMachine<S, E> extends AbstractServiceMachine<S, E> implements
         if (thrown instanceof OutOfMemoryError error) {
           throw error;
         }
-        // nobody waits for a refusal, and every server has given it
+        // a rejection is ignored: no caller is waiting, and it is the same on every server
         if (!(thrown instanceof CommandFailedException)) {
           throw new ScheduledWorkFailure("the command that was scheduled as '" + shown(key) + "', " + shown(json)
             + ", has failed: " + thrown, thrown);
@@ -131,7 +137,10 @@ final class ServiceMachine<S, E> extends AbstractServiceMachine<S, E> implements
     return result;
   }
 
-  /** Commands wait only for a copy of the collections, whose records are shared. They go on while that is written. */
+  /**
+   * Commands wait only while the collections are copied, and continue while the copy is written. The copy shares its
+   * records with the state.
+   */
   @Override
   public Future<Optional<ChunkSource>> snapshot() {
     Optional<Context> context = Optional.ofNullable(Vertx.currentContext());
@@ -191,12 +200,12 @@ final class ServiceMachine<S, E> extends AbstractServiceMachine<S, E> implements
     return new Image(read.restored(), Objects.requireNonNull(Json.next(in, service.stateShape(), rules(read))));
   }
 
-  /** A simulation has no context, and no event loop to spare. */
+  /** Runs work on a worker thread, or directly in a simulation, which has no context and no event loop. */
   private static <T> Future<T> onWorker(Optional<Context> context, Supplier<T> work) {
     if (context.isEmpty()) {
       return Guard.call(() -> Future.succeededFuture(work.get()));
     }
-    // not the workers of Vert.x, behind whose queue of the application's tasks all commands would wait
+    // use a separate pool: in the default pool of Vert.x, all commands would wait behind the application's tasks
     return Future.future(done -> context.get().runOnContext(now -> Guard.call(() -> {
       WorkerExecutor workers = context.get().owner().createSharedWorkerExecutor(WORKERS);
       return workers.executeBlocking(work::get, false).andThen(over -> workers.close());

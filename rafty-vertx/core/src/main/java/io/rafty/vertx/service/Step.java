@@ -12,8 +12,8 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * What a command knows and can do besides changing the state. It is valid only during the call. If the
- * command fails, it has emitted, scheduled and cancelled nothing.
+ * Gives the handler of a command access to ids, the cluster time, events and scheduled commands. A step is valid only
+ * while the handler runs. If the command fails, no event is emitted, and nothing is scheduled or cancelled.
  *
  * @param <E> the type of the events
  */
@@ -24,18 +24,21 @@ public final class Step<E> {
 
   private final Service<?, E> service;
   private final ServiceLedger ledger;
-  private final long leastDelay;
+  private final long minDelayMillis;
   private final List<LedgerEffect> effects = new ArrayList<>();
   private boolean ended;
 
-  /** What a scheduled command schedules is never due at once, so that the due commands have an end. */
+  /** A command that a scheduled command schedules is never due immediately, which prevents an endless loop. */
   Step(Service<?, E> service, ServiceLedger ledger, boolean scheduled) {
     this.service = service;
     this.ledger = ledger;
-    this.leastDelay = scheduled ? 1 : 0;
+    this.minDelayMillis = scheduled ? 1 : 0;
   }
 
-  /** An id that this service has never given: 1, 2, 3 and so on. A retry of the command gets its first result. */
+  /**
+   * Returns a new id, which is unique in this service: 1, 2, 3 and so on. A retry of the command returns the result of
+   * its first execution.
+   */
   public long newId() {
     requireRunning();
     return ledger.newId();
@@ -46,39 +49,40 @@ public final class Step<E> {
     return ledger.time();
   }
 
-  /** The version that all members have reached. Ask for it before doing anything that older versions do not. */
+  /** The version that all members have reached. Check it before you do anything that older versions do not do. */
   public int version() {
     return ledger.version();
   }
 
-  /** Adds an event, as it is now, to those that {@link ServiceNode#changes} streams. */
+  /** Emits an event, which {@link ServiceNode#changes} streams. Later changes to the object have no effect. */
   public void emit(E event) {
     stored(service.eventOutput().shape(), Objects.requireNonNull(event, "event"), Shape.Use.OUTPUT)
       .ifPresent(json -> add(new LedgerEffect.Emit(json)));
   }
 
   /**
-   * Applies a command once, when so much cluster time has passed, and before any command that comes later. It replaces
-   * the one that is scheduled under that key. Its result or refusal goes to nobody.
+   * Schedules a command. It is applied once, after {@code delay} has passed in cluster time, and before any command
+   * that arrives later. It replaces any command that is scheduled under the same key. Its result or rejection is
+   * discarded.
    *
-   * @return false if nothing is scheduled or replaced, because not all members know the command yet: see {@link Since}
+   * @return false if nothing was scheduled or replaced, because some members do not know the command: see {@link Since}
    */
   public boolean schedule(String key, Duration delay, Command<?> command) {
     Objects.requireNonNull(key, "key");
     Optional<String> json = stored(service.commandShape(), command, Shape.Use.REQUEST);
     long millis = delay.isNegative() ? 0 : (delay.compareTo(MAX_DELAY) < 0 ? delay : MAX_DELAY).toMillis();
-    long due = clusterMillis() + Math.max(leastDelay, millis);
+    long due = clusterMillis() + Math.max(minDelayMillis, millis);
     json.ifPresent(text -> add(new LedgerEffect.Schedule(key, due, text)));
     return json.isPresent();
   }
 
-  /** Forgets the command that is scheduled under that key, if there is one. */
+  /** Cancels the command that is scheduled under this key, if there is one. */
   public void cancel(String key) {
     Objects.requireNonNull(key, "key");
     add(new LedgerEffect.Cancel(key));
   }
 
-  /** Empty for a value that an older member could not have made. */
+  /** Encodes a value. Returns empty if the value has a type that an older member does not know. */
   private Optional<String> stored(Shape shape, Object value, Shape.Use use) {
     try {
       return Optional.of(Json.encodeText(shape, value, new Shape.Rules(version(), use)));
@@ -98,7 +102,7 @@ public final class Step<E> {
     }
   }
 
-  /** Makes this step invalid. */
+  /** Invalidates this step. */
   void end() {
     ended = true;
   }

@@ -17,9 +17,9 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * The snapshot of {@link Service#create}: six JSON values. They are the numbers of the {@link ServiceLedger}, the id of
- * the next collection, the timers, the events, the {@link TaskPositions}, and the state. The arrays of timers and
- * events begin with 0.
+ * The snapshot of a {@link Service#create} service. It consists of six JSON values: the counters of the
+ * {@link ServiceLedger}, the id of the next collection, the timers, the events, the {@link TaskPositions}, and the
+ * state. The arrays of timers and events begin with 0.
  */
 final class TransactionSnapshot implements ChunkSource {
 
@@ -85,7 +85,7 @@ final class TransactionSnapshot implements ChunkSource {
     ledger.release(frozen);
   }
 
-  /** Reads the values after the ledger, of any format. */
+  /** Reads the values that follow the ledger, in any snapshot format. */
   static void read(JsonParser in, ServiceLedger ledger, StateStore store) throws IOException {
     long nextCollection = 0;
     if (ledger.format() == ServiceLedger.REPLAYING_FORMAT) {

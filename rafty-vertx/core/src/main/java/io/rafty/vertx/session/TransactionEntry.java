@@ -8,24 +8,25 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * What the log has instead of a command for a {@link TransactionalMachine}. It is in the envelope of that command, but
- * for a state machine whose name has {@link #PREFIX}. No application can use such a name, so no caller can send writes,
- * and a release without transactions stops at the entry.
+ * The log entry that replaces a command for a {@link TransactionalMachine}. It uses the envelope of that command, with
+ * {@link #PREFIX} before the name of the state machine. Applications cannot use such a name, so no caller can submit
+ * writes directly, and a release without transactions stops at the entry.
  *
  * <p>The bytes are a format number, the predecessor, the digest if the envelope has a key, the length of the answer or
  * -1, the answer, and the writes.
  *
- * @param predecessor the index of the last entry whose writes the handler has seen. The entry is void unless that is
- *                    the last entry that took effect. In the log before this entry, an index names one entry forever
- * @param digest      that of the original command, for its idempotency key
- * @param answer      empty if the command is a duplicate, which gets the answer that its session has kept
+ * @param predecessor the index of the last entry whose writes the handler has seen. This entry has no effect unless
+ *                    that is the last entry that took effect. The index needs no term, because the log before this
+ *                    entry never changes
+ * @param digest      the digest of the original command, for checking its idempotency key
+ * @param answer      empty if the command is a duplicate, which gets the answer that is stored in its session
  */
 @SuppressWarnings("ArrayRecordComponent") // it is never compared
 record TransactionEntry(long predecessor, long digest, Optional<Answer> answer, byte[] writes) {
 
   static final String PREFIX = "tx:";
 
-  /** The maximum that an entry adds to the result and the writes. */
+  /** The maximum number of bytes that an entry needs in addition to the result and the writes. */
   static final int MAX_OVERHEAD_BYTES = 1 + 2 * Long.BYTES + Integer.BYTES + 1 + PREFIX.length();
 
   private static final byte FORMAT = 1;

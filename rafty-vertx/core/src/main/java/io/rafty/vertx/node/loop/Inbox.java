@@ -23,13 +23,14 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes every call from any thread to the node's, in the order of its thread, and the answer back. Commands and reads
- * that a thread makes in a row while the node is busy share one task, and each has only the promise that its caller
- * sees. Whatever the node throws fails the call; anything but a rejection is a bug, and stops the node.
+ * Passes calls from any thread to the node's thread, and their results back. The calls of one thread keep their order.
+ * Consecutive commands and reads of one thread share a task while the node is busy, and each needs only the promise
+ * that its caller sees. If the node throws an exception, the call fails. Any exception other than a rejection is a bug,
+ * and also stops the node.
  */
 final class Inbox {
 
-  /** What a request does in a running node. It gives its outcome to {@code caller} once, or throws a rejection. */
+  /** The work of a request in a running node. It either completes {@code caller} once, or throws a rejection. */
   interface Work {
     void begin(NodeLoop loop, long now, Completable<Buffer> caller);
   }
@@ -41,12 +42,12 @@ final class Inbox {
   private final Consumer<Throwable> broken;
   private final InboxPacing pacing;
   private final InboxReserve reserve;
-  /** By kind, the requests that were rejected on other threads, and that the meters still lack. */
+  /** The number of requests of each kind that were rejected on other threads, and are not yet in the meters. */
   private final AtomicLongArray uncountedRejections = new AtomicLongArray(RequestKind.values().length);
   /** The task that was scheduled last, if no other call has followed it. */
   private volatile @Nullable Task last;
 
-  /** {@code loop} throws a rejection unless the node runs. */
+  /** {@code loop} throws a rejection if the node is not running. */
   Inbox(Env env, RequestLimits limits, InboxReserve reserve, Instrumentation instrumentation, Supplier<NodeLoop> loop,
         Consumer<Throwable> broken) {
     this.env = env;
@@ -63,7 +64,10 @@ final class Inbox {
     return env.callsAtOnce() ? guarded(work) : schedule(work, env.promiseForCaller());
   }
 
-  /** The same for results that a caller without a context, such as a main method, may use after Vert.x was closed. */
+  /**
+   * Like {@link #call}, but a caller without a context, such as a main method, can still use the result after Vert.x
+   * was closed.
+   */
   Future<Void> callForEnd(Supplier<Future<Void>> work) {
     Promise<Void> promise = Vertx.currentContext() == null ? Promise.promise() : env.promiseForCaller();
     if (env.inContext()) {
@@ -91,8 +95,8 @@ final class Inbox {
   }
 
   /**
-   * Makes a request for a state machine, with a copy of its body: the node reads it in a later turn, but the caller may
-   * reuse its buffer at once. A request for which there is no room is rejected on the caller's thread.
+   * Submits a request to a state machine. The body is copied, because the node reads it later, while the caller may
+   * reuse its buffer immediately. A request that exceeds a limit is rejected on the caller's thread.
    */
   Future<Buffer> requestWithCopy(RequestKind kind, String machine, Buffer body, Function<Buffer, Work> work) {
     int length = body.length();
@@ -128,7 +132,7 @@ final class Inbox {
       // not a promise of the node's context, whose handlers would be tasks for its event loop
       return Future.failedFuture(refusal);
     }
-    // in a task of its own, since a handler that makes the next request would overflow the stack
+    // fail in a separate task, because a handler that submits the next request would overflow the stack
     CallerPromise<Buffer> caller = new CallerPromise<>(env.promiseForCaller(), context);
     caller.fail(refusal);
     return caller.future();
@@ -140,12 +144,12 @@ final class Inbox {
     }
   }
 
-  /** The node has ended. Called on its thread. */
+  /** Called on the node's thread when the node has stopped. */
   void end() {
     pacing.end();
   }
 
-  /** Makes a command or a read, for which so many bytes were copied. It is observed from call to answer. */
+  /** Submits a command or a read for which {@code copied} bytes were copied, and traces it until its response. */
   Future<Buffer> request(RequestKind kind, int copied, Work work) {
     Env.Span span = instrumentation.span(kind);
     if (span == Env.Span.NONE) {
@@ -173,7 +177,7 @@ final class Inbox {
     }
     Task task = new Task(request);
     Future<Buffer> result = env.execute(() -> pacing.run(task), request.future());
-    // an environment that has refused the request will not run the task
+    // an environment that has rejected the request will not run the task
     last = result.isComplete() ? null : task;
     return result;
   }
@@ -192,11 +196,14 @@ final class Inbox {
     }
   }
 
-  /** Requests of one thread. If other threads could add theirs, they might overtake their own earlier tasks. */
+  /**
+   * A batch of requests from one thread. If another thread could add a request, that request might overtake the earlier
+   * tasks of its own thread.
+   */
   private final class Task implements Runnable {
 
     private final Thread caller = Thread.currentThread();
-    /** Null once the task has begun. */
+    /** The head of the linked list of requests, or null once the task has started. */
     private final AtomicReference<@Nullable Request> newest;
     /** Used only on the caller's thread. */
     private int size = 1;
@@ -230,7 +237,7 @@ final class Inbox {
         requests++;
         each = older;
       }
-      // first, so that no request counts both here and as open
+      // subtract first, so that no request is counted both in the inbox and as open
       limits.countInbox(-requests, -bytes);
       long now = env.now();
       while (oldest != null) {

@@ -5,13 +5,13 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /**
- * Runs the tasks of an inbox in their order, and pauses during a flood. An event loop may run tasks for a second before
- * it reads from the network, which is longer than an election timeout. Its timers wait just as long, so a late timer
- * shows when to pause. Used on the node's thread.
+ * Runs the tasks of an inbox in order, and pauses during a flood of requests. An event loop may run tasks for a second
+ * before it reads from the network, which is longer than an election timeout. Timers are delayed just as long, so a
+ * late timer shows when to pause. Used only on the node's thread.
  */
 final class InboxPacing {
 
-  /** The maximum number of requests in one task. A timer is set after as many. */
+  /** The maximum number of requests in one task, and the number of requests after which a timer is set. */
   static final int MAX_REQUESTS_PER_TASK = 1024;
   private static final int MAX_TIMER_DELAY_MILLIS = 10;
 
@@ -36,7 +36,7 @@ final class InboxPacing {
     }
   }
 
-  /** A task that has started at that time has begun so many requests. */
+  /** Records that a task that started at {@code now} has submitted this number of requests. */
   void begun(long now, int requests) {
     if (awaitsTimer) {
       paused = now - timerSetAt >= MAX_TIMER_DELAY_MILLIS;
@@ -51,7 +51,7 @@ final class InboxPacing {
     }
   }
 
-  /** The node has ended, and its timers may be cancelled: no task waits any more. */
+  /** Runs all deferred tasks, because the node has stopped and its timers may be cancelled. */
   void end() {
     ended = true;
     resume();

@@ -9,13 +9,13 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a field, a constant or a class appears in JSON.
+ * The names of a field, an enum constant or a class in JSON.
  *
  * @param stored   its name in the log, in snapshots, and between servers and Java clients
  * @param http     its name in the bodies and responses of the application's routes
- * @param aliases  further names that a body may use
+ * @param aliases  additional names that a request body may use
  * @param hidden   true if responses leave it out
- * @param readOnly true if a body cannot set it
+ * @param readOnly true if a request body cannot set it
  */
 record JsonNames(String stored, String http, List<String> aliases, boolean hidden, boolean readOnly) {
 
@@ -34,7 +34,7 @@ record JsonNames(String stored, String http, List<String> aliases, boolean hidde
     private final Map<String, T> byHttpName = new TreeMap<>();
     private final Map<String, T> byAlias = new HashMap<>();
 
-    /** Adds a member, and returns the earlier member that has one of its names. */
+    /** Adds a member. Returns an earlier member with the same stored name or HTTP name, if there is one. */
     Optional<T> add(JsonNames names, T member) {
       T sameStored = byStoredName.put(names.stored, member);
       T sameHttp = byHttpName.put(names.http, member);

@@ -13,7 +13,7 @@ import java.util.Objects;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** A record, a Kotlin class, or a class with fields and a constructor without arguments. */
+/** The shape of a record, a Kotlin class, or a class with fields and a constructor without arguments. */
 public final class ObjectShape implements Shape {
 
   /** A field of the class. */
@@ -46,7 +46,7 @@ public final class ObjectShape implements Shape {
       return shape;
     }
 
-    /** The version in which the field is new. */
+    /** The version in which the field was added. */
     public int since() {
       return since;
     }
@@ -60,7 +60,7 @@ public final class ObjectShape implements Shape {
       }
     }
 
-    /** True if a request may leave it out. */
+    /** True if a request may omit the field. */
     private boolean isOptional() {
       return since > 0 || property.nullable() || property.hasDefault() || shape instanceof OptionalShape;
     }
@@ -68,14 +68,14 @@ public final class ObjectShape implements Shape {
 
   private final ClassLayout layout;
   private final List<Part> parts = new ArrayList<>();
-  private final JsonNames.Index<Integer> places = new JsonNames.Index<>();
+  private final JsonNames.Index<Integer> indexes = new JsonNames.Index<>();
   private final List<String> removed;
   private final Shapes.Extension extension;
   private final boolean setsFields;
   private boolean mutable = true;
   private int newest;
 
-  /** Its parts follow, since they may contain this very type. */
+  /** The fields are added later by {@link #complete}, because they may refer to this type. */
   ObjectShape(ClassLayout layout, List<String> removed, Shapes.Extension extension) {
     this.layout = layout;
     this.removed = removed;
@@ -85,7 +85,7 @@ public final class ObjectShape implements Shape {
 
   void complete(List<Part> all) {
     for (Part part : all) {
-      places.add(part.names, parts.size()).ifPresent(other -> {
+      indexes.add(part.names, parts.size()).ifPresent(other -> {
         throw new IllegalArgumentException(parts.get(other).label + " and " + part.label + " have the same name in"
           + " JSON: change the annotation");
       });
@@ -109,8 +109,8 @@ public final class ObjectShape implements Shape {
     requireDepth(out.getOutputContext().getNestingDepth(), rules);
     for (Part part : parts) {
       Object field = part.get(value);
-      // a command that uses nothing new keeps its bytes, so that its idempotency key fits on a server of any version
-      boolean unused = rules.strict() && part.since > 0 && isSame(field, blank(part, value));
+      // omit unused new fields, so that the bytes of a command match its idempotency key on a server of any version
+      boolean unused = rules.strict() && part.since > 0 && isSame(field, valueIfMissing(part, value));
       if (part.since > rules.version() || unused || (part.names.hidden() && rules.view() != View.STORED)) {
         continue;
       }
@@ -133,20 +133,20 @@ public final class ObjectShape implements Shape {
     int count = 0;
     while (in.nextToken() != JsonToken.END_OBJECT) {
       String name = in.currentName();
-      Integer place = places.find(name, rules);
+      Integer index = indexes.find(name, rules);
       in.nextToken();
-      if (place == null || parts.get(place).since > rules.version()) {
-        passOver(in, name, place == null ? 0 : parts.get(place).since, rules);
-      } else if (isReadOnly(parts.get(place), rules)) {
+      if (index == null || parts.get(index).since > rules.version()) {
+        skipUnknown(in, name, index == null ? 0 : parts.get(index).since, rules);
+      } else if (isReadOnly(parts.get(index), rules)) {
         in.skipChildren();
       } else {
-        if (given[place]) {
+        if (given[index]) {
           InputCheck.duplicate(in, rules);
         } else {
           count++;
         }
-        values[place] = read(parts.get(place), in, rules);
-        given[place] = true;
+        values[index] = read(parts.get(index), in, rules);
+        given[index] = true;
       }
     }
     if (count < values.length) {
@@ -175,8 +175,11 @@ public final class ObjectShape implements Shape {
     }
   }
 
-  /** To drop a value from a command or the state would lose acknowledged data, perhaps on some servers only. */
-  private void passOver(JsonParser in, String name, int since, Rules rules) throws IOException {
+  /**
+   * Skips an unknown field if that is safe. Dropping a value from a command or the state would lose acknowledged data,
+   * perhaps only on some servers.
+   */
+  private void skipUnknown(JsonParser in, String name, int since, Rules rules) throws IOException {
     if (rules.use() != Use.OUTPUT && in.currentToken() != JsonToken.VALUE_NULL && !removed.contains(name)) {
       if (rules.view() == View.HTTP) {
         throw Shape.wrong(in, "left out: there is no such field");
@@ -217,7 +220,7 @@ public final class ObjectShape implements Shape {
     }
   }
 
-  /** The copy of an initial value has the collections that a snapshot would give, and so the same order. */
+  /** Copies the initial value, so that it has the same collection types and order as after a restore. */
   private static @Nullable Object initial(Part part, @Nullable Object fresh) {
     Object initial = fresh == null ? null : RoundTripCopy.ofInitial(part.label, part.shape, part.get(fresh));
     return initial != null || part.property.nullable() ? initial : part.shape.empty();
@@ -236,8 +239,8 @@ public final class ObjectShape implements Shape {
     return value;
   }
 
-  /** What a field of that instance would be if it were missing. */
-  private @Nullable Object blank(Part part, Object owner) {
+  /** The value that a field of this instance would get if it were missing in the JSON. */
+  private @Nullable Object valueIfMissing(Part part, Object owner) {
     if (!part.property.hasDefault()) {
       return initial(part, setsFields ? layout.construct() : null);
     }
@@ -299,7 +302,7 @@ public final class ObjectShape implements Shape {
       if (part.since <= copy.version()) {
         values[i] = copy.of(part.shape, part.get(value));
       } else {
-        values[i] = blank(part, value);
+        values[i] = valueIfMissing(part, value);
         if (!isSame(part.get(value), values[i])) {
           copy.noteEmptied();
         }
@@ -307,7 +310,7 @@ public final class ObjectShape implements Shape {
     }
     copy.at(outer);
     Object created = create(values);
-    // only now, since the constructor of a record may put a collection of its own in place
+    // compare after construction, because a record's constructor may replace a collection
     for (Part part : parts) {
       if (part.since <= copy.version() && part.shape.isMutable()) {
         copy.at(part.label);

@@ -11,17 +11,20 @@ import java.util.Objects;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** One of several classes, written as an object with one field: the simple name of the class. */
+/**
+ * The shape of a value that has one of several classes. It is written as an object with a single field, whose name is
+ * the simple name of the class.
+ */
 public final class SubtypeShape implements Shape {
 
-  /** A class, which is new in version {@code since}. */
+  /** One of the classes, which was added in version {@code since}. */
   record Kind(Class<?> type, JsonNames names, Shape shape, int since) {
   }
 
   private final JsonNames.Index<Kind> byName = new JsonNames.Index<>();
   private final Map<Class<?>, Kind> byType = new LinkedHashMap<>();
 
-  /** These classes and another class. */
+  /** Returns a copy of this shape that also has the given class. */
   public SubtypeShape with(Class<?> type, Shapes shapes) {
     SubtypeShape more = new SubtypeShape();
     byType.values().forEach(more::add);
@@ -50,7 +53,7 @@ public final class SubtypeShape implements Shape {
     return kind;
   }
 
-  /** The shape of one of the classes, without its name around it. */
+  /** The shape of one of the classes, without the wrapper object that names the class. */
   public Shape of(Class<?> type) {
     return kindOfClass(type).shape;
   }

@@ -27,9 +27,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The state of one service on one server: a tree of collections, whose root is a cell with the application's record.
  *
- * <p>Only entries change it for good. A handler writes to the same collections, but its writes are encoded and then
- * undone. The leader applies each encoded entry on trial, so that the next handler sees exactly what every server will
- * have, and undoes that too before its turn ends.
+ * <p>Only log entries change the state permanently. A handler writes to the same collections, but its writes are
+ * encoded and then undone. The leader applies each encoded entry tentatively, so that the next handler sees exactly the
+ * state that every server will have. It undoes these entries too before its event loop task ends.
  */
 public final class StateStore {
 
@@ -37,7 +37,7 @@ public final class StateStore {
   private static final int MIN_SWEEP_PER_ENTRY = 1000;
   /** Half of what a generator allows, so that each value of an entry also fits at its place in a snapshot. */
   private static final int MAX_ENTRY_NESTING = 500;
-  /** Only the names of fields are names in this JSON, so the parser may keep them. */
+  /** All property names in this JSON are names of fields, never data, so the parser may cache them. */
   private static final JsonFactory FACTORY = JsonFactory.builder()
     .streamReadConstraints(StreamReadConstraints.builder().maxStringLength(Integer.MAX_VALUE)
       .maxNestingDepth(MAX_ENTRY_NESTING).build()).build();
@@ -98,7 +98,9 @@ public final class StateStore {
     return Objects.requireNonNull(rootShape.isolatedElement(root.get(0)));
   }
 
-  /** The shape of that record. Outside an entry or a snapshot, it writes the JSON of {@code Service.of}. */
+  /**
+   * The shape of the application's record. Outside an entry or a snapshot, it writes the JSON of {@code Service.of}.
+   */
   public Shape stateShape() {
     return rootShape.element();
   }
@@ -120,14 +122,14 @@ public final class StateStore {
     return nextId++;
   }
 
-  /** Sets that id from an entry. */
+  /** Sets the next collection id to the value in an entry. */
   public void nextId(long id) {
     long before = nextId;
     undoLog.add(() -> nextId = before);
     nextId = id;
   }
 
-  /** When a removed collection is released differs between servers, so it must never be found. */
+  /** Never returns a removed collection, because each server releases it at a different time. */
   private @Nullable StoredCollection find(long id) {
     StoredCollection found = ids.get(id);
     return found != null && found.isLive() ? found : null;
@@ -171,7 +173,7 @@ public final class StateStore {
     }
   }
 
-  /** Keeps handlers away from the collections of a migration. */
+  /** The locks that prevent handlers from using the collections of a running migration. */
   public CollectionLocks locks() {
     return locks;
   }
@@ -221,7 +223,7 @@ public final class StateStore {
 
   /** Encodes the writes of the handler that began at a mark, as elements of an open array. */
   public void encode(JsonGenerator out, int mark, Shape.Rules rules) throws IOException {
-    // an entry cannot name a collection without an id, so it writes the element around it
+    // an entry cannot refer to a collection without an id, so rewrite the element that contains the collection
     Set<StoredCollection> rewritten = new HashSet<>();
     for (int i = mark; i < undoLog.size(); i++) {
       if (undoLog.get(i) instanceof CollectionWrite write && write.target().id == StoredCollection.NO_ID
@@ -258,8 +260,8 @@ public final class StateStore {
   }
 
   /**
-   * Ends the entry whose writes began at a mark, and checks that a snapshot of the state can be restored.
-   * {@link #undo} can still take it back.
+   * Ends the tentative entry whose writes began at a mark, and checks that a snapshot of the state can be restored.
+   * {@link #undo} can still revert the entry.
    */
   public void endTrial(int mark) {
     List<CollectionWrite> writes = writesSince(mark);
@@ -298,7 +300,7 @@ public final class StateStore {
     return committing;
   }
 
-  /** Ends that entry, which has that size. */
+  /** Ends the entry that {@link #beginCommit} began. A larger entry releases more of the removed collections. */
   public void commit(int entryBytes) {
     committing = false;
     List<CollectionWrite> writes = writesSince(0);
@@ -313,7 +315,9 @@ public final class StateStore {
     sweeper.sweep(MIN_SWEEP_PER_ENTRY + entryBytes);
   }
 
-  /** Gives each collection that the writes have stored its owner, and returns those that are no longer in the state. */
+  /**
+   * Sets the owner of each collection that the writes have stored. Returns the collections that have left the state.
+   */
   private List<StoredCollection> place(List<CollectionWrite> writes) {
     boolean nests = false;
     for (CollectionWrite write : writes) {
@@ -383,7 +387,7 @@ public final class StateStore {
     return new UnstorableException("the state is nested too deeply, or contains itself: " + cause.getClass().getName());
   }
 
-  /** Returns the bytes of an entry. {@code sizeCheck} gets their number while it grows. */
+  /** Encodes an entry. {@code sizeCheck} is called with the current size while the entry grows. */
   public static byte[] writeEntry(Json.Writing writing, IntConsumer sizeCheck) {
     try {
       return GENERATOR.write(writing, sizeCheck);
@@ -405,7 +409,7 @@ public final class StateStore {
 
   // Snapshots
 
-  /** Begins a snapshot in constant time, and gives up an earlier snapshot. */
+  /** Begins a snapshot in constant time, and aborts any snapshot in progress. */
   public SnapshotWriter beginSnapshot() {
     closeSnapshot();
     SnapshotWriter begun = new SnapshotWriter(this, ++snapshotNumber);
@@ -413,7 +417,7 @@ public final class StateStore {
     return begun;
   }
 
-  /** Gives up the snapshot in progress, if there is one. */
+  /** Aborts the snapshot in progress, if there is one. */
   public void closeSnapshot() {
     if (snapshot != null) {
       snapshot.close();
@@ -441,7 +445,7 @@ public final class StateStore {
   /**
    * Replaces a new state by the next value of a snapshot.
    *
-   * @param restoredNextId as {@link #nextId()} was; 0 if {@code Service.of} has written the snapshot
+   * @param restoredNextId the snapshot's {@link #nextId()}, or 0 if {@code Service.of} wrote the snapshot
    */
   public void restore(JsonParser in, long restoredNextId, Shape.Rules rules) throws IOException {
     restoring = true;
@@ -456,7 +460,10 @@ public final class StateStore {
     return converting;
   }
 
-  /** A collection has been read. A snapshot has each collection once, so its places are known at once. */
+  /**
+   * Called for each collection that was read. A snapshot contains each collection only once, so a restore can attach
+   * the nested collections immediately.
+   */
   StoredCollection loaded(StoredCollection collection) {
     if (restoring) {
       attachElements(collection);

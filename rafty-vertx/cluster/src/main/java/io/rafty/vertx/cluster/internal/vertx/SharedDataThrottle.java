@@ -14,23 +14,26 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * Lets the application's calls on shared data onto Raft's thread: in order, and only as fast as the cluster answers
- * them. The rest of a burst waits here, so that heartbeats and renewals of leases never queue up behind it. A call for
- * which there is no room is refused on the caller's thread.
+ * Passes the application's calls on shared data to the Raft thread in order, and only as fast as the cluster completes
+ * them. The rest of a burst waits here, so that heartbeats and lease renewals never queue behind it. If the queue is
+ * full, a call is rejected on the caller's thread.
  */
 final class SharedDataThrottle {
 
-  /** So many calls on maps and counters are with Raft at a time, with about so many bytes in both directions. */
+  /** The maximum number of open calls on maps and counters, and the approximate maximum of their total bytes. */
   static final int MAX_OPEN_CALLS = 2_048;
   static final int MAX_OPEN_BYTES = 2 << 20;
 
-  /** What a call takes of the heap besides its key and values. */
+  /** The heap that a call uses in addition to its key and values. */
   static final int CALL_BYTES = 512;
 
-  /** A call is refused if it has waited for so long, and no other has succeeded meanwhile. Slow is not dead. */
+  /**
+   * A call is rejected if it has waited this long while no other call has succeeded. A cluster that is slow but makes
+   * progress causes no such rejection.
+   */
   static final long MAX_STALL_MILLIS = 10_000;
 
-  /** An answer of up to so many bytes is never refused: small calls go on beside a caller that is blocked. */
+  /** A response up to this size is never rejected, so that a blocked caller does not stop small calls. */
   static final int SMALL_RESPONSE_BYTES = 4 << 10;
 
   private static final int CALLS_PER_TURN = 500;
@@ -39,17 +42,17 @@ final class SharedDataThrottle {
   enum Kind {
     /** Waits while too many of its kind are open. */
     DATA,
-    /** Holds up no later call, since it may be open until one of them releases a lock. */
+    /** Never delays later calls, because it may stay open until one of them releases a lock. */
     LOCK,
-    /** The same, and is never refused. */
+    /** Like {@link #LOCK}, and never rejected. */
     RELEASE
   }
 
   /**
    * The bytes of a call.
    *
-   * @param payload its key and values
-   * @param answer  what its answer will probably carry; asked on Raft's thread, when the call's turn has come
+   * @param payload the size of its key and values
+   * @param answer  the expected size of its response, evaluated on the Raft thread when the call starts
    */
   record CallSize(long payload, LongSupplier answer) {
 
@@ -64,11 +67,11 @@ final class SharedDataThrottle {
   }
 
   private final Env env;
-  private final long room;
+  private final long maxQueuedBytes;
   private final Queue<Call<?>> waiting = new ConcurrentLinkedQueue<>();
   private final AtomicLong waitingBytes = new AtomicLong();
   private final AtomicLong unreadBytes = new AtomicLong();
-  /** True while a turn is due, or will be when an open call ends. */
+  /** True while {@link #takeTurn} is scheduled, or will be scheduled when an open call ends. */
   private final AtomicBoolean awake = new AtomicBoolean();
   private volatile boolean closed;
   private int openCalls;
@@ -76,10 +79,10 @@ final class SharedDataThrottle {
   private long lastSuccess = Long.MIN_VALUE;
   private boolean blocked;
 
-  /** Calls of up to {@code room} bytes may wait, and answers of as many. */
-  SharedDataThrottle(Env env, long room) {
+  /** {@code maxQueuedBytes} limits the waiting calls and, separately, the undelivered responses. */
+  SharedDataThrottle(Env env, long maxQueuedBytes) {
     this.env = env;
-    this.room = room;
+    this.maxQueuedBytes = maxQueuedBytes;
     env.whenOver(this::close);
   }
 
@@ -87,10 +90,10 @@ final class SharedDataThrottle {
   <T> void submit(Kind kind, CallSize size, Supplier<Future<T>> work, Completable<T> result) {
     long bytes = size.whileWaiting();
     long before = waitingBytes.getAndAdd(bytes);
-    if (kind != Kind.RELEASE && before > 0 && before + bytes > room) {
+    if (kind != Kind.RELEASE && before > 0 && before + bytes > maxQueuedBytes) {
       waitingBytes.addAndGet(-bytes);
       result.fail(overloaded("calls of " + before + " bytes are waiting for the cluster, and this node's limit is "
-        + room));
+        + maxQueuedBytes));
       return;
     }
     waiting.add(new Call<>(kind, size, env.now(), work, result));
@@ -101,7 +104,7 @@ final class SharedDataThrottle {
     }
   }
 
-  /** Counts bytes of answers that wait for their callers; negative when they have arrived. From any thread. */
+  /** Adds to the bytes of undelivered responses, or subtracts if negative. May be called from any thread. */
   void unread(long bytes) {
     unreadBytes.addAndGet(bytes);
   }
@@ -148,9 +151,9 @@ final class SharedDataThrottle {
       return;
     }
     long answer = call.size.answer.getAsLong();
-    if (answer > SMALL_RESPONSE_BYTES && unreadBytes.get() > room) {
-      call.result.fail(overloaded("responses of more than " + room + " bytes are waiting for callers whose threads are"
-        + " busy"));
+    if (answer > SMALL_RESPONSE_BYTES && unreadBytes.get() > maxQueuedBytes) {
+      call.result.fail(overloaded("responses of more than " + maxQueuedBytes + " bytes are waiting for callers whose"
+        + " threads are busy"));
       return;
     }
     Future<T> outcome = Future.succeededFuture().compose(begun -> call.work.get());
