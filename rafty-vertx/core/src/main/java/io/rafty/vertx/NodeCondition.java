@@ -5,8 +5,8 @@ import io.vertx.core.json.JsonObject;
 /**
  * A current problem or state of a node that an operator should know about. See {@link RaftNode#conditions()}.
  *
- * <p>A later release may add kinds, but never renames a kind. The Monitoring page of the manual lists them. Programs
- * should compare the kind. The detail is for people, and its wording may change.
+ * <p>A later release may add kinds, but never renames a kind. The manual lists them under "Metrics, events and
+ * conditions". Programs should compare the kind. The detail is for people, and its wording may change.
  *
  * @param kind    a stable name, such as {@code disk-stalled} or {@code follower-lost}
  * @param subject the affected member, address or entries; empty if the condition concerns the whole node

@@ -209,7 +209,7 @@ public final class RaftOptions {
     return this;
   }
 
-  /** The address at which other servers reach this one. By default {@link #getHost()} and {@link #getPort()}. */
+  /** The address at which other servers reach this server. By default {@link #getHost()} and {@link #getPort()}. */
   public String getAddress() {
     return address.isEmpty() ? Hosts.address(host, port) : address;
   }
@@ -239,7 +239,10 @@ public final class RaftOptions {
     return this;
   }
 
-  /** Shortest election timeout, in milliseconds. Each timeout is drawn at random between this and the longest. */
+  /**
+   * The minimum election timeout, in milliseconds. Each timeout is chosen at random between the minimum and the
+   * maximum.
+   */
   public long getMinElectionTimeout() {
     return minElectionTimeout;
   }
@@ -249,7 +252,7 @@ public final class RaftOptions {
     return this;
   }
 
-  /** Longest election timeout, in milliseconds. At least 1.5 times the shortest, or split votes repeat. */
+  /** The maximum election timeout, in milliseconds. At least 1.5 times the minimum, to avoid repeated split votes. */
   public long getMaxElectionTimeout() {
     return maxElectionTimeout;
   }
@@ -259,7 +262,7 @@ public final class RaftOptions {
     return this;
   }
 
-  /** Milliseconds between heartbeats. At most half the shortest election timeout, so that one may be lost. */
+  /** Milliseconds between heartbeats. At most half the minimum election timeout, so that one heartbeat may be lost. */
   public long getHeartbeatInterval() {
     return heartbeatInterval;
   }
@@ -270,8 +273,8 @@ public final class RaftOptions {
   }
 
   /**
-   * The factor by which an idle cluster stretches heartbeat interval and election timeouts. 1 means not at all; 0, the
-   * default, means 1, or 50 for a group of {@link RaftGroups}. A request or a vote ends the slowdown at once.
+   * The factor by which an idle cluster extends its heartbeat interval and election timeouts. 1 means no slowdown; 0,
+   * the default, means 1, or 50 for a group of {@link RaftGroups}. A request or a vote ends the slowdown at once.
    */
   public int getIdleSlowdown() {
     return idleSlowdown;
@@ -312,7 +315,7 @@ public final class RaftOptions {
     return setRequestTimeout(commandTimeout);
   }
 
-  /** How often a request may be forwarded from server to server; 0 switches forwarding off. */
+  /** The maximum number of times that a request is forwarded between servers; 0 switches forwarding off. */
   public int getMaxHops() {
     return maxHops;
   }
@@ -322,7 +325,7 @@ public final class RaftOptions {
     return this;
   }
 
-  /** Largest command, in bytes; a larger one is rejected. */
+  /** The maximum size of a command, in bytes. A larger command is rejected. */
   public int getMaxCommandBytes() {
     return maxCommandBytes;
   }
@@ -332,7 +335,7 @@ public final class RaftOptions {
     return this;
   }
 
-  /** Most entries in one message to a follower, and in one read of the log. */
+  /** The maximum number of entries in one message to a follower, and in one read of the log. */
   public int getMaxEntriesPerAppend() {
     return maxEntriesPerAppend;
   }
@@ -342,7 +345,7 @@ public final class RaftOptions {
     return this;
   }
 
-  /** Bytes of entries after which a message to a follower is full. A larger entry is sent all the same. */
+  /** The maximum size of the entries in one message to a follower, in bytes. A single larger entry is still sent. */
   public int getMaxBytesPerAppend() {
     return maxBytesPerAppend;
   }
@@ -353,9 +356,9 @@ public final class RaftOptions {
   }
 
   /**
-   * Most full messages with entries that a leader sends to one follower without waiting for an answer. Unless this is
-   * 1, up to 256 small messages may use the same bytes, as long as answers come promptly. The default is lowered in a
-   * heap below 256 MiB.
+   * The maximum number of full messages with entries that a leader sends to one follower without waiting for a
+   * response. Unless this is 1, up to 256 small messages may share the same number of bytes, as long as responses
+   * arrive promptly. The default is lowered in a heap below 256 MiB.
    */
   public int getMaxAppendsInFlight() {
     return maxAppendsInFlight;
@@ -366,7 +369,10 @@ public final class RaftOptions {
     return this;
   }
 
-  /** Milliseconds by which followers may learn of a commit late in a stream of commands. 0 costs more messages. */
+  /**
+   * The maximum delay, in milliseconds, before the leader tells its followers about a commit during a stream of
+   * commands. With 0, it sends more messages.
+   */
   public long getCommitNoticeDelay() {
     return commitNoticeDelay;
   }
@@ -376,7 +382,7 @@ public final class RaftOptions {
     return this;
   }
 
-  /** Most requests in progress at one node; one more is rejected at once. */
+  /** The maximum number of requests in progress at one node. Further requests are rejected immediately. */
   public int getMaxPendingRequests() {
     return maxPendingRequests;
   }
@@ -387,8 +393,8 @@ public final class RaftOptions {
   }
 
   /**
-   * Most bytes of open requests; also of entries not yet committed (leader) or not yet on disk (follower). The default
-   * is lowered to a sixteenth of the heap.
+   * The maximum total size of open requests, in bytes. It also limits a leader's uncommitted entries, and the entries
+   * that a follower has not yet written to disk. The default is lowered to 1/16 of the heap.
    */
   public long getMaxPendingBytes() {
     return maxPendingBytes;
@@ -399,14 +405,17 @@ public final class RaftOptions {
     return this;
   }
 
-  /** Derives the memory limits from one number, see {@link MemoryBudget}. Limits set later, or beside it, win. */
+  /**
+   * Derives the memory limits from one number, see {@link MemoryBudget}. A limit that is set later, or in the same JSON
+   * object, takes precedence.
+   */
   public RaftOptions setMemoryBudget(long bytes) {
     return MemoryBudget.share(bytes, this);
   }
 
   /**
-   * Most bytes of durable entries kept in memory until they are applied and the followers have them. The default is
-   * lowered to a thirty-second of the heap.
+   * The maximum number of bytes of durable entries that are kept in memory until they are applied and the followers
+   * have them. The default is lowered to 1/32 of the heap.
    */
   public long getTailBytes() {
     return tailBytes;
@@ -428,10 +437,10 @@ public final class RaftOptions {
   }
 
   /**
-   * The most voters, for clusters whose servers come and go; odd, and the same on all servers. The leader then decides
-   * who votes: with 5, clusters of 1 to 6 members have 1, 2, 3, 3, 5 and 5 voters, and the vote of a member that is
-   * removed or silent passes to a learner. With 0, the leader gives newcomers up to five votes, and moves
-   * only those of servers that have long been silent.
+   * The maximum number of voters, for clusters whose servers come and go. It must be odd, and the same on all servers.
+   * The leader then decides who votes: with 5, clusters of 1 to 6 members have 1, 2, 3, 3, 5 and 5 voters, and the vote
+   * of a member that is removed or unreachable passes to a learner. With 0, the leader promotes new servers until there
+   * are five voters, and replaces only voters that have been unreachable for a long time.
    */
   public int getMaxVoters() {
     return maxVoters;
@@ -443,8 +452,9 @@ public final class RaftOptions {
   }
 
   /**
-   * A leader removes a member without a vote that it has not reached for this long, at least 20 election timeouts; 0
-   * for never. A voter is removed only after it has lost its vote. A removed server must join again without its data.
+   * A leader removes a non-voting member that has been unreachable for this long, which must be at least 20 election
+   * timeouts; 0 for never. A voter is removed only after it has lost its vote. A removed server must join again without
+   * its data.
    */
   public long getRemoveUnreachableAfter() {
     return removeUnreachableAfter;
@@ -455,7 +465,7 @@ public final class RaftOptions {
     return this;
   }
 
-  /** True if this server is a {@link MemberRole#WITNESS}: it votes and keeps the log, but runs no state machine. */
+  /** True if this server is a witness, which votes and keeps the log, but runs no state machine. */
   public boolean isWitness() {
     return witness;
   }
@@ -465,7 +475,7 @@ public final class RaftOptions {
     return this;
   }
 
-  /** What fails together with this server, such as a rack or an availability zone. Votes are spread over zones. */
+  /** The server's failure domain, such as a rack or an availability zone. Voters are spread across zones. */
   public String getZone() {
     return zone;
   }
@@ -485,7 +495,7 @@ public final class RaftOptions {
     return this;
   }
 
-  /** True if leaders of {@link RaftGroups} move to servers that lead fewer groups, and have the same priority. */
+  /** True if leaders of {@link RaftGroups} move to servers that have the same priority but lead fewer groups. */
   public boolean isBalanceLeaders() {
     return balanceLeaders;
   }
@@ -506,8 +516,8 @@ public final class RaftOptions {
   }
 
   /**
-   * Milliseconds between two checks of the log and the snapshot in the background; 0 for never. A check reads at most 1
-   * MiB per second.
+   * Milliseconds between background checks of the log and the snapshot; 0 for never. A check reads at most 1 MiB per
+   * second.
    */
   public long getDiskCheckInterval() {
     return diskCheckInterval;
@@ -519,8 +529,8 @@ public final class RaftOptions {
   }
 
   /**
-   * Whether a server that cannot go on with its data sets it aside by itself, and joins again. It does so only if a
-   * leader confirms that the cluster commits without it.
+   * Whether a server whose data is unusable quarantines the data and rejoins automatically. It does so only if a leader
+   * confirms that the cluster can commit without this server.
    */
   public boolean isSelfRepair() {
     return selfRepair;
@@ -545,9 +555,10 @@ public final class RaftOptions {
   }
 
   /**
-   * Whether a leader with a lease answers reads without asking the other servers: voters that heard from it lately
-   * elect nobody else (dissertation, section 6.4.1). This relies on clocks, see {@link #getMaxClockDrift()}. Set this
-   * and {@link #getMinElectionTimeout()} alike on all servers, which do not vote that long after a start.
+   * Whether a leader with a lease serves reads without contacting the other servers. Voters that have recently heard
+   * from the leader do not vote for another server (dissertation, section 6.4.1). This relies on clocks, see
+   * {@link #getMaxClockDrift()}. Use the same values for this option and {@link #getMinElectionTimeout()} on all
+   * servers. After a start, a server does not vote for that timeout.
    */
   public boolean isLeaseReads() {
     return leaseReads;
@@ -559,8 +570,8 @@ public final class RaftOptions {
   }
 
   /**
-   * For {@link #isLeaseReads()}: by what share one server's clock may run faster than another's; 0.1 allows 1100 ms
-   * against 1000. Clocks that stop, as in suspended or migrated virtual machines, make leases unsafe.
+   * For {@link #isLeaseReads()}: the fraction by which one server's clock may run faster than another's; 0.1 allows
+   * 1100 ms against 1000. Clocks that stop, as in suspended or migrated virtual machines, make leases unsafe.
    */
   public double getMaxClockDrift() {
     return maxClockDrift;

@@ -178,9 +178,7 @@ public final class SecurityOptions {
     return this;
   }
 
-  /**
-   * The file with the certificate authorities that sign the certificates of servers and, if they have any, of clients.
-   */
+  /** The file with the CAs that sign the certificates of servers and, if they have any, of clients. */
   public String getTrustPath() {
     return trustPath;
   }
@@ -283,9 +281,9 @@ public final class SecurityOptions {
   }
 
   /**
-   * More host names of this server, for a proxy on the same machine that passes on the header {@code Host}. A server
-   * refuses requests from its own machine whose host name could belong to somebody else: a web page in a browser there
-   * could otherwise pose as a page of this server.
+   * Additional host names of this server, for a proxy on the same machine that passes on the header {@code Host}. A
+   * server rejects requests from its own machine whose host name could belong to somebody else: a web page in a browser
+   * there could otherwise pose as a page of this server.
    */
   public List<String> getHostNames() {
     return hostNames;
@@ -336,7 +334,7 @@ public final class SecurityOptions {
     return this;
   }
 
-  /** Most bytes of the headers of one request. */
+  /** The maximum size of the headers of one request, in bytes. */
   public int getMaxHeaderBytes() {
     return maxHeaderBytes;
   }
@@ -348,8 +346,9 @@ public final class SecurityOptions {
   }
 
   /**
-   * Most connections to one port, including those in the TLS handshake; fewer if the process may not open enough files,
-   * or if the default does not fit the heap. Beyond that limit, only other servers, operators and probes can connect.
+   * The maximum number of connections to one port, including those in the TLS handshake. The limit is lower if the
+   * process may not open enough files, or if the default does not fit the heap. Beyond that limit, only other servers,
+   * operators and probes can connect.
    */
   public int getMaxConnections() {
     return maxConnections;
@@ -363,7 +362,7 @@ public final class SecurityOptions {
 
   /**
    * Milliseconds after which a connection is closed if no complete request has arrived, even if bytes still trickle in;
-   * 0 for never. It may take up to 1.5 times as long. A connection is not idle while a request is being answered, or
+   * 0 for never. It may take up to 1.5 times as long. A connection is not idle while a request is being processed, or
    * while servers use it.
    */
   public long getIdleTimeout() {
@@ -377,9 +376,9 @@ public final class SecurityOptions {
   }
 
   /**
-   * Further TLS options of all ports and of connections to other servers, by Vert.x's own {@link SSLOptions}: {@code
-   * enabledSecureTransportProtocols}, {@code enabledCipherSuites}, {@code crlPaths}, {@code crlValues}, and {@code
-   * sslHandshakeTimeout} as a duration. Keys and trust have their own options here, and ALPN is always on.
+   * Further TLS options of all ports and of connections to other servers, as Vert.x {@link SSLOptions}:
+   * {@code enabledSecureTransportProtocols}, {@code enabledCipherSuites}, {@code crlPaths}, {@code crlValues}, and
+   * {@code sslHandshakeTimeout} as a duration. Keys and trust have their own options here, and ALPN is always on.
    */
   public SSLOptions getSsl() {
     return ssl;

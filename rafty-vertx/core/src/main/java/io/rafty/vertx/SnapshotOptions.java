@@ -61,9 +61,9 @@ public final class SnapshotOptions {
   }
 
   /**
-   * A snapshot is taken whenever this many bytes of commands were applied since the last one; 0 for never. If the
-   * log is on disk and the last snapshot had more bytes, and at least 1 MiB, its size counts instead. The log keeps
-   * about twice as much, so that a follower that was away for a while does not need a snapshot.
+   * A snapshot is taken whenever this many bytes of commands were applied since the last one; 0 for never. If the log
+   * is on disk and the last snapshot was larger than this and at least 1 MiB, the size of that snapshot is used
+   * instead. The log keeps about twice as much, so that a follower that was away for a while does not need a snapshot.
    */
   public long getLogBytes() {
     return logBytes;
@@ -89,7 +89,7 @@ public final class SnapshotOptions {
     return this;
   }
 
-  /** Most bytes of a snapshot in one message. */
+  /** The maximum number of snapshot bytes in one message. */
   public int getChunkBytes() {
     return chunkBytes;
   }
@@ -100,7 +100,10 @@ public final class SnapshotOptions {
     return this;
   }
 
-  /** Most snapshot bytes per second that a leader sends to one follower, to leave room for entries and heartbeats. */
+  /**
+   * The maximum number of snapshot bytes per second that a leader sends to one follower, to leave room for entries and
+   * heartbeats.
+   */
   public long getMaxBytesPerSecond() {
     return maxBytesPerSecond;
   }

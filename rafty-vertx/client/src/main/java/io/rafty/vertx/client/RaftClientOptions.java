@@ -169,7 +169,7 @@ public final class RaftClientOptions {
 
   /**
    * The id of the cluster to use: the {@code clusterId} in the status of its servers; empty for the cluster of the
-   * first server that answers. The client sends no commands or queries to servers of another cluster.
+   * first server that responds. The client sends no commands or queries to servers of another cluster.
    */
   public String getClusterId() {
     return clusterId;
@@ -183,8 +183,8 @@ public final class RaftClientOptions {
 
   /**
    * How long a request may take in total, unless {@code RaftClient.within} says otherwise. It must be shorter than the
-   * servers' {@link io.rafty.vertx.RaftOptions#getSessionTimeout()}: only for that long do they recognize a repeated
-   * command.
+   * servers' {@link io.rafty.vertx.RaftOptions#getSessionTimeout()}, because they recognize a repeated command only for
+   * that long.
    */
   public long getRequestTimeout() {
     return requestTimeout;
@@ -196,7 +196,7 @@ public final class RaftClientOptions {
     return this;
   }
 
-  /** How long one server may take to answer before the client tries another one. */
+  /** How long one server may take to respond before the client tries another server. */
   public long getAttemptTimeout() {
     return attemptTimeout;
   }
@@ -207,7 +207,7 @@ public final class RaftClientOptions {
     return this;
   }
 
-  /** The longest wait after the first failure. It doubles with each further failure; the actual wait is random. */
+  /** The maximum wait after the first failure. It doubles with each further failure; the actual wait is random. */
   public long getInitialBackoff() {
     return initialBackoff;
   }
@@ -218,7 +218,7 @@ public final class RaftClientOptions {
     return this;
   }
 
-  /** The longest wait after a failure, unless a server asks for a longer one. */
+  /** The maximum wait after a failure, unless a server asks for a longer wait. */
   public long getMaxBackoff() {
     return maxBackoff;
   }
@@ -229,7 +229,7 @@ public final class RaftClientOptions {
     return this;
   }
 
-  /** The most requests in progress; further ones are rejected at once. */
+  /** The maximum number of requests in progress. Further requests are rejected immediately. */
   public int getMaxConcurrentRequests() {
     return maxConcurrentRequests;
   }
@@ -240,7 +240,7 @@ public final class RaftClientOptions {
     return this;
   }
 
-  /** The size of the largest answer that the client accepts. */
+  /** The maximum size of a response that the client accepts. */
   public int getMaxAnswerBytes() {
     return maxAnswerBytes;
   }
@@ -251,7 +251,9 @@ public final class RaftClientOptions {
     return this;
   }
 
-  /** The most HTTP/1.1 connections to each server; streams use at most half of them, so none if this is 1. */
+  /**
+   * The maximum number of HTTP/1.1 connections to each server. Streams use at most half of them, so none if this is 1.
+   */
   public int getConnectionsPerServer() {
     return connectionsPerServer;
   }
@@ -278,8 +280,8 @@ public final class RaftClientOptions {
   }
 
   /**
-   * How old the client's knowledge of the members and the leader may be before it asks a server again. If no server has
-   * answered for this long, the client waits for that answer before it sends a command.
+   * How long the client caches the members and the leader before it asks a server again. If no server has responded for
+   * this long, the client waits for that response before it sends a command.
    */
   public long getRefreshInterval() {
     return refreshInterval;

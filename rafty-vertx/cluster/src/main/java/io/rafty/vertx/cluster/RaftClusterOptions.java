@@ -152,8 +152,8 @@ public final class RaftClusterOptions {
   }
 
   /**
-   * The name of the cluster. Nodes with another name are ignored. With the default, so are those of another DNS name,
-   * and those of another program on this machine that runs tests or has a data folder.
+   * The name of the cluster. Nodes with another name are ignored. With the default name, a node also ignores nodes with
+   * another DNS name, and nodes of another program on this machine that runs tests or has a data folder.
    */
   public String getClusterName() {
     return clusterName;
@@ -207,8 +207,8 @@ public final class RaftClusterOptions {
   }
 
   /**
-   * The host name or IP address at which other nodes reach this one. By default {@link #getHost()}, if that names one
-   * interface; otherwise the node finds it out.
+   * The host name or IP address at which other nodes reach this node. By default {@link #getHost()}, if that names one
+   * interface; otherwise the node detects its address.
    */
   public String getPublicHost() {
     return publicHost;
@@ -232,7 +232,7 @@ public final class RaftClusterOptions {
   }
 
   /**
-   * The port at which other nodes reach this one, if it is published under another number; with {@code dns}, that of
+   * The port at which other nodes reach this node, if it is published under another number; with {@code dns}, that of
    * all nodes. With 0, it is {@link #getPort()}, unless the node finds itself in {@code peers} at its public host.
    */
   public int getPublicPort() {
@@ -258,8 +258,9 @@ public final class RaftClusterOptions {
 
   /**
    * How many nodes must find each other to bootstrap. Set it to more than half of all nodes. With 0, new nodes must
-   * outnumber the silent addresses; with 1, a node starts alone; with more and {@code dns}, the silent addresses must
-   * be fewer than this. Unless it is 0, shared data and HA start beside them after half of {@code joinTimeout}.
+   * outnumber the unreachable addresses; with 1, a node starts alone; with more and {@code dns}, the unreachable
+   * addresses must be fewer than this. Unless it is 0, shared data and HA start despite unreachable addresses after
+   * half of {@code joinTimeout}.
    */
   public int getExpectedNodes() {
     return expectedNodes;
@@ -271,7 +272,7 @@ public final class RaftClusterOptions {
     return this;
   }
 
-  /** The most nodes that vote; an odd number. Fewer than half of them may die at the same time. */
+  /** The maximum number of voters, which must be odd. Fewer than half of them may die at the same time. */
   public int getMaxVoters() {
     return maxVoters;
   }
@@ -282,7 +283,7 @@ public final class RaftClusterOptions {
     return this;
   }
 
-  /** What fails together with this node, such as an availability zone. Votes are spread over zones. */
+  /** The node's failure domain, such as an availability zone. Voters are spread across zones. */
   public String getZone() {
     return zone;
   }
@@ -294,8 +295,8 @@ public final class RaftClusterOptions {
   }
 
   /**
-   * Milliseconds after which a silent node is taken for dead. Heartbeats and elections follow from this, so set it
-   * alike on all nodes.
+   * Milliseconds after which an unreachable node is considered dead. The heartbeat interval and the election timeouts
+   * are derived from it, so use the same value on all nodes.
    */
   public long getNodeTimeout() {
     return nodeTimeout;
@@ -309,7 +310,7 @@ public final class RaftClusterOptions {
 
   /**
    * Milliseconds after which the start fails if the node has not joined a cluster. For at least half of this time, a
-   * discovered address that does not answer keeps a new cluster from using shared data and HA.
+   * discovered address that does not respond prevents a new cluster from using shared data and HA.
    */
   public long getJoinTimeout() {
     return joinTimeout;
@@ -321,7 +322,7 @@ public final class RaftClusterOptions {
     return this;
   }
 
-  /** The most milliseconds that a closing node takes to tell the others, and to pass its vote on. */
+  /** The maximum time, in milliseconds, that a closing node takes to notify the others and to hand over its vote. */
   public long getLeaveTimeout() {
     return leaveTimeout;
   }
@@ -332,7 +333,7 @@ public final class RaftClusterOptions {
     return this;
   }
 
-  /** What the node does without a majority. Set it alike on all nodes. */
+  /** What the node does without a quorum. Use the same value on all nodes. */
   public OnLostMajority getOnLostMajority() {
     return onLostMajority;
   }

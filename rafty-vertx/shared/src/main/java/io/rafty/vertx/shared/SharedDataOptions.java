@@ -125,8 +125,8 @@ public final class SharedDataOptions {
   }
 
   /**
-   * How much faster one server's clock may run than another's, as a fraction: 0.1 is ten percent. A holder gives its
-   * lock up earlier by this fraction of the lease.
+   * How much faster one server's clock may run than another's, as a fraction: 0.1 is ten percent. A holder considers
+   * its lock lost earlier by this fraction of the lease.
    */
   public double getMaxClockDrift() {
     return maxClockDrift;
@@ -150,8 +150,8 @@ public final class SharedDataOptions {
   }
 
   /**
-   * Once in five times these milliseconds, a server measures the state, and removes what has expired if the leader has
-   * not, because it runs an older release.
+   * Every 5 x {@code tickMillis} milliseconds, a server measures the size of the state. It also removes expired items
+   * if the leader runs an older release that does not remove them.
    */
   public long getTickMillis() {
     return tickMillis;
@@ -164,8 +164,8 @@ public final class SharedDataOptions {
   }
 
   /**
-   * The most entries of maps, counters, leases and places in queues, all together. Like the other limits, it applies to
-   * what this server writes. Locks and services have an eighth more, and counters half of that.
+   * The maximum total number of map entries, counters, leases and places in queues. Like the other limits, it applies
+   * to what this server writes. Locks and services may exceed it by 1/8, and counters by 1/16.
    */
   public int getMaxItems() {
     return maxItems;
@@ -177,7 +177,7 @@ public final class SharedDataOptions {
     return this;
   }
 
-  /** The most bytes of all items. An item counts as its value, twice its key, and 64 bytes. */
+  /** The maximum total size of all items, in bytes. An item counts as its value, twice its key, and 64 bytes. */
   public long getMaxBytes() {
     return maxBytes;
   }
@@ -189,9 +189,9 @@ public final class SharedDataOptions {
   }
 
   /**
-   * The most that all items may take of this server's heap, as a fraction: 0.25 is a quarter. It counts their real
-   * cost, and applies beside {@code maxBytes}. The smallest share among the servers limits them all. A server needs as
-   * much again while it receives a snapshot in memory.
+   * The maximum fraction of this server's heap that all items may use: 0.25 is a quarter. It counts their actual heap
+   * usage, and applies in addition to {@code maxBytes}. The smallest share among the servers applies to all of them. A
+   * server needs as much again while it receives a snapshot in memory.
    */
   public double getMaxHeapShare() {
     return maxHeapShare;
@@ -203,7 +203,7 @@ public final class SharedDataOptions {
     return this;
   }
 
-  /** The most bytes of a key. */
+  /** The maximum size of a key, in bytes. */
   public int getMaxKeyBytes() {
     return maxKeyBytes;
   }
@@ -214,7 +214,9 @@ public final class SharedDataOptions {
     return this;
   }
 
-  /** The most bytes of a value. The node's {@code maxCommandBytes} must have room for a key and two values. */
+  /**
+   * The maximum size of a value, in bytes. The node's {@code maxCommandBytes} must have room for a key and two values.
+   */
   public int getMaxValueBytes() {
     return maxValueBytes;
   }
@@ -225,7 +227,7 @@ public final class SharedDataOptions {
     return this;
   }
 
-  /** The most requests that wait for one lock, semaphore or election. */
+  /** The maximum number of requests that wait for one lock, semaphore or election. */
   public int getMaxWaiting() {
     return maxWaiting;
   }
@@ -236,7 +238,7 @@ public final class SharedDataOptions {
     return this;
   }
 
-  /** What others are told about this server when it holds a lock that they want. If empty, the id of its node. */
+  /** The name that other callers see when this server holds a lock that they request. If empty, the id of its node. */
   public String getHolderName() {
     return holderName;
   }

@@ -74,7 +74,7 @@ class ClusterManagerMetersTest {
     ClusterManagerMeters.create(nodes.start(ManagedNodes.loopback(1)), registry);
     Manual.says("metrics.adoc", "cluster-meters", registry.getMeters().stream().map(Meter::getId)
       .map(id -> "| `" + id.getName() + "` | " + id.getDescription() + "\n").sorted()
-      .collect(Collectors.joining("", "[cols=\"2,3\"]\n|===\n| meter | what\n\n", "|===\n")));
+      .collect(Collectors.joining("", "[cols=\"2,3\"]\n|===\n| Meter | Description\n\n", "|===\n")));
   }
 
   @Test
