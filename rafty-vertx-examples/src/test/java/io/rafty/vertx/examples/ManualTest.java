@@ -42,7 +42,7 @@ class ManualTest {
   @Test
   void everyPageIsInTheIndexOnce() throws IOException {
     TreeSet<String> expected = new TreeSet<>(pages().keySet());
-    expected.removeIf(name -> name.startsWith("_") || name.equals(INDEX));
+    expected.remove(INDEX);
     List<String> named = all("xref:([^\\[]+)\\[", pages().get(INDEX)).stream().map(link -> link.group(1)).toList();
     assertEquals(expected, new TreeSet<>(named));
     assertEquals(expected.size(), named.size());
