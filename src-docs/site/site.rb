@@ -46,7 +46,6 @@ module Manual
     register_for 'html5'
 
     LAYOUT = ERB.new File.read(File.join(__dir__, 'page.html.erb'), encoding: 'UTF-8').delete("\r"), trim_mode: '-'
-    RANGE = /\([\d.]+(?: k)?-[\d.]+(?: k)?\)/
     NAMED_ROW = %r{<tr>(?=\n<td[^>]*><p[^>]*><code>([\w.-]+)</code></p></td>)}
 
     def convert_document document
@@ -60,9 +59,9 @@ module Manual
         before: (READING_ORDER[at - 1] unless at.zero?), after: READING_ORDER[at + 1]
     end
 
-    # A table that is wider than the screen scrolls by itself. A range of figures stays on one line.
+    # A table that is wider than the screen scrolls by itself.
     def convert_table table
-      %(<div class="scroll" style="--columns:#{table.columns.size}">#{super.gsub RANGE, '<span class="range">\0</span>'}</div>)
+      %(<div class="scroll" style="--columns:#{table.columns.size}">#{super}</div>)
     end
 
     # The link to a heading has no text, so the keyboard and screen readers pass it by.

@@ -44,6 +44,8 @@ public final class Bodies {
   private long announced;
   private long received;
   private boolean refused;
+  private boolean waiting;
+  private boolean released;
 
   private Bodies(RoutingContext context, int limit, boolean server, Handler<Buffer> then) {
     this.context = context;
@@ -153,7 +155,7 @@ public final class Bodies {
 
   private void begin() {
     HttpServerRequest request = context.request();
-    context.addEndHandler(end -> share.close());
+    context.addEndHandler(end -> release());
     // the end of a refusal may be delayed
     context.addHeadersEndHandler(head -> {
       if (context.response().getStatusCode() == 503) {
@@ -185,7 +187,14 @@ public final class Bodies {
         // the request refers to this object, and may be kept long after its answer
         Buffer whole = body;
         body = Buffer.buffer();
-        BulkWork.run(whole.length(), () -> hand(whole));
+        waiting = true;
+        BulkWork.run(whole.length(), () -> {
+          waiting = false;
+          if (released) {
+            share.close();
+          }
+          hand(whole);
+        });
       }
     });
     request.resume();
@@ -247,7 +256,15 @@ public final class Bodies {
   private void letGo() {
     refused = true;
     body = Buffer.buffer();
-    share.close();
+    release();
+  }
+
+  /** A body that waits for its turn stays in memory and counts, even if its client has gone. */
+  private void release() {
+    released = true;
+    if (!waiting) {
+      share.close();
+    }
   }
 
   private void stalled() {

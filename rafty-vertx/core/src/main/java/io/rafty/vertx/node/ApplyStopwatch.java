@@ -14,8 +14,8 @@ public final class ApplyStopwatch {
 
   private static final int RECENT_SAMPLES = 16;
   private static final int OUTLIERS = 2;
-  /** A state machine that takes batches gets a backlog for so many calls, so that its batches can grow. */
-  private static final int BATCHES_AHEAD = 4;
+  /** A state machine that takes batches gets a backlog for so many calls, so that it never idles. */
+  private static final int BATCHES_AHEAD = 2;
   /** Fewer prove nothing: the first commands of a process are slow because their code is being loaded. */
   private static final int MIN_SAMPLES = 6;
   private static final long SAMPLE_NANOS = 10_000_000;
@@ -36,7 +36,6 @@ public final class ApplyStopwatch {
     Sample plus(Sample other) {
       return new Sample(nanos + other.nanos, entries + other.entries, calls + other.calls);
     }
-
 
     double each() {
       return (double) nanos / entries;
@@ -147,9 +146,14 @@ public final class ApplyStopwatch {
     return sum;
   }
 
+  /** True if the state machine takes batches, and its next call has room for more than so many entries. */
+  public boolean hasRoomInBatch(long backlog) {
+    return millisPerCall > 0 && backlog < largestBatch;
+  }
+
   /** True if so many entries keep the state machine busy for that long, and fill its next batches. */
   public boolean lastsFor(long backlog, long millis) {
-    return waitBehind(backlog) > Math.max(millis, BATCHES_AHEAD * millisPerCall);
+    return waitBehind(backlog) > Math.max(millis, (long) (BATCHES_AHEAD * millisPerCall));
   }
 
   /** Called once a turn, with the committed entries that wait: how long they will take. */

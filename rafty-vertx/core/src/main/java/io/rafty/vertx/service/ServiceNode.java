@@ -3,7 +3,6 @@ package io.rafty.vertx.service;
 import io.rafty.vertx.CommandFailedException;
 import io.rafty.vertx.NumberedChange;
 import io.rafty.vertx.ReplicatedMachine;
-import io.rafty.vertx.guard.EarlyRejection;
 import io.rafty.vertx.guard.Guard;
 import io.rafty.vertx.http.Bodies;
 import io.rafty.vertx.http.IdempotencyKey;
@@ -13,6 +12,7 @@ import io.rafty.vertx.service.json.InputCheck;
 import io.rafty.vertx.service.json.InvalidInputException;
 import io.rafty.vertx.service.json.Json;
 import io.rafty.vertx.service.json.Shape;
+import io.rafty.vertx.transaction.EarlyRejection;
 import io.rafty.vertx.transaction.QueryBytes;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -59,7 +59,7 @@ public final class ServiceNode<E> {
 
   /** With the {@link IdempotencyKey} of an HTTP request, if it has one. */
   public <R> Future<R> request(RoutingContext context, Command<R> command) {
-    return send(command, bytes -> IdempotencyKey.request(context, machine, bytes));
+    return decoded(command, IdempotencyKey.request(context, machine, service.commands().encode(command)));
   }
 
   /** As {@link ReplicatedMachine#read}. */
@@ -78,16 +78,15 @@ public final class ServiceNode<E> {
   }
 
   private <R> Future<R> send(Command<R> command, Function<Buffer, Future<Buffer>> way) {
-    Future<Buffer> result = encodeAndSend(command, way);
+    Optional<Future<Buffer>> rejected =
+      machine instanceof EarlyRejection node ? node.rejectIfFull() : Optional.empty();
+    return decoded(command, rejected.isPresent() ? rejected.get() : way.apply(service.commands().encode(command)));
+  }
+
+  private <R> Future<R> decoded(Command<R> command, Future<Buffer> result) {
     return (!service.isTransactional() ? result
       : result.recover(failure -> Future.failedFuture(RejectedCommand.mark(failure, command))))
       .map(service.resultOf(command)::decode);
-  }
-
-  private Future<Buffer> encodeAndSend(Command<?> command, Function<Buffer, Future<Buffer>> way) {
-    Optional<Future<Buffer>> rejected =
-      machine instanceof EarlyRejection node ? node.rejectIfFull() : Optional.empty();
-    return rejected.isPresent() ? rejected.get() : way.apply(service.commands().encode(command));
   }
 
   private <A> Future<A> ask(Query<A> query, Function<Buffer, Future<Buffer>> way) {
@@ -106,7 +105,7 @@ public final class ServiceNode<E> {
    */
   public void serve(RoutingContext context, Command<?> command) {
     respond(context, service.outputOf(command),
-      () -> encodeAndSend(command, bytes -> IdempotencyKey.request(context, machine, bytes)));
+      () -> IdempotencyKey.request(context, machine, service.commands().encode(command)));
   }
 
   /** The same for the answer to a query, as {@link #read} gives it. */

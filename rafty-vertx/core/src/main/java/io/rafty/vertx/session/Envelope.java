@@ -167,6 +167,11 @@ public final class Envelope implements Payload {
     return kind == NUMBERED && session.equals(other);
   }
 
+  /** Equal for all attempts of a command; empty if the command has neither a session nor a key. */
+  public Optional<Identity> identity() {
+    return isPlain() ? Optional.empty() : Optional.of(new Identity(session, number, machine()));
+  }
+
   boolean isKeyed() {
     return kind == KEYED;
   }
@@ -191,6 +196,10 @@ public final class Envelope implements Payload {
     }
     Buffer data = toBuffer();
     return new EnvelopeHead().of(data).digest(data);
+  }
+
+  /** What identifies a command across its attempts. */
+  public record Identity(SessionId session, long number, String machine) {
   }
 
   /** An envelope of the same identity with other content, for the state machine of that writer. */

@@ -86,7 +86,7 @@ class BadAnswersTest {
       request.response().setChunked(true);
       vertx.setPeriodic(50, tick -> request.response().write(" "));
     });
-    Program.run("members", "-s", endless, "--timeout", "300ms").fails(ExitCode.UNAVAILABLE, "in time");
+    Program.run("members", "-s", endless, "--timeout", "300ms").fails(ExitCode.UNAVAILABLE, "before the timeout");
     Program.run("members", "-s", endless + "," + leaderOf("x", request -> { }), "--timeout", "99h").ends(ExitCode.OK);
   }
 

@@ -255,7 +255,7 @@ class VerifyTest {
     Folders.now(log.open());
     Folders.now(log.close());
     Program result = verify().ends(ExitCode.DAMAGED);
-    assertTrue(result.out().contains("of cluster oldcluster, but the log is empty"), result::toString);
+    assertTrue(result.out().contains("to cluster oldcluster, but the log is empty"), result::toString);
 
     Vertx vertx = Vertx.vertx();
     RaftNode node = RaftNode.create(vertx, new RaftOptions().setNodeId("1").setAddress("1"),

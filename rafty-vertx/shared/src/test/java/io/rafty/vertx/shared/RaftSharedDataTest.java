@@ -121,7 +121,7 @@ class RaftSharedDataTest {
     await(Future.all(nodes.get(1).stop(), nodes.get(2).stop()));
     String why = assertThrows(SharedDataException.class, () -> await(shared.get(0).getLockWithTimeout("l", 50)))
       .getMessage();
-    assertTrue(why.contains("majority") && !why.contains("held"), why);
+    assertTrue(why.contains("no quorum") && !why.contains("held"), why);
   }
 
   @Test

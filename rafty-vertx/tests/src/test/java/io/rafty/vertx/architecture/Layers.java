@@ -121,6 +121,10 @@ final class Layers {
       "io.netty.buffer.* io.vertx.core.internal.buffer.BufferInternal"),
     // queues a task without waking its event loop
     new Row(".round.EventLoopRound", "io.netty.channel.* io.vertx.core.internal.ContextInternal"),
+    // Vert.x has no timer without a delay
+    new Row(".round.BulkWork", "io.netty.channel.* io.netty.util.concurrent.* io.vertx.core.internal.ContextInternal"),
+    // the JDK's ThreadLocal costs several percent of a command
+    new Row(".service.json.Reused(Parser|Generator)", "io.netty.util.concurrent.FastThreadLocal"),
     // leaves the context of a request for that of its port
     new Row("..ServerExchange", "io.vertx.core.internal.ContextInternal"),
     // only this may need the optional kotlin-reflect

@@ -60,10 +60,11 @@ class ApplyStopwatchTest {
   }
 
   @Test
-  void theBacklogLetsSlowBatchesGrow() {
-    apply(10, 2, 200, true);
-    assertFalse(stopwatch.lastsFor(8, 50));
-    assertTrue(stopwatch.lastsFor(9, 50));
+  void theBacklogFillsTheNextBatches() {
+    apply(10, 1024, 200, true);
+    assertTrue(stopwatch.hasRoomInBatch(1023));
+    assertFalse(stopwatch.lastsFor(2048, 50));
+    assertTrue(stopwatch.lastsFor(2100, 50));
   }
 
   @Test

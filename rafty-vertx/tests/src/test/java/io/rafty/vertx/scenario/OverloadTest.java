@@ -3,6 +3,7 @@ package io.rafty.vertx.scenario;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.rafty.vertx.BatchStateMachine;
 import io.rafty.vertx.Depth;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RejectedException;
@@ -137,6 +138,37 @@ public class OverloadTest extends Story {
     cluster.run(2000);
     sent.addAll(burst(cluster, 20, "1"));
     cluster.run(3000);
+    assertEquals(sent.size(), answered(sent));
+  }
+
+  @Test
+  public void theExcessOfABurstIsRejectedAndNotLeftUnknown() {
+    for (boolean atLeader : List.of(true, false)) {
+      for (int millis : List.of(10, 50, 400)) {
+        SimCluster cluster = measured();
+        IntStream.range(0, 16).forEach(i -> write(cluster, Integer.toString(millis)));
+        String id = (atLeader ? leader(cluster) : followers(cluster).get(0)).id();
+        List<Future<Buffer>> sent =
+          IntStream.range(0, 6000 / millis).mapToObj(i -> cluster.request(id, Integer.toString(millis))).toList();
+        cluster.run(6000);
+        assertEquals(sent.size(), answered(sent) + rejected(sent), millis + " ms, at the leader: " + atLeader);
+        assertTrue(answered(sent) * millis >= 4000, answered(sent) + " of " + millis + " ms");
+      }
+    }
+  }
+
+  @Test
+  void aStateMachineThatTakesBatchesGetsABurstInLargeBatches() {
+    SimCluster cluster = newCluster();
+    cluster.limits(options -> new RaftOptions().setNodeId(options.getNodeId()).setAddress(options.getAddress()))
+      .unwrapped().machines(() -> (BatchStateMachine) batch -> Future.future(done ->
+        cluster.world().after(250_000, () -> {
+          batch.forEach(command -> command.succeed(Buffer.buffer()));
+          done.complete();
+        }))).start("1", "2", "3");
+    IntStream.range(0, 10).forEach(i -> write(cluster, "single"));
+    List<Future<Buffer>> sent = burst(cluster, 5000, "many");
+    cluster.run(5000);
     assertEquals(sent.size(), answered(sent));
   }
 

@@ -282,7 +282,8 @@ class RepairTest extends Story {
     writeMore();
     cluster.run(3_000);
 
-    assertTrue(assertInstanceOf(RejectedException.class, order.cause()).getMessage().contains("have no up-to-date quorum without"));
+    assertTrue(assertInstanceOf(RejectedException.class, order.cause()).getMessage()
+      .contains("have no up-to-date quorum without"));
     assertEquals(before, server.serverId());
     assertNotEquals(0, server.state().lastApplied());
   }

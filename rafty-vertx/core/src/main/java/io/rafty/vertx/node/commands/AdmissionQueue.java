@@ -31,6 +31,7 @@ final class AdmissionQueue {
   private final HandlerFailureReporter failures;
   private final EntryBatch batch;
   private final OverloadGuard overloadGuard;
+  private final ResentCommands resent = new ResentCommands();
   private final Deque<Waiting> queue = new ArrayDeque<>();
   /** Commands whose entries were void, in their order. They come before the queue. */
   private final Deque<Waiting> voided = new ArrayDeque<>();
@@ -64,10 +65,13 @@ final class AdmissionQueue {
   }
 
   private void enqueue(long now, CommandBatcher.Command command) {
+    if (resent.joinsOriginal(command)) {
+      return;
+    }
     try {
       overloadGuard.admitToQueue(now, batch.backlog() + size(), size() == 0 ? 0 : now - oldest().since,
         command.envelope());
-      queue.add(new Waiting(command, now));
+      queue.add(new Waiting(resent.asOriginal(command), now));
     } catch (RejectedException overloaded) {
       batch.reject(command, overloaded);
     }
@@ -133,7 +137,9 @@ final class AdmissionQueue {
       while (!queue.isEmpty() && voided.isEmpty()) {
         Waiting next = queue.element();
         boolean transactional = context.machines().isTransactional(next.command.envelope().machine());
-        boolean overdue = now - next.since >= maxWaitMillis();
+        long waited = now - next.since;
+        boolean overdue =
+          waited >= maxWaitMillis() || (batch.hasRoom() && overloadGuard.wouldTimeOut(waited, batch.backlog()));
         Optional<RejectedException> rejection = overdue ? waitedTooLong(now, next, transactional) : Optional.empty();
         if (rejection.isPresent()) {
           batch.reject(queue.remove().command, rejection.get());

@@ -73,7 +73,7 @@ final class EntryBatch {
   /** True if the log takes another command now. Otherwise a later turn follows when it does. */
   boolean hasRoom() {
     return bytesInPass < BulkWork.BYTES_PER_PASS
-      && (core.appliedState().failedAt() > 0 || overloadGuard.hasRoomBehind(backlog()));
+      && (core.appliedState().failedAt() > 0 || overloadGuard.hasRoomBehind(now, backlog()));
   }
 
   /** The entries that are not applied yet, with those of this batch. */

@@ -62,8 +62,23 @@ final class OverloadGuard {
   }
 
   /** True if the state machine needs more commands than the entries that are not applied yet. */
-  boolean hasRoomBehind(long backlog) {
-    return backlog < MIN_BACKLOG_ENTRIES || !stopwatch.lastsFor(backlog, MIN_BACKLOG_MILLIS + 2 * unqueued);
+  boolean hasRoomBehind(long now, long backlog) {
+    if (backlog < MIN_BACKLOG_ENTRIES) {
+      return true;
+    }
+    // only a larger batch shows whether it takes longer than a small batch
+    return stopwatch.hasRoomInBatch(backlog)
+      ? stopwatch.waitBehind(backlog) <= (isMachineOverloaded(now) ? shortQueue : maxQueueMillis())
+      : !stopwatch.lastsFor(backlog, MIN_BACKLOG_MILLIS + 2 * unqueued);
+  }
+
+  private boolean isMachineOverloaded(long now) {
+    return now - machineFullAt < CALM_MILLIS;
+  }
+
+  /** True if a command that has waited so long before the log would time out in it, behind so many entries. */
+  boolean wouldTimeOut(long waited, long backlog) {
+    return waited > shortQueue && waited + 2 * unqueued + stopwatch.waitBehind(backlog + 1) >= timeout;
   }
 
   /** The milliseconds for which a command may wait before the log. */
@@ -80,7 +95,7 @@ final class OverloadGuard {
   void admitToQueue(long now, long ahead, long oldestWaited, Envelope command) {
     lastQueuedAt = now;
     long wait = stopwatch.waitBehind(ahead);
-    boolean tooLong = now - machineFullAt < CALM_MILLIS ? Math.max(wait, oldestWaited) > shortQueue
+    boolean tooLong = isMachineOverloaded(now) ? Math.max(wait, oldestWaited) > shortQueue
       : oldestWaited > shortQueue && wait > maxQueueMillis();
     if (tooLong && !urgent.test(command)) {
       machineFullAt = now;

@@ -306,8 +306,9 @@ public final class RequestTable {
       case TRANSFERRING -> request.waits && request.kind == Kind.COMMAND;
       case NOT_CONFIRMED -> request.waits && request.kind == Kind.READ_INDEX;
       case CHANGE_IN_PROGRESS -> request.kind == Kind.CHANGE;
-      // after an election, all requests that waited for a leader reach it at once
-      case OVERLOADED -> request.waits && request.attempts > 1;
+      // after an election, all requests that waited for a leader reach it at once; a late retry would time out
+      case OVERLOADED -> request.waits && request.attempts > 1
+        && request.deadline - env.now() > options.getRequestTimeout() / 2;
       default -> false;
     };
   }

@@ -41,6 +41,7 @@ import io.rafty.vertx.spi.PeersProvider;
 import io.rafty.vertx.spi.RaftEndpoint;
 import io.rafty.vertx.spi.RaftMeasurements;
 import io.rafty.vertx.spi.SnapshotStore;
+import io.rafty.vertx.transaction.EarlyRejection;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Promise;
@@ -60,7 +61,7 @@ import java.util.function.Supplier;
  * The public side of a node, and its life cycle. Calls reach the node's thread through the {@link Inbox}, and {@link
  * NodeLoop} has what the node does while it runs.
  */
-public final class LocalNode implements RaftNode {
+public final class LocalNode implements RaftNode, EarlyRejection {
 
   /** A node starts once, and ends by being stopped or by a failure. */
   private enum Lifecycle { NEW, STARTING, RUNNING, ENDED }
@@ -437,6 +438,11 @@ public final class LocalNode implements RaftNode {
   @Override
   public Future<Buffer> readLocal(Buffer query) {
     return requests.readLocal(query);
+  }
+
+  @Override
+  public Optional<Future<Buffer>> rejectIfFull() {
+    return inbox.rejectIfFull(StateMachines.UNNAMED);
   }
 
   @Override

@@ -3,11 +3,11 @@ package io.rafty.vertx.node.loop;
 import io.rafty.vertx.Codec;
 import io.rafty.vertx.NumberedChange;
 import io.rafty.vertx.ReplicatedMachine;
-import io.rafty.vertx.guard.EarlyRejection;
 import io.rafty.vertx.node.Env;
 import io.rafty.vertx.node.changes.ChangeStream;
 import io.rafty.vertx.session.Envelope;
 import io.rafty.vertx.spi.RaftMeasurements.RequestKind;
+import io.rafty.vertx.transaction.EarlyRejection;
 import io.vertx.core.Completable;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -23,7 +23,6 @@ record MachineRequests(String name, LocalNode node, Inbox inbox, Env env)
   public Optional<Future<Buffer>> rejectIfFull() {
     return inbox.rejectIfFull(name);
   }
-
 
   @Override
   public Future<Buffer> request(Buffer command) {

@@ -9,9 +9,11 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -38,6 +40,7 @@ final class OverloadRetries {
   private final long maxWaitingBytes;
   /** In the order of the calls. A write that has ended stays until all earlier writes have ended. */
   private final Deque<Write> writes = new ArrayDeque<>();
+  private final Set<Promise<Void>> waitingReads = new LinkedHashSet<>();
   private long waitingBytes;
   private int sent;
   /** The rejection that has paused the writes; null while new writes are sent at once. */
@@ -64,26 +67,39 @@ final class OverloadRetries {
 
   /** Makes a read of so many bytes. Reads change nothing, so they have no order. */
   Future<SharedReply> read(int bytes, Supplier<Future<SharedReply>> read) {
-    return read(CALL_OVERHEAD_BYTES + bytes, read, env.now() + TIMEOUT_MILLIS);
+    return read((long) CALL_OVERHEAD_BYTES + bytes, read, env.now() + TIMEOUT_MILLIS);
   }
 
   private Future<SharedReply> read(long bytes, Supplier<Future<SharedReply>> read, long deadline) {
     return read.get().recover(failure -> !isOverload(failure) || env.now() >= deadline || !reserve(bytes)
-      ? Future.failedFuture(failure) : Future.future(result -> env.schedule(RETRY_DELAY_MILLIS, () -> {
+      ? Future.failedFuture(failure) : afterDelay().compose(due -> {
         waitingBytes -= bytes;
-        read(bytes, read, deadline).onComplete(result);
-      })));
+        return read(bytes, read, deadline);
+      }));
+  }
+
+  private Future<Void> afterDelay() {
+    Promise<Void> due = env.promise();
+    waitingReads.add(due);
+    env.schedule(RETRY_DELAY_MILLIS, () -> {
+      waitingReads.remove(due);
+      due.tryComplete();
+    });
+    return due.future();
   }
 
   /** Sends a command that writes to a map or a counter. */
   Future<SharedReply> write(Command command) {
     Write write = new Write(command, env.now() + TIMEOUT_MILLIS, env.promise());
     Future<SharedReply> result = write.result.future();
-    writes.add(write);
     if (overload == null) {
+      writes.add(write);
       send(write);
+    } else if (reserve(write.bytes)) {
+      write.state = State.WAITING;
+      writes.add(write);
     } else {
-      hold(write, overload);
+      write.result.fail(overload);
     }
     return result;
   }
@@ -166,9 +182,10 @@ final class OverloadRetries {
     return writes.stream().filter(write -> write.state == State.WAITING).toList();
   }
 
-  /** Fails the waiting writes, and retries no further call. */
+  /** Fails the waiting calls, and retries no further call. */
   void close() {
     closed = true;
+    List.copyOf(waitingReads).forEach(due -> due.tryFail(StateAccess.closedFailure()));
     waiting().forEach(write -> end(write, null, StateAccess.closedFailure()));
   }
 
@@ -185,7 +202,7 @@ final class OverloadRetries {
       this.command = command;
       this.deadline = deadline;
       this.result = result;
-      this.bytes = CALL_OVERHEAD_BYTES + (command instanceof Command.Put put
+      this.bytes = (long) CALL_OVERHEAD_BYTES + (command instanceof Command.Put put
         ? put.key().length() + put.value().length() + put.condition().value().length()
         : command instanceof Command.Remove remove ? remove.key().length() + remove.condition().value().length() : 0);
     }

@@ -159,6 +159,13 @@ class OverloadRetriesTest {
   }
 
   @Test
+  void aWaitingReadFailsWhenTheSharedDataIsClosed() {
+    Future<SharedReply> read = retries.read(1, () -> Future.failedFuture(OVERLOADED));
+    retries.close();
+    assertTrue(read.cause() instanceof SharedDataException);
+  }
+
+  @Test
   void waitingWritesAreLimitedAndFailWhenTheSharedDataIsClosed() {
     List<Future<SharedReply>> calls = new ArrayList<>(List.of(retries.write(put("k", 0))));
     reject();

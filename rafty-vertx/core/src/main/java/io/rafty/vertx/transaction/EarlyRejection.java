@@ -1,4 +1,4 @@
-package io.rafty.vertx.guard;
+package io.rafty.vertx.transaction;
 
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
