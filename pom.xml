@@ -380,7 +380,7 @@
                 </goals>
                 <configuration>
                   <signaturesFiles>${lint.folder}/forbidden/reflection.txt</signaturesFiles>
-                  <includes>**/examples/**,**/benchmarks/**</includes>
+                  <includes>**/examples/**/*.class,**/benchmarks/**/*.class</includes>
                   <excludes>**/jmh_generated/**,**/KeyValueExample.class</excludes>
                 </configuration>
               </execution>

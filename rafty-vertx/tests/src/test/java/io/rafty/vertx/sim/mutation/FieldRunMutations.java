@@ -17,7 +17,7 @@ final class FieldRunMutations {
       bug("A leader takes commands that its links cannot carry in time", "node/commands/OverloadGuard", "wait > most",
         "false", SlowLinks.FAIR_SHARE),
       bug("A leader takes more than its state machine can ever apply", "node/commands/OverloadGuard",
-        "(full || now - machineFullAt < CALM_MILLIS)", "false", SlowLinks.FAIR_SHARE),
+        "backlog < MIN_BACKLOG_ENTRIES", "true", SlowLinks.FAIR_SHARE),
       bug("A leader whose state machine hangs goes on leading", "protocol/raft/LeaderPreference",
         "own.farBehind()", "false", SlowLinks.FAIR_SHARE),
       bug("A leader that applies nothing says that it has caught up", "node/events/CatchUpTracker",
