@@ -90,7 +90,8 @@ public final class RejectedException extends RaftException {
 
   /** {@link Reason#OVERLOADED} has no stack trace, which would cost more than to carry out the request. */
   @Override
-  public synchronized Throwable fillInStackTrace() {
+  @SuppressWarnings("UnsynchronizedOverridesSynchronized") // it only reads a final field, and the super method locks
+  public Throwable fillInStackTrace() {
     // the constructor of Throwable calls this before the reason is set
     return reason == null || reason == Reason.OVERLOADED ? this : super.fillInStackTrace();
   }

@@ -10,6 +10,7 @@ import java.util.concurrent.TimeUnit;
  * Spreads work on large data over the passes of an event loop, so that heartbeats are read and sent in between. In one
  * pass, an event loop reads all its sockets, and then runs its timers and tasks.
  */
+@SuppressWarnings("FutureReturnValueIgnored") // the scheduled tasks only hand work to a context, which reports failures
 public final class BulkWork {
   /** The bytes that one kind of work may decode or encode in a pass. A single larger item is never split. */
   public static final int BYTES_PER_PASS = 512 << 10;

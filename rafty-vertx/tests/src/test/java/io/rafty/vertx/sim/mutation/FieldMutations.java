@@ -13,6 +13,7 @@ import io.rafty.vertx.scenario.Story;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** Planted bugs that show where disks are lost, stall or go back in time, and where state machines are slow. */
 final class FieldMutations {
@@ -21,6 +22,29 @@ final class FieldMutations {
   }
 
   static List<Mutation> all() {
+    return Stream.concat(ofMembers().stream(), ofLoad().stream()).toList();
+  }
+
+  private static List<Mutation> ofLoad() {
+    return List.of(
+      bug("A leader takes commands that it cannot apply in time", "node/commands/OverloadGuard",
+        "backlog < MIN_BACKLOG_ENTRIES",
+        "true", OverloadTest::new, OverloadTest::atTwiceItsCapacityItAnswersWhatItCanAndRejectsTheRest),
+      bug("The queue stays as long as the timeout during an overload", "node/commands/OverloadGuard",
+        "now - machineFullAt < CALM_MILLIS", "false", OverloadTest::new,
+        OverloadTest::atTwiceItsCapacityItAnswersWhatItCanAndRejectsTheRest),
+      bug("A wrong estimate of the speed rejects a burst", "node/commands/OverloadGuard",
+        "oldestWaited > shortQueue && ", "", OverloadTest::new,
+        OverloadTest::aBurstSucceedsThatIsMuchFasterThanTheCommandsBeforeIt),
+      bug("Callers that wait for their responses need two syncs", "node/commands/ReturningCallers", "expected <= 1",
+        "expected >= 0", SharedSyncTest::new, SharedSyncTest::callersThatWaitForTheirResponsesNeedOneSync),
+      bug("Commands always wait for the callers before them", "node/commands/ReturningCallers",
+        "penalty > TOLERATED_PENALTY", "false", SharedSyncTest::new, SharedSyncTest::independentCallersWaitForNobody),
+      bug("A burst is taken for an overload", "node/commands/OverloadGuard", "now - machineFullAt < CALM_MILLIS",
+        "true", OverloadTest::new, OverloadTest::aBurstThatFitsIntoTheTimeoutIsAnsweredEvenAfterAnOverload));
+  }
+
+  private static List<Mutation> ofMembers() {
     return List.of(
       bug("A server without peers founds a cluster at once", "protocol/members/Founding",
         "objection.isEmpty()", "true", LoneStartTest::new,
@@ -58,21 +82,6 @@ final class FieldMutations {
         OldDiskTest::itElectsNobodyWhoLacksWhatItHadAcknowledged),
       bug("A server with an old disk votes twice in a term", "protocol/raft/StaleDiskVoteGuard",
         "request.term() != ledTerm && ", "", OldDiskTest::new, OldDiskTest::itDoesNotVoteAgainInTheTermOfItsLeader),
-      bug("A leader takes commands that it cannot apply in time", "node/commands/OverloadGuard",
-        "backlog < MIN_BACKLOG_ENTRIES",
-        "true", OverloadTest::new, OverloadTest::atTwiceItsCapacityItAnswersWhatItCanAndRejectsTheRest),
-      bug("The queue stays as long as the timeout during an overload", "node/commands/OverloadGuard",
-        "now - machineFullAt < CALM_MILLIS", "false", OverloadTest::new,
-        OverloadTest::atTwiceItsCapacityItAnswersWhatItCanAndRejectsTheRest),
-      bug("A wrong estimate of the speed rejects a burst", "node/commands/OverloadGuard",
-        "oldestWaited > shortQueue && ", "", OverloadTest::new,
-        OverloadTest::aBurstSucceedsThatIsMuchFasterThanTheCommandsBeforeIt),
-      bug("Callers that wait for their responses need two syncs", "node/commands/ReturningCallers", "expected <= 1",
-        "expected >= 0", SharedSyncTest::new, SharedSyncTest::callersThatWaitForTheirResponsesNeedOneSync),
-      bug("Commands always wait for the callers before them", "node/commands/ReturningCallers",
-        "penalty > TOLERATED_PENALTY", "false", SharedSyncTest::new, SharedSyncTest::independentCallersWaitForNobody),
-      bug("A burst is taken for an overload", "node/commands/OverloadGuard", "now - machineFullAt < CALM_MILLIS",
-        "true", OverloadTest::new, OverloadTest::aBurstThatFitsIntoTheTimeoutIsAnsweredEvenAfterAnOverload),
       bug("A preferred server leads while it replays its log", "protocol/raft/LeaderPreference",
         "health.applyDelay(id) <= options.getMinElectionTimeout()", "true", ReplayTest::new,
         ReplayTest::thePreferredServerLeadsOnlyOnceItHasApplied),
