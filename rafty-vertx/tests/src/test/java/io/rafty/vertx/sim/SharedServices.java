@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +20,7 @@ import java.util.function.BooleanSupplier;
 /** Clients that register instances of a service, look them up and watch them. */
 final class SharedServices {
 
+  private static final int COMMIT_NOTICE_MILLIS = 50;
   private static final String SERVICE = "service";
 
   /** Too short for a registration to be lost and restored between two polls. */
@@ -177,8 +179,17 @@ final class SharedServices {
       throw new Violation("discovery", ids + " are found at the end, but open are " + listed + " at "
         + members.stream().map(SimServer::id).toList());
     }
+    // a lease may have expired just before the lookup, and followers apply that a little later than the leader
+    Set<SharedProcess> agreed = new HashSet<>();
+    for (int millis = 0; millis < COMMIT_NOTICE_MILLIS && agreed.size() < lastTold.size(); millis++) {
+      lastTold.keySet().stream().filter(process -> !process.alive() || !members.contains(process.server())
+        || lastTold.get(process).equals(ids)).forEach(agreed::add);
+      if (agreed.size() < lastTold.size()) {
+        cluster.run(1);
+      }
+    }
     lastTold.forEach((process, told) -> {
-      if (process.alive() && members.contains(process.server()) && !told.equals(ids)) {
+      if (!agreed.contains(process)) {
         throw new Violation("discovery", process.name() + " has " + told + " at the end, and a lookup " + ids);
       }
     });

@@ -66,6 +66,8 @@ final class CommittedEntries implements Observer {
     } else if (to > byLeaders && !onTheNewMajority(server, state, to)) {
       // nobody observes the commit of a leader that is deposed, or whose disk fails, in the same turn
       requireMajority(server, state, to, server.durableTermAt(to));
+      // the configuration by which that leader has counted may be truncated later
+      byLeaders = to;
     }
     before.put(server.id(), state);
   }
