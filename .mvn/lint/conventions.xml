@@ -58,7 +58,7 @@
       <property name="id" value="library"/>
       <property name="ignoreComments" value="true"/>
       <property name="format" value="catch \(RuntimeException \| Error\b"/>
-      <property name="message" value="This misses the checked exceptions that Kotlin throws: use Guard."/>
+      <property name="message" value="This misses the checked exceptions that Kotlin throws: use ExceptionSafeCalls."/>
     </module>
 
     <!-- The examples and the benchmarks. ArchitectureTest has this rule for the library. -->

@@ -32,7 +32,7 @@ module io.rafty.vertx {
   exports io.rafty.vertx.node;
 
   exports io.rafty.vertx.conditions to io.rafty.vertx.ops, io.rafty.vertx.testkit;
-  exports io.rafty.vertx.guard to io.rafty.vertx.client, io.rafty.vertx.shared, io.rafty.vertx.cluster,
+  exports io.rafty.vertx.safecalls to io.rafty.vertx.client, io.rafty.vertx.shared, io.rafty.vertx.cluster,
     io.rafty.vertx.ops;
   exports io.rafty.vertx.http.events to io.rafty.vertx.ops;
   exports io.rafty.vertx.input.internal to io.rafty.vertx.ops;

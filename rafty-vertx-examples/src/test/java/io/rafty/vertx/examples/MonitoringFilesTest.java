@@ -12,7 +12,7 @@ import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RaftVerticle;
 import io.rafty.vertx.RaftyVersion;
-import io.rafty.vertx.conditions.ConditionKind;
+import io.rafty.vertx.conditions.HealthConditionKind;
 import io.rafty.vertx.kv.KeyValueStateMachine;
 import io.rafty.vertx.kv.KvCommand;
 import io.rafty.vertx.metrics.RaftMeters;
@@ -69,7 +69,7 @@ class MonitoringFilesTest {
         nodes.add(server.node());
       }
       // these series exist only once a server has had such a condition
-      ((LocalNode) nodes.get(0)).tell(ConditionKind.DAMAGED, "log", "it is damaged");
+      ((LocalNode) nodes.get(0)).tell(HealthConditionKind.DAMAGED, "log", "it is damaged");
       ((LocalNode) nodes.get(0)).certificate(0, false, "it expires soon");
       ((LocalNode) nodes.get(1)).certificate(0, true, "it has expired");
       percentiles = scrape(vertx, nodes, new RaftMetersOptions());

@@ -60,11 +60,11 @@ class OnlyApiTest {
 
   @Test
   void internalTypesOnAPageAreFound() throws IOException {
-    List<String> named = typesNamedIn("Ask `OptionTable`, `Hosts.address` or `LogLines`, not the header `Host`.");
+    List<String> named = typesNamedIn("Ask `OptionTable`, `HostNames.address` or `LogLines`, not the header `Host`.");
 
     String objections = String.join("\n", objectionsTo(List.of(importing(named))));
 
-    assertEquals(Stream.of("node.LogLines", "options.Hosts", "options.OptionTable")
+    assertEquals(Stream.of("node.LogLines", "options.HostNames", "options.OptionTable")
       .map("io.rafty.vertx."::concat).toList(), named);
     // javac calls the package invisible or its classes missing, depending on what it has loaded before
     assertTrue(objections.contains("package io.rafty.vertx.options"), objections);

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.cluster.RaftClusterOptions;
-import io.rafty.vertx.cluster.internal.ConfiguredOptions;
+import io.rafty.vertx.cluster.internal.ClusterOptionsLoader;
 import io.rafty.vertx.input.WrittenJson;
 import io.rafty.vertx.tool.RaftyInProcess;
 import io.rafty.vertx.tool.remote.ServerOptions;
@@ -93,7 +93,7 @@ class SettingsTableTest {
   private RaftClusterOptions manager(Map<String, String> variables, Map<String, String> given) {
     Properties properties = new Properties();
     properties.putAll(given);
-    return new ConfiguredOptions(variables, properties).read(getClass().getClassLoader(), warning -> { });
+    return new ClusterOptionsLoader(variables, properties).read(getClass().getClassLoader(), warning -> { });
   }
 
   @TestFactory

@@ -31,7 +31,7 @@ public interface BatchStateMachine extends StateMachine {
   /** Applies a batch of one command. The node calls this only for commands that went through a migration. */
   @Override
   default Future<Buffer> apply(long index, long clusterMillis, Buffer command) {
-    SingleCommand only = new SingleCommand(index, clusterMillis, command, new AtomicReference<>());
+    SingleCommandBatch only = new SingleCommandBatch(index, clusterMillis, command, new AtomicReference<>());
     return apply(CommandBatch.of(List.of(only))).compose(applied -> only.outcome());
   }
 }

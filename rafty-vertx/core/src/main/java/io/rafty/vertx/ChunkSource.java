@@ -1,10 +1,10 @@
 package io.rafty.vertx;
 
-import io.rafty.vertx.folders.Checkpoints;
+import io.rafty.vertx.folders.CheckpointTempFolders;
 import io.rafty.vertx.folders.ChunkLoop;
-import io.rafty.vertx.folders.FolderChunks;
-import io.rafty.vertx.folders.FolderFiles;
-import io.rafty.vertx.folders.FolderRestore;
+import io.rafty.vertx.folders.FolderSnapshotChunkReader;
+import io.rafty.vertx.folders.FolderSnapshotFileOperations;
+import io.rafty.vertx.folders.FolderSnapshotRestorer;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
@@ -39,7 +39,7 @@ public interface ChunkSource {
    * fails with a {@link FolderSnapshotException} at a symbolic link, and at a file that cannot be read.
    */
   static ChunkSource ofFolder(Vertx vertx, Path folder) {
-    return reading(new FolderChunks(Objects.requireNonNull(vertx, "vertx"), folder, () -> { }));
+    return reading(new FolderSnapshotChunkReader(Objects.requireNonNull(vertx, "vertx"), folder, () -> { }));
   }
 
   /**
@@ -52,7 +52,8 @@ public interface ChunkSource {
    */
   static Future<ChunkSource> ofCheckpoint(Vertx vertx, Path parent, Checkpointer checkpointer) {
     Objects.requireNonNull(checkpointer, "checkpointer");
-    return FolderSnapshotException.translated(Checkpoints.take(vertx, parent, checkpointer::create, new FolderFiles()))
+    return FolderSnapshotException.translated(CheckpointTempFolders.take(vertx, parent, checkpointer::create,
+      new FolderSnapshotFileOperations()))
       .map(ChunkSource::reading);
   }
 
@@ -64,10 +65,11 @@ public interface ChunkSource {
    * @return never fails: the next checkpoint reports what cannot be deleted
    */
   static Future<Void> deleteLeftoverCheckpoints(Vertx vertx, Path parent) {
-    return Checkpoints.deleteLeftovers(vertx, Objects.requireNonNull(parent, "parent"), new FolderFiles());
+    return CheckpointTempFolders.deleteLeftovers(vertx, Objects.requireNonNull(parent, "parent"),
+      new FolderSnapshotFileOperations());
   }
 
-  private static ChunkSource reading(FolderChunks folder) {
+  private static ChunkSource reading(FolderSnapshotChunkReader folder) {
     return new ChunkSource() {
       @Override
       public Future<Optional<Buffer>> next() {
@@ -126,7 +128,8 @@ public interface ChunkSource {
    *     FolderSnapshotException}. The old folder is not touched before the new one is complete
    */
   default Future<Void> toFolder(Vertx vertx, Path folder) {
-    return FolderSnapshotException.translated(FolderRestore.run(vertx, this::next, folder, new FolderFiles()));
+    return FolderSnapshotException.translated(FolderSnapshotRestorer.run(vertx, this::next, folder,
+      new FolderSnapshotFileOperations()));
   }
 
   /** Releases the resources of this source, at the end or before it. Called once. */

@@ -1,6 +1,6 @@
 package io.rafty.vertx;
 
-import io.rafty.vertx.folders.FolderFailure;
+import io.rafty.vertx.folders.FolderSnapshotFailure;
 import io.vertx.core.Future;
 
 /**
@@ -12,7 +12,7 @@ import io.vertx.core.Future;
  */
 public final class FolderSnapshotException extends RaftException {
 
-  private FolderSnapshotException(FolderFailure failure) {
+  private FolderSnapshotException(FolderSnapshotFailure failure) {
     super(String.valueOf(failure.getMessage()));
     initCause(failure.getCause());
     setStackTrace(failure.getStackTrace());
@@ -21,6 +21,6 @@ public final class FolderSnapshotException extends RaftException {
   /** Maps the internal failure of a folder operation to this public exception. */
   static <T> Future<T> translated(Future<T> work) {
     return work.recover(why ->
-      Future.failedFuture(why instanceof FolderFailure failure ? new FolderSnapshotException(failure) : why));
+      Future.failedFuture(why instanceof FolderSnapshotFailure failure ? new FolderSnapshotException(failure) : why));
   }
 }

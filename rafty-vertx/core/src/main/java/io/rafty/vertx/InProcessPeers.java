@@ -1,7 +1,5 @@
 package io.rafty.vertx;
 
-import io.rafty.vertx.guard.BuiltInComponent;
-import io.rafty.vertx.guard.PendingResponses;
 import io.rafty.vertx.message.AppendEntries;
 import io.rafty.vertx.message.AppendEntriesResponse;
 import io.rafty.vertx.message.CommandRequest;
@@ -12,6 +10,8 @@ import io.rafty.vertx.message.JoinRequest;
 import io.rafty.vertx.message.JoinResponse;
 import io.rafty.vertx.message.RequestVote;
 import io.rafty.vertx.message.RequestVoteResponse;
+import io.rafty.vertx.safecalls.BuiltInSpiImplementation;
+import io.rafty.vertx.safecalls.PendingPeerResponses;
 import io.rafty.vertx.spi.Peer;
 import io.rafty.vertx.spi.PeersProvider;
 import io.rafty.vertx.spi.RaftRequests;
@@ -62,11 +62,11 @@ public final class InProcessPeers implements PeersProvider {
 
   @Override
   public Peer connect(String address) {
-    return new InProcessPeer(nodes, address, new PendingResponses());
+    return new InProcessPeer(nodes, address, new PendingPeerResponses());
   }
 
-  private record InProcessPeer(Map<String, RaftRequests> nodes, String address, PendingResponses pending)
-    implements Peer, BuiltInComponent {
+  private record InProcessPeer(Map<String, RaftRequests> nodes, String address, PendingPeerResponses pending)
+    implements Peer, BuiltInSpiImplementation {
 
     private <T> Future<T> call(Function<RaftRequests, Future<T>> request) {
       RaftRequests node = nodes.get(address);

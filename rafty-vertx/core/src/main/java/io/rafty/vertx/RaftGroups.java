@@ -2,24 +2,24 @@ package io.rafty.vertx;
 
 import io.rafty.vertx.groups.DeployedGroup;
 import io.rafty.vertx.groups.GroupCoordinator;
-import io.rafty.vertx.guard.Guard;
 import io.rafty.vertx.http.GroupName;
 import io.rafty.vertx.http.GroupRouter;
 import io.rafty.vertx.http.HttpPeers;
-import io.rafty.vertx.input.internal.FolderNameCheck;
+import io.rafty.vertx.input.internal.MistypedFolderPathDetector;
 import io.rafty.vertx.log.FileSnapshots;
 import io.rafty.vertx.log.Journal;
-import io.rafty.vertx.log.files.StorageOrigin;
+import io.rafty.vertx.log.files.StorageLocationAndFactory;
 import io.rafty.vertx.node.Env;
-import io.rafty.vertx.node.GroupMemory;
-import io.rafty.vertx.node.loop.HostContext;
+import io.rafty.vertx.node.SharedGroupHeapBudgets;
 import io.rafty.vertx.node.loop.LocalNode;
+import io.rafty.vertx.node.loop.NodeSettingsFromOwner;
 import io.rafty.vertx.options.HeapShare;
-import io.rafty.vertx.server.DamagedJournal;
-import io.rafty.vertx.server.IgnoredOptions;
+import io.rafty.vertx.safecalls.ExceptionSafeCalls;
+import io.rafty.vertx.server.DamagedJournalHandler;
+import io.rafty.vertx.server.IneffectiveOptionDetector;
 import io.rafty.vertx.server.NodeHost;
 import io.rafty.vertx.server.Ports;
-import io.rafty.vertx.server.RepairSpace;
+import io.rafty.vertx.server.RepairDiskSpaceReservations;
 import io.rafty.vertx.server.RepairableFolder;
 import io.rafty.vertx.server.Routers;
 import io.vertx.core.Context;
@@ -72,13 +72,13 @@ public final class RaftGroups extends VerticleBase {
 
   /** What the groups share while this verticle is deployed. */
   private record Shared(RaftOptions bound, GroupRouter router, HttpPeers peers, WorkerExecutor disks, Journal journal,
-                        GroupCoordinator roster, RepairSpace repairSpace) {
+                        GroupCoordinator roster, RepairDiskSpaceReservations repairSpace) {
   }
 
   private final RaftOptions options;
   private final Ports ports;
   private final AtomicInteger busyLeaders = new AtomicInteger();
-  private final GroupMemory memory = new GroupMemory();
+  private final SharedGroupHeapBudgets memory = new SharedGroupHeapBudgets();
   private Optional<Handler<RoutingContext>> authentication = Optional.empty();
   private volatile Optional<Shared> shared = Optional.empty();
   private volatile LongSupplier uptime = () -> 0;
@@ -238,11 +238,11 @@ public final class RaftGroups extends VerticleBase {
       GroupCoordinator roster = new GroupCoordinator(vertx, bound, peers.group(GroupName.SERVER, List.of()), disks,
         journal, deletionHandlers);
       journal.damage().onSuccess(found -> context.runOnContext(hop ->
-        DamagedJournal.handle(vertx, bound, found, roster.conditions(), roster.sharedGroupHasLeader())));
+        DamagedJournalHandler.handle(vertx, bound, found, roster.conditions(), roster.sharedGroupHasLeader())));
       router.answerAsServer(roster::respond);
       router.listAlso(roster::names, roster::servers);
       shared = Optional.of(new Shared(bound, router, peers, disks, journal, roster,
-        RepairSpace.shared(env::now)));
+        RepairDiskSpaceReservations.shared(env::now)));
       ports.routers().mount(router::mountPeers, ports::guard, authentication, router::mountClients);
       return bound;
     }).recover(failure -> ports.close().transform(ignored -> Future.failedFuture(failure)));
@@ -293,7 +293,8 @@ public final class RaftGroups extends VerticleBase {
 
     @Override
     public Future<Void> deleting(DeletedGroup group) {
-      return Future.join(before.stream().map(handler -> Guard.call("the handler", () -> handler.apply(group))).toList())
+      return Future.join(before.stream()
+        .map(handler -> ExceptionSafeCalls.call("the handler", () -> handler.apply(group))).toList())
         .mapEmpty();
     }
 
@@ -334,20 +335,21 @@ public final class RaftGroups extends VerticleBase {
       Routers routers = Routers.apart(onVertx);
       seated = Promise.promise();
       Future<?> own = onCaller(onVertx, server.roster.admit(name, seated.future())).compose(turn -> server.disks
-        .executeBlocking(() -> FolderNameCheck.requireExactCase("the group's folder", bound.getDataFolder()), false));
+        .executeBlocking(() -> MistypedFolderPathDetector.requireExactCase("the group's folder", bound.getDataFolder()),
+          false));
       int segmentBytes = bound.getSegmentBytes();
       return own.map(folder -> new NodeResources(bound, ports.security(), routers, guardedByTheServer -> { },
-        new StorageOrigin<>(bound.getDataFolder(), path -> server.journal.log(name, server.disks, path, segmentBytes),
-          segmentBytes),
-        new StorageOrigin<>(bound.getDataFolder() + "/" + RepairableFolder.SNAPSHOTS,
+        new StorageLocationAndFactory<>(bound.getDataFolder(), path -> server.journal.log(name, server.disks, path,
+          segmentBytes), segmentBytes),
+        new StorageLocationAndFactory<>(bound.getDataFolder() + "/" + RepairableFolder.SNAPSHOTS,
           path -> FileSnapshots.create(server.disks, path), 0),
         () -> server.peers.group(name, groupOptions.getPeers()),
         hosting(server), server.repairSpace, node -> serve(server, routers, node)));
     }
 
     /** A limit that was chosen holds as it is, so only the groups with the default share one. */
-    private HostContext hosting(Shared server) {
-      HostContext among = HostContext.forGroup(busyLeaders, () -> mayBeCalled(server))
+    private NodeSettingsFromOwner hosting(Shared server) {
+      NodeSettingsFromOwner among = NodeSettingsFromOwner.forGroup(busyLeaders, () -> mayBeCalled(server))
         .withRegistry(() -> server.roster.registeredClusters(name));
       return groupOptions.getMaxPendingBytes() == RaftOptions.DEFAULT_MAX_PENDING_BYTES
         ? among.withSharedMemory(memory.join(HeapShare.heap())) : among;
@@ -378,7 +380,7 @@ public final class RaftGroups extends VerticleBase {
     private void serve(Shared server, Routers routers, LocalNode node) {
       server.router.mount(name, node, routers.peers(), routers.clients());
       ports.register(node);
-      IgnoredOptions.ofGroup(groupOptions, options).forEach(node::advise);
+      IneffectiveOptionDetector.ofGroup(groupOptions, options).forEach(node::advise);
       DeployedGroup seat = new DeployedGroup(name, groupOptions, node, undeploy);
       seated.complete(seat);
       unmount = () -> {

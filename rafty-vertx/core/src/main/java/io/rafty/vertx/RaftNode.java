@@ -1,7 +1,7 @@
 package io.rafty.vertx;
 
 import io.rafty.vertx.log.BackupStream;
-import io.rafty.vertx.server.NodeAssembly;
+import io.rafty.vertx.server.NodeFactory;
 import io.rafty.vertx.spi.Log;
 import io.rafty.vertx.spi.PeersProvider;
 import io.rafty.vertx.spi.RaftEndpoint;
@@ -48,7 +48,7 @@ public interface RaftNode extends ReplicatedMachine {
    */
   static RaftNode create(Vertx vertx, RaftOptions options, Log log, SnapshotStore snapshots, StateMachines machines,
                          PeersProvider peers) {
-    return NodeAssembly.createEmbedded(vertx, options, log, snapshots, machines, peers);
+    return NodeFactory.createEmbedded(vertx, options, log, snapshots, machines, peers);
   }
 
   /**

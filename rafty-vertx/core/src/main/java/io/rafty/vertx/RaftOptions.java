@@ -3,7 +3,7 @@ package io.rafty.vertx;
 import static io.rafty.vertx.options.OptionBounds.require;
 
 import io.rafty.vertx.options.FixedLimits;
-import io.rafty.vertx.options.Hosts;
+import io.rafty.vertx.options.HostNames;
 import io.rafty.vertx.options.OptionKind;
 import io.rafty.vertx.options.OptionTable;
 import io.vertx.codegen.annotations.DataObject;
@@ -138,7 +138,7 @@ public final class RaftOptions {
       from.setMemoryBudget(budget);
     }
     // host and port may still change, and an address that only repeats them follows
-    address = table.text("address", from.address.equals(Hosts.address(from.host, from.port)) ? "" : from.address);
+    address = table.text("address", from.address.equals(HostNames.address(from.host, from.port)) ? "" : from.address);
     peers = table.texts("peers", from.peers);
     nodeId = table.text("nodeId", from.nodeId);
     host = table.text("host", from.host);
@@ -211,7 +211,7 @@ public final class RaftOptions {
 
   /** The address at which other servers reach this server. By default {@link #getHost()} and {@link #getPort()}. */
   public String getAddress() {
-    return address.isEmpty() ? Hosts.address(host, port) : address;
+    return address.isEmpty() ? HostNames.address(host, port) : address;
   }
   /** Sets {@link #getAddress()}. */
   public RaftOptions setAddress(String address) {

@@ -2,10 +2,10 @@ package io.rafty.vertx;
 
 import io.rafty.vertx.http.RaftRouter;
 import io.rafty.vertx.node.loop.LocalNode;
-import io.rafty.vertx.server.NodeAssembly;
-import io.rafty.vertx.server.NodeAssembly.Part;
+import io.rafty.vertx.server.ApplicationRouterNodeHost;
+import io.rafty.vertx.server.NodeFactory;
+import io.rafty.vertx.server.NodeFactory.Part;
 import io.rafty.vertx.server.NodeHost;
-import io.rafty.vertx.server.RouterHost;
 import io.rafty.vertx.server.Routers;
 import io.rafty.vertx.server.SingleNodeHost;
 import io.rafty.vertx.spi.Log;
@@ -228,7 +228,7 @@ public final class RaftVerticle extends VerticleBase {
   }
 
   private NodeHost hostFor(RaftOptions own) {
-    return applicationRouters.<NodeHost>map(routers -> new RouterHost(own, routers))
+    return applicationRouters.<NodeHost>map(routers -> new ApplicationRouterNodeHost(own, routers))
       .orElseGet(() -> new SingleNodeHost(own));
   }
 
@@ -240,7 +240,7 @@ public final class RaftVerticle extends VerticleBase {
     boolean servesClients = host().servesClients(authentication.isPresent());
     // first, so that an invalid address leaves no log to close
     PeersProvider peers = ownPeers.orElseGet(resources.peers());
-    LocalNode made = NodeAssembly.create(vertx, bound,
+    LocalNode made = NodeFactory.create(vertx, bound,
       ownLog.map(Part::of).orElseGet(() -> Part.from(resources.log())), snapshots(resources), machines, peers,
       resources.hosting(), resources.repairSpace());
     node = Optional.of(made);

@@ -87,7 +87,7 @@ public interface ReplicatedMachine {
    *     while no leader is known
    */
   default Future<Integer> lowestVersion() {
-    return reachedVersion().compose(reached -> MachineVersions.lowest(node(), name(), reached));
+    return reachedVersion().compose(reached -> StateMachineVersionReader.lowest(node(), name(), reached));
   }
 
   /**

@@ -24,16 +24,16 @@ class UpgradesPageTest {
 
   /** The files that define the newest number of a format, by the first cell of its row. */
   private static final Map<String, List<String>> ROWS = Map.ofEntries(
-    Map.entry("messages between servers", List.of("http/wire/WireVersion", "http/link/BatchFallback")),
+    Map.entry("messages between servers", List.of("http/wire/WireVersion", "http/link/BufferingProxyFallback")),
     Map.entry("`hard-state` and its copy", List.of("log/segments/StateRecord")),
     Map.entry("`*.log`", List.of("log/segments/SegmentHeader")),
-    Map.entry("`rafty-applied`, the last applied entry", List.of("log/segments/AppliedMarkFile")),
+    Map.entry("`rafty-applied`, the last applied entry", List.of("log/segments/AppliedIndexFile")),
     Map.entry("the journal of groups", List.of("log/journal/JournalRecord")),
     Map.entry("`*.snapshot`, backups", List.of("log/snapshots/SnapshotFile")),
     Map.entry("sessions in a snapshot", List.of("session/TableSnapshot")),
-    Map.entry("the snapshot of a `Service`", List.of("service/ServiceLedger")),
+    Map.entry("the snapshot of a `Service`", List.of("service/ReplicatedServiceMetadata")),
     Map.entry("an entry of `Service.create`", List.of("session/TransactionEntry")),
-    Map.entry("a folder in a snapshot", List.of("folders/FolderFormat")),
+    Map.entry("a folder in a snapshot", List.of("folders/FolderSnapshotFormat")),
     Map.entry("commands, results and snapshots of the key-value machine and of shared data",
       List.of("kv/KvCommand", "kv/KvResult", "kv/KvSnapshot", "shared/format/Command",
         "shared/format/SharedReply", "shared/state/SharedSnapshot")));

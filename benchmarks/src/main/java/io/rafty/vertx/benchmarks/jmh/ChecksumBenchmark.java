@@ -1,6 +1,6 @@
 package io.rafty.vertx.benchmarks.jmh;
 
-import io.rafty.vertx.divergence.RunningChecksum;
+import io.rafty.vertx.divergence.CommandOutcomeChecksum;
 import java.util.concurrent.TimeUnit;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.BenchmarkMode;
@@ -26,7 +26,7 @@ public class ChecksumBenchmark {
   @Param({"8", "1024"})
   int resultBytes;
 
-  private final RunningChecksum checksum = new RunningChecksum();
+  private final CommandOutcomeChecksum checksum = new CommandOutcomeChecksum();
   private byte[] result = new byte[0];
   private long index;
 
@@ -38,7 +38,7 @@ public class ChecksumBenchmark {
 
   /** Adds the result of one command. */
   @Benchmark
-  public RunningChecksum result() {
+  public CommandOutcomeChecksum result() {
     checksum.result(++index, result);
     return checksum;
   }

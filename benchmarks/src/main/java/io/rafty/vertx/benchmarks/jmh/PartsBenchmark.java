@@ -7,7 +7,7 @@ import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.ServerId;
 import io.rafty.vertx.benchmarks.contenders.RaftyContender;
 import io.rafty.vertx.benchmarks.machine.Scratch;
-import io.rafty.vertx.entries.Payload;
+import io.rafty.vertx.entries.EntryPayload;
 import io.rafty.vertx.http.MessageKind;
 import io.rafty.vertx.http.WireCodec;
 import io.rafty.vertx.log.FileLog;
@@ -138,7 +138,7 @@ public class PartsBenchmark {
   /** Proposes, persists, commits and applies a batch of commands, without disk and network. */
   @Benchmark
   public long protocolStep() {
-    core.propose(now, Collections.nCopies(batch, Payload.of(message.entries().get(0).data())));
+    core.propose(now, Collections.nCopies(batch, EntryPayload.of(message.entries().get(0).data())));
     settle(core);
     return core.lastApplied();
   }

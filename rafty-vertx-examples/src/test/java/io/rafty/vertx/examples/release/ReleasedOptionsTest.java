@@ -3,7 +3,7 @@ package io.rafty.vertx.examples.release;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.client.RaftClientOptions;
 import io.rafty.vertx.cluster.RaftClusterOptions;
-import io.rafty.vertx.cluster.internal.ConfiguredOptions;
+import io.rafty.vertx.cluster.internal.ClusterOptionsLoader;
 import io.rafty.vertx.shared.SharedDataOptions;
 import io.vertx.core.json.Json;
 import io.vertx.core.json.JsonArray;
@@ -65,12 +65,12 @@ class ReleasedOptionsTest {
     String variable = property.replaceAll("\\.|(?=[A-Z])", "_").toUpperCase(Locale.ROOT);
     Properties properties = new Properties();
     properties.setProperty(property, text);
-    listEffect("-D" + property + shown, new ConfiguredOptions(Map.of(), properties));
-    listEffect(variable + shown, new ConfiguredOptions(Map.of(variable, text), new Properties()));
+    listEffect("-D" + property + shown, new ClusterOptionsLoader(Map.of(), properties));
+    listEffect(variable + shown, new ClusterOptionsLoader(Map.of(variable, text), new Properties()));
   }
 
   /** A value that needs further options, such as a certificate without its key, is refused and promises nothing. */
-  private void listEffect(String setting, ConfiguredOptions configured) {
+  private void listEffect(String setting, ClusterOptionsLoader configured) {
     Map<String, Object> defaults = own(new RaftClusterOptions().toJson());
     Map<String, Object> read;
     try {

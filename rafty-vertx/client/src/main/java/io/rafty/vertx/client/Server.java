@@ -1,7 +1,7 @@
 package io.rafty.vertx.client;
 
 import io.rafty.vertx.http.PeerAddress;
-import io.rafty.vertx.options.Hosts;
+import io.rafty.vertx.options.HostNames;
 
 /** A server, and how it has behaved towards this client. */
 final class Server {
@@ -74,6 +74,6 @@ final class Server {
 
   @Override
   public String toString() {
-    return Hosts.address(address.host(), address.port()) + address.path();
+    return HostNames.address(address.host(), address.port()) + address.path();
   }
 }

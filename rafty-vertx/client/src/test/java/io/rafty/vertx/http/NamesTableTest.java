@@ -12,7 +12,7 @@ import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.ServerId;
 import io.rafty.vertx.client.RaftClient;
 import io.rafty.vertx.client.RaftClientOptions;
-import io.rafty.vertx.http.names.ResolvConf;
+import io.rafty.vertx.http.dns.ResolvConf;
 import io.rafty.vertx.message.JoinRequest;
 import io.rafty.vertx.message.JoinResponse;
 import io.rafty.vertx.spi.Peer;

@@ -2,10 +2,10 @@ package io.rafty.vertx.cluster;
 
 import io.rafty.vertx.cluster.ClusterException.Reason;
 import io.rafty.vertx.cluster.internal.ClusterNode;
-import io.rafty.vertx.cluster.internal.ConfiguredOptions;
+import io.rafty.vertx.cluster.internal.ClusterOptionsLoader;
 import io.rafty.vertx.cluster.internal.HttpHost;
 import io.rafty.vertx.cluster.internal.group.ApplicationIdentity;
-import io.rafty.vertx.cluster.internal.group.CommonFailures;
+import io.rafty.vertx.cluster.internal.group.ClusterManagerExceptions;
 import io.rafty.vertx.cluster.internal.group.Host;
 import io.rafty.vertx.cluster.internal.group.Self;
 import io.rafty.vertx.cluster.internal.vertx.ClusterData;
@@ -16,7 +16,7 @@ import io.rafty.vertx.cluster.internal.vertx.Sidecar;
 import io.rafty.vertx.cluster.internal.vertx.SyncMap;
 import io.rafty.vertx.http.PeerAddress;
 import io.rafty.vertx.node.Env;
-import io.rafty.vertx.options.Hosts;
+import io.rafty.vertx.options.HostNames;
 import io.rafty.vertx.options.VertxVersion;
 import io.vertx.core.Completable;
 import io.vertx.core.Context;
@@ -177,7 +177,7 @@ public final class RaftClusterManager implements ClusterManager {
     // Not on a worker: Vert.x warns when an instance is created on a context.
     new Thread(() -> Future.succeededFuture().map(begun -> {
       if (leaving.get()) {
-        throw CommonFailures.left();
+        throw ClusterManagerExceptions.left();
       }
       RaftClusterOptions options = given.isPresent() ? given.get()
         : configured().read(loader, warning -> Host.log(Env.of(vertx), Env.Level.WARNING, warning));
@@ -188,8 +188,8 @@ public final class RaftClusterManager implements ClusterManager {
     }).onFailure(opened::fail), "rafty-join").start();
   }
 
-  private static ConfiguredOptions configured() {
-    return new ConfiguredOptions(System.getenv(), System.getProperties());
+  private static ClusterOptionsLoader configured() {
+    return new ClusterOptionsLoader(System.getenv(), System.getProperties());
   }
 
   private Future<Running> open(Sidecar sidecar, RaftClusterOptions options) {
@@ -248,7 +248,7 @@ public final class RaftClusterManager implements ClusterManager {
   /** An event bus that listens on all interfaces is published under the address at which others reach this node. */
   @Override
   public void setNodeInfo(NodeInfo info, Completable<Void> promise) {
-    NodeInfo published = isActive() && Hosts.isAllInterfaces(info.host())
+    NodeInfo published = isActive() && HostNames.isAllInterfaces(info.host())
       ? new NodeInfo(clusterPublicHost(), info.port(), info.metadata()) : info;
     nodeInfo = published;
     call(node -> node.describe(published), promise);
@@ -345,7 +345,7 @@ public final class RaftClusterManager implements ClusterManager {
       open.sidecar.call(() -> work.apply(open.node),
         (result, failure) -> open.sidecar.answer(() -> promise.complete(result, failure)));
     } else {
-      promise.fail(leaving.get() ? CommonFailures.left() : notJoined());
+      promise.fail(leaving.get() ? ClusterManagerExceptions.left() : notJoined());
     }
   }
 

@@ -5,7 +5,7 @@ import static io.rafty.vertx.options.OptionBounds.require;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.SecurityOptions;
 import io.rafty.vertx.http.PeerAddress;
-import io.rafty.vertx.options.Hosts;
+import io.rafty.vertx.options.HostNames;
 import io.rafty.vertx.options.OptionTable;
 import io.rafty.vertx.shared.SharedDataOptions;
 import io.vertx.codegen.annotations.DataObject;
@@ -102,7 +102,8 @@ public final class RaftClusterOptions {
     peers.forEach(PeerAddress::parse);
     requireHost("host", host);
     requireHost("publicHost", publicHost);
-    require(!Hosts.isAllInterfaces(publicHost), "publicHost", "'" + publicHost + "'", "a host that others can reach");
+    require(!HostNames.isAllInterfaces(publicHost), "publicHost", "'" + publicHost + "'",
+      "a host that others can reach");
     table().check();
     require(publicPort == 0 || !dns.isEmpty() || !peers.isEmpty(), "publicPort", publicPort,
       "0 unless option 'dns' or 'peers' is set");

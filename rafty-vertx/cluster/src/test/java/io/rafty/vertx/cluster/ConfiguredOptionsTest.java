@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.rafty.vertx.cluster.internal.ConfiguredOptions;
+import io.rafty.vertx.cluster.internal.ClusterOptionsLoader;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -177,6 +177,6 @@ class ConfiguredOptionsTest {
   }
 
   private RaftClusterOptions read() {
-    return new ConfiguredOptions(environment, properties).read(getClass().getClassLoader(), warnings::add);
+    return new ClusterOptionsLoader(environment, properties).read(getClass().getClassLoader(), warnings::add);
   }
 }

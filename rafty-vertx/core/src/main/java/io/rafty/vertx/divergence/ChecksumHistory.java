@@ -5,8 +5,8 @@ import java.nio.LongBuffer;
 import java.util.OptionalLong;
 
 /**
- * The values of the {@link RunningChecksum} at selected entries, in log order: the first is its origin, and the last is
- * the latest. Each busy group compares hundreds of values per second, so they are kept in one array.
+ * The values of the {@link CommandOutcomeChecksum} at selected entries, in log order: the first is its origin, and the
+ * last is the latest. Each busy group compares hundreds of values per second, so they are kept in one array.
  */
 public final class ChecksumHistory {
 

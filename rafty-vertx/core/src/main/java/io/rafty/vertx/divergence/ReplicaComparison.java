@@ -58,7 +58,9 @@ public final class ReplicaComparison {
     return replicas - differences.getOrDefault(id, Map.of()).size() < Quorum.majority(replicas);
   }
 
-  /** The entry for a new {@link DivergenceLabel}, if the server has diverged and its label does not show that yet. */
+  /**
+   * The entry for a new {@link DivergedStateMarker}, if the server has diverged and its label does not show that yet.
+   */
   public OptionalLong entryForNewLabel(String id) {
     StateFingerprint mine = fingerprints.get(id);
     if (mine == null || !outvoted(id)) {

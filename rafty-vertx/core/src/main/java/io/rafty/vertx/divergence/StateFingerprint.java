@@ -16,7 +16,7 @@ import java.util.stream.LongStream;
  * @param versions a hash of the state machines' versions, or 0 if none has a version. Different versions may give
  *                 different results
  */
-public record StateFingerprint(ChecksumHistory checksums, RefusedCommands refused, DivergenceLabel label,
+public record StateFingerprint(ChecksumHistory checksums, RefusedCommands refused, DivergedStateMarker label,
                                Map<DigestKey, Long> digests, long versions) {
 
   /** The field of a report that has the fingerprint. */
@@ -48,7 +48,7 @@ public record StateFingerprint(ChecksumHistory checksums, RefusedCommands refuse
       json.getJsonArray("digests").stream().map(JsonObject.class::cast).forEach(digest -> digests.put(
         new DigestKey(digest.getLong("index"), digest.getString("machine"), digest.getInteger("version")),
         Long.parseUnsignedLong(digest.getString("digest"), 16)));
-      DivergenceLabel label = new DivergenceLabel(json.getLong("branchIndex"),
+      DivergedStateMarker label = new DivergedStateMarker(json.getLong("branchIndex"),
         Long.parseUnsignedLong(json.getString("branch"), 16));
       RefusedCommands refused = new RefusedCommands(json.getLong("refusedAfter"), entries(json.getJsonArray("refused")),
         entries(json.getJsonArray("unreadable")));

@@ -4,9 +4,9 @@ import io.rafty.vertx.Member;
 import io.rafty.vertx.MemberRole;
 import io.rafty.vertx.NodeState;
 import io.rafty.vertx.RaftOptions;
-import io.rafty.vertx.guard.Guard;
 import io.rafty.vertx.http.GroupName;
 import io.rafty.vertx.node.loop.LocalNode;
+import io.rafty.vertx.safecalls.ExceptionSafeCalls;
 import io.vertx.core.Future;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -50,6 +50,7 @@ public record DeployedGroup(String name, RaftOptions options, LocalNode node, Su
 
   /** Stops the node before undeploying: a starting verticle cannot be undeployed, but fails once its node stops. */
   Future<?> end() {
-    return node.abandon().transform(stopped -> Guard.call(() -> undeploy.get().mapEmpty()).otherwiseEmpty());
+    return node.abandon().transform(stopped -> ExceptionSafeCalls.call(() -> undeploy.get().mapEmpty())
+      .otherwiseEmpty());
   }
 }

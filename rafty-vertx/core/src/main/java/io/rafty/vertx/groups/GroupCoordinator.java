@@ -5,7 +5,7 @@ import io.rafty.vertx.NodeState;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.RejectedException.Reason;
-import io.rafty.vertx.groups.RegistryEntry.Kind;
+import io.rafty.vertx.groups.GroupRegistryEntry.Kind;
 import io.rafty.vertx.groups.RegistryMessages.Request;
 import io.rafty.vertx.groups.RegistryMessages.Response;
 import io.rafty.vertx.http.GroupName;
@@ -70,9 +70,9 @@ public final class GroupCoordinator {
 
   /** For each group that has no cluster yet, the number of rounds it has waited. */
   private final Map<String, Integer> waiting = new HashMap<>();
-  private final ServerConditions conditions;
+  private final ServerHealthConditions conditions;
   private final GroupLifecycle lifecycle;
-  private final NeighbourPoller neighbours;
+  private final PeerServerPoller neighbours;
   private final GroupDeletions deletions;
   private final LeaderBalancer balancer;
   private final GroupStartQueue startQueue;
@@ -102,9 +102,9 @@ public final class GroupCoordinator {
     this.options = options;
     this.peers = digest(options);
     this.process = env.random().nextLong(1, 1L << 53);
-    this.conditions = new ServerConditions(env, options.getNodeId(), deployedGroups);
+    this.conditions = new ServerHealthConditions(env, options.getNodeId(), deployedGroups);
     this.lifecycle = new GroupLifecycle(env, options, disks, journal, deployedGroups, deletionHandler, conditions);
-    this.neighbours = new NeighbourPoller(env, options, others, new PollListener());
+    this.neighbours = new PeerServerPoller(env, options, others, new PollListener());
     this.deletions = new GroupDeletions(options, lifecycle, neighbours);
     this.balancer = new LeaderBalancer(options.getMaxElectionTimeout());
     this.startQueue = new GroupStartQueue(vertx, () -> timeoutFactor * options.getMaxElectionTimeout());
@@ -125,7 +125,7 @@ public final class GroupCoordinator {
   }
 
   /** For use on the context of the server. */
-  public ServerConditions conditions() {
+  public ServerHealthConditions conditions() {
     return conditions;
   }
 
@@ -230,7 +230,7 @@ public final class GroupCoordinator {
     }
     Optional.ofNullable(deployedGroups.get(request.about())).ifPresent(lifecycle::observe);
     count();
-    List<RegistryEntry> entries = registry.from(from, RegistryMessages.MAX_ENTRIES_PER_MESSAGE);
+    List<GroupRegistryEntry> entries = registry.from(from, RegistryMessages.MAX_ENTRIES_PER_MESSAGE);
     return new Response(options.getNodeId(), options.isReadReplica(), peers, canBalance() ? leads : -1, process,
       from + entries.size(), from + entries.size() < registry.size(), entries);
   }
@@ -314,7 +314,7 @@ public final class GroupCoordinator {
     }).onComplete(end -> done.complete())));
   }
 
-  private final class PollListener implements NeighbourPoller.Listener {
+  private final class PollListener implements PeerServerPoller.Listener {
 
     @Override
     public void answered(String server, Response response, long millis, boolean inContact) {
@@ -326,7 +326,7 @@ public final class GroupCoordinator {
       if (!response.more() && response.peers().equals(peers)) {
         // others bootstrap groups without counting a read replica, so this entry must not count once it is a voter
         lifecycle.registry()
-          .add(new RegistryEntry(response.readReplica() ? Kind.HEARD_REPLICA : Kind.HEARD, server, response.id(),
+          .add(new GroupRegistryEntry(response.readReplica() ? Kind.HEARD_REPLICA : Kind.HEARD, server, response.id(),
           options.isReadReplica() ? "" : peers));
       }
       // the number of leaderships in a late response may be out of date

@@ -40,12 +40,12 @@ final class GroupDeletions {
   private final RaftOptions options;
   private final GroupLifecycle lifecycle;
   private final GroupRegistry registry;
-  private final NeighbourPoller neighbours;
+  private final PeerServerPoller neighbours;
 
   /** By group name, the cluster whose deletion ended with an unknown outcome, so that the caller can retry it. */
   private final Map<String, String> unconfirmed = new HashMap<>();
 
-  GroupDeletions(RaftOptions options, GroupLifecycle lifecycle, NeighbourPoller neighbours) {
+  GroupDeletions(RaftOptions options, GroupLifecycle lifecycle, PeerServerPoller neighbours) {
     this.options = options;
     this.lifecycle = lifecycle;
     this.registry = lifecycle.registry();
@@ -152,7 +152,7 @@ final class GroupDeletions {
    *
    * @param informed false if there may be clusters of that name which {@code order} does not include
    */
-  private Future<Void> order(Call call, String id, List<RegistryEntry> order, VoterSets voters, boolean informed) {
+  private Future<Void> order(Call call, String id, List<GroupRegistryEntry> order, VoterSets voters, boolean informed) {
     Future<?> here = lifecycle.applyDeletions(order);
     return askAll(call, voters, server -> neighbours.order(server, order)).compose(confirmed -> here.transform(done -> {
       if (done.succeeded() && informed && voters.areMetBy(confirmed::contains)) {

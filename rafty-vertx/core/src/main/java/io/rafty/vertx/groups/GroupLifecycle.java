@@ -7,13 +7,13 @@ import io.rafty.vertx.NodeState;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.RejectedException.Reason;
-import io.rafty.vertx.conditions.ConditionKind;
-import io.rafty.vertx.groups.RegistryEntry.Kind;
-import io.rafty.vertx.guard.Guard;
+import io.rafty.vertx.conditions.HealthConditionKind;
+import io.rafty.vertx.groups.GroupRegistryEntry.Kind;
 import io.rafty.vertx.log.FolderDisk;
 import io.rafty.vertx.log.Journal;
 import io.rafty.vertx.node.Env;
 import io.rafty.vertx.node.LogLines;
+import io.rafty.vertx.safecalls.ExceptionSafeCalls;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.WorkerExecutor;
@@ -39,7 +39,7 @@ final class GroupLifecycle {
   private final Journal journal;
   private final Map<String, DeployedGroup> deployedGroups;
   private final GroupCoordinator.DeletionHandler deletionHandler;
-  private final ServerConditions conditions;
+  private final ServerHealthConditions conditions;
   private final GroupRegistry registry = new GroupRegistry();
   private final RegistryFile file;
   private final GroupFolders folders;
@@ -61,7 +61,7 @@ final class GroupLifecycle {
   /** {@code deployedGroups} is a live view of the coordinator's map. */
   GroupLifecycle(Env env, RaftOptions options, WorkerExecutor disks, Journal journal,
         Map<String, DeployedGroup> deployedGroups, GroupCoordinator.DeletionHandler deletionHandler,
-        ServerConditions conditions) {
+        ServerHealthConditions conditions) {
     this.env = env;
     this.options = options;
     this.disks = disks;
@@ -86,10 +86,10 @@ final class GroupLifecycle {
     }).compose(names -> {
       List<String> unknown = names.stream().filter(name -> registry.living(name).isEmpty()).toList();
       return blocking(() -> {
-        List<RegistryEntry> found = new ArrayList<>();
+        List<GroupRegistryEntry> found = new ArrayList<>();
         for (String name : unknown) {
           folders.clusterId(name).filter(id -> !id.isEmpty())
-            .ifPresent(id -> found.add(new RegistryEntry(Kind.EXISTS, name, id)));
+            .ifPresent(id -> found.add(new GroupRegistryEntry(Kind.EXISTS, name, id)));
         }
         return found;
       }).onSuccess(found -> found.forEach(registry::add)).map(names);
@@ -102,13 +102,13 @@ final class GroupLifecycle {
     runExclusively(folder.toString(), () -> blocking(() -> {
       GroupFolders.erase(folder);
       return folder;
-    })).onFailure(cause -> conditions.set(ConditionKind.DELETION_FAILING, String.valueOf(folder.getFileName()),
+    })).onFailure(cause -> conditions.set(HealthConditionKind.DELETION_FAILING, String.valueOf(folder.getFileName()),
       "the remains of a deleted group in " + folder + " cannot be removed: " + cause + ". Check the disk, and restart"
         + " this server"));
   }
 
   private void fileFailed(Throwable cause) {
-    conditions.set(ConditionKind.REGISTRY_FAILING, "", "the group registry cannot be used: " + cause.getMessage()
+    conditions.set(HealthConditionKind.REGISTRY_FAILING, "", "the group registry cannot be used: " + cause.getMessage()
       + ". Restart this server with a working data folder. Until then, it cannot delete groups, and a new group can"
       + " bootstrap only if all servers run");
   }
@@ -126,7 +126,7 @@ final class GroupLifecycle {
   Future<?> store() {
     if (isUsable() && storedEntries < registry.size()) {
       stored = stored.compose(before -> {
-        List<RegistryEntry> entries = registry.from(storedEntries, Integer.MAX_VALUE);
+        List<GroupRegistryEntry> entries = registry.from(storedEntries, Integer.MAX_VALUE);
         storedEntries = registry.size();
         return entries.isEmpty() ? Future.succeededFuture() : blocking(() -> {
           file.append(entries);
@@ -147,7 +147,7 @@ final class GroupLifecycle {
     }
     // a crash may still undo a bootstrap that is not durable, and the name must then be free
     if (state.durableIndex() > 0 && !members.equals(seen.put(group.name(), members))) {
-      registry.add(new RegistryEntry(Kind.EXISTS, group.name(), id));
+      registry.add(new GroupRegistryEntry(Kind.EXISTS, group.name(), id));
       recordVoters(group.name(), members);
     }
     if (registry.isDeleted(group.name(), id) && !steps.containsKey(group.name())) {
@@ -163,7 +163,7 @@ final class GroupLifecycle {
 
   private void recordVoters(String name, Configuration members) {
     if (!members.voters().isEmpty()) {
-      registry.add(new RegistryEntry(Kind.VOTERS, name, members.clusterId(),
+      registry.add(new GroupRegistryEntry(Kind.VOTERS, name, members.clusterId(),
         VoterSets.of(name, members, options.getNodeId()).toText()));
     }
   }
@@ -178,7 +178,7 @@ final class GroupLifecycle {
   }
 
   /** Adds and applies deletions that come directly from a call of {@code delete}. */
-  Future<?> applyDeletions(List<RegistryEntry> order) {
+  Future<?> applyDeletions(List<GroupRegistryEntry> order) {
     order.forEach(registry::add);
     return removeDeleted(order, true);
   }
@@ -189,12 +189,12 @@ final class GroupLifecycle {
    * @param inContact false if this server was out of contact. It may then have commands that the caller of {@code
    *                  delete} did not know of, so the folder is quarantined instead of erased
    */
-  Future<?> learn(List<RegistryEntry> entries, boolean inContact) {
+  Future<?> learn(List<GroupRegistryEntry> entries, boolean inContact) {
     return removeDeleted(entries.stream().filter(registry::add).toList(), inContact);
   }
 
-  private Future<?> removeDeleted(List<RegistryEntry> entries, boolean erase) {
-    return Future.all(entries.stream().filter(entry -> entry.kind().deletes()).map(RegistryEntry::name).distinct()
+  private Future<?> removeDeleted(List<GroupRegistryEntry> entries, boolean erase) {
+    return Future.all(entries.stream().filter(entry -> entry.kind().deletes()).map(GroupRegistryEntry::name).distinct()
       .map(name -> sweep(name, erase)).toList()).compose(swept -> store());
   }
 
@@ -202,7 +202,7 @@ final class GroupLifecycle {
    * Applies the deletions that another server has sent. After an election timeout, it is enough that the groups have
    * stopped permanently, because removing their data may take much longer.
    */
-  Future<?> applyRemoteDeletions(List<RegistryEntry> order) {
+  Future<?> applyRemoteDeletions(List<GroupRegistryEntry> order) {
     Promise<Void> done = Promise.promise();
     Env.Timer late = env.schedule(options.getMaxElectionTimeout(), () -> {
       if (order.stream().allMatch(entry -> removing.containsKey(entry.name()))) {
@@ -255,11 +255,12 @@ final class GroupLifecycle {
       .compose(stopped -> cleanUp(group)).compose(clean -> removeFolder(group)).<Void>transform(end -> {
         removing.remove(name);
         if (end.succeeded()) {
-          conditions.clear(ConditionKind.DELETION_FAILING, name);
+          conditions.clear(HealthConditionKind.DELETION_FAILING, name);
           env.execute(() -> deletionHandler.deleted(group));
           return Future.succeededFuture();
         } else if (!closed) {
-          conditions.set(ConditionKind.DELETION_FAILING, name, end.cause().getMessage() + ". Fix the cause: this server"
+          conditions.set(HealthConditionKind.DELETION_FAILING, name, end.cause()
+            .getMessage() + ". Fix the cause: this server"
             + " retries when it restarts, or when a group of that name is deployed or deleted");
         }
         return Future.failedFuture(end.cause());
@@ -278,10 +279,11 @@ final class GroupLifecycle {
     String prefix = "group '" + group.name() + "' is deleted, but a handler of onDeleting ";
     Promise<Void> clean = Promise.promise();
     removing.put(group.name(), clean);
-    Env.Timer slow = env.schedule(options.getRequestTimeout(), () -> conditions.set(ConditionKind.DELETION_FAILING,
+    Env.Timer slow =
+      env.schedule(options.getRequestTimeout(), () -> conditions.set(HealthConditionKind.DELETION_FAILING,
       group.name(), prefix + "has not completed yet. The name stays reserved until then, so the handler must not wait"
         + " for a deployment or deletion of that group"));
-    Guard.call(() -> deletionHandler.deleting(group)).onComplete(end -> env.execute(() -> {
+    ExceptionSafeCalls.call(() -> deletionHandler.deleting(group)).onComplete(end -> env.execute(() -> {
       if (end.succeeded()) {
         clean.tryComplete();
       } else {

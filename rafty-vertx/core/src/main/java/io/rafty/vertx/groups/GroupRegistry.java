@@ -2,7 +2,7 @@ package io.rafty.vertx.groups;
 
 import io.rafty.vertx.Member;
 import io.rafty.vertx.MemberRole;
-import io.rafty.vertx.groups.RegistryEntry.Kind;
+import io.rafty.vertx.groups.GroupRegistryEntry.Kind;
 import io.rafty.vertx.http.GroupName;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -24,18 +24,18 @@ import java.util.stream.Stream;
  */
 final class GroupRegistry {
 
-  private final List<RegistryEntry> entries = new ArrayList<>();
-  private final Map<String, Set<RegistryEntry>> byGroup = new HashMap<>();
-  private final Map<String, RegistryEntry> heard = new HashMap<>();
+  private final List<GroupRegistryEntry> entries = new ArrayList<>();
+  private final Map<String, Set<GroupRegistryEntry>> byGroup = new HashMap<>();
+  private final Map<String, GroupRegistryEntry> heard = new HashMap<>();
 
   /** Keyed by group name and cluster id. */
-  private final Map<List<String>, RegistryEntry> voters = new HashMap<>();
+  private final Map<List<String>, GroupRegistryEntry> voters = new HashMap<>();
 
   /** By group name, the ids of the clusters that are not deleted. */
   private final Map<String, List<String>> living = new ConcurrentHashMap<>();
 
   /** Adds an entry, and returns true if it was new. */
-  boolean add(RegistryEntry entry) {
+  boolean add(GroupRegistryEntry entry) {
     boolean isNew = switch (entry.kind()) {
       case HEARD, HEARD_REPLICA -> !entry.equals(heard.put(entry.name(), entry));
       case VOTERS -> !entry.equals(voters.put(List.of(entry.name(), entry.id()), entry));
@@ -47,7 +47,7 @@ final class GroupRegistry {
     }
     if (isNew && entry.kind().isShared()) {
       living.put(entry.name(), about(entry.name()).stream()
-        .filter(each -> each.kind() == Kind.EXISTS && !isDeleted(each.name(), each.id())).map(RegistryEntry::id)
+        .filter(each -> each.kind() == Kind.EXISTS && !isDeleted(each.name(), each.id())).map(GroupRegistryEntry::id)
         .sorted().toList());
     }
     return isNew;
@@ -58,31 +58,32 @@ final class GroupRegistry {
   }
 
   /** At most {@code max} entries from position {@code first}, in the order in which they were added. */
-  List<RegistryEntry> from(int first, int max) {
+  List<GroupRegistryEntry> from(int first, int max) {
     int begin = Math.min(first, entries.size());
     return List.copyOf(entries.subList(begin, begin + Math.min(max, entries.size() - begin)));
   }
 
-  private Set<RegistryEntry> about(String group) {
+  private Set<GroupRegistryEntry> about(String group) {
     return byGroup.getOrDefault(group, Set.of());
   }
 
   boolean knows(String group, String clusterId) {
-    return about(group).contains(new RegistryEntry(Kind.EXISTS, group, clusterId)) || isDeleted(group, clusterId);
+    return about(group).contains(new GroupRegistryEntry(Kind.EXISTS, group, clusterId)) || isDeleted(group, clusterId);
   }
 
   /** True if no server may run this cluster any more. Only then does it stop reserving the group name. */
   boolean isDeleted(String group, String clusterId) {
-    return wasMeant(group, clusterId) || about(group).contains(new RegistryEntry(Kind.SUPERSEDED, group, clusterId));
+    return wasMeant(group, clusterId)
+      || about(group).contains(new GroupRegistryEntry(Kind.SUPERSEDED, group, clusterId));
   }
 
   /** True if this cluster was the target of a deletion, and was not merely superseded. */
   boolean wasMeant(String group, String clusterId) {
-    return about(group).contains(new RegistryEntry(Kind.DELETED, group, clusterId));
+    return about(group).contains(new GroupRegistryEntry(Kind.DELETED, group, clusterId));
   }
 
   Optional<String> lastDeleted(String group) {
-    return about(group).stream().filter(entry -> entry.kind() == Kind.DELETED).map(RegistryEntry::id)
+    return about(group).stream().filter(entry -> entry.kind() == Kind.DELETED).map(GroupRegistryEntry::id)
       .reduce((earlier, later) -> later);
   }
 
@@ -106,19 +107,19 @@ final class GroupRegistry {
   }
 
   /** The entries that delete a cluster, and supersede all other live clusters of the same name. */
-  List<RegistryEntry> deleting(String group, String clusterId) {
+  List<GroupRegistryEntry> deleting(String group, String clusterId) {
     return order(group, clusterId, living(group).stream());
   }
 
   /** The entries that delete a cluster but no other live cluster. They repeat the SUPERSEDED entries of that name. */
-  List<RegistryEntry> deletingOnly(String group, String clusterId) {
+  List<GroupRegistryEntry> deletingOnly(String group, String clusterId) {
     return order(group, clusterId, about(group).stream().filter(entry -> entry.kind() == Kind.SUPERSEDED)
-      .map(RegistryEntry::id));
+      .map(GroupRegistryEntry::id));
   }
 
-  private static List<RegistryEntry> order(String group, String clusterId, Stream<String> others) {
-    return Stream.concat(Stream.of(new RegistryEntry(Kind.DELETED, group, clusterId)), others
-      .filter(other -> !other.equals(clusterId)).map(other -> new RegistryEntry(Kind.SUPERSEDED, group, other)))
+  private static List<GroupRegistryEntry> order(String group, String clusterId, Stream<String> others) {
+    return Stream.concat(Stream.of(new GroupRegistryEntry(Kind.DELETED, group, clusterId)), others
+      .filter(other -> !other.equals(clusterId)).map(other -> new GroupRegistryEntry(Kind.SUPERSEDED, group, other)))
       .limit(RegistryMessages.MAX_ENTRIES_PER_MESSAGE).toList();
   }
 

@@ -32,16 +32,16 @@ final class RegistryFile {
   }
 
   /** Locks the folder, and reads the entries. After damage, the HEARD entries are dropped, since they may be untrue. */
-  List<RegistryEntry> open() throws IOException {
+  List<GroupRegistryEntry> open() throws IOException {
     disk.lock();
-    List<RegistryEntry> entries = new ArrayList<>();
+    List<GroupRegistryEntry> entries = new ArrayList<>();
     if (!disk.list().contains(NAME)) {
       return entries;
     }
     String content = read();
     boolean damaged = !content.isEmpty() && !content.endsWith("\n");
     for (String line : content.lines().toList()) {
-      Optional<RegistryEntry> fact = parse(line);
+      Optional<GroupRegistryEntry> fact = parse(line);
       fact.ifPresent(entries::add);
       damaged |= fact.isEmpty();
     }
@@ -61,23 +61,23 @@ final class RegistryFile {
     }
   }
 
-  private static Optional<RegistryEntry> parse(String line) {
+  private static Optional<GroupRegistryEntry> parse(String line) {
     try {
-      RegistryEntry entry = RegistryEntry.of(new JsonArray(line.substring(CRC_DIGITS + 1)));
+      GroupRegistryEntry entry = GroupRegistryEntry.of(new JsonArray(line.substring(CRC_DIGITS + 1)));
       return Optional.of(entry).filter(read -> line(read).equals(line + "\n"));
     } catch (RuntimeException damage) {
       return Optional.empty();
     }
   }
 
-  private static String line(RegistryEntry entry) {
+  private static String line(GroupRegistryEntry entry) {
     String json = entry.toJson().encode();
     CRC32C crc = new CRC32C();
     crc.update(json.getBytes(StandardCharsets.UTF_8));
     return HexFormat.of().toHexDigits((int) crc.getValue()) + " " + json + "\n";
   }
 
-  private void rewrite(List<RegistryEntry> entries) throws IOException {
+  private void rewrite(List<GroupRegistryEntry> entries) throws IOException {
     try (Disk.DiskFile file = disk.open(NAME + ".part")) {
       file.truncate(0);
       write(file, entries);
@@ -87,7 +87,7 @@ final class RegistryFile {
   }
 
   /** Returns when the entries are durable. */
-  void append(List<RegistryEntry> entries) throws IOException {
+  void append(List<GroupRegistryEntry> entries) throws IOException {
     try (Disk.DiskFile file = disk.open(NAME)) {
       boolean first = file.size() == 0;
       write(file, entries);
@@ -97,7 +97,7 @@ final class RegistryFile {
     }
   }
 
-  private static void write(Disk.DiskFile file, List<RegistryEntry> entries) throws IOException {
+  private static void write(Disk.DiskFile file, List<GroupRegistryEntry> entries) throws IOException {
     StringBuilder lines = new StringBuilder();
     entries.forEach(entry -> lines.append(line(entry)));
     file.write(file.size(), ByteBuffer.wrap(lines.toString().getBytes(StandardCharsets.UTF_8)));

@@ -20,7 +20,7 @@ final class RegistryMessages {
    * @param order   deletions to apply before responding
    * @param about   a group that the response must include even if it was only just bootstrapped; or empty
    */
-  record Request(long process, int from, List<RegistryEntry> order, String about) {
+  record Request(long process, int from, List<GroupRegistryEntry> order, String about) {
 
     Request {
       if (from < 0) {
@@ -49,7 +49,7 @@ final class RegistryMessages {
    * @param more  true if further entries follow
    */
   record Response(String id, boolean readReplica, String peers, int leads, long process, int next, boolean more,
-                  List<RegistryEntry> entries) {
+                  List<GroupRegistryEntry> entries) {
 
     Buffer toBuffer() {
       return new JsonObject().put("id", id).put("readReplica", readReplica).put("peers", peers).put("leads", leads)
@@ -67,15 +67,16 @@ final class RegistryMessages {
   private RegistryMessages() {
   }
 
-  private static JsonArray write(List<RegistryEntry> entries) {
-    return new JsonArray(entries.stream().filter(RegistryMessages::isShared).map(RegistryEntry::toJson).toList());
+  private static JsonArray write(List<GroupRegistryEntry> entries) {
+    return new JsonArray(entries.stream().filter(RegistryMessages::isShared).map(GroupRegistryEntry::toJson).toList());
   }
 
-  private static List<RegistryEntry> read(JsonArray json) {
-    return json.stream().map(each -> RegistryEntry.of((JsonArray) each)).filter(RegistryMessages::isShared).toList();
+  private static List<GroupRegistryEntry> read(JsonArray json) {
+    return json.stream().map(each -> GroupRegistryEntry.of((JsonArray) each)).filter(RegistryMessages::isShared)
+      .toList();
   }
 
-  private static boolean isShared(RegistryEntry entry) {
+  private static boolean isShared(GroupRegistryEntry entry) {
     return entry.kind().isShared();
   }
 }

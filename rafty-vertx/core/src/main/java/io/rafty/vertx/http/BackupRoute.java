@@ -5,8 +5,8 @@ import io.netty.handler.codec.http.HttpHeaderValues;
 import io.rafty.vertx.Backup;
 import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.RejectedException;
-import io.rafty.vertx.guard.Guard;
 import io.rafty.vertx.http.exchange.Dispatcher;
+import io.rafty.vertx.safecalls.ExceptionSafeCalls;
 import io.rafty.vertx.spi.SnapshotMeta;
 import io.vertx.core.Context;
 import io.vertx.core.http.HttpServerResponse;
@@ -48,7 +48,7 @@ final class BackupRoute {
       return;
     }
     Context connection = context.vertx().getOrCreateContext();
-    Dispatcher.on(connection, Guard.call(node::backup), (backup, failure) -> {
+    Dispatcher.on(connection, ExceptionSafeCalls.call(node::backup), (backup, failure) -> {
       if (failure != null) {
         readers.decrementAndGet();
         Statuses.fail(context, failure, node.state());
@@ -74,7 +74,7 @@ final class BackupRoute {
   }
 
   private void next() {
-    Dispatcher.on(connection, Guard.call(backup::next), (piece, failure) -> {
+    Dispatcher.on(connection, ExceptionSafeCalls.call(backup::next), (piece, failure) -> {
       if (over) {
         return;
       }

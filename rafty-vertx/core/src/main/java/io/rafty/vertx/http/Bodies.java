@@ -5,10 +5,10 @@ import io.netty.handler.codec.http.HttpHeaderValues;
 import io.rafty.vertx.RaftException;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.UnknownOutcomeException;
-import io.rafty.vertx.guard.Guard;
+import io.rafty.vertx.eventloop.LargeDataWorkThrottle;
 import io.rafty.vertx.http.exchange.ConnectionLoad;
 import io.rafty.vertx.http.exchange.MemoryLimit;
-import io.rafty.vertx.round.BulkWork;
+import io.rafty.vertx.safecalls.ExceptionSafeCalls;
 import io.vertx.core.Handler;
 import io.vertx.core.MultiMap;
 import io.vertx.core.buffer.Buffer;
@@ -188,7 +188,7 @@ public final class Bodies {
         Buffer whole = body;
         body = Buffer.buffer();
         waiting = true;
-        BulkWork.run(whole.length(), () -> {
+        LargeDataWorkThrottle.run(whole.length(), () -> {
           waiting = false;
           if (released) {
             share.close();
@@ -213,7 +213,7 @@ public final class Bodies {
 
   /** Vert.x does not handle exceptions that are thrown after the body has arrived, so they are answered here. */
   private void hand(Buffer whole) {
-    Guard.pass(then::handle, whole).ifPresent(thrown -> Statuses.fail(context, thrown));
+    ExceptionSafeCalls.pass(then::handle, whole).ifPresent(thrown -> Statuses.fail(context, thrown));
   }
 
   /** The bytes of a request's body, as far as they are known. */

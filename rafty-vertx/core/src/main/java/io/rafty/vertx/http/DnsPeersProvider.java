@@ -1,10 +1,10 @@
 package io.rafty.vertx.http;
 
 import io.rafty.vertx.RaftOptions;
-import io.rafty.vertx.guard.BuiltInComponent;
-import io.rafty.vertx.http.names.ResolvConf;
+import io.rafty.vertx.http.dns.ResolvConf;
 import io.rafty.vertx.options.Addresses;
-import io.rafty.vertx.options.Hosts;
+import io.rafty.vertx.options.HostNames;
+import io.rafty.vertx.safecalls.BuiltInSpiImplementation;
 import io.rafty.vertx.spi.Peer;
 import io.rafty.vertx.spi.PeersProvider;
 import io.vertx.core.Future;
@@ -20,7 +20,7 @@ import java.util.Objects;
  * Finds servers through DNS: every address that a name has at the moment is a server, all on the same port. This suits
  * names such as those of headless services, whose servers come and go. DNS never affects the quorum.
  */
-public final class DnsPeersProvider implements PeersProvider, BuiltInComponent {
+public final class DnsPeersProvider implements PeersProvider, BuiltInSpiImplementation {
 
   private final NameResolver names;
   private final HttpPeers peers;
@@ -79,7 +79,7 @@ public final class DnsPeersProvider implements PeersProvider, BuiltInComponent {
 
   /** An IPv6 address has many spellings, and a server knows itself only in that of its options. */
   private String address(InetAddress ip) {
-    String found = Hosts.address(ip.getHostAddress(), port);
+    String found = HostNames.address(ip.getHostAddress(), port);
     return found.startsWith("[") && Addresses.same(found, peers.ownAddress()) ? peers.ownAddress() : found;
   }
 

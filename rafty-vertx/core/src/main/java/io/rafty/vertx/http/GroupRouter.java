@@ -5,7 +5,7 @@ import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.RejectedException.Reason;
-import io.rafty.vertx.guard.Guard;
+import io.rafty.vertx.eventloop.WakeupAndWriteBatcher;
 import io.rafty.vertx.http.exchange.Dispatcher;
 import io.rafty.vertx.http.exchange.RaftCall;
 import io.rafty.vertx.http.exchange.ServerExchange;
@@ -13,7 +13,7 @@ import io.rafty.vertx.http.wire.Addressed;
 import io.rafty.vertx.http.wire.WireLimits;
 import io.rafty.vertx.http.wire.WireMessageType;
 import io.rafty.vertx.message.CommandResponse;
-import io.rafty.vertx.round.EventLoopRound;
+import io.rafty.vertx.safecalls.ExceptionSafeCalls;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -272,15 +272,16 @@ public final class GroupRouter {
       Group group = groups.get(addressed.group());
       if (group == null && server.isPresent() && call == RaftCall.COMMAND
         && addressed.group().equals(GroupName.SERVER)) {
-        exchange.answerLater(id, size, WireMessageType.COMMAND_RESPONSE, Guard.call(() -> server.orElseThrow()
+        exchange.answerLater(id, size, WireMessageType.COMMAND_RESPONSE,
+          ExceptionSafeCalls.call(() -> server.orElseThrow()
           .apply(WireMessageType.COMMAND_REQUEST.decode(addressed.message()).body())).map(CommandResponse::result)
           .otherwise(CommandResponse::failure));
       } else if (group == null) {
         miss(addressed.group());
         exchange.answer(id, size, call.answer(), null, missing(addressed.group()));
       } else {
-        EventLoopRound.pass(group.context, () -> exchange.answerLater(id, size, call.answer(),
-          Guard.call(() -> group.dispatcher.perform(call, addressed.message(), exchange))));
+        WakeupAndWriteBatcher.pass(group.context, () -> exchange.answerLater(id, size, call.answer(),
+          ExceptionSafeCalls.call(() -> group.dispatcher.perform(call, addressed.message(), exchange))));
       }
     }
 

@@ -4,9 +4,8 @@ import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.RejectedException.Reason;
 import io.rafty.vertx.UnknownOutcomeException;
-import io.rafty.vertx.guard.BuiltInComponent;
 import io.rafty.vertx.http.exchange.RaftCall;
-import io.rafty.vertx.http.link.ExchangeFactory;
+import io.rafty.vertx.http.link.HttpExchangeFactory;
 import io.rafty.vertx.http.link.Link;
 import io.rafty.vertx.http.link.PeerLimits;
 import io.rafty.vertx.http.link.PendingCall;
@@ -22,6 +21,7 @@ import io.rafty.vertx.message.JoinRequest;
 import io.rafty.vertx.message.JoinResponse;
 import io.rafty.vertx.message.RequestVote;
 import io.rafty.vertx.message.RequestVoteResponse;
+import io.rafty.vertx.safecalls.BuiltInSpiImplementation;
 import io.rafty.vertx.spi.Peer;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -48,7 +48,7 @@ import java.util.function.Supplier;
  * <p>A peer runs on the context on which it was created. Its methods may be called from any thread; calls from that
  * context are the fastest. Futures complete on that context.
  */
-public final class HttpPeer implements Peer, BuiltInComponent {
+public final class HttpPeer implements Peer, BuiltInSpiImplementation {
 
   private final Link link;
   private final String group;
@@ -81,7 +81,7 @@ public final class HttpPeer implements Peer, BuiltInComponent {
   }
 
   static Link link(Context context, HttpClient client, String address, PeerLimits limits, Security security) {
-    return new Link(new ExchangeFactory(context, client, address, limits,
+    return new Link(new HttpExchangeFactory(context, client, address, limits,
       request -> security.secrets().authorize(request),
       (request, connected) -> NameResolver.hasLeft(client, request, connected)),
       security.options().guardsConnections());

@@ -20,7 +20,7 @@ final class KeyReloader {
 
   private final Vertx vertx;
   private final Security security;
-  private final CertificateWatch certificates;
+  private final CertificateExpiryMonitor certificates;
   private final Set<LocalNode> nodes = ConcurrentHashMap.newKeySet();
   private final AtomicReference<Future<?>> reloading = new AtomicReference<>(Future.succeededFuture());
   /** The server id for log lines; empty until routes are created. */
@@ -32,7 +32,7 @@ final class KeyReloader {
   KeyReloader(Vertx vertx, Security security) {
     this.vertx = vertx;
     this.security = security;
-    this.certificates = new CertificateWatch(vertx.getOrCreateContext(), Env.of(vertx)::wallClock,
+    this.certificates = new CertificateExpiryMonitor(vertx.getOrCreateContext(), Env.of(vertx)::wallClock,
       status -> nodes.forEach(node -> reportExpiry(node, status)));
   }
 
@@ -53,7 +53,7 @@ final class KeyReloader {
     return security.server(false).<Future<?>>map(certificates::use).orElse(Future.succeededFuture());
   }
 
-  private static void reportExpiry(LocalNode node, CertificateWatch.ExpiryStatus status) {
+  private static void reportExpiry(LocalNode node, CertificateExpiryMonitor.ExpiryStatus status) {
     node.certificate(status.expiry().getEpochSecond(), status.expired(), status.warning());
   }
 

@@ -1,8 +1,8 @@
 package io.rafty.vertx.http;
 
+import io.rafty.vertx.http.dns.CachedHost;
+import io.rafty.vertx.http.dns.NameLookup;
 import io.rafty.vertx.http.exchange.Dispatcher;
-import io.rafty.vertx.http.names.CachedHost;
-import io.rafty.vertx.http.names.NameLookup;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;

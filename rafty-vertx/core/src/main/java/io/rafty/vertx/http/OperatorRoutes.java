@@ -3,10 +3,10 @@ package io.rafty.vertx.http;
 import io.rafty.vertx.Configuration;
 import io.rafty.vertx.MembershipChange;
 import io.rafty.vertx.RaftNode;
-import io.rafty.vertx.guard.Guard;
 import io.rafty.vertx.http.wire.WireLimits;
 import io.rafty.vertx.input.WrittenJson;
 import io.rafty.vertx.options.FixedLimits;
+import io.rafty.vertx.safecalls.ExceptionSafeCalls;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
@@ -84,7 +84,7 @@ final class OperatorRoutes {
 
   /** Reports a body that cannot be read as malformed, before any method of the node is called. */
   private void answer(RoutingContext context, Supplier<Future<Buffer>> operation) {
-    answer.accept(context, Guard.call(() -> {
+    answer.accept(context, ExceptionSafeCalls.call(() -> {
       try {
         return operation.get();
       } catch (IllegalArgumentException e) {

@@ -6,14 +6,14 @@ import io.rafty.vertx.NodeState;
 import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.ReplicatedMachine;
-import io.rafty.vertx.conditions.ConditionKind;
-import io.rafty.vertx.guard.CoalescedCall;
-import io.rafty.vertx.guard.Guard;
+import io.rafty.vertx.conditions.HealthConditionKind;
 import io.rafty.vertx.http.exchange.Dispatcher;
 import io.rafty.vertx.http.exchange.RaftCall;
 import io.rafty.vertx.http.exchange.ServerExchange;
 import io.rafty.vertx.http.wire.WireLimits;
 import io.rafty.vertx.options.FixedLimits;
+import io.rafty.vertx.safecalls.CoalescedCall;
+import io.rafty.vertx.safecalls.ExceptionSafeCalls;
 import io.rafty.vertx.status.Diagnosis;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -181,7 +181,7 @@ public final class RaftRouter {
         // by this, a client knows whether it can use the addresses of the members
         status.put("address", address);
       }
-      ConditionKind.retirement(node.conditions()).ifPresent(why -> status.put(FixedLimits.RETIRED, true));
+      HealthConditionKind.retirement(node.conditions()).ifPresent(why -> status.put(FixedLimits.RETIRED, true));
       context.json(status);
     });
     Routes.reading(router, "/status/cluster").handler(clients).handler(context -> answer(context, JSON, survey.get()));
@@ -227,7 +227,7 @@ public final class RaftRouter {
     } else {
       String contentType = Bodies.isJson(context) ? JSON : BYTES;
       Bodies.read(context, limits.command(),
-        body -> answer(context, contentType, Guard.call(() -> request(context, body)),
+        body -> answer(context, contentType, ExceptionSafeCalls.call(() -> request(context, body)),
           result -> Bodies.answerCommand(context, result)));
     }
   }
@@ -257,7 +257,7 @@ public final class RaftRouter {
   }
 
   private void query(RoutingContext context, Buffer query) {
-    Future<Buffer> answer = Guard.call(
+    Future<Buffer> answer = ExceptionSafeCalls.call(
       () -> ReadLevel.of(context.request(), MachineName.of(context, node)).apply(query));
     answer(context, Bodies.isJson(context) ? JSON : BYTES, answer, body -> Bodies.answer(context, body));
   }

@@ -4,7 +4,6 @@ import io.rafty.vertx.CommandFailedException;
 import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.RejectedException.Reason;
-import io.rafty.vertx.guard.Guard;
 import io.rafty.vertx.http.exchange.ConnectionLoad;
 import io.rafty.vertx.http.exchange.Dispatcher;
 import io.rafty.vertx.http.exchange.MemoryLimit;
@@ -12,6 +11,7 @@ import io.rafty.vertx.http.exchange.ServerExchange;
 import io.rafty.vertx.http.wire.WireLimits;
 import io.rafty.vertx.http.wire.WireMessageType;
 import io.rafty.vertx.message.ClientCommand;
+import io.rafty.vertx.safecalls.ExceptionSafeCalls;
 import io.rafty.vertx.spi.RaftEndpoint;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -119,7 +119,7 @@ final class RouteService implements ServerExchange.Service {
       exchange.answer(id, size, WireMessageType.ROUTE_ANSWER, RouteAnswer.NOT_TAKEN, null);
     } else if (bodies.add(size)) {
       queries.ifPresent(AtomicInteger::incrementAndGet);
-      Dispatcher.on(exchange.context(), Guard.call(() -> route.apply(request)), (result, failure) -> {
+      Dispatcher.on(exchange.context(), ExceptionSafeCalls.call(() -> route.apply(request)), (result, failure) -> {
         bodies.remove(size);
         queries.ifPresent(AtomicInteger::decrementAndGet);
         exchange.answer(id, size, WireMessageType.ROUTE_ANSWER, failure == null ? answer(200, result) : failed(failure),

@@ -68,7 +68,8 @@ public final class KvRoutes {
       } else if (condition.matchesNone(found.version())) {
         answer(context, found);
       } else {
-        context.response().putHeader(HttpHeaderNames.ETAG, Precondition.tag(found.version())).setStatusCode(304).end();
+        context.response().putHeader(HttpHeaderNames.ETAG, ETagPrecondition.tag(found.version()))
+          .setStatusCode(304).end();
       }
     }).onFailure(failure -> Statuses.fail(context, failure)));
   }
@@ -89,14 +90,14 @@ public final class KvRoutes {
     write(context, version -> KvCommand.delete(context.pathParam("key"), version));
   }
 
-  private static void checked(RoutingContext context, Consumer<Precondition> then) {
+  private static void checked(RoutingContext context, Consumer<ETagPrecondition> then) {
     if (Routes.hasUtf8Path(context)) {
       try {
         if (!ONE_KEY.matcher(context.request().path()).find()) {
           throw new MalformedMessageException("the path must end with /kv/ and one key: write a slash in a key as %2F,"
             + " and make sure that no proxy decodes it");
         }
-        then.accept(Precondition.of(context.request().headers()));
+        then.accept(ETagPrecondition.of(context.request().headers()));
       } catch (MalformedMessageException e) {
         Statuses.fail(context, e);
       }
@@ -120,7 +121,7 @@ public final class KvRoutes {
   }
 
   /** A command can only name one version. So this finds the present one, and writes if the key still has that. */
-  private Future<KvResult> readAndWrite(RoutingContext context, Precondition condition,
+  private Future<KvResult> readAndWrite(RoutingContext context, ETagPrecondition condition,
                                         LongFunction<KvCommand> ofVersion, int attempts) {
     if (attempts == 0) {
       return Future.failedFuture(new RejectedException(RejectedException.Reason.OVERLOADED, "the key has changed "
@@ -140,7 +141,7 @@ public final class KvRoutes {
 
   private static void answer(RoutingContext context, KvResult result) {
     if (result.version() != KvCommand.ABSENT) {
-      context.response().putHeader(HttpHeaderNames.ETAG, Precondition.tag(result.version()));
+      context.response().putHeader(HttpHeaderNames.ETAG, ETagPrecondition.tag(result.version()));
     }
     int status = switch (result.status()) {
       case OK -> READING.contains(context.request().method()) ? 200 : 204;

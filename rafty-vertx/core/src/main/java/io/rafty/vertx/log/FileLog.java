@@ -2,14 +2,14 @@ package io.rafty.vertx.log;
 
 import io.rafty.vertx.CorruptLogException;
 import io.rafty.vertx.LogUnavailableException;
-import io.rafty.vertx.entries.Entries;
-import io.rafty.vertx.guard.BuiltInComponent;
-import io.rafty.vertx.log.files.StorageOrigin;
-import io.rafty.vertx.log.segments.AppliedMarkFile;
+import io.rafty.vertx.entries.EncodedEntryList;
+import io.rafty.vertx.log.files.StorageLocationAndFactory;
+import io.rafty.vertx.log.segments.AppliedIndexFile;
 import io.rafty.vertx.log.segments.Damage;
 import io.rafty.vertx.log.segments.ReadLimit;
 import io.rafty.vertx.log.segments.StateRecord;
 import io.rafty.vertx.log.segments.Storage;
+import io.rafty.vertx.safecalls.BuiltInSpiImplementation;
 import io.rafty.vertx.spi.AppliedMark;
 import io.rafty.vertx.spi.DiskUsage;
 import io.rafty.vertx.spi.HardState;
@@ -42,7 +42,7 @@ import java.util.function.Function;
  * <p><b>Threading.</b> Methods may be called from any thread and never block. One thread of the {@link Disk} at a time
  * does all work on the files, except removals. Futures complete where the disk completes them.
  */
-public final class FileLog implements Log, BuiltInComponent {
+public final class FileLog implements Log, BuiltInSpiImplementation {
 
   /** The minimum size of a segment, in bytes. */
   public static final int MIN_SEGMENT_BYTES = 512;
@@ -66,7 +66,7 @@ public final class FileLog implements Log, BuiltInComponent {
   /** As {@link #storage}, only used within submitted work, and after the last of it. */
   private Future<Void> removing = Future.succeededFuture();
   private Optional<Storage> storage = Optional.empty();
-  private Optional<StorageOrigin<Log>> origin = Optional.empty();
+  private Optional<StorageLocationAndFactory<Log>> origin = Optional.empty();
 
   FileLog(Disk disk, int segmentBytes, int firstSegmentBytes) {
     if (segmentBytes < MIN_SEGMENT_BYTES) {
@@ -104,7 +104,7 @@ public final class FileLog implements Log, BuiltInComponent {
   }
 
   private FileLog from(String folder, Function<String, Log> create) {
-    origin = Optional.of(new StorageOrigin<>(folder, create, segmentBytes));
+    origin = Optional.of(new StorageLocationAndFactory<>(folder, create, segmentBytes));
     return this;
   }
 
@@ -113,7 +113,7 @@ public final class FileLog implements Log, BuiltInComponent {
    *
    * @hidden
    */
-  public Optional<StorageOrigin<Log>> origin() {
+  public Optional<StorageLocationAndFactory<Log>> origin() {
     return origin;
   }
 
@@ -167,7 +167,7 @@ public final class FileLog implements Log, BuiltInComponent {
   @Override
   public Future<Void> append(HardState hardState, List<LogEntry> entries) {
     Objects.requireNonNull(hardState, "hardState");
-    Entries batch = Entries.of(entries);
+    EncodedEntryList batch = EncodedEntryList.of(entries);
     if (!appending.compareAndSet(false, true)) {
       return Future.failedFuture(new IllegalStateException("an append to the log in " + disk.describe()
         + " is still outstanding: only one is allowed at a time"));
@@ -270,14 +270,14 @@ public final class FileLog implements Log, BuiltInComponent {
   @Override
   public Future<Void> writeAppliedMark(AppliedMark mark) {
     return inspect(open -> {
-      AppliedMarkFile.write(disk, mark);
+      AppliedIndexFile.write(disk, mark);
       return mark;
     }).mapEmpty();
   }
 
   @Override
   public Future<Optional<AppliedMark>> readAppliedMark() {
-    return inspect(open -> AppliedMarkFile.read(disk));
+    return inspect(open -> AppliedIndexFile.read(disk));
   }
 
   @Override

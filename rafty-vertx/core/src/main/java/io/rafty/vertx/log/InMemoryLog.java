@@ -1,9 +1,9 @@
 package io.rafty.vertx.log;
 
-import io.rafty.vertx.entries.Entries;
-import io.rafty.vertx.guard.BuiltInComponent;
+import io.rafty.vertx.entries.EncodedEntryList;
 import io.rafty.vertx.log.segments.ReadLimit;
 import io.rafty.vertx.log.segments.Storage;
+import io.rafty.vertx.safecalls.BuiltInSpiImplementation;
 import io.rafty.vertx.spi.EntryType;
 import io.rafty.vertx.spi.HardState;
 import io.rafty.vertx.spi.Log;
@@ -22,7 +22,7 @@ import java.util.Optional;
  *
  * <p>All Futures are complete when they are returned. Not thread-safe.
  */
-public final class InMemoryLog implements Log, BuiltInComponent {
+public final class InMemoryLog implements Log, BuiltInSpiImplementation {
 
   private final CompactEntries entries = new CompactEntries();
   private long baseTerm;
@@ -71,7 +71,7 @@ public final class InMemoryLog implements Log, BuiltInComponent {
     }
     try {
       Objects.requireNonNull(newHardState, "hardState");
-      Storage.checkContiguous(Entries.of(newEntries), baseIndex(), entries.lastIndex());
+      Storage.checkContiguous(EncodedEntryList.of(newEntries), baseIndex(), entries.lastIndex());
     } catch (RuntimeException e) {
       failure = Optional.of(e);
       return Future.failedFuture(e);

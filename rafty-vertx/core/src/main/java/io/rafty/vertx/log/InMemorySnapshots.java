@@ -1,6 +1,6 @@
 package io.rafty.vertx.log;
 
-import io.rafty.vertx.guard.BuiltInComponent;
+import io.rafty.vertx.safecalls.BuiltInSpiImplementation;
 import io.rafty.vertx.spi.SnapshotMeta;
 import io.rafty.vertx.spi.SnapshotStore;
 import io.vertx.core.Future;
@@ -17,7 +17,7 @@ import java.util.function.Supplier;
  *
  * <p>All Futures are complete when they are returned. Not thread-safe.
  */
-public final class InMemorySnapshots implements SnapshotStore, BuiltInComponent {
+public final class InMemorySnapshots implements SnapshotStore, BuiltInSpiImplementation {
 
   /** No piece is so large that a collector would need a region of the heap for it alone. */
   private static final int PIECE_BYTES = 64 << 10;
@@ -67,7 +67,7 @@ public final class InMemorySnapshots implements SnapshotStore, BuiltInComponent 
    * @return the bytes, read-only
    */
   public static Buffer reproducible(Supplier<byte[]> source) {
-    return ReproducibleChunk.of(source);
+    return RecreatableSnapshotChunk.of(source);
   }
 
   private static <T> Future<T> refused(String why) {
@@ -142,7 +142,7 @@ public final class InMemorySnapshots implements SnapshotStore, BuiltInComponent 
       if (over()) {
         return refused("the snapshot was committed or aborted before, or the store is closed");
       }
-      ReproducibleChunk.sourceOf(chunk).ifPresentOrElse(source -> snapshot.append(source, chunk.length()),
+      RecreatableSnapshotChunk.sourceOf(chunk).ifPresentOrElse(source -> snapshot.append(source, chunk.length()),
         () -> snapshot.copy(chunk));
       return Future.succeededFuture();
     }

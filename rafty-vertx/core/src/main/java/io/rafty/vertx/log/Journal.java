@@ -4,15 +4,15 @@ import io.rafty.vertx.Configuration;
 import io.rafty.vertx.CorruptLogException;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.ServerId;
-import io.rafty.vertx.entries.EntryWriter;
-import io.rafty.vertx.entries.Payload;
+import io.rafty.vertx.entries.EntryPayload;
+import io.rafty.vertx.entries.LogEntryEncoder;
+import io.rafty.vertx.eventloop.WakeupAndWriteBatcher;
 import io.rafty.vertx.log.journal.Backlog;
 import io.rafty.vertx.log.journal.JournalFolder;
 import io.rafty.vertx.log.journal.JournalRecord;
 import io.rafty.vertx.log.segments.Damage;
 import io.rafty.vertx.log.segments.StateRecord;
 import io.rafty.vertx.log.segments.Storage;
-import io.rafty.vertx.round.EventLoopRound;
 import io.rafty.vertx.spi.HardState;
 import io.rafty.vertx.spi.Log;
 import io.vertx.core.Future;
@@ -252,7 +252,7 @@ public final class Journal {
     Request request = new Request(record, checkpoint, Promise.promise());
     accepted.addAndGet(record.weight());
     waiting.add(request);
-    EventLoopRound.atEnd(writeWaiting);
+    WakeupAndWriteBatcher.atEnd(writeWaiting);
     return request.durable.future();
   }
 
@@ -263,7 +263,7 @@ public final class Journal {
     List<Request> batch = new ArrayList<>();
     files.change(storage -> write(storage, takeWaiting(batch))).onComplete((due, failure) -> {
       if (failure == null) {
-        EventLoopRound.run(() -> batch.forEach(request -> request.durable.complete()));
+        WakeupAndWriteBatcher.run(() -> batch.forEach(request -> request.durable.complete()));
         due.forEach(Runnable::run);
       } else {
         takeWaiting(batch).forEach(request -> request.durable.fail(failure));
@@ -282,7 +282,7 @@ public final class Journal {
 
   /** Makes records durable, and returns the checkpoints that have become due. */
   private List<Runnable> write(Storage storage, List<Request> batch) throws IOException {
-    List<Payload> entries = new ArrayList<>(batch.size());
+    List<EntryPayload> entries = new ArrayList<>(batch.size());
     for (Request request : batch) {
       JournalRecord record = request.record;
       long before = storage.lastIndex() + entries.size();
@@ -292,10 +292,10 @@ public final class Journal {
         tickets.remove(record.ticket());
         asked.remove(record.ticket());
       }
-      entries.add(Payload.of(record.bytes()));
+      entries.add(EntryPayload.of(record.bytes()));
       written += record.weight();
     }
-    storage.append(STATE, EntryWriter.commands(storage.lastIndex() + 1, TERM, entries));
+    storage.append(STATE, LogEntryEncoder.commands(storage.lastIndex() + 1, TERM, entries));
     oldestNeeded = oldest().map(Beginning::position).orElse(written);
     if (oldestNeeded - compacted >= limit / SEGMENTS) {
       compact(storage);

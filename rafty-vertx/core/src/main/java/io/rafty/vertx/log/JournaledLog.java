@@ -1,13 +1,13 @@
 package io.rafty.vertx.log;
 
-import io.rafty.vertx.entries.Entries;
-import io.rafty.vertx.guard.BuiltInComponent;
+import io.rafty.vertx.entries.EncodedEntryList;
 import io.rafty.vertx.log.journal.Backlog;
 import io.rafty.vertx.log.journal.JournalRecord;
 import io.rafty.vertx.log.segments.Damage;
 import io.rafty.vertx.log.segments.ReadLimit;
 import io.rafty.vertx.log.segments.StateRecord;
 import io.rafty.vertx.log.segments.Storage;
+import io.rafty.vertx.safecalls.BuiltInSpiImplementation;
 import io.rafty.vertx.spi.AppliedMark;
 import io.rafty.vertx.spi.DiskUsage;
 import io.rafty.vertx.spi.HardState;
@@ -41,7 +41,7 @@ import java.util.function.Supplier;
  * <p><b>Threading.</b> Methods may be called from any thread. An operation begins when the one before it has ended, and
  * only the current one uses the fields.
  */
-final class JournaledLog implements Log, BuiltInComponent {
+final class JournaledLog implements Log, BuiltInSpiImplementation {
 
   /** A ticket costs five syncs. A log gets or renews one after this many appends that could have shared theirs. */
   static final int BUSY_APPENDS = 8;
@@ -93,7 +93,7 @@ final class JournaledLog implements Log, BuiltInComponent {
   @Override
   public Future<Void> append(HardState next, List<LogEntry> entries) {
     Objects.requireNonNull(next, "hardState");
-    Entries batch = Entries.of(entries);
+    EncodedEntryList batch = EncodedEntryList.of(entries);
     return change(() -> write(next, batch).map(durable -> {
       hardState = next;
       lastIndex = batch.isEmpty() ? lastIndex : batch.lastIndex();
@@ -101,7 +101,7 @@ final class JournaledLog implements Log, BuiltInComponent {
     }));
   }
 
-  private Future<?> write(HardState next, Entries entries) {
+  private Future<?> write(HardState next, EncodedEntryList entries) {
     if (entries.isEmpty()) {
       return files.append(next, entries);
     }
@@ -132,13 +132,13 @@ final class JournaledLog implements Log, BuiltInComponent {
     return sharedAppends >= BUSY_APPENDS && journal.works() && journal.hasRoom();
   }
 
-  private Future<?> toJournal(Entries entries) {
+  private Future<?> toJournal(EncodedEntryList entries) {
     Backlog own = backlog.orElseThrow();
     JournalRecord record = JournalRecord.of(own.ticket(), entries);
     return journal.add(record).map(durable -> own.records().add(record));
   }
 
-  private Future<?> toFiles(HardState next, Entries entries) {
+  private Future<?> toFiles(HardState next, EncodedEntryList entries) {
     return files.change(storage -> {
       flush(storage, next, entries);
       return true;
@@ -146,7 +146,7 @@ final class JournaledLog implements Log, BuiltInComponent {
   }
 
   /** Appends the backlog and further entries to the group's files. */
-  private void flush(Storage storage, HardState next, Entries further) throws IOException {
+  private void flush(Storage storage, HardState next, EncodedEntryList further) throws IOException {
     storage.append(next, backlog.map(own -> own.after(storage.lastIndex(), disk).then(further)).orElse(further));
     backlog.ifPresent(own -> own.records().clear());
   }
@@ -168,7 +168,7 @@ final class JournaledLog implements Log, BuiltInComponent {
 
   private Future<Void> switchTo(Optional<Backlog> next) {
     return files.change(storage -> {
-      flush(storage, hardState, Entries.NONE);
+      flush(storage, hardState, EncodedEntryList.NONE);
       storage.ticket(next.map(Backlog::ticket).orElse(StateRecord.NO_TICKET));
       return true;
     }).compose(switched -> {

@@ -1,6 +1,6 @@
 package io.rafty.vertx.log;
 
-import io.rafty.vertx.log.files.LocalizedFileNames;
+import io.rafty.vertx.log.files.NonAsciiDigitFileNames;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -23,7 +23,7 @@ final class ReadOnlyDisk extends FolderDisk {
 
   @Override
   public List<String> list() throws IOException {
-    localDigits = LocalizedFileNames.find(folder());
+    localDigits = NonAsciiDigitFileNames.find(folder());
     return Stream.concat(super.list().stream(), localDigits.keySet().stream()).sorted().toList();
   }
 

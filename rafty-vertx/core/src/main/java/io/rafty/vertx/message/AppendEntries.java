@@ -1,7 +1,7 @@
 package io.rafty.vertx.message;
 
 import io.rafty.vertx.ServerId;
-import io.rafty.vertx.entries.Entries;
+import io.rafty.vertx.entries.EncodedEntryList;
 import io.rafty.vertx.spi.LogEntry;
 import java.util.List;
 
@@ -33,6 +33,6 @@ public record AppendEntries(String clusterId, ServerId to, long term, ServerId l
 
   /** Copies the entries. */
   public AppendEntries {
-    entries = Entries.of(entries);
+    entries = EncodedEntryList.of(entries);
   }
 }

@@ -85,7 +85,7 @@ public interface Env {
     if (callsAtOnce()) {
       return work.get();
     }
-    CallerPromise<T> caller = new CallerPromise<>(promiseForCaller(), Vertx.currentContext());
+    CallerContextPromise<T> caller = new CallerContextPromise<>(promiseForCaller(), Vertx.currentContext());
     return execute(() -> work.get().onComplete(caller), caller.future());
   }
 

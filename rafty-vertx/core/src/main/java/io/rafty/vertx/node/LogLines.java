@@ -10,7 +10,7 @@ import io.rafty.vertx.RaftEvent.LeaderChanged;
 import io.rafty.vertx.RaftEvent.RoleChanged;
 import io.rafty.vertx.RaftEvent.StateMachineFailed;
 import io.rafty.vertx.Role;
-import io.rafty.vertx.conditions.ConditionKind;
+import io.rafty.vertx.conditions.HealthConditionKind;
 import io.rafty.vertx.node.Env.Level;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
@@ -78,9 +78,9 @@ public final class LogLines {
   }
 
   /** Logs the event of a condition that holds, or has ended. */
-  public void condition(RaftEvent event, ConditionKind.Log log, boolean holds) {
-    Level level = holds && log != ConditionKind.Log.INFO ? Level.WARNING : Level.INFO;
-    write(log == ConditionKind.Log.ALARM ? level : unlessQuiet(level), event.getClass().getSimpleName(),
+  public void condition(RaftEvent event, HealthConditionKind.Log log, boolean holds) {
+    Level level = holds && log != HealthConditionKind.Log.INFO ? Level.WARNING : Level.INFO;
+    write(log == HealthConditionKind.Log.ALARM ? level : unlessQuiet(level), event.getClass().getSimpleName(),
       event.details());
   }
 

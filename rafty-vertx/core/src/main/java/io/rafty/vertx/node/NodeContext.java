@@ -2,8 +2,8 @@ package io.rafty.vertx.node;
 
 import io.rafty.vertx.NodeFailedException;
 import io.rafty.vertx.RaftOptions;
-import io.rafty.vertx.guard.Guard;
-import io.rafty.vertx.guard.PendingCallTracker;
+import io.rafty.vertx.safecalls.ExceptionSafeCalls;
+import io.rafty.vertx.safecalls.PendingCallTracker;
 import io.rafty.vertx.session.Machines;
 import io.rafty.vertx.session.SessionMachine;
 import io.rafty.vertx.spi.Log;
@@ -169,12 +169,12 @@ public final class NodeContext {
 
   /** Calls code of the application that has a timeout of its own, and handles the answer on the node's thread. */
   public <T> void ask(Supplier<Future<T>> question, Consumer<T> success, Consumer<Throwable> failure) {
-    back(Guard.call(question), success, failure);
+    back(ExceptionSafeCalls.call(question), success, failure);
   }
 
   /** The same for a method for which the node must wait, however long it takes. */
   public <T> void ask(String method, Supplier<Future<T>> question, Consumer<T> success, Consumer<Throwable> failure) {
-    back(watch(method, Guard.call(method, question)), success, failure);
+    back(watch(method, ExceptionSafeCalls.call(method, question)), success, failure);
   }
 
   /** Calls code that the node cannot do without: a failure stops the node, with {@code failure} as the reason. */

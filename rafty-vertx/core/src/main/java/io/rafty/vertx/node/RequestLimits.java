@@ -47,7 +47,7 @@ public final class RequestLimits {
 
   private final RaftOptions options;
   private final SessionMachine machine;
-  private final GroupMemory.Parts shared;
+  private final SharedGroupHeapBudgets.Parts shared;
   private final Supplier<String> leaderId;
   private final IntSupplier lingering;
   private final AtomicInteger inboxRequests = new AtomicInteger();
@@ -64,7 +64,7 @@ public final class RequestLimits {
    * @param leaderId  the leader that a rejection names; called from any thread
    * @param lingering counts the requests that are still being carried out, although their callers may have given up
    */
-  public RequestLimits(NodeContext context, GroupMemory.Parts shared, Supplier<String> leaderId,
+  public RequestLimits(NodeContext context, SharedGroupHeapBudgets.Parts shared, Supplier<String> leaderId,
                        IntSupplier lingering) {
     this.options = context.options();
     this.machine = context.machine();

@@ -1,9 +1,9 @@
 package io.rafty.vertx.node;
 
 import io.rafty.vertx.Printable;
+import io.rafty.vertx.eventloop.LargeDataWorkThrottle;
+import io.rafty.vertx.eventloop.WakeupAndWriteBatcher;
 import io.rafty.vertx.options.HeapShare;
-import io.rafty.vertx.round.BulkWork;
-import io.rafty.vertx.round.EventLoopRound;
 import io.vertx.core.Closeable;
 import io.vertx.core.Context;
 import io.vertx.core.Promise;
@@ -88,17 +88,17 @@ final class VertxEnv implements Env {
 
   @Override
   public void pass(Runnable task) {
-    EventLoopRound.pass(context, task);
+    WakeupAndWriteBatcher.pass(context, task);
   }
 
   @Override
   public void afterNetwork(Runnable task) {
-    BulkWork.afterNetwork(context, task);
+    LargeDataWorkThrottle.afterNetwork(context, task);
   }
 
   @Override
   public void held(long millis) {
-    EventLoopRound.held(millis);
+    WakeupAndWriteBatcher.held(millis);
   }
 
   /** On a virtual thread, handlers may wait for the node: they must not run in the middle of its turn. */

@@ -8,9 +8,9 @@ import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.Role;
 import io.rafty.vertx.ServerId;
-import io.rafty.vertx.conditions.ConditionKind;
-import io.rafty.vertx.conditions.Conditions;
-import io.rafty.vertx.entries.Payload;
+import io.rafty.vertx.conditions.HealthConditionKind;
+import io.rafty.vertx.conditions.HealthConditions;
+import io.rafty.vertx.entries.EntryPayload;
 import io.rafty.vertx.message.AppendEntries;
 import io.rafty.vertx.message.AppendEntriesResponse;
 import io.rafty.vertx.message.CommandRequest;
@@ -361,7 +361,7 @@ public final class RaftCore {
   }
 
   /** Appends commands that were just admitted, at least one, and returns the index of the first. */
-  public long propose(long now, List<? extends Payload> commands) {
+  public long propose(long now, List<? extends EntryPayload> commands) {
     replica.now(now);
     return leader().propose(commands);
   }
@@ -543,19 +543,20 @@ public final class RaftCore {
   }
 
   /** Sets the conditions of this server that the protocol knows. */
-  public void describe(Conditions conditions) {
+  public void describe(HealthConditions conditions) {
     replica.describe(conditions);
     members.describe(conditions);
-    conditions.set(ConditionKind.IMPLAUSIBLE_MESSAGE, screening.trouble());
+    conditions.set(HealthConditionKind.IMPLAUSIBLE_MESSAGE, screening.trouble());
     if (!conditions.all().isEmpty()) {
       // a server that comes back, as a member or as the leader, starts afresh
-      List.of(ConditionKind.FOLLOWER_LOST, ConditionKind.FOLLOWER_BEHIND, ConditionKind.FOLLOWER_SET_BACK)
+      List.of(HealthConditionKind.FOLLOWER_LOST, HealthConditionKind.FOLLOWER_BEHIND,
+        HealthConditionKind.FOLLOWER_SET_BACK)
         .forEach(kind -> conditions.forget(kind, id -> leadership.flatMap(leader -> leader.progress(id)).isEmpty()));
     }
   }
 
   /** Sets the conditions of the followers, if this server leads. Called once a tick, since they may be many. */
-  public void describeFollowers(Conditions conditions) {
+  public void describeFollowers(HealthConditions conditions) {
     leadership.ifPresent(leader -> leader.describe(conditions));
   }
 

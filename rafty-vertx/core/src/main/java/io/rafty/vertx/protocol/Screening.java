@@ -3,13 +3,13 @@ package io.rafty.vertx.protocol;
 import io.rafty.vertx.Member;
 import io.rafty.vertx.RejectedException.Reason;
 import io.rafty.vertx.ServerId;
-import io.rafty.vertx.entries.Entries;
-import io.rafty.vertx.entries.EntryRun;
+import io.rafty.vertx.entries.EncodedEntryList;
+import io.rafty.vertx.entries.EncodedEntryRange;
 import io.rafty.vertx.message.AppendEntries;
 import io.rafty.vertx.message.InstallSnapshot;
 import io.rafty.vertx.message.JoinResponse;
 import io.rafty.vertx.message.RequestVote;
-import io.rafty.vertx.protocol.raft.ElectionTimeoutMultiple;
+import io.rafty.vertx.protocol.raft.DerivedProtocolTimeout;
 import io.rafty.vertx.protocol.raft.Replica;
 import io.rafty.vertx.spi.EntryType;
 import io.rafty.vertx.spi.SnapshotMeta;
@@ -52,7 +52,7 @@ final class Screening {
   /** A recently refused implausible message, with its sender; empty if there is none. */
   String trouble() {
     if (!trouble.isEmpty()
-      && replica.now() - troubledAt > ElectionTimeoutMultiple.IMPLAUSIBLE.millis(replica.options())) {
+      && replica.now() - troubledAt > DerivedProtocolTimeout.IMPLAUSIBLE.millis(replica.options())) {
       trouble = NOTHING;
     }
     return trouble;
@@ -169,9 +169,9 @@ final class Screening {
     if (index < 0 || contradicts(index, term)) {
       return contradiction(index, term);
     }
-    Entries entries = Entries.of(request.entries());
+    EncodedEntryList entries = EncodedEntryList.of(request.entries());
     for (int i = 0; i < entries.runCount(); i++) {
-      EntryRun run = entries.run(i);
+      EncodedEntryRange run = entries.run(i);
       if (run.firstIndex() != index + 1 || run.term() < term || run.term() > request.term()) {
         return "sends entry " + run.firstIndex() + " of term " + run.term() + " after entry " + index + " of term "
           + term;
@@ -227,7 +227,7 @@ final class Screening {
   }
 
   /** True if the entry has members. After a recovery, they may be those of the old cluster. */
-  private boolean hasMembers(EntryRun entry) {
+  private boolean hasMembers(EncodedEntryRange entry) {
     try {
       return !replica.membership().read(entry).members().isEmpty();
     } catch (IllegalArgumentException e) {

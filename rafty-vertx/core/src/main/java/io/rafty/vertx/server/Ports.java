@@ -2,7 +2,7 @@ package io.rafty.vertx.server;
 
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.SecurityOptions;
-import io.rafty.vertx.conditions.ConditionKind;
+import io.rafty.vertx.conditions.HealthConditionKind;
 import io.rafty.vertx.http.NameResolver;
 import io.rafty.vertx.http.RaftRouter;
 import io.rafty.vertx.http.Security;
@@ -49,7 +49,7 @@ public final class Ports {
     long silence = 2 * PeerLimits.longestSilence(options);
     Connections connections = new Connections(process.port(limits), limits.getIdleTimeout(), silence, servers);
     String option = servers.isPresent() ? "port" : "clientPort";
-    connections.onFull(why -> nodes.forEach(node -> node.tell(ConditionKind.PORT_FULL, option, why)));
+    connections.onFull(why -> nodes.forEach(node -> node.tell(HealthConditionKind.PORT_FULL, option, why)));
     return new ServerPort(options.getNodeId(), host, number, limits, connections, new EarlyTls(connections::arrived));
   }
 

@@ -4,8 +4,8 @@ import io.rafty.vertx.Configuration;
 import io.rafty.vertx.log.Disk;
 import io.rafty.vertx.log.FileSnapshots;
 import io.rafty.vertx.log.Verifier;
-import io.rafty.vertx.log.files.StorageOrigin;
-import io.rafty.vertx.node.repair.DataFolder;
+import io.rafty.vertx.log.files.StorageLocationAndFactory;
+import io.rafty.vertx.node.repair.DataFolderRepairOperations;
 import io.rafty.vertx.spi.DiskUsage;
 import io.rafty.vertx.spi.Log;
 import io.rafty.vertx.spi.SnapshotMeta;
@@ -29,7 +29,7 @@ import java.util.stream.Stream;
  * data folder itself. Snapshots on another disk move to a subfolder of that name in their own folder. The stage of the
  * repair is stored as the name of an empty file.
  */
-public final class RepairableFolder implements DataFolder {
+public final class RepairableFolder implements DataFolderRepairOperations {
 
   /** The disks of a data folder. */
   public interface Disks {
@@ -67,27 +67,28 @@ public final class RepairableFolder implements DataFolder {
 
   private final Disks disks;
   private final Supplier<Log> logs;
-  private final RepairSpace space;
+  private final RepairDiskSpaceReservations space;
   /** True if the files in the folder are those of the new copy. */
   private volatile boolean moved;
 
-  public RepairableFolder(Disks disks, Supplier<Log> logs, RepairSpace space) {
+  public RepairableFolder(Disks disks, Supplier<Log> logs, RepairDiskSpaceReservations space) {
     this.space = space;
     this.disks = disks;
     this.logs = logs;
   }
 
   /** The folders of a log and of its snapshots in the file system. */
-  public static RepairableFolder of(Vertx vertx, StorageOrigin<Log> log, StorageOrigin<SnapshotStore> snapshots,
-                                    RepairSpace space) {
-    return new RepairableFolder(new FolderDisks(vertx, log.folder(), snapshots), log::newInstance, space);
+  public static RepairableFolder of(Vertx vertx, StorageLocationAndFactory<Log> log,
+                                    StorageLocationAndFactory<SnapshotStore> snapshots,
+                                    RepairDiskSpaceReservations space) {
+    return new RepairableFolder(new LogAndSnapshotFolders(vertx, log.folder(), snapshots), log::newInstance, space);
   }
 
   /** A data folder with the snapshots in its subfolder. */
   public static RepairableFolder of(Vertx vertx, String folder, Supplier<Log> logs) {
-    return of(vertx, new StorageOrigin<>(folder, same -> logs.get(), 0),
-      new StorageOrigin<>(folder + "/" + SNAPSHOTS, path -> FileSnapshots.create(vertx, path), 0),
-      RepairSpace.UNSHARED);
+    return of(vertx, new StorageLocationAndFactory<>(folder, same -> logs.get(), 0),
+      new StorageLocationAndFactory<>(folder + "/" + SNAPSHOTS, path -> FileSnapshots.create(vertx, path), 0),
+      RepairDiskSpaceReservations.UNSHARED);
   }
 
   private static String marker(Stage stage) {
@@ -200,18 +201,18 @@ public final class RepairableFolder implements DataFolder {
   }
 
   /** One demand for each volume. */
-  private Future<List<RepairSpace.Demand>> demands(long more) {
+  private Future<List<RepairDiskSpaceReservations.Demand>> demands(long more) {
     return disks.run(disks.at(""), () -> List.of(disks.volume(""), disks.volume(SNAPSHOTS))).compose(volumes -> {
-      List<Future<RepairSpace.Demand>> all = volumes.get(0).equals(volumes.get(1))
+      List<Future<RepairDiskSpaceReservations.Demand>> all = volumes.get(0).equals(volumes.get(1))
         ? List.of(demand(volumes.get(0), List.of("", SNAPSHOTS), more))
         : List.of(demand(volumes.get(0), List.of(""), more), demand(volumes.get(1), List.of(SNAPSHOTS), more));
       return Future.all(all).map(measured -> all.stream().map(Future::result).toList());
     });
   }
 
-  private Future<RepairSpace.Demand> demand(String volume, List<String> paths, long more) {
-    return bytes(paths).map(bytes -> new RepairSpace.Demand(owner(), volume, bytes + more, () -> usage(paths.get(0)),
-      () -> moved ? bytes(paths) : Future.succeededFuture(0L)));
+  private Future<RepairDiskSpaceReservations.Demand> demand(String volume, List<String> paths, long more) {
+    return bytes(paths).map(bytes -> new RepairDiskSpaceReservations.Demand(owner(), volume, bytes + more,
+      () -> usage(paths.get(0)), () -> moved ? bytes(paths) : Future.succeededFuture(0L)));
   }
 
   private Future<Long> bytes(List<String> paths) {

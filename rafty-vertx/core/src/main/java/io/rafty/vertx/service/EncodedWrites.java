@@ -3,7 +3,7 @@ package io.rafty.vertx.service;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
-import io.rafty.vertx.service.json.Shape;
+import io.rafty.vertx.service.json.TypeSerializer;
 import io.rafty.vertx.service.state.StateStore;
 import io.rafty.vertx.service.state.UnstorableException;
 import java.io.IOException;
@@ -13,8 +13,8 @@ import java.util.Optional;
 
 /**
  * The writes of one command in the log: a JSON array of operations, or no bytes if there is none. Each operation is an
- * array that begins with its name. {@link StateStore} has the operations on collections, and {@link LedgerEffect} most
- * others.
+ * array that begins with its name. {@link StateStore} has the operations on collections, and
+ * {@link ServiceMetadataChange} most others.
  */
 final class EncodedWrites {
 
@@ -29,8 +29,8 @@ final class EncodedWrites {
    *
    * @param lastId the last id that the handler has taken; 0 if it has taken none
    */
-  static byte[] encode(StateStore store, int mark, Shape.Rules rules, long lastId, List<LedgerEffect> effects,
-                       int maxBytes) {
+  static byte[] encode(StateStore store, int mark, TypeSerializer.Rules rules, long lastId,
+                       List<ServiceMetadataChange> effects, int maxBytes) {
     if (store.mark() == mark && lastId == 0 && effects.isEmpty()) {
       requireSize(0, maxBytes);
       return new byte[0];
@@ -41,7 +41,7 @@ final class EncodedWrites {
       store.encode(out, mark, rules);
       writeNumber(out, NEXT_COLLECTION, store.nextId() == nextCollection ? 0 : store.nextId());
       writeNumber(out, LAST_ID, lastId);
-      for (LedgerEffect effect : effects) {
+      for (ServiceMetadataChange effect : effects) {
         write(out, effect);
       }
       out.writeEndArray();
@@ -64,7 +64,7 @@ final class EncodedWrites {
     }
   }
 
-  private static void write(JsonGenerator out, LedgerEffect effect) throws IOException {
+  private static void write(JsonGenerator out, ServiceMetadataChange effect) throws IOException {
     out.writeStartArray();
     for (Object part : effect.operation()) {
       if (part instanceof Number number) {
@@ -77,11 +77,11 @@ final class EncodedWrites {
   }
 
   /** Applies the writes to the store and to the ids of the ledger, and returns the other effects. */
-  static List<LedgerEffect> apply(byte[] writes, StateStore store, ServiceLedger ledger) {
+  static List<ServiceMetadataChange> apply(byte[] writes, StateStore store, ReplicatedServiceMetadata ledger) {
     if (writes.length == 0) {
       return List.of();
     }
-    List<LedgerEffect> effects = new ArrayList<>(2);
+    List<ServiceMetadataChange> effects = new ArrayList<>(2);
     try {
       StateStore.readEntry(writes, in -> apply(in, store, ledger, effects));
     } catch (IOException e) {
@@ -90,9 +90,9 @@ final class EncodedWrites {
     return effects;
   }
 
-  private static List<LedgerEffect> apply(JsonParser in, StateStore store, ServiceLedger ledger,
-                                          List<LedgerEffect> effects) throws IOException {
-    Shape.Rules rules = AbstractServiceMachine.rules(ledger);
+  private static List<ServiceMetadataChange> apply(JsonParser in, StateStore store, ReplicatedServiceMetadata ledger,
+                                                   List<ServiceMetadataChange> effects) throws IOException {
+    TypeSerializer.Rules rules = AbstractServiceStateMachine.rules(ledger);
     in.nextToken();
     while (in.nextToken() == JsonToken.START_ARRAY) {
       String name = text(in);
@@ -100,7 +100,7 @@ final class EncodedWrites {
         case LAST_ID -> ledger.reset(in.nextLongValue(0), ledger.time());
         case NEXT_COLLECTION -> store.nextId(in.nextLongValue(0));
         default -> {
-          Optional<LedgerEffect> effect = LedgerEffect.read(name, in);
+          Optional<ServiceMetadataChange> effect = ServiceMetadataChange.read(name, in);
           if (effect.isEmpty()) {
             store.apply(in, name, rules);
             continue;
@@ -109,15 +109,15 @@ final class EncodedWrites {
         }
       }
       in.nextToken();
-      Shape.expect(in, JsonToken.END_ARRAY, "the end of an operation");
+      TypeSerializer.expect(in, JsonToken.END_ARRAY, "the end of an operation");
     }
-    Shape.expect(in, JsonToken.END_ARRAY, "the end of the writes");
+    TypeSerializer.expect(in, JsonToken.END_ARRAY, "the end of the writes");
     return effects;
   }
 
   static String text(JsonParser in) throws IOException {
     in.nextToken();
-    Shape.expect(in, JsonToken.VALUE_STRING, "a text");
+    TypeSerializer.expect(in, JsonToken.VALUE_STRING, "a text");
     return in.getText();
   }
 }

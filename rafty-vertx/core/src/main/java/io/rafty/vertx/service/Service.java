@@ -6,9 +6,9 @@ import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.ReplicatedMachine;
 import io.rafty.vertx.StateMachine;
 import io.rafty.vertx.service.json.Json;
-import io.rafty.vertx.service.json.Shape;
-import io.rafty.vertx.service.json.Shapes;
-import io.rafty.vertx.service.json.SubtypeShape;
+import io.rafty.vertx.service.json.PolymorphicSerializer;
+import io.rafty.vertx.service.json.TypeSerializer;
+import io.rafty.vertx.service.json.TypeSerializers;
 import io.rafty.vertx.service.state.StateStore;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -108,25 +108,26 @@ public final class Service<S, E> {
     void migrate(S state, T element, Step<E> step);
   }
 
-  private record Types<S>(String name, Class<S> state, Shape stateShape, int stateVersion, OutputType events,
-    DeclaredTypes declared) {
+  private record Types<S>(String name, Class<S> state, TypeSerializer stateShape, int stateVersion,
+                          ResultOrEventType events,
+    ServiceTypeMetadata declared) {
   }
 
   /** The consumers by their names, and the migrations by their versions. */
   private record Tasks<S, E>(Map<String, EventHandler<E>> consumers,
-    SortedMap<Integer, Migrations.Definition<S, E>> migrations) {
+    SortedMap<Integer, StateMigrationRunner.Definition<S, E>> migrations) {
   }
 
   private final Types<S> types;
-  private final Handlers<Applier<S, Object, Object, E>> commands;
-  private final Handlers<Answerer<S, Object, Object>> queries;
+  private final RequestHandlerRegistry<Applier<S, Object, Object, E>> commands;
+  private final RequestHandlerRegistry<Answerer<S, Object, Object>> queries;
   private final Tasks<S, E> tasks;
   private final int version;
   private final long keptBytes;
   private final List<String> warnings;
 
-  private Service(Types<S> types, Handlers<Applier<S, Object, Object, E>> commands,
-    Handlers<Answerer<S, Object, Object>> queries, Tasks<S, E> tasks, int version, long keptBytes,
+  private Service(Types<S> types, RequestHandlerRegistry<Applier<S, Object, Object, E>> commands,
+    RequestHandlerRegistry<Answerer<S, Object, Object>> queries, Tasks<S, E> tasks, int version, long keptBytes,
     List<String> warnings) {
     this.types = types;
     this.commands = commands;
@@ -137,13 +138,14 @@ public final class Service<S, E> {
     this.warnings = warnings;
   }
 
-  private static <S, E> Service<S, E> empty(String name, Class<S> state, Class<E> events, DeclaredTypes declared) {
-    Shapes shapes = declared.newShapes();
-    Shape stateShape = shapes.of(state);
+  private static <S, E> Service<S, E> empty(String name, Class<S> state, Class<E> events,
+                                            ServiceTypeMetadata declared) {
+    TypeSerializers shapes = declared.newShapes();
+    TypeSerializer stateShape = shapes.of(state);
     Types<S> types = new Types<>(Objects.requireNonNull(name, "name"), state, stateShape, shapes.newest(),
-      OutputType.of(events, shapes), declared);
-    return new Service<>(types, Handlers.none(), Handlers.none(), new Tasks<>(Map.of(), new TreeMap<>()),
-      shapes.newest(), DEFAULT_KEPT_BYTES, List.copyOf(shapes.warnings()));
+      ResultOrEventType.of(events, shapes), declared);
+    return new Service<>(types, RequestHandlerRegistry.none(), RequestHandlerRegistry.none(),
+      new Tasks<>(Map.of(), new TreeMap<>()), shapes.newest(), DEFAULT_KEPT_BYTES, List.copyOf(shapes.warnings()));
   }
 
   /** Creates a service without events: see {@link #create(String, Class, Class)}. */
@@ -168,7 +170,7 @@ public final class Service<S, E> {
    * {@code Void.class}.
    */
   public static <S, E> Service<S, E> create(String name, Class<S> state, Class<E> events, ValueCodec... codecs) {
-    DeclaredTypes declared = new DeclaredTypes(false, List.of(codecs));
+    ServiceTypeMetadata declared = new ServiceTypeMetadata(false, List.of(codecs));
     // rejects a state whose changes could not be replicated
     declared.newStore(state);
     return empty(name, state, events, declared);
@@ -198,7 +200,7 @@ public final class Service<S, E> {
    */
   @Deprecated
   public static <S, E> Service<S, E> of(String name, Class<S> state, Class<E> events) {
-    Service<S, E> service = empty(name, state, events, new DeclaredTypes(true, List.of()));
+    Service<S, E> service = empty(name, state, events, new ServiceTypeMetadata(true, List.of()));
     if (state.isInterface() || !service.stateShape().isMutable()) {
       throw new IllegalArgumentException("no command could change a state of " + state.getName() + ": use a record with"
         + " collections, or a final class with fields");
@@ -211,7 +213,7 @@ public final class Service<S, E> {
   /** Returns a copy of this service with a handler for a command, or for all commands of a sealed interface. */
   public <C extends Command<R>, R> Service<S, E> command(Class<C> type, Applier<S, C, R, E> apply) {
     Objects.requireNonNull(apply, "apply");
-    Shapes shapes = types.declared.newShapes();
+    TypeSerializers shapes = types.declared.newShapes();
     return with(commands.with(shapes, type, Command.class,
       (state, command, step) -> apply.apply(state, type.cast(command), step)), queries, shapes);
   }
@@ -219,13 +221,13 @@ public final class Service<S, E> {
   /** Returns a copy of this service with a handler for a query, or for all queries of a sealed interface. */
   public <Q extends Query<A>, A> Service<S, E> query(Class<Q> type, Answerer<S, Q, A> answer) {
     Objects.requireNonNull(answer, "answer");
-    Shapes shapes = types.declared.newShapes();
+    TypeSerializers shapes = types.declared.newShapes();
     return with(commands, queries.with(shapes, type, Query.class,
       (state, query, now) -> answer.answer(state, type.cast(query), now)), shapes);
   }
 
-  private Service<S, E> with(Handlers<Applier<S, Object, Object, E>> allCommands,
-    Handlers<Answerer<S, Object, Object>> allQueries, Shapes added) {
+  private Service<S, E> with(RequestHandlerRegistry<Applier<S, Object, Object, E>> allCommands,
+    RequestHandlerRegistry<Answerer<S, Object, Object>> allQueries, TypeSerializers added) {
     return new Service<>(types, allCommands, allQueries, tasks, Math.max(version, added.newest()), keptBytes,
       Stream.concat(warnings.stream(), added.warnings().stream()).distinct().toList());
   }
@@ -249,7 +251,7 @@ public final class Service<S, E> {
         + " Service.create");
     }
     Map<String, EventHandler<E>> more = new TreeMap<>(tasks.consumers);
-    if (more.put(Consumers.requireName(name), Objects.requireNonNull(handler, "handler")) != null) {
+    if (more.put(EventConsumerTracker.requireName(name), Objects.requireNonNull(handler, "handler")) != null) {
       throw new IllegalArgumentException("there are two consumers named '" + name + "': rename the new consumer");
     }
     return new Service<>(types, commands, queries, new Tasks<>(more, tasks.migrations), version, keptBytes, warnings);
@@ -272,10 +274,10 @@ public final class Service<S, E> {
    */
   public <T> Service<S, E> migration(int inVersion, Function<S, Collection<T>> source, Migrator<S, T, E> migrate) {
     requireTransactions("migrations");
-    Migrations.Definition<S, E> migration = Migrations.Definition.of(inVersion, source, migrate);
+    StateMigrationRunner.Definition<S, E> migration = StateMigrationRunner.Definition.of(inVersion, source, migrate);
     // rejects an invalid source
     migration.traverse(newStore(), this);
-    SortedMap<Integer, Migrations.Definition<S, E>> more = new TreeMap<>(tasks.migrations);
+    SortedMap<Integer, StateMigrationRunner.Definition<S, E>> more = new TreeMap<>(tasks.migrations);
     if (inVersion < 1 || more.put(inVersion, migration) != null) {
       throw new IllegalArgumentException("a migration cannot have version " + inVersion + ": give each migration a"
         + " unique version, starting at 1. One deployment may raise the version by several steps");
@@ -323,7 +325,7 @@ public final class Service<S, E> {
 
   /** Creates a state machine with an empty state, for one start of one node. Do not wrap it. */
   public StateMachine newMachine() {
-    return isTransactional() ? new TransactionMachine<>(this) : new ServiceMachine<>(this);
+    return isTransactional() ? new TransactionalServiceStateMachine<>(this) : new ReplayingServiceStateMachine<>(this);
   }
 
   /**
@@ -336,55 +338,55 @@ public final class Service<S, E> {
 
   /** The codec of the commands, for the test kit and for raw requests. */
   public Codec<Command<?>> commands() {
-    return codec(commands.shape(), Shape.Rules.STRICT);
+    return codec(commands.shape(), TypeSerializer.Rules.STRICT);
   }
 
   /** The codec of the queries. */
   public Codec<Query<?>> queries() {
-    return codec(queries.shape(), Shape.Rules.STRICT);
+    return codec(queries.shape(), TypeSerializer.Rules.STRICT);
   }
 
   /** The codec of the events. */
   public Codec<E> events() {
-    return codec(types.events.shape(), Shape.Rules.LENIENT);
+    return codec(types.events.shape(), TypeSerializer.Rules.LENIENT);
   }
 
   /** The codec of a command's result. */
   public <R> Codec<R> resultOf(Command<R> command) {
-    return codec(outputOf(command).shape(), Shape.Rules.LENIENT);
+    return codec(outputOf(command).shape(), TypeSerializer.Rules.LENIENT);
   }
 
   /** The codec of a query's result. */
   public <A> Codec<A> answerTo(Query<A> query) {
-    return codec(outputOf(query).shape(), Shape.Rules.LENIENT);
+    return codec(outputOf(query).shape(), TypeSerializer.Rules.LENIENT);
   }
 
   @SuppressWarnings({"unchecked", "NullAway"}) // the shape was made for this type, and a result may be null
-  private static <T> Codec<T> codec(Shape shape, Shape.Rules rules) {
+  private static <T> Codec<T> codec(TypeSerializer shape, TypeSerializer.Rules rules) {
     return Codec.of(value -> Json.encode(shape, value, rules), bytes -> (T) Json.decode(shape, bytes, rules));
   }
 
   Buffer apply(Object state, Command<?> command, Step<E> step) {
-    Handlers.Entry<Applier<S, Object, Object, E>> handler = commands.of(command);
+    RequestHandlerRegistry.Entry<Applier<S, Object, Object, E>> handler = commands.of(command);
     return Json.encode(handler.output().shape(), handler.function().apply(cast(state), command, step),
-      Shape.Rules.LENIENT);
+      TypeSerializer.Rules.LENIENT);
   }
 
-  Buffer answer(Object state, Query<?> query, Moment now, Shape.View view) {
-    Handlers.Entry<Answerer<S, Object, Object>> handler = queries.of(query);
+  Buffer answer(Object state, Query<?> query, Moment now, TypeSerializer.View view) {
+    RequestHandlerRegistry.Entry<Answerer<S, Object, Object>> handler = queries.of(query);
     return Json.encode(handler.output().shape(), handler.function().answer(cast(state), query, now),
-      Shape.Rules.LENIENT.in(view));
+      TypeSerializer.Rules.LENIENT.in(view));
   }
 
   S cast(Object state) {
     return types.state.cast(state);
   }
 
-  OutputType outputOf(Command<?> command) {
+  ResultOrEventType outputOf(Command<?> command) {
     return commands.of(command).output();
   }
 
-  OutputType outputOf(Query<?> query) {
+  ResultOrEventType outputOf(Query<?> query) {
     return queries.of(query).output();
   }
 
@@ -396,7 +398,7 @@ public final class Service<S, E> {
     return tasks.consumers;
   }
 
-  SortedMap<Integer, Migrations.Definition<S, E>> migrations() {
+  SortedMap<Integer, StateMigrationRunner.Definition<S, E>> migrations() {
     return tasks.migrations;
   }
 
@@ -405,7 +407,7 @@ public final class Service<S, E> {
   }
 
   Object newState() {
-    return Objects.requireNonNull(Json.decode(stateShape(), Buffer.buffer("{}"), Shape.Rules.LENIENT));
+    return Objects.requireNonNull(Json.decode(stateShape(), Buffer.buffer("{}"), TypeSerializer.Rules.LENIENT));
   }
 
   StateStore newStore() {
@@ -417,19 +419,19 @@ public final class Service<S, E> {
     return types.stateVersion();
   }
 
-  Shape stateShape() {
+  TypeSerializer stateShape() {
     return types.stateShape();
   }
 
-  OutputType eventOutput() {
+  ResultOrEventType eventOutput() {
     return types.events;
   }
 
-  SubtypeShape queryShape() {
+  PolymorphicSerializer queryShape() {
     return queries.shape();
   }
 
-  SubtypeShape commandShape() {
+  PolymorphicSerializer commandShape() {
     return commands.shape();
   }
 

@@ -3,17 +3,17 @@ package io.rafty.vertx.service;
 import io.rafty.vertx.CommandFailedException;
 import io.rafty.vertx.NumberedChange;
 import io.rafty.vertx.ReplicatedMachine;
-import io.rafty.vertx.guard.Guard;
 import io.rafty.vertx.http.Bodies;
 import io.rafty.vertx.http.IdempotencyKey;
 import io.rafty.vertx.http.MalformedMessageException;
 import io.rafty.vertx.http.Statuses;
-import io.rafty.vertx.service.json.InputCheck;
+import io.rafty.vertx.safecalls.ExceptionSafeCalls;
 import io.rafty.vertx.service.json.InvalidInputException;
 import io.rafty.vertx.service.json.Json;
-import io.rafty.vertx.service.json.Shape;
-import io.rafty.vertx.transaction.EarlyRejection;
-import io.rafty.vertx.transaction.QueryBytes;
+import io.rafty.vertx.service.json.StrictRequestValidator;
+import io.rafty.vertx.service.json.TypeSerializer;
+import io.rafty.vertx.transaction.AllFieldsQueryMarker;
+import io.rafty.vertx.transaction.RejectionBeforeEncoding;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.streams.ReadStream;
@@ -79,13 +79,13 @@ public final class ServiceNode<E> {
 
   private <R> Future<R> send(Command<R> command, Function<Buffer, Future<Buffer>> way) {
     Optional<Future<Buffer>> rejected =
-      machine instanceof EarlyRejection node ? node.rejectIfFull() : Optional.empty();
+      machine instanceof RejectionBeforeEncoding node ? node.rejectIfFull() : Optional.empty();
     return decoded(command, rejected.isPresent() ? rejected.get() : way.apply(service.commands().encode(command)));
   }
 
   private <R> Future<R> decoded(Command<R> command, Future<Buffer> result) {
     return (!service.isTransactional() ? result
-      : result.recover(failure -> Future.failedFuture(RejectedCommand.mark(failure, command))))
+      : result.recover(failure -> Future.failedFuture(OverloadRejectionCause.mark(failure, command))))
       .map(service.resultOf(command)::decode);
   }
 
@@ -95,7 +95,7 @@ public final class ServiceNode<E> {
 
   private Buffer encode(Query<?> query) {
     Buffer bytes = service.queries().encode(query);
-    return service.outputOf(query).differsInHttp() ? QueryBytes.askingForAllFields(bytes) : bytes;
+    return service.outputOf(query).differsInHttp() ? AllFieldsQueryMarker.askingForAllFields(bytes) : bytes;
   }
 
   /**
@@ -113,8 +113,8 @@ public final class ServiceNode<E> {
     respond(context, service.outputOf(query), () -> machine.read(encode(query)));
   }
 
-  private void respond(RoutingContext context, OutputType output, Supplier<Future<Buffer>> request) {
-    Responses.respond(context, Guard.call(request), output, service.isTransactional());
+  private void respond(RoutingContext context, ResultOrEventType output, Supplier<Future<Buffer>> request) {
+    HttpResponseWriter.respond(context, ExceptionSafeCalls.call(request), output, service.isTransactional());
   }
 
   /**
@@ -123,20 +123,21 @@ public final class ServiceNode<E> {
    * it is no such command.
    */
   public void serveBody(RoutingContext context, Class<? extends Command<?>> type) {
-    Shape shape = service.commandShape().of(type);
+    TypeSerializer shape = service.commandShape().of(type);
     Bodies.readText(context, MAX_BODY_BYTES, body -> {
       // a page of another site can send the types of a form without the server's consent
       if (!Bodies.isJson(context)) {
         throw new HttpException(415, "send the body with the content type application/json");
       }
-      Guard.run(() -> serve(context, command(shape, body))).ifPresent(failure -> serveFailure(context, failure));
+      ExceptionSafeCalls.run(() -> serve(context, command(shape, body)))
+        .ifPresent(failure -> serveFailure(context, failure));
     });
   }
 
-  private Command<?> command(Shape shape, String body) {
+  private Command<?> command(TypeSerializer shape, String body) {
     try {
-      return (Command<?>) Json.decodeInput(shape, Buffer.buffer(body), Integer.MAX_VALUE, Shape.View.HTTP,
-        InputCheck.ofCommand(service.isTransactional()));
+      return (Command<?>) Json.decodeInput(shape, Buffer.buffer(body), Integer.MAX_VALUE, TypeSerializer.View.HTTP,
+        StrictRequestValidator.ofCommand(service.isTransactional()));
     } catch (CommandFailedException | InvalidInputException refusal) {
       throw refusal;
     } catch (RuntimeException e) {
@@ -149,7 +150,7 @@ public final class ServiceNode<E> {
    * caller gets the message of a refusal, but neither advice for operators nor the text of any other exception.
    */
   public void serveFailure(RoutingContext context, Throwable failure) {
-    Responses.fail(context, failure);
+    HttpResponseWriter.fail(context, failure);
   }
 
   /** As {@link ReplicatedMachine#reachedVersion}: tells whether what has a {@link Since} can be used. */
@@ -159,7 +160,7 @@ public final class ServiceNode<E> {
 
   /** The number of the latest event, as {@link ReplicatedMachine#read} sees it; 0 if there has been none. */
   public Future<Long> lastChange() {
-    return machine.read(AbstractServiceMachine.NOTHING).map(number -> Long.valueOf(number.toString()));
+    return machine.read(AbstractServiceStateMachine.NOTHING).map(number -> Long.valueOf(number.toString()));
   }
 
   /** As {@link ReplicatedMachine#changes}. */
@@ -174,7 +175,7 @@ public final class ServiceNode<E> {
    * lost} and ends; the browser then continues from the latest one.
    */
   public void serveChanges(RoutingContext context) {
-    ChangesResponse.serve(context, this, service.eventOutput());
+    BrowserEventStreamResponse.serve(context, this, service.eventOutput());
   }
 
   /**
@@ -186,7 +187,7 @@ public final class ServiceNode<E> {
    */
   public Future<Boolean> removeConsumer(String name) {
     service.requireTransactions("consumers");
-    return machine.request(new Consumers.Removal(name).encode()).map(had -> Boolean.valueOf(had.toString()));
+    return machine.request(new EventConsumerTracker.Removal(name).encode()).map(had -> Boolean.valueOf(had.toString()));
   }
 
   /** The same state machine, with commands and results as bytes. */

@@ -2,8 +2,8 @@ package io.rafty.vertx.service;
 
 import io.rafty.vertx.StateMachine;
 import io.rafty.vertx.service.json.Json;
-import io.rafty.vertx.service.json.Shape;
-import io.rafty.vertx.service.json.UnknownKindException;
+import io.rafty.vertx.service.json.TypeSerializer;
+import io.rafty.vertx.service.json.UnknownJsonNameException;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -23,13 +23,13 @@ public final class Step<E> {
   private static final Duration MAX_DELAY = Duration.ofMillis(1L << 48);
 
   private final Service<?, E> service;
-  private final ServiceLedger ledger;
+  private final ReplicatedServiceMetadata ledger;
   private final long minDelayMillis;
-  private final List<LedgerEffect> effects = new ArrayList<>();
+  private final List<ServiceMetadataChange> effects = new ArrayList<>();
   private boolean ended;
 
   /** A command that a scheduled command schedules is never due immediately, which prevents an endless loop. */
-  Step(Service<?, E> service, ServiceLedger ledger, boolean scheduled) {
+  Step(Service<?, E> service, ReplicatedServiceMetadata ledger, boolean scheduled) {
     this.service = service;
     this.ledger = ledger;
     this.minDelayMillis = scheduled ? 1 : 0;
@@ -56,8 +56,8 @@ public final class Step<E> {
 
   /** Emits an event, which {@link ServiceNode#changes} streams. Later changes to the object have no effect. */
   public void emit(E event) {
-    stored(service.eventOutput().shape(), Objects.requireNonNull(event, "event"), Shape.Use.OUTPUT)
-      .ifPresent(json -> add(new LedgerEffect.Emit(json)));
+    stored(service.eventOutput().shape(), Objects.requireNonNull(event, "event"), TypeSerializer.Use.OUTPUT)
+      .ifPresent(json -> add(new ServiceMetadataChange.Emit(json)));
   }
 
   /**
@@ -69,29 +69,29 @@ public final class Step<E> {
    */
   public boolean schedule(String key, Duration delay, Command<?> command) {
     Objects.requireNonNull(key, "key");
-    Optional<String> json = stored(service.commandShape(), command, Shape.Use.REQUEST);
+    Optional<String> json = stored(service.commandShape(), command, TypeSerializer.Use.REQUEST);
     long millis = delay.isNegative() ? 0 : (delay.compareTo(MAX_DELAY) < 0 ? delay : MAX_DELAY).toMillis();
     long due = clusterMillis() + Math.max(minDelayMillis, millis);
-    json.ifPresent(text -> add(new LedgerEffect.Schedule(key, due, text)));
+    json.ifPresent(text -> add(new ServiceMetadataChange.Schedule(key, due, text)));
     return json.isPresent();
   }
 
   /** Cancels the command that is scheduled under this key, if there is one. */
   public void cancel(String key) {
     Objects.requireNonNull(key, "key");
-    add(new LedgerEffect.Cancel(key));
+    add(new ServiceMetadataChange.Cancel(key));
   }
 
   /** Encodes a value. Returns empty if the value has a type that an older member does not know. */
-  private Optional<String> stored(Shape shape, Object value, Shape.Use use) {
+  private Optional<String> stored(TypeSerializer shape, Object value, TypeSerializer.Use use) {
     try {
-      return Optional.of(Json.encodeText(shape, value, new Shape.Rules(version(), use)));
-    } catch (UnknownKindException tooNew) {
+      return Optional.of(Json.encodeText(shape, value, new TypeSerializer.Rules(version(), use)));
+    } catch (UnknownJsonNameException tooNew) {
       return Optional.empty();
     }
   }
 
-  private void add(LedgerEffect effect) {
+  private void add(ServiceMetadataChange effect) {
     requireRunning();
     effects.add(effect);
   }
@@ -107,7 +107,7 @@ public final class Step<E> {
     ended = true;
   }
 
-  List<LedgerEffect> effects() {
+  List<ServiceMetadataChange> effects() {
     return effects;
   }
 }

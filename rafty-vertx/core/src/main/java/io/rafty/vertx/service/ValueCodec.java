@@ -1,7 +1,7 @@
 package io.rafty.vertx.service;
 
-import io.rafty.vertx.service.json.Shapes;
-import io.rafty.vertx.service.json.TypeSettings;
+import io.rafty.vertx.service.json.SerializationSettings;
+import io.rafty.vertx.service.json.TypeSerializers;
 import java.util.Objects;
 import java.util.function.Function;
 
@@ -17,9 +17,9 @@ import java.util.function.Function;
 public final class ValueCodec {
 
   private final Class<?> type;
-  private final TypeSettings.TextForm form;
+  private final SerializationSettings.TextForm form;
 
-  private ValueCodec(Class<?> type, TypeSettings.TextForm form) {
+  private ValueCodec(Class<?> type, SerializationSettings.TextForm form) {
     this.type = type;
     this.form = form;
   }
@@ -34,12 +34,12 @@ public final class ValueCodec {
   public static <T> ValueCodec create(Class<T> type, Function<T, String> format, Function<String, T> parse) {
     Objects.requireNonNull(format, "format");
     Objects.requireNonNull(parse, "parse");
-    if (Shapes.isBuiltIn(type)) {
+    if (TypeSerializers.isBuiltIn(type)) {
       throw new IllegalArgumentException(type.getTypeName() + " has a built-in format, and cannot have a codec: wrap it"
         + " in a record, and register the codec for that record");
     }
     String returnedNull = "the codec of " + type.getName() + " has returned null";
-    return new ValueCodec(type, new TypeSettings.TextForm(
+    return new ValueCodec(type, new SerializationSettings.TextForm(
       value -> Objects.requireNonNull(format.apply(type.cast(value)), returnedNull),
       text -> Objects.requireNonNull(parse.apply(text), returnedNull)));
   }
@@ -48,7 +48,7 @@ public final class ValueCodec {
     return type;
   }
 
-  TypeSettings.TextForm form() {
+  SerializationSettings.TextForm form() {
     return form;
   }
 }

@@ -75,7 +75,7 @@ public final class Answer {
     return new Answer(bytes);
   }
 
-  /** An answer without bytes, which differs from all others: see {@link MachineBatch}. */
+  /** An answer without bytes, which differs from all others: see {@link StateMachineApplyBatch}. */
   static Answer standIn() {
     return new Answer(new byte[0]);
   }

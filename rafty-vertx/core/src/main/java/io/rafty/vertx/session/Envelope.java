@@ -1,7 +1,7 @@
 package io.rafty.vertx.session;
 
 import io.rafty.vertx.entries.ArrayBackedBuffer;
-import io.rafty.vertx.entries.Payload;
+import io.rafty.vertx.entries.EntryPayload;
 import io.rafty.vertx.options.FixedLimits;
 import io.vertx.core.buffer.Buffer;
 import java.nio.charset.StandardCharsets;
@@ -13,7 +13,7 @@ import java.util.stream.IntStream;
  * commands), then the name of its state machine if that has one, then the command itself. Each server copies an
  * envelope several times, so times and indexes have only 6 bytes. {@link EnvelopeHead} reads it.
  */
-public final class Envelope implements Payload {
+public final class Envelope implements EntryPayload {
 
   /** The length of the longest key. */
   public static final int MAX_KEY_LENGTH = FixedLimits.MAX_KEY_CHARS;

@@ -1,7 +1,7 @@
 package io.rafty.vertx.session;
 
 import io.rafty.vertx.entries.ArrayBackedBuffer;
-import io.rafty.vertx.entries.EntryRun;
+import io.rafty.vertx.entries.EncodedEntryRange;
 import io.vertx.core.buffer.Buffer;
 
 /**
@@ -30,8 +30,9 @@ final class EnvelopeHead {
   }
 
   /** Reads the envelope of an entry, which lies in the buffer of the whole run. */
-  EnvelopeHead of(EntryRun run, long index) {
-    return read(run.memory(), run.start(index) + EntryRun.HEADER_BYTES - run.memory().start(), run.length(index));
+  EnvelopeHead of(EncodedEntryRange run, long index) {
+    return read(run.memory(), run.start(index) + EncodedEntryRange.HEADER_BYTES - run.memory().start(),
+      run.length(index));
   }
 
   private EnvelopeHead read(ArrayBackedBuffer bytes, int start, int length) {

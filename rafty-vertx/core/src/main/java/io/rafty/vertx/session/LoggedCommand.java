@@ -1,7 +1,7 @@
 package io.rafty.vertx.session;
 
 import io.rafty.vertx.entries.ArrayBackedBuffer;
-import io.rafty.vertx.guard.Guard;
+import io.rafty.vertx.safecalls.ExceptionSafeCalls;
 import io.vertx.core.buffer.Buffer;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -24,7 +24,7 @@ public record LoggedCommand(long time, String machine, Map<String, Buffer> parts
     } else if (!head.isTransaction(data)) {
       return Optional.of(new LoggedCommand(head.time(), head.machine(data), Map.of("command", head.command(data))));
     }
-    return Guard.value(() -> {
+    return ExceptionSafeCalls.value(() -> {
       TransactionEntry entry = TransactionEntry.read(ArrayBackedBuffer.of(data), head.commandStart(), head.end(),
         head.kind() == Envelope.KEYED);
       Map<String, Buffer> parts = new LinkedHashMap<>();

@@ -5,7 +5,7 @@ import io.rafty.vertx.ChunkSource;
 import io.rafty.vertx.DiskStateMachine;
 import io.rafty.vertx.StateMachine;
 import io.rafty.vertx.StateMachines;
-import io.rafty.vertx.transaction.TransactionalMachine;
+import io.rafty.vertx.transaction.LeaderExecutedStateMachine;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
@@ -23,10 +23,10 @@ import java.util.stream.Collectors;
 /** The state machines of a node. Each gets the commands for its name, and its part of each snapshot. */
 public final class Machines {
 
-  private final SortedMap<String, MachineSlot> byName = new TreeMap<>();
-  private final SortedMap<String, TransactionalMachine> transactional = new TreeMap<>();
+  private final SortedMap<String, StateMachineProgress> byName = new TreeMap<>();
+  private final SortedMap<String, LeaderExecutedStateMachine> transactional = new TreeMap<>();
   /** Kept apart, because most commands are for this one. */
-  private final MachineSlot unnamed;
+  private final StateMachineProgress unnamed;
   private final boolean stateless;
   private final boolean batches;
   private final boolean syncs;
@@ -49,7 +49,7 @@ public final class Machines {
   private Machines(StateMachines machines, Function<StateMachine, StateMachine> used, Consumer<Runnable> onContext,
                    boolean stateless) {
     machines.byName()
-      .forEach((name, machine) -> byName.put(name, new MachineSlot(name, used.apply(machine), onContext)));
+      .forEach((name, machine) -> byName.put(name, new StateMachineProgress(name, used.apply(machine), onContext)));
     this.unnamed = byName.get(StateMachines.UNNAMED);
     this.stateless = stateless;
     byName.forEach((name, slot) -> {
@@ -61,8 +61,8 @@ public final class Machines {
     this.syncs = byName.values().stream().anyMatch(slot -> slot.machine() instanceof DiskStateMachine);
   }
 
-  MachineSlot get(String name) {
-    MachineSlot found = stateless || name.isEmpty() ? unnamed : byName.get(name);
+  StateMachineProgress get(String name) {
+    StateMachineProgress found = stateless || name.isEmpty() ? unnamed : byName.get(name);
     if (found == null) {
       throw new IllegalStateException("this server has no state machine '" + name + "', but other servers have used it:"
         + " start this server with a version that has it");
@@ -77,13 +77,13 @@ public final class Machines {
 
   /** Calls a method that reads the state of that name. */
   public <T> Future<T> read(String name, String method, Function<StateMachine, Future<T>> call) {
-    MachineSlot slot = get(name);
+    StateMachineProgress slot = get(name);
     return slot.call(method, () -> call.apply(slot.machine()));
   }
 
   /** Closes each database when its open calls have ended. */
   public List<Future<Void>> close() {
-    return byName.values().stream().map(MachineSlot::close).toList();
+    return byName.values().stream().map(StateMachineProgress::close).toList();
   }
 
   public List<String> names() {
@@ -138,7 +138,7 @@ public final class Machines {
 
   /** True once a command has been applied to any state machine. */
   public boolean haveChanged() {
-    return byName.values().stream().anyMatch(MachineSlot::hasChanged);
+    return byName.values().stream().anyMatch(StateMachineProgress::hasChanged);
   }
 
   boolean isStateless() {
@@ -151,7 +151,7 @@ public final class Machines {
   }
 
   /** Those state machines, by name. */
-  public SortedMap<String, TransactionalMachine> transactional() {
+  public SortedMap<String, LeaderExecutedStateMachine> transactional() {
     return transactional;
   }
 
@@ -180,11 +180,11 @@ public final class Machines {
 
   /** The same after commands were applied or a snapshot was restored, as far as that is known. */
   long stored() {
-    return byName.values().stream().mapToLong(MachineSlot::stored).max().orElseThrow();
+    return byName.values().stream().mapToLong(StateMachineProgress::stored).max().orElseThrow();
   }
 
   void forget() {
-    byName.values().forEach(MachineSlot::forget);
+    byName.values().forEach(StateMachineProgress::forget);
     furthest = 0;
     restoredAt = 0;
     outdated = Optional.empty();
@@ -207,7 +207,7 @@ public final class Machines {
     byName.forEach((name, slot) -> all.put(name, slot.open()));
     return Future.all(List.copyOf(all.values())).map(done -> {
       all.forEach((name, index) -> byName.get(name).startedWith(index.result()));
-      furthest = byName.values().stream().mapToLong(MachineSlot::startedWith).max().orElseThrow();
+      furthest = byName.values().stream().mapToLong(StateMachineProgress::startedWith).max().orElseThrow();
       return furthest;
     });
   }
@@ -272,7 +272,7 @@ public final class Machines {
     }
     return StateSnapshot.read(chunks, StateMachines.UNNAMED,
       (name, state) -> get(name).restore(notes, state, atStart)).map(done -> {
-        byName.values().forEach(MachineSlot::requireReplaced);
+        byName.values().forEach(StateMachineProgress::requireReplaced);
         return null;
       });
   }

@@ -5,15 +5,15 @@ import io.rafty.vertx.ChunkSource;
 import io.rafty.vertx.CommandFailedException;
 import io.rafty.vertx.StateMachine;
 import io.rafty.vertx.StateMachines;
-import io.rafty.vertx.divergence.RunningChecksum;
+import io.rafty.vertx.divergence.CommandOutcomeChecksum;
 import io.rafty.vertx.entries.ArrayBackedBuffer;
-import io.rafty.vertx.entries.Entries;
-import io.rafty.vertx.entries.EntryRun;
-import io.rafty.vertx.entries.EntryWriter;
-import io.rafty.vertx.entries.Payload;
-import io.rafty.vertx.guard.Guard;
+import io.rafty.vertx.entries.EncodedEntryList;
+import io.rafty.vertx.entries.EncodedEntryRange;
+import io.rafty.vertx.entries.EntryPayload;
+import io.rafty.vertx.entries.LogEntryEncoder;
 import io.rafty.vertx.message.JoinRequest;
 import io.rafty.vertx.options.HeapShare;
+import io.rafty.vertx.safecalls.ExceptionSafeCalls;
 import io.rafty.vertx.spi.EntryType;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
@@ -33,14 +33,14 @@ public final class SessionMachine implements StateMachine {
 
   /** Says where a batch must end. */
   public interface Boundary {
-    boolean isBefore(EntryRun run, long index);
+    boolean isBefore(EncodedEntryRange run, long index);
   }
 
   private static final int MAX_BATCH_BYTES = 4 << 20;
 
   private final Machines machines;
-  private final CommandCheck commandCheck;
-  private final OutcomeTracker outcomes = new OutcomeTracker();
+  private final UndecodableCommandFilter commandCheck;
+  private final OutcomeChecksumRecorder outcomes = new OutcomeChecksumRecorder();
   /** The application; empty for a witness. */
   private final Optional<String> application;
   private final EnvelopeHead head = new EnvelopeHead();
@@ -48,8 +48,8 @@ public final class SessionMachine implements StateMachine {
   private Optional<Runnable> unsettled = Optional.empty();
   private Optional<Runnable> unrecorded = Optional.empty();
   /** The batch that takes the commands at the moment, instead of the state machine. */
-  private Optional<MachineBatch> collecting = Optional.empty();
-  private BatchSize batchSize = new BatchSize(HeapShare.RESULTS.bytes());
+  private Optional<StateMachineApplyBatch> collecting = Optional.empty();
+  private AdaptiveCommandBatchSize batchSize = new AdaptiveCommandBatchSize(HeapShare.RESULTS.bytes());
   private boolean running;
   private long restoredBytes;
   private boolean restoredWhole = true;
@@ -62,7 +62,7 @@ public final class SessionMachine implements StateMachine {
 
   private SessionMachine(Machines machines, Optional<String> application) {
     this.machines = machines;
-    this.commandCheck = new CommandCheck(machines, this::sessions);
+    this.commandCheck = new UndecodableCommandFilter(machines, this::sessions);
     this.application = application;
   }
 
@@ -93,8 +93,8 @@ public final class SessionMachine implements StateMachine {
   }
 
   /** The kinds of the services. */
-  public MachineKindCheck kinds() {
-    return new MachineKindCheck(machines);
+  public StateMachineKindMismatchDetector kinds() {
+    return new StateMachineKindMismatchDetector(machines);
   }
 
   SessionTable sessions() {
@@ -142,12 +142,12 @@ public final class SessionMachine implements StateMachine {
 
   /** Sets the size of the heap, of which the results of a batch get their share. Called before the node starts. */
   public SessionMachine inHeap(long heap) {
-    batchSize = new BatchSize(HeapShare.RESULTS.of(heap));
+    batchSize = new AdaptiveCommandBatchSize(HeapShare.RESULTS.of(heap));
     return this;
   }
 
   /** The checksum of all outcomes; empty if none is computed. */
-  public Optional<RunningChecksum> checksum() {
+  public Optional<CommandOutcomeChecksum> checksum() {
     return outcomes.checksum();
   }
 
@@ -157,12 +157,12 @@ public final class SessionMachine implements StateMachine {
   }
 
   /** The check of commands before the log. */
-  public CommandCheck commandCheck() {
+  public UndecodableCommandFilter commandCheck() {
     return commandCheck;
   }
 
   /** The cluster's time in the envelope of an entry. */
-  public long timeOf(EntryRun run, long index) {
+  public long timeOf(EncodedEntryRange run, long index) {
     return head.of(run, index).valid() ? head.time() : 0;
   }
 
@@ -171,17 +171,17 @@ public final class SessionMachine implements StateMachine {
    *
    * @param ends true for an entry before which the batch must end
    */
-  public Optional<MachineBatch> collect(Entries entries, int from, Boundary ends) {
+  public Optional<StateMachineApplyBatch> collect(EncodedEntryList entries, int from, Boundary ends) {
     Optional<String> name = machineOf(entries.runAt(from), entries.firstIndex() + from);
-    Optional<MachineSlot> slot = name.filter(machines::has).map(machines::get);
+    Optional<StateMachineProgress> slot = name.filter(machines::has).map(machines::get);
     if (slot.isEmpty() || !(slot.get().machine() instanceof BatchStateMachine machine)) {
       return Optional.empty();
     }
-    MachineBatch batch = new MachineBatch(slot.get(), machine, outcomes, batchSize);
+    StateMachineApplyBatch batch = new StateMachineApplyBatch(slot.get(), machine, outcomes, batchSize);
     collecting = Optional.of(batch);
     long bytes = 0;
     for (int position = from; position < entries.size(); position++) {
-      EntryRun run = entries.runAt(position);
+      EncodedEntryRange run = entries.runAt(position);
       long index = entries.firstIndex() + position;
       if (batch.size() > 0 && (batch.size() == batchSize.commands() || bytes > MAX_BATCH_BYTES
         || ends.isBefore(run, index) || !machineOf(run, index).equals(name))) {
@@ -194,18 +194,19 @@ public final class SessionMachine implements StateMachine {
     return Optional.of(batch);
   }
 
-  private Optional<String> machineOf(EntryRun run, long index) {
+  private Optional<String> machineOf(EncodedEntryRange run, long index) {
     return run.type() == EntryType.COMMAND && head.of(run, index).valid()
       ? Optional.of(head.machine(run.memory().buffer())) : Optional.empty();
   }
 
   @Override
   public Future<Buffer> apply(long index, Buffer data) {
-    return apply(EntryWriter.commands(index, 1, List.of(Payload.of(data))).run(0), index).map(Answer::toBuffer);
+    return apply(LogEntryEncoder.commands(index, 1, List.of(EntryPayload.of(data))).run(0), index)
+      .map(Answer::toBuffer);
   }
 
   /** Applies the command of an entry. */
-  public Future<Answer> apply(EntryRun run, long index) {
+  public Future<Answer> apply(EncodedEntryRange run, long index) {
     settle();
     commands++;
     if (!skipped.isEmpty() && skipped.contains(index)) {
@@ -234,7 +235,7 @@ public final class SessionMachine implements StateMachine {
     if (skipped.contains(index)) {
       return through(index, run);
     }
-    MachineSlot slot = transactionSlot(run);
+    StateMachineProgress slot = transactionSlot(run);
     if (!slot.isTransactional()) {
       throw slot.wrongKind();
     }
@@ -250,12 +251,12 @@ public final class SessionMachine implements StateMachine {
     return entry.answer().isPresent() ? commit(index, run, entry) : Future.succeededFuture(Answer.VOID);
   }
 
-  private MachineSlot transactionSlot(ArrayBackedBuffer run) {
+  private StateMachineProgress transactionSlot(ArrayBackedBuffer run) {
     return machines.get(head.transactionalMachine(run.buffer()));
   }
 
   private Future<Answer> commit(long index, ArrayBackedBuffer run, TransactionEntry entry) {
-    MachineSlot slot = transactionSlot(run);
+    StateMachineProgress slot = transactionSlot(run);
     Answer answer = entry.answer().orElseThrow();
     slot.applyWrites(index, table.time(), entry.writes());
     outcomes.record(slot, index, answer, false);
@@ -336,7 +337,7 @@ public final class SessionMachine implements StateMachine {
 
   /** Whether a command for the state machine {@code name} is urgent. One that cannot be read must not stop the node. */
   public boolean isUrgent(String name, Buffer command) {
-    return Guard.value(() -> machines.named(name).isUrgent(command), false);
+    return ExceptionSafeCalls.value(() -> machines.named(name).isUrgent(command), false);
   }
 
   /** Whether the command in an envelope is urgent. */
@@ -354,7 +355,7 @@ public final class SessionMachine implements StateMachine {
       return Future.succeededFuture(Answer.failed(new CommandFailedException("the state machine has failed at this"
         + " command, entry " + index + ", and an operator has skipped it")));
     }
-    MachineSlot slot = machines.get(name);
+    StateMachineProgress slot = machines.get(name);
     if (index <= slot.startedWith()) {
       outcomes.unknown(slot, index);
       return Future.succeededFuture(Answer.FORGOTTEN);
@@ -378,7 +379,7 @@ public final class SessionMachine implements StateMachine {
     return answer;
   }
 
-  private Future<Buffer> call(MachineSlot slot, long index, Buffer command) {
+  private Future<Buffer> call(StateMachineProgress slot, long index, Buffer command) {
     try {
       return slot.apply(index, table.time(), command);
     } catch (CommandFailedException e) {
@@ -387,7 +388,7 @@ public final class SessionMachine implements StateMachine {
   }
 
   /** Answers with a result or a rejection. Any other failure may be this server's alone, and is passed on. */
-  private static Future<Answer> answer(MachineSlot slot, Buffer command, AsyncResult<Buffer> end) {
+  private static Future<Answer> answer(StateMachineProgress slot, Buffer command, AsyncResult<Buffer> end) {
     if (end.succeeded()) {
       return Answer.given(end.result());
     }

@@ -184,7 +184,10 @@ final class SessionTable {
     makeRoom(session);
   }
 
-  /** Replaces the stand-in that was kept for a command in a {@link MachineBatch}, unless it is forgotten already. */
+  /**
+   * Replaces the stand-in that was kept for a command in a {@link StateMachineApplyBatch}, unless it is forgotten
+   * already.
+   */
   void replace(Session session, long number, Answer standIn, Answer answer) {
     if (withAnswers.contains(session) && session.answer(number).orElse(answer) == standIn) {
       session.keep(number, 0, answer);

@@ -1,7 +1,7 @@
 package io.rafty.vertx.session;
 
-import io.rafty.vertx.divergence.DivergenceLabel;
-import io.rafty.vertx.divergence.RunningChecksum;
+import io.rafty.vertx.divergence.CommandOutcomeChecksum;
+import io.rafty.vertx.divergence.DivergedStateMarker;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -60,21 +60,21 @@ record SnapshotAttributes(long index, Map<Long, Long> byKey) {
     return versions == 0 ? name : name + "/" + versions;
   }
 
-  void putChecksum(RunningChecksum.Saved saved, long versions) {
+  void putChecksum(CommandOutcomeChecksum.Saved saved, long versions) {
     put(ofVersions(ORIGIN, versions), saved.origin());
     put(ofVersions(SUM, versions), saved.sum());
-    if (!saved.label().equals(DivergenceLabel.NONE)) {
+    if (!saved.label().equals(DivergedStateMarker.NONE)) {
       put(BRANCH_INDEX, saved.label().index());
       put(BRANCH, saved.label().id());
     }
   }
 
   /** Returns the checksum of these versions, or a new checksum that starts after the snapshot if there is none. */
-  RunningChecksum.Saved checksum(long versions) {
+  CommandOutcomeChecksum.Saved checksum(long versions) {
     OptionalLong origin = get(ofVersions(ORIGIN, versions));
     OptionalLong sum = get(ofVersions(SUM, versions));
-    DivergenceLabel label = new DivergenceLabel(get(BRANCH_INDEX).orElse(0), get(BRANCH).orElse(0));
-    return origin.isEmpty() || sum.isEmpty() ? new RunningChecksum.Saved(index, 0, label)
-      : new RunningChecksum.Saved(origin.getAsLong(), sum.getAsLong(), label);
+    DivergedStateMarker label = new DivergedStateMarker(get(BRANCH_INDEX).orElse(0), get(BRANCH).orElse(0));
+    return origin.isEmpty() || sum.isEmpty() ? new CommandOutcomeChecksum.Saved(index, 0, label)
+      : new CommandOutcomeChecksum.Saved(origin.getAsLong(), sum.getAsLong(), label);
   }
 }

@@ -1,16 +1,16 @@
 package io.rafty.vertx.session;
 
 import io.rafty.vertx.entries.ArrayBackedBuffer;
-import io.rafty.vertx.transaction.TransactionalMachine;
+import io.rafty.vertx.transaction.LeaderExecutedStateMachine;
 import io.vertx.core.buffer.Buffer;
 import java.util.Arrays;
 import java.util.Objects;
 import java.util.Optional;
 
 /**
- * The log entry that replaces a command for a {@link TransactionalMachine}. It uses the envelope of that command, with
- * {@link #PREFIX} before the name of the state machine. Applications cannot use such a name, so no caller can submit
- * writes directly, and a release without transactions stops at the entry.
+ * The log entry that replaces a command for a {@link LeaderExecutedStateMachine}. It uses the envelope of that command,
+ * with {@link #PREFIX} before the name of the state machine. Applications cannot use such a name, so no caller can
+ * submit writes directly, and a release without transactions stops at the entry.
  *
  * <p>The bytes are a format number, the predecessor, the digest if the envelope has a key, the length of the answer or
  * -1, the answer, and the writes.
@@ -56,7 +56,7 @@ record TransactionEntry(long predecessor, long digest, Optional<Answer> answer, 
     byte[] bytes = memory.array();
     int start = memory.start() + from;
     if (bytes[start] != FORMAT) {
-      throw new OutdatedException("this server needs a newer release of rafty-vertx",
+      throw new ServerVersionTooOldException("this server needs a newer release of rafty-vertx",
         new IllegalArgumentException("the entry has the format " + bytes[start]));
     }
     int answerAt = start + lengthPosition(keyed) + Integer.BYTES;

@@ -1,11 +1,11 @@
 package io.rafty.vertx.spi;
 
-import io.rafty.vertx.guard.BuiltInComponent;
+import io.rafty.vertx.safecalls.BuiltInSpiImplementation;
 import io.vertx.core.Future;
 import java.util.Optional;
 
 /** The store of a server without snapshots. */
-enum NoSnapshots implements SnapshotStore, BuiltInComponent {
+enum NoSnapshots implements SnapshotStore, BuiltInSpiImplementation {
 
   INSTANCE;
 

@@ -1,6 +1,6 @@
 package io.rafty.vertx.status;
 
-import io.rafty.vertx.conditions.ConditionKind;
+import io.rafty.vertx.conditions.HealthConditionKind;
 import io.rafty.vertx.status.ClusterStatus.Health;
 import java.util.List;
 
@@ -12,7 +12,7 @@ final class ClusterStatusText {
 
   private final Verdict verdict;
   private final Survey survey;
-  private final ClusterSituation situation;
+  private final ClusterHealthAssessment situation;
   private final List<String> named;
   private final String self;
 
@@ -86,7 +86,7 @@ final class ClusterStatusText {
         + " that are down.";
       case SELF_IS_SECOND_CLUSTER -> "Choose the cluster to keep, as the note of " + self + " says. Until then, keep"
         + " all data folders.";
-      case SELF_GAVE_WAY -> "T" + survey.reported(self, ConditionKind.GAVE_WAY).orElseThrow().substring(1) + ".";
+      case SELF_GAVE_WAY -> "T" + survey.reported(self, HealthConditionKind.GAVE_WAY).orElseThrow().substring(1) + ".";
       case LEADER_CANNOT_APPLY -> "Wait for another server to take over. " + step;
       case ELECTING -> "Wait for the election. If it takes more than a few seconds, read the servers' notes, and check"
         + " the network between them.";

@@ -35,7 +35,7 @@ public final class Diagnosis {
     this.status = new ClusterStatus(survey.own().id(), verdict.health(), wording.headline(), wording.next(),
       verdict.health() == ClusterStatus.Health.UNKNOWN ? OptionalInt.empty() : OptionalInt.of(verdict.margin()),
       survey.members().stream().map(member -> server(verdict, member)).toList(),
-      verdict.works() ? ZoneLossCheck.describe(survey.configuration(), verdict::counts) : "");
+      verdict.works() ? ZoneOutageToleranceCheck.describe(survey.configuration(), verdict::counts) : "");
   }
 
   private static ServerStatus server(Verdict verdict, Member member) {
@@ -111,7 +111,7 @@ public final class Diagnosis {
       String id = status.servers().get(i).member().id();
       ServerStatusText words = new ServerStatusText(verdict.survey(), id);
       json.getJsonArray("servers").getJsonObject(i).put("action", verdict.advice(id).action).put("findings",
-        new JsonArray(verdict.survey().findings(id).stream().map(words::described).map(ServerFinding::toJson)
+        new JsonArray(verdict.survey().findings(id).stream().map(words::described).map(ServerHealthFinding::toJson)
           .toList()));
     }
     return json;

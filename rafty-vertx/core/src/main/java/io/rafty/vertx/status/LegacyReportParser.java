@@ -1,7 +1,7 @@
 package io.rafty.vertx.status;
 
-import io.rafty.vertx.conditions.ConditionKind;
-import io.rafty.vertx.conditions.MissingReport;
+import io.rafty.vertx.conditions.HealthConditionKind;
+import io.rafty.vertx.conditions.MissingStatusReportCause;
 import java.util.Map;
 import java.util.stream.Stream;
 
@@ -17,19 +17,21 @@ final class LegacyReportParser {
   }
 
   /** Releases up to 590f2758 report no conditions, only a note. */
-  static Stream<ServerFinding> findings(String note) {
-    return Map.of("this server was removed", ConditionKind.REFUSED_AS_MEMBER,
-      "this server has founded a second cluster", ConditionKind.FOUNDED_SECOND_CLUSTER,
-      "this server was restored or recovered", ConditionKind.GAVE_WAY).entrySet().stream()
-      .filter(known -> note.startsWith(known.getKey())).map(known -> ServerFinding.of(known.getValue(), "", note));
+  static Stream<ServerHealthFinding> findings(String note) {
+    return Map.of("this server was removed", HealthConditionKind.REFUSED_AS_MEMBER,
+      "this server has founded a second cluster", HealthConditionKind.FOUNDED_SECOND_CLUSTER,
+      "this server was restored or recovered", HealthConditionKind.GAVE_WAY).entrySet().stream()
+      .filter(known -> note.startsWith(known.getKey()))
+      .map(known -> ServerHealthFinding.of(known.getValue(), "", note));
   }
 
-  static MissingReport.Cause cause(String id, String failure) {
+  static MissingStatusReportCause.Cause cause(String id, String failure) {
     if (failure.contains("Connection refused") || failure.contains("node '" + id + "' is not running")) {
-      return MissingReport.Cause.DOWN;
+      return MissingStatusReportCause.Cause.DOWN;
     }
-    return !failure.contains(OTHER_CLUSTER) ? MissingReport.Cause.UNKNOWN
-      : failure.contains(OTHER_CLUSTER + "''") ? MissingReport.Cause.EMPTY : MissingReport.Cause.FOREIGN;
+    return !failure.contains(OTHER_CLUSTER) ? MissingStatusReportCause.Cause.UNKNOWN
+      : failure.contains(OTHER_CLUSTER + "''") ? MissingStatusReportCause.Cause.EMPTY
+      : MissingStatusReportCause.Cause.FOREIGN;
   }
 
   /** Releases up to fdcaaf62 have no condition for a full disk. */

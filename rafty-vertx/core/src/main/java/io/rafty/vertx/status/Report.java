@@ -46,9 +46,10 @@ record Report(JsonObject json, String id, boolean running, boolean leads, long t
   }
 
   /** The conditions that the member reports, the most urgent first. */
-  Stream<ServerFinding> conditions() {
+  Stream<ServerHealthFinding> conditions() {
     return json.getValue("conditions") instanceof JsonArray conditions
-      ? conditions.stream().flatMap(each -> ServerFinding.read(each).stream()) : LegacyReportParser.findings(note);
+      ? conditions.stream().flatMap(each -> ServerHealthFinding.read(each).stream())
+      : LegacyReportParser.findings(note);
   }
 
   /** Whether the state machine has failed at a batch, of which any command may be the cause. */

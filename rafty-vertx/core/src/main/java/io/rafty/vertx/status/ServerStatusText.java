@@ -1,6 +1,6 @@
 package io.rafty.vertx.status;
 
-import io.rafty.vertx.conditions.ConditionKind;
+import io.rafty.vertx.conditions.HealthConditionKind;
 import io.rafty.vertx.status.ServerStatus.Condition;
 
 /** The status texts of one server. No decision depends on them. */
@@ -11,12 +11,12 @@ record ServerStatusText(Survey survey, String id) {
 
   String summary() {
     Condition condition = survey.condition(id);
-    boolean repaired = survey.reported(id, ConditionKind.REPAIRED).isPresent();
+    boolean repaired = survey.reported(id, HealthConditionKind.REPAIRED).isPresent();
     boolean replica = survey.isReadReplica(id);
     return id + (survey.showsDamage(id) ? " has damaged files" : switch (condition) {
       case WELL -> survey.certificateExpired(id) ? " has a certificate that has expired"
         : survey.certificateExpiring(id) ? " has a certificate that expires soon"
-        : new Advisor(survey).mostUrgent(id).map(finding -> " needs attention (" + finding.kind() + ")")
+        : new OperatorAdviceSelector(survey).mostUrgent(id).map(finding -> " needs attention (" + finding.kind() + ")")
           .orElse(repaired ? " is healthy, and was repaired within the last hour" : " is healthy");
       case STANDBY -> replica ? " is a read replica, and up to date" : " is up to date, and has no vote";
       case JOINING -> repaired ? " is being repaired, and has no vote yet"
@@ -43,20 +43,21 @@ record ServerStatusText(Survey survey, String id) {
   }
 
   /** Adds a detail to a finding that was derived from the reports, and so has none. */
-  ServerFinding described(ServerFinding finding) {
-    return !finding.detail().isEmpty() ? finding : new ServerFinding(finding.kind(), finding.subject(),
-      finding.is(ConditionKind.REPAIRED_REPEATEDLY) ? "another server was repaired for the same cause" : summary(),
+  ServerHealthFinding described(ServerHealthFinding finding) {
+    return !finding.detail().isEmpty() ? finding : new ServerHealthFinding(finding.kind(), finding.subject(),
+      finding.is(HealthConditionKind.REPAIRED_REPEATEDLY) ? "another server was repaired for the same cause"
+        : summary(),
       finding.impact());
   }
 
   String step(OperatorAdvice advice) {
-    String detail = new Advisor(survey).mostUrgent(id).map(ServerFinding::detail).orElse("");
+    String detail = new OperatorAdviceSelector(survey).mostUrgent(id).map(ServerHealthFinding::detail).orElse("");
     return switch (advice) {
       case SEE_FINDING -> "On " + id + ", " + detail + (detail.endsWith(".") ? "" : ".");
       case FIX_KEYS -> "Fix the key and secret files of " + id + " (" + detail + "). Until then, do not restart any"
         + " server: it may be unable to rejoin.";
       case FIND_CAUSE_OF_REPAIRS -> "Do not restart any more servers: " + id + " and another server have needed a"
-        + " repair for the same cause within an hour (" + survey.reported(id, ConditionKind.REPAIRED).orElse("")
+        + " repair for the same cause within an hour (" + survey.reported(id, HealthConditionKind.REPAIRED).orElse("")
         + "). Check that the data folder and any database are on a durable volume.";
       default -> template(advice).replace("%s", id);
     };

@@ -4,8 +4,8 @@ import io.rafty.vertx.Configuration;
 import io.rafty.vertx.Member;
 import io.rafty.vertx.MemberRole;
 import io.rafty.vertx.NodeState;
-import io.rafty.vertx.conditions.ConditionKind;
-import io.rafty.vertx.conditions.MissingReport;
+import io.rafty.vertx.conditions.HealthConditionKind;
+import io.rafty.vertx.conditions.MissingStatusReportCause;
 import io.rafty.vertx.divergence.ReplicaComparison;
 import io.rafty.vertx.divergence.StateFingerprint;
 import io.rafty.vertx.quorum.Quorum;
@@ -29,8 +29,8 @@ final class Survey {
   private final NodeState own;
   private final Map<String, Report> reports = new TreeMap<>();
   private final Map<String, String> errors = new TreeMap<>();
-  private final Map<String, MissingReport.Cause> missing = new TreeMap<>();
-  private final Map<String, List<ServerFinding>> findings = new TreeMap<>();
+  private final Map<String, MissingStatusReportCause.Cause> missing = new TreeMap<>();
+  private final Map<String, List<ServerHealthFinding>> findings = new TreeMap<>();
   private final Optional<Report> leader;
   private final Configuration configuration;
   private final ReplicaComparison comparison;
@@ -41,8 +41,9 @@ final class Survey {
     answers.forEach((id, answer) -> {
       if (answer.failed()) {
         errors.put(id, String.valueOf(answer.cause().getMessage()));
-        MissingReport.Cause cause = MissingReport.causeOf(answer.cause());
-        missing.put(id, cause != MissingReport.Cause.UNKNOWN ? cause : LegacyReportParser.cause(id, detail(id)));
+        MissingStatusReportCause.Cause cause = MissingStatusReportCause.causeOf(answer.cause());
+        missing.put(id, cause != MissingStatusReportCause.Cause.UNKNOWN
+          ? cause : LegacyReportParser.cause(id, detail(id)));
       } else {
         Report.read(answer.result()).filter(report -> id.equals(report.id())).ifPresentOrElse(
           report -> reports.put(id, report),
@@ -66,37 +67,37 @@ final class Survey {
   }
 
   /** The conditions of a server, and those that follow from the reports. */
-  List<ServerFinding> findings(String id) {
+  List<ServerHealthFinding> findings(String id) {
     return findings.getOrDefault(id, List.of());
   }
 
-  private List<ServerFinding> find(String id) {
+  private List<ServerHealthFinding> find(String id) {
     // every server reports who has diverged
-    List<ServerFinding> all = new ArrayList<>(report(id).stream().flatMap(Report::conditions)
-      .filter(each -> !each.is(ConditionKind.DIVERGED) || each.subject().equals(id)).toList());
-    Map<ConditionKind, Boolean> derived = new EnumMap<>(ConditionKind.class);
-    derived.put(ConditionKind.STOPPED, down(id));
-    derived.put(ConditionKind.DISK_FULL, down(id) && outOfSpace(id));
-    derived.put(ConditionKind.NO_REPORT, silent(id));
-    derived.put(ConditionKind.FOLDER_LOST, folderLost(id));
-    derived.put(ConditionKind.DISK_LOW, running(id).filter(Report::diskLow).isPresent());
-    derived.put(ConditionKind.DISK_STALLED, running(id).filter(Report::diskStalled).isPresent());
-    derived.put(ConditionKind.STATE_MACHINE_FAILED, machineFailed(id));
-    derived.put(ConditionKind.DIVERGED, diverged.containsKey(id));
+    List<ServerHealthFinding> all = new ArrayList<>(report(id).stream().flatMap(Report::conditions)
+      .filter(each -> !each.is(HealthConditionKind.DIVERGED) || each.subject().equals(id)).toList());
+    Map<HealthConditionKind, Boolean> derived = new EnumMap<>(HealthConditionKind.class);
+    derived.put(HealthConditionKind.STOPPED, down(id));
+    derived.put(HealthConditionKind.DISK_FULL, down(id) && outOfSpace(id));
+    derived.put(HealthConditionKind.NO_REPORT, silent(id));
+    derived.put(HealthConditionKind.FOLDER_LOST, folderLost(id));
+    derived.put(HealthConditionKind.DISK_LOW, running(id).filter(Report::diskLow).isPresent());
+    derived.put(HealthConditionKind.DISK_STALLED, running(id).filter(Report::diskStalled).isPresent());
+    derived.put(HealthConditionKind.STATE_MACHINE_FAILED, machineFailed(id));
+    derived.put(HealthConditionKind.DIVERGED, diverged.containsKey(id));
     derived.forEach((kind, holds) -> {
       if (holds && all.stream().noneMatch(each -> each.is(kind))) {
-        all.add(ServerFinding.of(kind, "", ""));
+        all.add(ServerHealthFinding.of(kind, "", ""));
       }
     });
     repairCauses(id).filter(cause -> reports.keySet().stream()
         .anyMatch(other -> !other.equals(id) && repairCauses(other).anyMatch(cause::equals)))
-      .forEach(cause -> all.add(ServerFinding.of(ConditionKind.REPAIRED_REPEATEDLY, cause, "")));
+      .forEach(cause -> all.add(ServerHealthFinding.of(HealthConditionKind.REPAIRED_REPEATEDLY, cause, "")));
     return all;
   }
 
   private Stream<String> repairCauses(String id) {
-    return report(id).stream().flatMap(Report::conditions).filter(each -> each.is(ConditionKind.REPAIRED))
-      .map(ServerFinding::subject).filter(cause -> !cause.equals(ConditionKind.BY_OPERATOR));
+    return report(id).stream().flatMap(Report::conditions).filter(each -> each.is(HealthConditionKind.REPAIRED))
+      .map(ServerHealthFinding::subject).filter(cause -> !cause.equals(HealthConditionKind.BY_OPERATOR));
   }
 
   Optional<Report> report(String id) {
@@ -108,7 +109,7 @@ final class Survey {
   }
 
   boolean anyForeign() {
-    return missing.containsValue(MissingReport.Cause.FOREIGN);
+    return missing.containsValue(MissingStatusReportCause.Cause.FOREIGN);
   }
 
   /** The servers whose state differs, each with the first entry after which that is known. */
@@ -147,11 +148,11 @@ final class Survey {
 
   /** True if the server votes, but might not return after a restart. */
   boolean fragile(String id) {
-    return findings(id).stream().anyMatch(ServerFinding::reducesFaultTolerance);
+    return findings(id).stream().anyMatch(ServerHealthFinding::reducesFaultTolerance);
   }
 
   boolean damaged(String id) {
-    return reported(id, ConditionKind.DAMAGED).isPresent();
+    return reported(id, HealthConditionKind.DAMAGED).isPresent();
   }
 
   /** True if the vote of the server would commit nothing until it has caught up. */
@@ -169,11 +170,11 @@ final class Survey {
 
   /** True if the server works only for as long as its connections stay open. */
   boolean certificateExpired(String id) {
-    return reported(id, ConditionKind.CERTIFICATE_EXPIRED).isPresent();
+    return reported(id, HealthConditionKind.CERTIFICATE_EXPIRED).isPresent();
   }
 
   boolean certificateExpiring(String id) {
-    return reported(id, ConditionKind.CERTIFICATE_EXPIRING).isPresent();
+    return reported(id, HealthConditionKind.CERTIFICATE_EXPIRING).isPresent();
   }
 
   boolean machineFailed(String id) {
@@ -196,18 +197,20 @@ final class Survey {
   }
 
   boolean down(String id) {
-    return reports.containsKey(id) ? !reports.get(id).running() : missing.get(id) == MissingReport.Cause.DOWN;
+    return reports.containsKey(id) ? !reports.get(id).running()
+      : missing.get(id) == MissingStatusReportCause.Cause.DOWN;
   }
 
   boolean removed(String id) {
-    return reported(id, ConditionKind.REFUSED_AS_MEMBER).isPresent() || configuration.member(id).isEmpty()
+    return reported(id, HealthConditionKind.REFUSED_AS_MEMBER).isPresent() || configuration.member(id).isEmpty()
       && (own.configuration().member(id).isPresent()
         || own.configuration().removed().stream().anyMatch(server -> server.name().equals(id)));
   }
 
   /** The detail of a condition that a server reports. */
-  Optional<String> reported(String id, ConditionKind kind) {
-    return report(id).stream().flatMap(Report::conditions).filter(each -> each.is(kind)).map(ServerFinding::detail)
+  Optional<String> reported(String id, HealthConditionKind kind) {
+    return report(id).stream().flatMap(Report::conditions).filter(each -> each.is(kind))
+      .map(ServerHealthFinding::detail)
       .findFirst();
   }
 
@@ -223,7 +226,8 @@ final class Survey {
   /** The note names failing peers only while the server has no leader. */
   String shownDetail(String id) {
     Stream<String> failingPeers = running(id).filter(report -> !report.leader().isEmpty()).stream()
-      .flatMap(Report::conditions).filter(each -> each.is(ConditionKind.PEER_FAILING)).map(ServerFinding::detail);
+      .flatMap(Report::conditions).filter(each -> each.is(HealthConditionKind.PEER_FAILING))
+      .map(ServerHealthFinding::detail);
     return Stream.concat(Stream.of(detail(id)), failingPeers).filter(part -> !part.isEmpty())
       .collect(Collectors.joining("; "));
   }
@@ -246,11 +250,11 @@ final class Survey {
 
   /** True if a server of another cluster answers in place of the member, which may still run elsewhere. */
   boolean foreign(String id) {
-    return missing.get(id) == MissingReport.Cause.FOREIGN;
+    return missing.get(id) == MissingStatusReportCause.Cause.FOREIGN;
   }
 
   boolean empty(String id) {
-    return missing.get(id) == MissingReport.Cause.EMPTY;
+    return missing.get(id) == MissingStatusReportCause.Cause.EMPTY;
   }
 
   private boolean lastSeenLow(String id) {
@@ -259,7 +263,7 @@ final class Survey {
   }
 
   boolean outOfSpace(String id) {
-    return reported(id, ConditionKind.DISK_FULL).isPresent() || LegacyReportParser.namesFullDisk(detail(id));
+    return reported(id, HealthConditionKind.DISK_FULL).isPresent() || LegacyReportParser.namesFullDisk(detail(id));
   }
 
   private Condition condition(Report report) {

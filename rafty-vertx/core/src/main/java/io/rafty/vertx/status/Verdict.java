@@ -3,7 +3,7 @@ package io.rafty.vertx.status;
 import io.rafty.vertx.Configuration;
 import io.rafty.vertx.Member;
 import io.rafty.vertx.MemberRole;
-import io.rafty.vertx.conditions.ConditionKind;
+import io.rafty.vertx.conditions.HealthConditionKind;
 import io.rafty.vertx.quorum.Quorum;
 import io.rafty.vertx.status.ClusterStatus.Health;
 import io.rafty.vertx.status.ServerStatus.Condition;
@@ -26,7 +26,7 @@ final class Verdict {
    * @param named   the servers that the situation is about
    * @param advised the server whose advice is the next step
    */
-  record Outcome(ClusterSituation situation, List<String> named, Optional<String> advised) {
+  record Outcome(ClusterHealthAssessment situation, List<String> named, Optional<String> advised) {
   }
 
   private final Survey survey;
@@ -43,7 +43,7 @@ final class Verdict {
     this.self = survey.own().id();
     this.configuration = survey.configuration();
     this.voters = configuration.everybody().stream().map(Member::id).filter(configuration::isVoter).toList();
-    survey.members().forEach(member -> advice.put(member.id(), new Advisor(survey).advise(member.id())));
+    survey.members().forEach(member -> advice.put(member.id(), new OperatorAdviceSelector(survey).advise(member.id())));
     this.counts = id -> survey.stores(id) && (survey.leader().isEmpty() || survey.heard(id))
       && configuration.member(id).filter(Member::readReplica).isEmpty();
     // a fragile server works until its restart, so it cannot make the margin negative
@@ -99,7 +99,7 @@ final class Verdict {
 
   boolean needsAttention() {
     return !outcome.situation.isRoutine() || advice.keySet().stream().anyMatch(id ->
-      survey.findings(id).stream().anyMatch(ServerFinding::needsAttention)
+      survey.findings(id).stream().anyMatch(ServerHealthFinding::needsAttention)
         || survey.condition(id) == Condition.CUT_OFF);
   }
 
@@ -113,20 +113,21 @@ final class Verdict {
   /** True if all voters run, and their reports may have been taken in the middle of a handover. */
   boolean isChangingLeader() {
     return voters.stream().allMatch(id -> survey.running(id).isPresent())
-      && (outcome.situation == ClusterSituation.ELECTING || survey.leader().filter(Report::isNewLeader).isPresent());
+      && (outcome.situation == ClusterHealthAssessment.ELECTING || survey.leader().filter(Report::isNewLeader)
+        .isPresent());
   }
 
   private Outcome judge() {
     if (!survey.own().running()) {
-      return advising(ClusterSituation.SELF_NOT_RUNNING, List.of(self));
-    } else if (survey.reported(self, ConditionKind.FOUNDED_SECOND_CLUSTER).isPresent()) {
-      return about(ClusterSituation.SELF_IS_SECOND_CLUSTER);
-    } else if (survey.reported(self, ConditionKind.GAVE_WAY).filter(why -> !why.isEmpty()).isPresent()) {
-      return about(ClusterSituation.SELF_GAVE_WAY);
+      return advising(ClusterHealthAssessment.SELF_NOT_RUNNING, List.of(self));
+    } else if (survey.reported(self, HealthConditionKind.FOUNDED_SECOND_CLUSTER).isPresent()) {
+      return about(ClusterHealthAssessment.SELF_IS_SECOND_CLUSTER);
+    } else if (survey.reported(self, HealthConditionKind.GAVE_WAY).filter(why -> !why.isEmpty()).isPresent()) {
+      return about(ClusterHealthAssessment.SELF_GAVE_WAY);
     } else if (survey.leader().isEmpty() && survey.removed(self)) {
-      return advising(ClusterSituation.SELF_REMOVED, List.of(self));
+      return advising(ClusterHealthAssessment.SELF_REMOVED, List.of(self));
     } else if (survey.leader().isEmpty() && configuration.member(self).isEmpty()) {
-      return about(ClusterSituation.SELF_NOT_JOINED);
+      return about(ClusterHealthAssessment.SELF_NOT_JOINED);
     }
     return survey.leader().map(this::led).orElseGet(this::leaderless);
   }
@@ -138,22 +139,24 @@ final class Verdict {
     if (margin < 0) {
       return hoped >= 0 ? unconfirmed() : halted();
     } else if (leader.diskStalled() || leader.failedAt() > 0 || isWitness(leader.id())) {
-      return advising(ClusterSituation.LEADER_CANNOT_APPLY, List.of(leader.id()));
+      return advising(ClusterHealthAssessment.LEADER_CANNOT_APPLY, List.of(leader.id()));
     } else if (survey.rival().isPresent()) {
-      return about(ClusterSituation.TWO_CLUSTERS);
+      return about(ClusterHealthAssessment.TWO_CLUSTERS);
     } else if (!diverged.isEmpty()) {
-      return advising(ClusterSituation.REPLICAS_DIFFER, diverged);
+      return advising(ClusterHealthAssessment.REPLICAS_DIFFER, diverged);
     } else if (!leader.caughtUp() || leader.isNewLeader()) {
-      return about(ClusterSituation.LEADER_SLOW, leader.id());
+      return about(ClusterHealthAssessment.LEADER_SLOW, leader.id());
     }
-    return advising(margin > 0 ? ClusterSituation.TOLERATES_LOSS
-      : hoped > 0 ? ClusterSituation.NEXT_LOSS_MAY_STOP : ClusterSituation.NEXT_LOSS_STOPS, where(id -> true));
+    return advising(margin > 0 ? ClusterHealthAssessment.TOLERATES_LOSS
+      : hoped > 0 ? ClusterHealthAssessment.NEXT_LOSS_MAY_STOP : ClusterHealthAssessment.NEXT_LOSS_STOPS,
+      where(id -> true));
   }
 
   private Outcome leaderless() {
     return voters.stream().flatMap(id -> survey.running(id).stream())
       .filter(report -> !report.leader().isEmpty() && survey.silent(report.leader())).findFirst()
-      .map(report -> about(ClusterSituation.LEADER_UNREACHABLE, report.id(), report.leader())).orElseGet(this::halted);
+      .map(report -> about(ClusterHealthAssessment.LEADER_UNREACHABLE, report.id(), report.leader()))
+      .orElseGet(this::halted);
   }
 
   /** The servers that answer do not work. */
@@ -163,22 +166,22 @@ final class Verdict {
     } else if (!Quorum.of(configuration, counts)) {
       return withoutMajority();
     } else if (margin >= 0) {
-      return about(ClusterSituation.ELECTING);
+      return about(ClusterHealthAssessment.ELECTING);
     }
     return voters.stream().filter(survey::machineFailed).flatMap(id -> survey.running(id).stream())
       .min(Comparator.comparing(Report::needsNewDisk))
-      .map(report -> about(ClusterSituation.MACHINES_FAILED, report.id()))
-      .orElseGet(() -> advising(ClusterSituation.ONLY_WITNESSES, where(counts.negate())));
+      .map(report -> about(ClusterHealthAssessment.MACHINES_FAILED, report.id()))
+      .orElseGet(() -> advising(ClusterHealthAssessment.ONLY_WITNESSES, where(counts.negate())));
   }
 
   private Outcome unconfirmed() {
     List<String> silent = voters.stream().filter(survey::silent).toList();
     if (silent.stream().anyMatch(survey::foreign)) {
-      return advising(ClusterSituation.PERHAPS_REPLACED, where(survey::foreign));
+      return advising(ClusterHealthAssessment.PERHAPS_REPLACED, where(survey::foreign));
     }
     return silent.stream().allMatch(survey::empty)
-      ? new Outcome(ClusterSituation.OTHERS_WITHOUT_DATA, silent, mostUrgent(where(survey::empty)))
-      : new Outcome(ClusterSituation.PERHAPS_CUT_OFF, silent, Optional.empty());
+      ? new Outcome(ClusterHealthAssessment.OTHERS_WITHOUT_DATA, silent, mostUrgent(where(survey::empty)))
+      : new Outcome(ClusterHealthAssessment.PERHAPS_CUT_OFF, silent, Optional.empty());
   }
 
   private Outcome withoutMajority() {
@@ -186,13 +189,13 @@ final class Verdict {
     Optional<Report> uncopied = survey.leader().filter(leader -> leader.failedAt() > 0 && !leader.sendsSnapshot()
       && Quorum.of(configuration, counts.or(id -> survey.lags(id) && survey.heard(id))));
     if (missing.stream().anyMatch(survey::foreign)) {
-      return advising(ClusterSituation.REPLACED, where(survey::foreign));
+      return advising(ClusterHealthAssessment.REPLACED, where(survey::foreign));
     } else if (uncopied.isPresent()) {
-      return about(ClusterSituation.FAILED_LEADER_NEEDED, uncopied.get().id());
+      return about(ClusterHealthAssessment.FAILED_LEADER_NEEDED, uncopied.get().id());
     } else if (missing.stream().anyMatch(id -> survey.running(id).isPresent())) {
-      return advising(ClusterSituation.TOO_FEW_CAN_STORE, missing);
+      return advising(ClusterHealthAssessment.TOO_FEW_CAN_STORE, missing);
     }
-    return new Outcome(ClusterSituation.NO_QUORUM, missing,
+    return new Outcome(ClusterHealthAssessment.NO_QUORUM, missing,
       where(id -> survey.condition(id) == Condition.DISK_FULL || survey.empty(id)).stream().findFirst());
   }
 
@@ -216,11 +219,11 @@ final class Verdict {
     return advice.keySet().stream().filter(holds).toList();
   }
 
-  private static Outcome about(ClusterSituation situation, String... named) {
+  private static Outcome about(ClusterHealthAssessment situation, String... named) {
     return new Outcome(situation, List.of(named), Optional.empty());
   }
 
-  private Outcome advising(ClusterSituation situation, List<String> named) {
+  private Outcome advising(ClusterHealthAssessment situation, List<String> named) {
     return new Outcome(situation, named, mostUrgent(named));
   }
 

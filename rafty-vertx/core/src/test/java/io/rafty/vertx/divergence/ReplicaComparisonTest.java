@@ -16,7 +16,7 @@ class ReplicaComparisonTest {
 
   /** Applies the entries after {@code from}. Runs of 100 have no outcome, and one result may be wrong. */
   private static StateFingerprint server(long from, long to, long wrong) {
-    RunningChecksum checksum = new RunningChecksum();
+    CommandOutcomeChecksum checksum = new CommandOutcomeChecksum();
     checksum.unknown(from);
     for (long index = from + 1; index <= to; index++) {
       if (index / 100 % 7 != 3 || index == wrong) {

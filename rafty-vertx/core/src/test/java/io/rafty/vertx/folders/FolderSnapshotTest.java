@@ -102,7 +102,7 @@ class FolderSnapshotTest {
       large.setLength(5_000_000_000L);
     }
     Buffer first = ChunkSource.ofFolder(VERTX, folder).next().await().orElseThrow();
-    long content = first.length() - FolderFormat.START_BYTES - FolderFormat.ENTRY_BYTES - 1;
+    long content = first.length() - FolderSnapshotFormat.START_BYTES - FolderSnapshotFormat.ENTRY_BYTES - 1;
     refused(ChunkSource.of(first).toFolder(VERTX, db), "the last " + (5_000_000_000L - content) + " bytes of 'f'");
   }
 
@@ -113,7 +113,7 @@ class FolderSnapshotTest {
     ChunkSource single = divided(all, 1);
     AtomicInteger asked = new AtomicInteger();
     List<Integer> askedAtWrites = new ArrayList<>();
-    restore(() -> single.next().andThen(chunk -> asked.incrementAndGet()), new FolderFiles() {
+    restore(() -> single.next().andThen(chunk -> asked.incrementAndGet()), new FolderSnapshotFileOperations() {
       @Override
       void write(FileChannel file, ByteBuffer bytes) throws IOException {
         assertTrue(Context.isOnWorkerThread());
@@ -147,7 +147,7 @@ class FolderSnapshotTest {
         ChunkSource.ofFolder(VERTX, source).toFolder(VERTX, again).await();
       }
       assertEquals(NEW, content(again));
-      assertEquals(List.of(again), FolderFiles.children(again.getParent()));
+      assertEquals(List.of(again), FolderSnapshotFileOperations.children(again.getParent()));
     }
     assertEquals(List.of("old", "none", "new"), found.stream().distinct().toList());
   }
@@ -166,8 +166,8 @@ class FolderSnapshotTest {
     refused(ChunkSource.of(Buffer.buffer("{\"some\":\"json\"}")).toFolder(VERTX, db), "are not a folder");
     refused(ChunkSource.of(bytes(source).setByte(4, (byte) 2)).toFolder(VERTX, db), "has format 2");
     refused(ChunkSource.of(bytes(source).appendInt(1)).toFolder(VERTX, db), "more bytes follow the end");
-    refused(entries(FolderFormat.entry((byte) 9, "a", 0)), "the kind 9");
-    refused(entries(FolderFormat.entry(FolderFormat.FILE, "a", -1)), "the size -1");
+    refused(entries(FolderSnapshotFormat.entry((byte) 9, "a", 0)), "the kind 9");
+    refused(entries(FolderSnapshotFormat.entry(FolderSnapshotFormat.FILE, "a", -1)), "the size -1");
     refused(entries(file("")), "a name of 0 bytes");
     refused(entries(file("a").appendBuffer(file("a"))), "'a' appears twice");
     refused(entries(file("sub/a")), "before its parent folder");
@@ -182,7 +182,7 @@ class FolderSnapshotTest {
 
   @Test
   void aFullDiskKeepsTheOldFolderAndGetsItsSpaceBack() throws IOException {
-    failed(restore(ChunkSource.ofFolder(VERTX, source), new FolderFiles() {
+    failed(restore(ChunkSource.ofFolder(VERTX, source), new FolderSnapshotFileOperations() {
       @Override
       void write(FileChannel file, ByteBuffer bytes) throws IOException {
         throw new IOException("No space left on device");
@@ -198,13 +198,13 @@ class FolderSnapshotTest {
     };
     for (ChunkSource chunks : List.of(throwing, () -> Future.failedFuture(broken))) {
       assertSame(broken, assertThrows(RuntimeException.class, chunks.toFolder(VERTX, db)::await));
-      assertEquals(List.of(db), FolderFiles.children(server));
+      assertEquals(List.of(db), FolderSnapshotFileOperations.children(server));
     }
   }
 
   @Test
   void aMountPointOrAFileIsRefusedAsTheTarget() throws IOException {
-    failed(restore(ChunkSource.ofFolder(VERTX, source), new FolderFiles() {
+    failed(restore(ChunkSource.ofFolder(VERTX, source), new FolderSnapshotFileOperations() {
       @Override
       boolean isMountPoint(Path folder) {
         return true;
@@ -221,7 +221,7 @@ class FolderSnapshotTest {
     assertEquals(NEW, content(source));
     assertEquals(NEW, content(db));
 
-    new FolderFiles().delete(db);
+    new FolderSnapshotFileOperations().delete(db);
     ChunkSource.ofFolder(VERTX, source).toFolder(VERTX, link).await();
     assertEquals(NEW, content(db));
     assertTrue(Files.isSymbolicLink(link));
@@ -258,16 +258,17 @@ class FolderSnapshotTest {
   void aCheckpointIsDeletedWhenItsChunksAreClosed() throws IOException {
     Path parent = temporary.resolve("checkpoints");
     Promise<Void> deleted = Promise.promise();
-    FolderChunks chunks = Checkpoints.take(VERTX, parent, folder -> fill(folder, NEW), new FolderFiles() {
-      @Override
-      void delete(Path path) throws IOException {
-        super.delete(path);
-        if (path.getParent().equals(parent)) {
-          deleted.complete();
+    FolderSnapshotChunkReader chunks = CheckpointTempFolders.take(VERTX, parent, folder -> fill(folder, NEW),
+      new FolderSnapshotFileOperations() {
+        @Override
+        void delete(Path path) throws IOException {
+          super.delete(path);
+          if (path.getParent().equals(parent)) {
+            deleted.complete();
+          }
         }
-      }
-    }).await();
-    restore(chunks::next, new FolderFiles()).await();
+      }).await();
+    restore(chunks::next, new FolderSnapshotFileOperations()).await();
     assertEquals(NEW, content(db));
     assertNotEquals(Map.of(), content(parent));
     chunks.close();
@@ -318,34 +319,34 @@ class FolderSnapshotTest {
 
   /** As {@link #refused}, below the API. */
   private void failed(Future<?> attempt, String why) throws IOException {
-    leftAlone(assertThrows(FolderFailure.class, attempt::await).getMessage(), why);
+    leftAlone(assertThrows(FolderSnapshotFailure.class, attempt::await).getMessage(), why);
   }
 
   private void leftAlone(String message, String why) throws IOException {
     assertTrue(message.contains(why), message);
     assertEquals(OLD, content(db));
-    assertEquals(List.of(db), FolderFiles.children(server));
+    assertEquals(List.of(db), FolderSnapshotFileOperations.children(server));
   }
 
-  private Future<Void> restore(ChunkSource chunks, FolderFiles files) {
-    return FolderRestore.run(VERTX, chunks::next, db, files);
+  private Future<Void> restore(ChunkSource chunks, FolderSnapshotFileOperations files) {
+    return FolderSnapshotRestorer.run(VERTX, chunks::next, db, files);
   }
 
   private static Buffer file(String name) {
-    return FolderFormat.entry(FolderFormat.FILE, name, 0);
+    return FolderSnapshotFormat.entry(FolderSnapshotFormat.FILE, name, 0);
   }
 
   private Future<Void> entries(Buffer entries) {
-    return ChunkSource.of(FolderFormat.start().appendBuffer(entries)
-      .appendBuffer(FolderFormat.entry(FolderFormat.END, "", 0))).toFolder(VERTX, db);
+    return ChunkSource.of(FolderSnapshotFormat.start().appendBuffer(entries)
+      .appendBuffer(FolderSnapshotFormat.entry(FolderSnapshotFormat.END, "", 0))).toFolder(VERTX, db);
   }
 
   private interface Watcher {
     void before(String step) throws IOException;
   }
 
-  private FolderFiles watched(Watcher watcher) {
-    return new FolderFiles() {
+  private FolderSnapshotFileOperations watched(Watcher watcher) {
+    return new FolderSnapshotFileOperations() {
       @Override
       void syncFile(Path path, FileChannel file) throws IOException {
         watcher.before("sync " + server.relativize(path));

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.Member;
 import io.rafty.vertx.MemberRole;
-import io.rafty.vertx.groups.RegistryEntry.Kind;
+import io.rafty.vertx.groups.GroupRegistryEntry.Kind;
 import io.rafty.vertx.log.FolderDisk;
 import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
@@ -19,9 +19,9 @@ import org.junit.jupiter.api.io.TempDir;
 
 class GroupRegistryTest {
 
-  private static final RegistryEntry HEARD = new RegistryEntry(Kind.HEARD, "host2:8080", "b", "digest");
-  private static final RegistryEntry EXISTS = new RegistryEntry(Kind.EXISTS, "orders", "k1");
-  private static final RegistryEntry DELETED = new RegistryEntry(Kind.DELETED, "orders", "k1");
+  private static final GroupRegistryEntry HEARD = new GroupRegistryEntry(Kind.HEARD, "host2:8080", "b", "digest");
+  private static final GroupRegistryEntry EXISTS = new GroupRegistryEntry(Kind.EXISTS, "orders", "k1");
+  private static final GroupRegistryEntry DELETED = new GroupRegistryEntry(Kind.DELETED, "orders", "k1");
 
   /** Format 1. Later releases must read it. */
   private static final String STORED = """
@@ -33,10 +33,10 @@ class GroupRegistryTest {
   @TempDir
   private Path folder;
 
-  private List<RegistryEntry> openAndAppend(RegistryEntry... more) throws IOException {
+  private List<GroupRegistryEntry> openAndAppend(GroupRegistryEntry... more) throws IOException {
     RegistryFile file = new RegistryFile(FolderDisk.of(folder));
     try {
-      List<RegistryEntry> found = file.open();
+      List<GroupRegistryEntry> found = file.open();
       file.append(List.of(more));
       return found;
     } finally {
@@ -47,7 +47,7 @@ class GroupRegistryTest {
   @Test
   void itVouchesOnlyForFreeNamesAndAmongServersWithTheSamePeers() {
     GroupRegistry registry = new GroupRegistry();
-    List.of(HEARD, EXISTS, new RegistryEntry(Kind.EXISTS, "orders", "overtaken")).forEach(registry::add);
+    List.of(HEARD, EXISTS, new GroupRegistryEntry(Kind.EXISTS, "orders", "overtaken")).forEach(registry::add);
     assertEquals(List.of(new Member("b", "host2:8080/groups/users", MemberRole.VOTER)),
       registry.vouchesAmong("users", "digest"));
     assertEquals(List.of(), registry.vouchesAmong("users", "other peers"));

@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.rafty.vertx.ServerId;
 import io.rafty.vertx.http.exchange.RaftCall;
 import io.rafty.vertx.http.link.PendingCall;
-import io.rafty.vertx.http.link.RequestBacklog;
+import io.rafty.vertx.http.link.PendingRequestOrdering;
 import io.rafty.vertx.http.wire.Frames;
 import io.rafty.vertx.message.AppendEntries;
 import io.rafty.vertx.message.AppendEntriesResponse;
@@ -121,7 +121,7 @@ class BypassTest {
 
   @Test
   void oneGroupDoesNotWaitForTheOrderOfAnother() {
-    RequestBacklog backlog = new RequestBacklog();
+    PendingRequestOrdering backlog = new PendingRequestOrdering();
     PendingCall<?, ?> entries = new PendingCall<>("busy", RaftCall.APPEND_ENTRIES, append(7, LARGE));
     backlog.begin(entries);
     backlog.begin(new PendingCall<>("busy", RaftCall.COMMAND, HttpWorld.command("x")));

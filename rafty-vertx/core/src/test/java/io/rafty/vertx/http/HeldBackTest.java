@@ -9,7 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.rafty.vertx.RejectedException.Reason;
 import io.rafty.vertx.ServerId;
 import io.rafty.vertx.Waiting;
-import io.rafty.vertx.http.link.BatchFallback;
+import io.rafty.vertx.http.link.BufferingProxyFallback;
 import io.rafty.vertx.http.wire.Frames;
 import io.rafty.vertx.http.wire.WireVersion;
 import io.rafty.vertx.message.AppendEntries;
@@ -164,7 +164,7 @@ class HeldBackTest {
     Peer peer = peer();
     assertEquals(Reason.TOO_LARGE, await(peer.command(HttpWorld.command("x".repeat(BODY_LIMIT)))).reason());
     await(peer.requestVote(HttpWorld.vote(2)));
-    assertEquals(BatchFallback.BODY_LIMIT, reason());
+    assertEquals(BufferingProxyFallback.BODY_LIMIT, reason());
   }
 
   @Test

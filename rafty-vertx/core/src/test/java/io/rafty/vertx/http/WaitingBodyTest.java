@@ -2,8 +2,8 @@ package io.rafty.vertx.http;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.rafty.vertx.eventloop.LargeDataWorkThrottle;
 import io.rafty.vertx.http.exchange.MemoryLimit;
-import io.rafty.vertx.round.BulkWork;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.ext.web.Router;
@@ -38,8 +38,9 @@ class WaitingBodyTest {
     router.route().handler(context -> {
       Runnable look = () -> seen.add(context.response().closed() + " " + (MemoryLimit.SHARED.held() - before));
       clientGone.join();
-      IntStream.range(0, PASSES).forEach(pass -> BulkWork.run(BulkWork.BYTES_PER_PASS, () -> { }));
-      BulkWork.run(BulkWork.BYTES_PER_PASS, look);
+      IntStream.range(0, PASSES)
+        .forEach(pass -> LargeDataWorkThrottle.run(LargeDataWorkThrottle.BYTES_PER_PASS, () -> { }));
+      LargeDataWorkThrottle.run(LargeDataWorkThrottle.BYTES_PER_PASS, look);
       Bodies.read(context, BODY_BYTES, body -> {
         look.run();
         handled.complete();

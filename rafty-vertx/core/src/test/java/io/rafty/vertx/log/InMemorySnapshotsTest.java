@@ -68,9 +68,9 @@ class InMemorySnapshotsTest extends SnapshotStoreConformance {
   void aPartOrACopyOfAReproducibleChunkIsAnOrdinaryOne() {
     Buffer chunk = InMemorySnapshots.reproducible(() -> new byte[] {1, 2, 3});
 
-    assertTrue(ReproducibleChunk.sourceOf(chunk).isPresent());
-    assertEquals(Optional.empty(), ReproducibleChunk.sourceOf(chunk.slice(1, 3)));
-    assertEquals(Optional.empty(), ReproducibleChunk.sourceOf(Buffer.buffer(chunk.getBytes())));
+    assertTrue(RecreatableSnapshotChunk.sourceOf(chunk).isPresent());
+    assertEquals(Optional.empty(), RecreatableSnapshotChunk.sourceOf(chunk.slice(1, 3)));
+    assertEquals(Optional.empty(), RecreatableSnapshotChunk.sourceOf(Buffer.buffer(chunk.getBytes())));
     assertThrows(UnsupportedOperationException.class, () -> chunk.setByte(0, (byte) 9));
   }
 }

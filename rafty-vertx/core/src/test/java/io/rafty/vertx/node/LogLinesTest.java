@@ -15,8 +15,8 @@ import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.Role;
 import io.rafty.vertx.WrittenLog;
-import io.rafty.vertx.conditions.ConditionKind;
-import io.rafty.vertx.conditions.Conditions;
+import io.rafty.vertx.conditions.HealthConditionKind;
+import io.rafty.vertx.conditions.HealthConditions;
 import io.rafty.vertx.kv.KeyValueStateMachine;
 import io.rafty.vertx.kv.KvCommand;
 import io.rafty.vertx.log.InMemoryLog;
@@ -50,14 +50,14 @@ class LogLinesTest {
     lines.happened(new RaftEvent.ConfigurationChanged("a", new Configuration("c", List.of(
       new Member("a", "one:1", MemberRole.VOTER), new Member("b", "two:2", MemberRole.LEARNER)))));
     lines.happened(new RaftEvent.SnapshotStored("a", 40, false));
-    Conditions conditions = new Announcer("a", lines).conditions();
-    conditions.set(ConditionKind.FOLLOWER_LOST, "b", "silent");
-    conditions.set(ConditionKind.DISK_STALLED, "stalled");
-    conditions.set(ConditionKind.SNAPSHOTS_FAILING, "no space left");
-    conditions.set(ConditionKind.CONNECTION_FAILING, "two:2", "status 401");
-    conditions.clear(ConditionKind.CONNECTION_FAILING, "two:2");
-    conditions.set(ConditionKind.KEYS_FAILING, "key.pem is missing");
-    conditions.clear(ConditionKind.KEYS_FAILING, "");
+    HealthConditions conditions = new Announcer("a", lines).conditions();
+    conditions.set(HealthConditionKind.FOLLOWER_LOST, "b", "silent");
+    conditions.set(HealthConditionKind.DISK_STALLED, "stalled");
+    conditions.set(HealthConditionKind.SNAPSHOTS_FAILING, "no space left");
+    conditions.set(HealthConditionKind.CONNECTION_FAILING, "two:2", "status 401");
+    conditions.clear(HealthConditionKind.CONNECTION_FAILING, "two:2");
+    conditions.set(HealthConditionKind.KEYS_FAILING, "key.pem is missing");
+    conditions.clear(HealthConditionKind.KEYS_FAILING, "");
     lines.happened(new RaftEvent.StateMachineFailed("a", 17, new ArithmeticException("/ by zero")));
     lines.failed(new IllegalStateException("the log failed"));
     assertEquals(List.of(

@@ -33,7 +33,8 @@ class RequestLimitsTest {
 
   private final RaftOptions options = new RaftOptions().setNodeId("a").setMaxCommandBytes(4 * KIB);
   private final RequestLimits limits = new RequestLimits(
-    NodeBench.context(new PassingTime(), options, new AllUrgent(), broken -> { }), GroupMemory.Parts.ALONE, () -> "a",
+    NodeBench.context(new PassingTime(), options, new AllUrgent(), broken -> { }), SharedGroupHeapBudgets.Parts.ALONE,
+      () -> "a",
     () -> 0);
 
   private int admitted(int bytes, Consumer<Buffer> admission) {

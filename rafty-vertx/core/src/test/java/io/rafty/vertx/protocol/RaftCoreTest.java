@@ -11,7 +11,7 @@ import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RejectedException.Reason;
 import io.rafty.vertx.Role;
 import io.rafty.vertx.ServerId;
-import io.rafty.vertx.entries.Payload;
+import io.rafty.vertx.entries.EntryPayload;
 import io.rafty.vertx.message.AppendEntries;
 import io.rafty.vertx.message.AppendEntriesResponse;
 import io.rafty.vertx.message.CommandRequest.Kind;
@@ -72,7 +72,7 @@ class RaftCoreTest {
       new JoinResponse(C, Standing.ACCEPTED, Configuration.NONE, 2, "", List.of())));
     inputs.put("no answer", (core, now) -> core.lost(now, appended));
     inputs.put("entries that were read", (core, now) -> core.fetched(now, new Ready.Fetch("c", 2, 1), List.of()));
-    inputs.put("a command", (core, now) -> core.propose(now, List.of(Payload.of(Buffer.buffer("x")))));
+    inputs.put("a command", (core, now) -> core.propose(now, List.of(EntryPayload.of(Buffer.buffer("x")))));
     inputs.put("a removal", (core, now) -> core.receive(now, 1, Kind.CHANGE,
       MembershipChange.NONE.removing("c").toJson().toBuffer()));
     inputs.put("a read", (core, now) -> core.readIndex(now, 1));

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.rafty.vertx.transaction.Evaluation;
+import io.rafty.vertx.transaction.CommandHandlerOutcome;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -50,7 +50,7 @@ class ChangedTypesTest {
   record D(List<CopyingWithoutNotes> all) {
   }
 
-  private final List<Evaluation> log = new ArrayList<>();
+  private final List<CommandHandlerOutcome> log = new ArrayList<>();
 
   private static <S> Replica<S> server(Class<S> state, Consumer<S> handler) {
     return new Replica<>(Service.create("x", state).command(Run.class, (own, run, step) -> {

@@ -7,7 +7,7 @@ import io.rafty.vertx.CommandFailedException;
 import io.rafty.vertx.Depth;
 import io.rafty.vertx.StateMachine;
 import io.rafty.vertx.service.RandomValues.Everything;
-import io.rafty.vertx.transaction.TransactionalMachine;
+import io.rafty.vertx.transaction.LeaderExecutedStateMachine;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
@@ -55,7 +55,7 @@ class InputTest {
 
   private static StateMachine machine(Service<State, Void> service) {
     StateMachine machine = withHandlers(service).newMachine();
-    if (machine instanceof TransactionalMachine transactional) {
+    if (machine instanceof LeaderExecutedStateMachine transactional) {
       transactional.attach();
     }
     machine.versionReached(1);

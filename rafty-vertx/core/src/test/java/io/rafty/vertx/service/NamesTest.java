@@ -10,12 +10,12 @@ import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonProperty;
-import io.rafty.vertx.service.json.InputCheck;
 import io.rafty.vertx.service.json.InvalidInputException;
 import io.rafty.vertx.service.json.Json;
-import io.rafty.vertx.service.json.Shape;
-import io.rafty.vertx.transaction.Evaluation;
-import io.rafty.vertx.transaction.QueryBytes;
+import io.rafty.vertx.service.json.StrictRequestValidator;
+import io.rafty.vertx.service.json.TypeSerializer;
+import io.rafty.vertx.transaction.AllFieldsQueryMarker;
+import io.rafty.vertx.transaction.CommandHandlerOutcome;
 import io.vertx.core.buffer.Buffer;
 import java.time.Instant;
 import java.util.List;
@@ -77,8 +77,8 @@ class NamesTest {
 
   private static Object body(Service<?, ?> service, String user) {
     return Json.decodeInput(service.commandShape().of(Register.class),
-      Buffer.buffer(("{'user':{" + user + "}}").replace('\'', '"')), 0, Shape.View.HTTP,
-      InputCheck.ofCommand(service.isTransactional()));
+      Buffer.buffer(("{'user':{" + user + "}}").replace('\'', '"')), 0, TypeSerializer.View.HTTP,
+      StrictRequestValidator.ofCommand(service.isTransactional()));
   }
 
   private static String response(Service<?, User> service) {
@@ -96,8 +96,8 @@ class NamesTest {
     Old.Add add = new Old.Add(new Old.User("ann", "private", Old.Role.BOSS));
     Replica<Old.Users> old = new Replica<>(before);
     Replica<Users> renamed = new Replica<>(created);
-    Evaluation expected = old.commit(add);
-    Evaluation actual = renamed.commit(new Register(ANN));
+    CommandHandlerOutcome expected = old.commit(add);
+    CommandHandlerOutcome actual = renamed.commit(new Register(ANN));
 
     assertEquals(before.commands().encode(add), created.commands().encode(new Register(ANN)));
     assertEquals(before.commands().encode(add), replaying.commands().encode(new Register(ANN)));
@@ -126,7 +126,8 @@ class NamesTest {
     Buffer query = created.queries().encode(new First());
     assertFalse(replica.machine.query(query).await().toString().contains("private"));
     assertEquals(ANN,
-      created.answerTo(new First()).decode(replica.machine.query(QueryBytes.askingForAllFields(query)).await()));
+      created.answerTo(new First()).decode(replica.machine.query(AllFieldsQueryMarker.askingForAllFields(query))
+        .await()));
   }
 
   @Test

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import io.rafty.vertx.ChunkSource;
 import io.rafty.vertx.Depth;
 import io.rafty.vertx.service.RandomHandler.Tree;
-import io.rafty.vertx.transaction.Evaluation;
+import io.rafty.vertx.transaction.CommandHandlerOutcome;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -60,7 +60,7 @@ class RandomTransactionsTest {
       Buffer expected = follower.snapshot();
       ChunkSource chunks = leader.beginSnapshot();
       Buffer snapshot = Buffer.buffer();
-      List<Evaluation> since = new ArrayList<>();
+      List<CommandHandlerOutcome> since = new ArrayList<>();
       do {
         IntStream.range(0, 1 + random.nextInt(4)).forEach(each -> since.addAll(batch()));
       } while (Replica.done(chunks.next()).map(snapshot::appendBuffer).isPresent());
@@ -76,12 +76,12 @@ class RandomTransactionsTest {
   }
 
   /** Returns the committed entries. Some batches are lost, as after an election. */
-  private List<Evaluation> batch() {
-    List<Evaluation> entries = new ArrayList<>();
+  private List<CommandHandlerOutcome> batch() {
+    List<CommandHandlerOutcome> entries = new ArrayList<>();
     Tree next = model;
     for (int commands = 1 + random.nextInt(4); commands > 0; commands--) {
       long seed = random.nextLong();
-      Evaluation outcome = leader.evaluate(new Change(seed));
+      CommandHandlerOutcome outcome = leader.evaluate(new Change(seed));
       entries.add(outcome);
       try {
         next = RandomHandler.after(next, seed);

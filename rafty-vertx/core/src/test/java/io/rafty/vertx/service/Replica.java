@@ -1,8 +1,8 @@
 package io.rafty.vertx.service;
 
 import io.rafty.vertx.ChunkSource;
-import io.rafty.vertx.transaction.BackgroundWork;
-import io.rafty.vertx.transaction.Evaluation;
+import io.rafty.vertx.transaction.CommandHandlerOutcome;
+import io.rafty.vertx.transaction.PendingConsumerAndMigrationWork;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.Optional;
@@ -12,14 +12,14 @@ final class Replica<S> {
 
   static final int MAX_BYTES = 1 << 20;
 
-  final TransactionMachine<S, ?> machine;
+  final TransactionalServiceStateMachine<S, ?> machine;
   private final Service<S, ?> service;
   private long time;
 
   @SuppressWarnings("unchecked")
   Replica(Service<S, ?> service) {
     this.service = service;
-    this.machine = (TransactionMachine<S, ?>) service.newMachine();
+    this.machine = (TransactionalServiceStateMachine<S, ?>) service.newMachine();
     machine.attach();
   }
 
@@ -32,27 +32,28 @@ final class Replica<S> {
     time += millis;
   }
 
-  Evaluation evaluate(Command<?> command) {
+  CommandHandlerOutcome evaluate(Command<?> command) {
     return machine.evaluate(time, Optional.of(service.commands().encode(command)), MAX_BYTES, () -> true);
   }
 
   /** Evaluates a command as a batch of its own, and applies its entry. */
-  Evaluation commit(Command<?> command) {
+  CommandHandlerOutcome commit(Command<?> command) {
     return apply(evaluate(command));
   }
 
-  Evaluation commitTimer() {
+  CommandHandlerOutcome commitTimer() {
     return apply(machine.evaluate(time, Optional.empty(), MAX_BYTES, () -> true));
   }
 
   /** Commits the entry without a command. A migration has time for so many elements after its first. */
-  Evaluation commitBackground(int moreElements) {
+  CommandHandlerOutcome commitBackground(int moreElements) {
     int[] left = {moreElements};
-    return apply(machine.evaluate(time, Optional.of(AbstractServiceMachine.NOTHING), MAX_BYTES, () -> left[0]-- > 0));
+    return apply(machine.evaluate(time, Optional.of(AbstractServiceStateMachine.NOTHING), MAX_BYTES,
+      () -> left[0]-- > 0));
   }
 
   <R> R request(Command<R> command) {
-    Evaluation outcome = commit(command);
+    CommandHandlerOutcome outcome = commit(command);
     outcome.bug().ifPresent(bug -> {
       throw new AssertionError(bug.command(), bug.cause());
     });
@@ -66,11 +67,11 @@ final class Replica<S> {
     return service.answerTo(query).decode(machine.query(service.queries().encode(query)).await());
   }
 
-  BackgroundWork work() {
+  PendingConsumerAndMigrationWork work() {
     return machine.backgroundWork(time);
   }
 
-  Evaluation apply(Evaluation outcome) {
+  CommandHandlerOutcome apply(CommandHandlerOutcome outcome) {
     machine.discardEvaluations();
     machine.applyWrites(time, outcome.writes());
     return outcome;

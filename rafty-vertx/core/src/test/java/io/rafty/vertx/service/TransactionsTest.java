@@ -9,7 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.rafty.vertx.ChunkSource;
 import io.rafty.vertx.CommandFailedException;
 import io.rafty.vertx.RejectedException;
-import io.rafty.vertx.transaction.Evaluation;
+import io.rafty.vertx.transaction.CommandHandlerOutcome;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
@@ -99,15 +99,15 @@ class TransactionsTest {
     });
   private final Replica<Shop> leader = new Replica<>(service);
 
-  private Evaluation succeeds(Consumer<Shop> change) {
+  private CommandHandlerOutcome succeeds(Consumer<Shop> change) {
     handler = (shop, step) -> change.accept(shop);
-    Evaluation outcome = leader.commit(new Run());
+    CommandHandlerOutcome outcome = leader.commit(new Run());
     assertEquals(Optional.empty(), outcome.bug());
     assertEquals(leader.state().toString(), leader.restored().state().toString());
     return outcome;
   }
 
-  private Evaluation fails(String words, Consumer<Shop> change) {
+  private CommandHandlerOutcome fails(String words, Consumer<Shop> change) {
     Buffer before = leader.snapshot();
     handler = (shop, step) -> {
       shop.total.update(total -> total + 1);
@@ -115,7 +115,7 @@ class TransactionsTest {
       step.schedule("later", Duration.ZERO, new Run());
       change.accept(shop);
     };
-    Evaluation outcome = leader.commit(new Run());
+    CommandHandlerOutcome outcome = leader.commit(new Run());
     String message = outcome.refusal().orElseThrow().getMessage();
     assertTrue(message.contains(words), message);
     assertEquals(before.toString(), leader.snapshot().toString());
@@ -124,7 +124,7 @@ class TransactionsTest {
 
   @Test
   void aRefusalChangesNothingAndIsNoBug() {
-    Evaluation outcome = fails("sold out", shop -> {
+    CommandHandlerOutcome outcome = fails("sold out", shop -> {
       throw new CommandFailedException("NO", "sold out");
     });
     assertEquals("NO", outcome.refusal().orElseThrow().code());
@@ -145,7 +145,7 @@ class TransactionsTest {
     succeeds(shop -> IntStream.range(0, 100).forEach(each -> shop.tags.put("tag" + each, Set.of())));
     for (int depth = 0; depth < 20; depth++) {
       int frames = depth;
-      Evaluation outcome = fails("has failed", shop -> descend(frames, () -> writeForever(shop, 0)));
+      CommandHandlerOutcome outcome = fails("has failed", shop -> descend(frames, () -> writeForever(shop, 0)));
       assertInstanceOf(StackOverflowError.class, outcome.bug().orElseThrow().cause());
       assertEquals(100, leader.state().tags.size());
     }

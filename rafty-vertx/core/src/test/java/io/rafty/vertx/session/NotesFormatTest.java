@@ -10,7 +10,7 @@ import io.rafty.vertx.CommandBatch;
 import io.rafty.vertx.DiskStateMachine;
 import io.rafty.vertx.Golden;
 import io.rafty.vertx.StateMachines;
-import io.rafty.vertx.divergence.RunningChecksum;
+import io.rafty.vertx.divergence.CommandOutcomeChecksum;
 import io.rafty.vertx.spi.EntryType;
 import io.rafty.vertx.spi.LogEntry;
 import io.vertx.core.Future;
@@ -99,7 +99,7 @@ class NotesFormatTest {
       Buffer whole = golden.check("whole snapshot with notes", snapshotAtFive(true));
       Buffer synced = golden.check("snapshot without the state on disk", snapshotAtFive(false));
 
-      RunningChecksum.Saved sum = machine.checksum().orElseThrow().save();
+      CommandOutcomeChecksum.Saved sum = machine.checksum().orElseThrow().save();
       assertEquals(sum, restored(new Database(), 5, whole).checksum().orElseThrow().save());
       assertEquals(sum, restored(database, 5, synced).checksum().orElseThrow().save());
       assertTrue(SessionMachine.canRestore(whole, true));

@@ -3,9 +3,9 @@ package io.rafty.vertx.service
 import com.fasterxml.jackson.annotation.JsonIgnore
 import com.fasterxml.jackson.annotation.JsonProperty
 import io.rafty.vertx.ChunkSource
-import io.rafty.vertx.service.json.InputCheck
+import io.rafty.vertx.service.json.StrictRequestValidator
 import io.rafty.vertx.service.json.Json
-import io.rafty.vertx.service.json.Shape
+import io.rafty.vertx.service.json.TypeSerializer
 import io.vertx.core.buffer.Buffer
 import org.junit.jupiter.api.Assertions.assertEquals
 import org.junit.jupiter.api.Assertions.assertNull
@@ -60,7 +60,7 @@ class KotlinClassesTest {
   data class After(val all: MutableList<Weighted> = mutableListOf(), @Since(1) val count: Cell<Int> = Cell.of(0))
 
   private fun body(json: String): Any = Json.decodeInput(service.commandShape().of(Place::class.java),
-    Buffer.buffer(json), 0, Shape.View.HTTP, InputCheck.ofCommand(true))
+    Buffer.buffer(json), 0, TypeSerializer.View.HTTP, StrictRequestValidator.ofCommand(true))
 
   @Test
   fun dataClassesWithNullsAndKotlinCollectionsSurviveASnapshot() {

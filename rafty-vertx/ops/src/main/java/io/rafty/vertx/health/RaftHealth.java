@@ -4,8 +4,8 @@ import io.rafty.vertx.Configuration;
 import io.rafty.vertx.NodeState;
 import io.rafty.vertx.NodeVitals;
 import io.rafty.vertx.RaftNode;
-import io.rafty.vertx.conditions.ConditionKind;
-import io.rafty.vertx.guard.CoalescedCall;
+import io.rafty.vertx.conditions.HealthConditionKind;
+import io.rafty.vertx.safecalls.CoalescedCall;
 import io.rafty.vertx.status.ClusterStatus;
 import io.rafty.vertx.status.Diagnosis;
 import io.vertx.core.Handler;
@@ -82,7 +82,7 @@ public final class RaftHealth {
     if (!state.running()) {
       return List.of("it is not running: " + state.note());
     }
-    Optional<String> retirement = ConditionKind.retirement(node.conditions());
+    Optional<String> retirement = HealthConditionKind.retirement(node.conditions());
     if (retirement.isPresent()) {
       return List.of(retirement.get());
     }
@@ -99,7 +99,7 @@ public final class RaftHealth {
       reasons.add("it has known no leader for " + vitals.leaderlessMillis() + " ms");
     }
     if (vitals.failedAt() > 0) {
-      boolean batch = node.conditions().stream().filter(ConditionKind.STATE_MACHINE_FAILED::is)
+      boolean batch = node.conditions().stream().filter(HealthConditionKind.STATE_MACHINE_FAILED::is)
         .anyMatch(failed -> !failed.subject().equals(Long.toString(vitals.failedAt())));
       reasons.add("its state machine has failed at entry " + vitals.failedAt() + (batch ? " or a later one" : ""));
     } else if (!vitals.caughtUp()) {

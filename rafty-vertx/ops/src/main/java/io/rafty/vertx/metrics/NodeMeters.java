@@ -10,7 +10,7 @@ import io.rafty.vertx.RaftEvent;
 import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.RaftyVersion;
 import io.rafty.vertx.Role;
-import io.rafty.vertx.conditions.ConditionKind;
+import io.rafty.vertx.conditions.HealthConditionKind;
 import io.rafty.vertx.spi.RaftMeasurements.Outcome;
 import io.rafty.vertx.spi.RaftMeasurements.RequestKind;
 import java.util.List;
@@ -81,7 +81,7 @@ final class NodeMeters {
     ofState("rafty.members", "Members of the cluster, including learners and witnesses",
       state -> state.configuration().members().size());
     meters.gauge("rafty.state.diverged", "", "1 while the state of this server is known to differ from that of others",
-      () -> bit(node.conditions().stream().filter(ConditionKind.DIVERGED::is)
+      () -> bit(node.conditions().stream().filter(HealthConditionKind.DIVERGED::is)
         .anyMatch(diverged -> diverged.subject().equals(node.state().id()))));
     meters.gauge("rafty.snapshot.index", "", "Index of the last entry in the newest snapshot since the node started",
       () -> snapshotIndex);
@@ -145,8 +145,8 @@ final class NodeMeters {
     List<NodeCondition> before = counted;
     counted = conditions;
     List<NodeCondition> begun = conditions.stream().filter(each -> !before.contains(each)).toList();
-    damageFound.increment((double) begun.stream().filter(ConditionKind.DAMAGED::is).count());
-    repairs.increment((double) begun.stream().filter(ConditionKind.REPAIRED::is).count());
+    damageFound.increment((double) begun.stream().filter(HealthConditionKind.DAMAGED::is).count());
+    repairs.increment((double) begun.stream().filter(HealthConditionKind.REPAIRED::is).count());
   }
 
   void leaderChanged() {

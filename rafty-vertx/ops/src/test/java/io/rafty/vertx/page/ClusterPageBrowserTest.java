@@ -9,7 +9,7 @@ import io.rafty.vertx.Configuration;
 import io.rafty.vertx.Member;
 import io.rafty.vertx.MemberRole;
 import io.rafty.vertx.RaftEvent;
-import io.rafty.vertx.divergence.RunningChecksum;
+import io.rafty.vertx.divergence.CommandOutcomeChecksum;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;
@@ -235,7 +235,7 @@ class ClusterPageBrowserTest {
   }
 
   private static JsonObject withResult(String result) {
-    RunningChecksum checksum = new RunningChecksum();
+    CommandOutcomeChecksum checksum = new CommandOutcomeChecksum();
     checksum.result(9, Buffer.buffer(result).getBytes());
     return new JsonObject().put("fingerprint", checksum.fingerprint(9, Map.of()).toJson())
       .put("machineVersions", new JsonObject().put("", 4));

@@ -3,8 +3,8 @@ package io.rafty.vertx.shared;
 import io.rafty.vertx.Alarm;
 import io.rafty.vertx.ChunkSource;
 import io.rafty.vertx.StateMachine;
-import io.rafty.vertx.guard.ThreadSafeUrgencyCheck;
 import io.rafty.vertx.log.InMemorySnapshots;
+import io.rafty.vertx.safecalls.ThreadSafeIsUrgentMarker;
 import io.rafty.vertx.shared.MapChange.Kind;
 import io.rafty.vertx.shared.format.Bytes;
 import io.rafty.vertx.shared.format.Change;
@@ -16,10 +16,10 @@ import io.rafty.vertx.shared.format.SharedReply;
 import io.rafty.vertx.shared.format.SharedReply.Status;
 import io.rafty.vertx.shared.maps.SharedMap;
 import io.rafty.vertx.shared.state.LongPolls;
-import io.rafty.vertx.shared.state.MapPager;
+import io.rafty.vertx.shared.state.PagedMapQueryHandler;
 import io.rafty.vertx.shared.state.SharedSnapshot;
 import io.rafty.vertx.shared.state.State;
-import io.rafty.vertx.shared.state.StateUsage;
+import io.rafty.vertx.shared.state.StateCapacityUsage;
 import io.rafty.vertx.shared.state.WorkSlicer;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -38,7 +38,7 @@ import java.util.Optional;
  * <p>On a Vert.x context, long work is done in slices of a few milliseconds, so that the node keeps answering
  * heartbeats: a snapshot, a restore, and a command that removes many entries or concerns many watchers.
  */
-public final class SharedStateMachine implements StateMachine, ThreadSafeUrgencyCheck {
+public final class SharedStateMachine implements StateMachine, ThreadSafeIsUrgentMarker {
 
   /** A snapshot that keeps less than this, or than a quarter of the state, is not worth replacing. */
   private static final long NEGLIGIBLE_BYTES = 4 << 20;
@@ -54,7 +54,7 @@ public final class SharedStateMachine implements StateMachine, ThreadSafeUrgency
   private static final Buffer TICK = new Command.Tick().encode();
 
   private final LongPolls polls = new LongPolls();
-  private final MapPager pages = new MapPager();
+  private final PagedMapQueryHandler pages = new PagedMapQueryHandler();
   private final WorkSlicer pace;
   private WorkSlicer snapshotPace;
   private State state;
@@ -152,7 +152,7 @@ public final class SharedStateMachine implements StateMachine, ThreadSafeUrgency
     } else if (query instanceof Query.More more) {
       return pages.next(more);
     } else if (query instanceof Query.Measure) {
-      return new SharedReply(Status.OK, 0, Optional.of(StateUsage.of(state).encode()), List.of());
+      return new SharedReply(Status.OK, 0, Optional.of(StateCapacityUsage.of(state).encode()), List.of());
     } else if (query instanceof Query.Count count) {
       return SharedReply.of(Status.OK, state.counter(count.counter()));
     } else if (query instanceof Query.Holders holders) {

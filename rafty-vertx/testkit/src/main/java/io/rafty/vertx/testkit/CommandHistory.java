@@ -16,7 +16,8 @@ import java.util.TreeMap;
  */
 final class CommandHistory {
 
-  private record Applied(Command command, MachineResponse response, String server, int version, String origin) {
+  private record Applied(CommandAtLogIndex command, StateMachineResponse response, String server, int version,
+                         String origin) {
   }
 
   private record Key(long index, int version) {
@@ -24,19 +25,19 @@ final class CommandHistory {
 
   private final SortedMap<Long, Applied> applied = new TreeMap<>();
   private final Map<Key, Applied> byVersion = new HashMap<>();
-  private final Map<Input, Input> labelled = new HashMap<>();
+  private final Map<CommandOrQuery, CommandOrQuery> labelled = new HashMap<>();
   private final List<Long> resumptions = new ArrayList<>();
   private final Set<String> withTransactions = new HashSet<>();
   private final Map<String, Long> synced = new HashMap<>();
 
   /** Remembers how to show a command that will come back from the log as bytes. */
-  void sending(Input command) {
-    labelled.put(Input.of(command.machine(), command.bytes()), command);
+  void sending(CommandOrQuery command) {
+    labelled.put(CommandOrQuery.of(command.machine(), command.bytes()), command);
   }
 
-  Command command(String machine, long index, long clusterMillis, int reached, Buffer bytes) {
-    Input plain = Input.of(machine, bytes);
-    return new Command(index, clusterMillis, reached, labelled.getOrDefault(plain, plain));
+  CommandAtLogIndex command(String machine, long index, long clusterMillis, int reached, Buffer bytes) {
+    CommandOrQuery plain = CommandOrQuery.of(machine, bytes);
+    return new CommandAtLogIndex(index, clusterMillis, reached, labelled.getOrDefault(plain, plain));
   }
 
   /** Records and compares a server's responses; {@code origin} describes how that server obtained its state. */
@@ -52,7 +53,8 @@ final class CommandHistory {
       now.origin);
   }
 
-  private static void compare(Applied first, Command command, MachineResponse response, String server, String origin) {
+  private static void compare(Applied first, CommandAtLogIndex command, StateMachineResponse response, String server,
+                              String origin) {
     if (!first.response.equals(response)) {
       String second = server.equals(first.server) ? server + " after its restart" : server;
       throw DetectedBug.difference(command.input().machine(), "Replicas differ in the result of " + command
@@ -73,12 +75,12 @@ final class CommandHistory {
   }
 
   /** Records that a database has synced all entries up to {@code index}. */
-  void synced(MachineUnderTest machine, long index) {
+  void synced(StateMachineUnderTest machine, long index) {
     synced.put(machine.server() + "/" + machine.name(), index);
   }
 
   /** Checks that a reopened database still has everything that it had synced. */
-  void opened(MachineUnderTest machine, long index) {
+  void opened(StateMachineUnderTest machine, long index) {
     long promised = synced.getOrDefault(machine.server() + "/" + machine.name(), 0L);
     if (index < promised) {
       throw DetectedBug.of(machine.describe("open()") + " has returned " + index
@@ -98,7 +100,7 @@ final class CommandHistory {
     return List.copyOf(resumptions);
   }
 
-  List<Command> commands(String machine) {
+  List<CommandAtLogIndex> commands(String machine) {
     return applied.values().stream().map(Applied::command)
       .filter(command -> command.input().machine().equals(machine)).toList();
   }

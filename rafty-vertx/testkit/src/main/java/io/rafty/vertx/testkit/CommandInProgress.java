@@ -13,19 +13,19 @@ final class CommandInProgress implements CommandBatch.Command {
   /** The points within a batch at which the state machine calls the test kit, and so is paused. */
   enum Call { INDEX, OUTCOME }
 
-  private final Command command;
+  private final CommandAtLogIndex command;
   private final Buffer bytes;
   private final Consumer<Call> watcher;
-  private Optional<MachineResponse> response = Optional.empty();
+  private Optional<StateMachineResponse> response = Optional.empty();
   private Optional<CommandFailedException> refusal = Optional.empty();
 
-  CommandInProgress(Command command, Consumer<Call> watcher) {
+  CommandInProgress(CommandAtLogIndex command, Consumer<Call> watcher) {
     this.watcher = watcher;
     this.command = command;
     this.bytes = command.input().bytes().copy();
   }
 
-  Command command() {
+  CommandAtLogIndex command() {
     return command;
   }
 
@@ -33,7 +33,7 @@ final class CommandInProgress implements CommandBatch.Command {
     return response.isPresent();
   }
 
-  MachineResponse response() {
+  StateMachineResponse response() {
     return response.orElseThrow();
   }
 
@@ -61,14 +61,15 @@ final class CommandInProgress implements CommandBatch.Command {
   @Override
   public void succeed(@Nullable Buffer result) {
     watcher.accept(Call.OUTCOME);
-    response = Optional.of(MachineResponse.of(result));
+    response = Optional.of(StateMachineResponse.of(result));
     refusal = Optional.empty();
   }
 
   @Override
   public void refuse(CommandFailedException why) {
     response =
-      Optional.of(MachineResponse.refusal(why.getMessage() + (why.code().isEmpty() ? "" : " (" + why.code() + ")")));
+      Optional.of(StateMachineResponse.refusal(why.getMessage() + (why.code().isEmpty()
+        ? "" : " (" + why.code() + ")")));
     refusal = Optional.of(why);
   }
 }

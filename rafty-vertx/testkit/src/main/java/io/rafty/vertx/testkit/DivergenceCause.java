@@ -1,6 +1,6 @@
 package io.rafty.vertx.testkit;
 
-/** Why replicas differ, as determined by {@link ReplayExperiments}. */
+/** Why replicas differ, as determined by {@link DivergenceDiagnosisByReplay}. */
 enum DivergenceCause {
 
   NOT_DETERMINISTIC("the state machine is not deterministic",

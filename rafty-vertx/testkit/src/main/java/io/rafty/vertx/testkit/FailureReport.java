@@ -6,7 +6,7 @@ import java.util.Locale;
 import java.util.stream.Collectors;
 
 /** Turns a {@link DetectedBug} into a test failure: the symptom, the cause, recent events, and how to reproduce it. */
-record FailureReport(MachineHost host, World world, CommandHistory history, String replay) {
+record FailureReport(StateMachineTestEnvironment host, World world, CommandHistory history, String replay) {
 
   private static final int MAX_HISTORY_LINES = 10;
   private static final String UNKNOWN = "Cause: not found, since instances outside the cluster agree with each other."
@@ -14,21 +14,22 @@ record FailureReport(MachineHost host, World world, CommandHistory history, Stri
   private static final String SAME_BYTES = "\n\nIf equal states can produce snapshots with different bytes, as"
     + " databases do, implement stateDigest(), or use queries and TestOptions.setCompareSnapshots(false).";
 
-  StateMachineError of(DetectedBug bug, List<Input> queries) {
+  StateMachineError of(DetectedBug bug, List<CommandOrQuery> queries) {
     String what = bug.getMessage() + bug.differing().map(name -> "\n\n" + cause(name, queries)).orElse("");
     String story = world.story().stream().skip(Math.max(0, world.story().size() - MAX_HISTORY_LINES))
       .map(event -> String.format(Locale.ROOT, "\n%9.3f s  %s", event.micros() / 1e6,
         (event.who().id() + " " + event.text()).strip())).collect(Collectors.joining());
-    return new StateMachineError(what + (what.contains(ObservedState.SNAPSHOT) ? SAME_BYTES : "")
+    return new StateMachineError(what + (what.contains(StateMachineObservations.SNAPSHOT) ? SAME_BYTES : "")
       + "\n\nThe last events in the cluster:" + story + "\n\nSeed " + world.seed() + ". " + replay, world.seed(),
       bug.getCause());
   }
 
-  private String cause(String machine, List<Input> queries) {
+  private String cause(String machine, List<CommandOrQuery> queries) {
     try {
-      List<Command> commands = history.commands(machine);
-      return new UpgradeReplay(host, commands, queries, world.split("upgrade")).changedPast(true)
-        .or(() -> new ReplayExperiments(host, commands, queries, world.split("replays")).explain(history.resumptions()))
+      List<CommandAtLogIndex> commands = history.commands(machine);
+      return new UpgradeCompatibilityCheck(host, commands, queries, world.split("upgrade")).changedPast(true)
+        .or(() -> new DivergenceDiagnosisByReplay(host, commands, queries, world.split("replays"))
+          .explain(history.resumptions()))
         .orElse(UNKNOWN);
     } catch (DetectedBug another) {
       return "The search for the cause found another bug. " + another.getMessage();

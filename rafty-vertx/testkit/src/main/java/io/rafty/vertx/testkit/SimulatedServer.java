@@ -21,7 +21,8 @@ final class SimulatedServer {
   /** Small, because a simulated file is copied whenever it grows. */
   private static final int SEGMENT_BYTES = 16 << 10;
 
-  private record Incarnation(ServerEnv env, RaftNode node, MachineInstances instance, List<SimulatedMachine> machines) {
+  private record Incarnation(AutoAdvancingClockEnv env, RaftNode node, StateMachineInstances instance,
+                             List<SimulatedStateMachine> machines) {
   }
 
   private final Simulation simulation;
@@ -55,7 +56,7 @@ final class SimulatedServer {
   }
 
   /** Its state machines, in the order of their names. */
-  List<SimulatedMachine> machines() {
+  List<SimulatedStateMachine> machines() {
     return incarnation().machines;
   }
 
@@ -68,15 +69,16 @@ final class SimulatedServer {
   Future<Void> start() {
     simulation.tell(id, starts == 0 ? "starts" : "restarts");
     RandomGenerator.SplittableGenerator random = simulation.world().split("life " + ++starts + " of " + id);
-    ServerEnv env = new ServerEnv(simulation, id, random.split());
+    AutoAdvancingClockEnv env = new AutoAdvancingClockEnv(simulation, id, random.split());
     InProcessPeers peers = InProcessPeers.create();
-    simulation.servers().forEach(to -> peers.register(to.id, new SimulatedLink(simulation.network(), id, env, to)));
+    simulation.servers()
+      .forEach(to -> peers.register(to.id, new SimulatedNetworkLink(simulation.network(), id, env, to)));
     RaftOptions options = new RaftOptions(simulation.host().options().getRaftOptions()).setNodeId(id).setAddress(id);
-    MachineInstances instance = simulation.host().create(id);
-    List<SimulatedMachine> machines = instance.machines().stream()
-      .map(machine -> SimulatedMachine.create(simulation, env, machine, random.split())).toList();
+    StateMachineInstances instance = simulation.host().create(id);
+    List<SimulatedStateMachine> machines = instance.machines().stream()
+      .map(machine -> SimulatedStateMachine.create(simulation, env, machine, random.split())).toList();
     StateMachines all = StateMachines.of(machines.get(0));
-    for (SimulatedMachine named : machines.subList(1, machines.size())) {
+    for (SimulatedStateMachine named : machines.subList(1, machines.size())) {
       all = all.with(named.machine().name(), named);
     }
     RaftNode node = LocalNode.create(env, options, FileLog.create(log, SEGMENT_BYTES), FileSnapshots.create(snapshots),
@@ -101,7 +103,7 @@ final class SimulatedServer {
    */
   private void onNodeEvent(RaftEvent event) {
     if (event instanceof RaftEvent.SnapshotsFailing failing && !failing.why().isEmpty()
-      && running() && machines().stream().noneMatch(SimulatedMachine::takesNoSnapshots)) {
+      && running() && machines().stream().noneMatch(SimulatedStateMachine::takesNoSnapshots)) {
       simulation.reportBug(DetectedBug.of("On " + id + ", " + failing.why()));
     } else if (event instanceof RaftEvent.StateMachineFailed failed) {
       simulation.reportBug(DetectedBug.of(id + " has stopped applying commands at entry " + failed.index() + ": "
@@ -117,7 +119,7 @@ final class SimulatedServer {
     ended.env.die();
     log = log.crash();
     snapshots = snapshots.crash();
-    ended.machines.forEach(SimulatedMachine::abandon);
+    ended.machines.forEach(SimulatedStateMachine::abandon);
     ended.instance.crash();
   }
 
@@ -127,7 +129,7 @@ final class SimulatedServer {
       current = Optional.empty();
       ended.env.die();
       if (!simulation.host().stuck()) {
-        ended.machines.forEach(SimulatedMachine::abandon);
+        ended.machines.forEach(SimulatedStateMachine::abandon);
         ended.instance.close();
       }
     });

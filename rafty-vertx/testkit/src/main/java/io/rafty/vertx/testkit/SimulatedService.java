@@ -1,9 +1,9 @@
 package io.rafty.vertx.testkit;
 
 import io.rafty.vertx.sim.SimEnv;
-import io.rafty.vertx.transaction.BackgroundWork;
-import io.rafty.vertx.transaction.Evaluation;
-import io.rafty.vertx.transaction.TransactionalMachine;
+import io.rafty.vertx.transaction.CommandHandlerOutcome;
+import io.rafty.vertx.transaction.LeaderExecutedStateMachine;
+import io.rafty.vertx.transaction.PendingConsumerAndMigrationWork;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.Optional;
@@ -16,22 +16,22 @@ import java.util.random.RandomGenerator;
  * Stands in for a service of {@code Service.create}. Its handlers run once, so there are no results to compare, and
  * they need not be deterministic.
  */
-final class SimulatedService extends SimulatedMachine implements TransactionalMachine {
+final class SimulatedService extends SimulatedStateMachine implements LeaderExecutedStateMachine {
 
-  private static final Buffer NO_COMMAND = Buffer.buffer(BackgroundWork.NO_COMMAND);
+  private static final Buffer NO_COMMAND = Buffer.buffer(PendingConsumerAndMigrationWork.NO_COMMAND);
 
   private final Simulation simulation;
 
-  SimulatedService(Simulation simulation, SimEnv env, MachineUnderTest machine, RandomGenerator random) {
+  SimulatedService(Simulation simulation, SimEnv env, StateMachineUnderTest machine, RandomGenerator random) {
     super(simulation, env, machine, random);
     this.simulation = simulation;
   }
 
-  private <T> T get(String method, Function<TransactionalMachine, T> call) {
-    return simulation.watching(() -> machine().get(method, own -> call.apply((TransactionalMachine) own)));
+  private <T> T get(String method, Function<LeaderExecutedStateMachine, T> call) {
+    return simulation.watching(() -> machine().get(method, own -> call.apply((LeaderExecutedStateMachine) own)));
   }
 
-  private void run(String method, Consumer<TransactionalMachine> call) {
+  private void run(String method, Consumer<LeaderExecutedStateMachine> call) {
     get(method, own -> {
       call.accept(own);
       return true;
@@ -40,7 +40,7 @@ final class SimulatedService extends SimulatedMachine implements TransactionalMa
 
   @Override
   public void attach() {
-    run("attach()", TransactionalMachine::attach);
+    run("attach()", LeaderExecutedStateMachine::attach);
   }
 
   @Override
@@ -49,8 +49,9 @@ final class SimulatedService extends SimulatedMachine implements TransactionalMa
   }
 
   @Override
-  public Evaluation evaluate(long clusterMillis, Optional<Buffer> command, int maxBytes, BooleanSupplier hasTime) {
-    Evaluation outcome = get("a handler", own -> own.evaluate(clusterMillis, command, maxBytes, hasTime));
+  public CommandHandlerOutcome evaluate(long clusterMillis, Optional<Buffer> command, int maxBytes,
+                                        BooleanSupplier hasTime) {
+    CommandHandlerOutcome outcome = get("a handler", own -> own.evaluate(clusterMillis, command, maxBytes, hasTime));
     if (command.filter(bytes -> !bytes.equals(NO_COMMAND)).isPresent() && outcome.refusal().isEmpty()
       && outcome.rejection().isEmpty()) {
       history().accepted(machine().name());
@@ -66,7 +67,7 @@ final class SimulatedService extends SimulatedMachine implements TransactionalMa
 
   @Override
   public void discardEvaluations() {
-    run("the end of a batch", TransactionalMachine::discardEvaluations);
+    run("the end of a batch", LeaderExecutedStateMachine::discardEvaluations);
   }
 
   @Override
@@ -76,13 +77,13 @@ final class SimulatedService extends SimulatedMachine implements TransactionalMa
   }
 
   @Override
-  public BackgroundWork backgroundWork(long clusterMillis) {
+  public PendingConsumerAndMigrationWork backgroundWork(long clusterMillis) {
     return get("the consumers and migrations", own -> own.backgroundWork(clusterMillis));
   }
 
   @Override
   public Future<?> consume(String consumer, long number, String idempotencyKey) {
-    return callConsumer(consumer, own -> ((TransactionalMachine) own).consume(consumer, number, idempotencyKey));
+    return callConsumer(consumer, own -> ((LeaderExecutedStateMachine) own).consume(consumer, number, idempotencyKey));
   }
 
   @Override
@@ -97,6 +98,6 @@ final class SimulatedService extends SimulatedMachine implements TransactionalMa
 
   @Override
   public boolean hasConverted() {
-    return get("hasConverted()", TransactionalMachine::hasConverted);
+    return get("hasConverted()", LeaderExecutedStateMachine::hasConverted);
   }
 }

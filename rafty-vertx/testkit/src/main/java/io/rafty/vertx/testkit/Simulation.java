@@ -28,16 +28,16 @@ final class Simulation implements AutoCloseable {
   /** This much of a long interval is simulated in full, for timeouts and elections. The rest is skipped. */
   private static final long FULL_MILLIS = 60_000;
 
-  private final MachineHost host;
+  private final StateMachineTestEnvironment host;
   private final World world;
   private final Network network;
   private final FailureReport report;
   private final CommandHistory history = new CommandHistory();
-  private final ConsumerRequests consumerRequests = new ConsumerRequests(this);
+  private final EventConsumerClusterClient consumerRequests = new EventConsumerClusterClient(this);
   private final List<SimulatedServer> servers = new ArrayList<>();
   private final Set<String> isolated = new TreeSet<>();
   private final AtomicReference<@Nullable Thread> stepping = new AtomicReference<>();
-  private List<Input> queries = List.of();
+  private List<CommandOrQuery> queries = List.of();
   private Optional<DetectedBug> detectedBug = Optional.empty();
   private Optional<StateMachineError> error = Optional.empty();
   private long skipped;
@@ -48,7 +48,7 @@ final class Simulation implements AutoCloseable {
   private boolean closed;
 
   /** Takes ownership of the host. {@code replay} is the text that explains how to reproduce a failed run. */
-  Simulation(MachineHost host, String replay) {
+  Simulation(StateMachineTestEnvironment host, String replay) {
     this.host = host;
     this.world = new World(host.options().getSeed());
     this.network = new Network(world, world.split("network"));
@@ -58,7 +58,7 @@ final class Simulation implements AutoCloseable {
     }
   }
 
-  MachineHost host() {
+  StateMachineTestEnvironment host() {
     return host;
   }
 
@@ -74,7 +74,7 @@ final class Simulation implements AutoCloseable {
     return history;
   }
 
-  ConsumerRequests consumerRequests() {
+  EventConsumerClusterClient consumerRequests() {
     return consumerRequests;
   }
 
@@ -83,7 +83,7 @@ final class Simulation implements AutoCloseable {
   }
 
   /** Sets the queries by which states are compared. */
-  void compareBy(List<Input> comparing) {
+  void compareBy(List<CommandOrQuery> comparing) {
     queries = comparing;
   }
 
@@ -120,7 +120,8 @@ final class Simulation implements AutoCloseable {
 
   private int lowestVersion(String name) {
     return servers.stream().mapToInt(server -> server.machines().stream()
-      .filter(each -> each.machine().name().equals(name)).mapToInt(SimulatedMachine::version).sum()).min().orElse(0);
+      .filter(each -> each.machine().name().equals(name)).mapToInt(SimulatedStateMachine::version).sum()).min()
+      .orElse(0);
   }
 
   long skipped() {
@@ -196,7 +197,7 @@ final class Simulation implements AutoCloseable {
   void settle() {
     demand("the servers do not catch up", () -> leader().filter(leader -> servers.stream().allMatch(server ->
       server.state().lastApplied() == leader.state().lastIndex()
-        && server.machines().stream().allMatch(SimulatedMachine::idle))).isPresent());
+        && server.machines().stream().allMatch(SimulatedStateMachine::idle))).isPresent());
   }
 
   /** Compares all replicas once they have caught up, and returns whether there was anything to compare. */
@@ -205,8 +206,8 @@ final class Simulation implements AutoCloseable {
     return result(() -> {
       boolean seen = false;
       for (int i = 0; i < servers.get(0).machines().size(); i++) {
-        SimulatedMachine first = servers.get(0).machines().get(i);
-        ObservedState state = first.machine().state(queries);
+        SimulatedStateMachine first = servers.get(0).machines().get(i);
+        StateMachineObservations state = first.machine().state(queries);
         seen |= !state.views().isEmpty();
         for (SimulatedServer other : servers.subList(1, servers.size())) {
           compare(first, state, other.machines().get(i));
@@ -216,7 +217,7 @@ final class Simulation implements AutoCloseable {
     });
   }
 
-  private void compare(SimulatedMachine first, ObservedState state, SimulatedMachine second) {
+  private void compare(SimulatedStateMachine first, StateMachineObservations state, SimulatedStateMachine second) {
     String name = first.machine().name();
     String one = first.machine().server();
     String other = second.machine().server();

@@ -38,8 +38,8 @@ public final class StateMachineCheck {
   private static final int ENTRY_BYTES = 40;
 
   private final Function<TestServer, StateMachines> factory;
-  private final List<Function<RandomGenerator, Input>> commands = new ArrayList<>();
-  private final List<Function<RandomGenerator, Input>> queries = new ArrayList<>();
+  private final List<Function<RandomGenerator, CommandOrQuery>> commands = new ArrayList<>();
+  private final List<Function<RandomGenerator, CommandOrQuery>> queries = new ArrayList<>();
   private Optional<Function<TestServer, StateMachines>> upgrade = Optional.empty();
   private TestOptions options = new TestOptions();
   private int seeds = 10;
@@ -61,7 +61,7 @@ public final class StateMachineCheck {
 
   /** Adds a generator of commands. For each command, a generator is chosen uniformly at random. */
   public StateMachineCheck commands(Function<RandomGenerator, Buffer> generator) {
-    commands.add(generator.andThen(bytes -> Input.of(StateMachines.UNNAMED, bytes)));
+    commands.add(generator.andThen(bytes -> CommandOrQuery.of(StateMachines.UNNAMED, bytes)));
     return this;
   }
 
@@ -78,7 +78,7 @@ public final class StateMachineCheck {
 
   /** Adds a generator of queries that are used to compare states. Their results must depend only on the state. */
   public StateMachineCheck queries(Function<RandomGenerator, Buffer> generator) {
-    queries.add(generator.andThen(bytes -> Input.of(StateMachines.UNNAMED, bytes)));
+    queries.add(generator.andThen(bytes -> CommandOrQuery.of(StateMachines.UNNAMED, bytes)));
     return this;
   }
 
@@ -93,9 +93,10 @@ public final class StateMachineCheck {
     return this;
   }
 
-  private static <T> Function<RandomGenerator, Input> typed(String machine, Codec<T> codec,
-                                                            Function<RandomGenerator, T> generator) {
-    return generator.andThen(value -> new Input(machine, codec.encode(value).copy(), MessageExcerpts.object(value)));
+  private static <T> Function<RandomGenerator, CommandOrQuery> typed(String machine, Codec<T> codec,
+                                                                     Function<RandomGenerator, T> generator) {
+    return generator.andThen(value -> new CommandOrQuery(machine, codec.encode(value).copy(),
+      ValueAbbreviator.object(value)));
   }
 
   /**
@@ -166,9 +167,9 @@ public final class StateMachineCheck {
       throw new IllegalStateException("the check has no commands: call commands(...) before run()");
     }
     RandomGenerator random = new SplittableRandom(seed);
-    List<Input> sent = Stream.generate(() -> commands.get(random.nextInt(commands.size())).apply(random))
+    List<CommandOrQuery> sent = Stream.generate(() -> commands.get(random.nextInt(commands.size())).apply(random))
       .limit(commandsPerSeed).toList();
-    List<Input> asked = queries.stream()
+    List<CommandOrQuery> asked = queries.stream()
       .flatMap(generator -> Stream.generate(() -> generator.apply(random)).limit(QUERIES_PER_GENERATOR))
       .distinct().toList();
     TestOptions own = new TestOptions(options).setSeed(seed);
@@ -176,9 +177,9 @@ public final class StateMachineCheck {
     // a snapshot every few commands, so that a server that was down needs one to catch up
     own.getRaftOptions().setSnapshots(new SnapshotOptions()
       .setLogBytes(random.nextInt(3, 20) * (meanBytes + ENTRY_BYTES)));
-    try (Simulation simulation = new Simulation(new MachineHost(own, factory),
+    try (Simulation simulation = new Simulation(new StateMachineTestEnvironment(own, factory),
       "To replay it, call run(" + seed + "), or run the test with -D" + SEED + "=" + seed)) {
-      new RandomRun(simulation, upgrade).play(sent, asked);
+      new RandomizedFaultRun(simulation, upgrade).play(sent, asked);
     }
   }
 }

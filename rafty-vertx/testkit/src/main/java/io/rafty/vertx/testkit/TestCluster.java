@@ -54,7 +54,7 @@ public final class TestCluster implements AutoCloseable {
 
   /** Starts a cluster with several state machines in each node, and returns when it has a leader. */
   public static TestCluster createWithMachines(TestOptions options, Function<TestServer, StateMachines> factory) {
-    Simulation simulation = new Simulation(new MachineHost(new TestOptions(options), factory),
+    Simulation simulation = new Simulation(new StateMachineTestEnvironment(new TestOptions(options), factory),
       "To replay it, run the test again with TestOptions.setSeed(" + options.getSeed() + "); the default is 1.");
     try {
       simulation.start();
@@ -198,7 +198,7 @@ public final class TestCluster implements AutoCloseable {
         throw new IllegalStateException(server.id() + " is isolated, and cannot catch up: call heal() first");
       }
     }
-    simulation.compareBy(Stream.of(queries).map(query -> Input.of(machine, query)).toList());
+    simulation.compareBy(Stream.of(queries).map(query -> CommandOrQuery.of(machine, query)).toList());
     if (!simulation.compare()) {
       throw new IllegalStateException("there is nothing to compare the states by: pass queries to assertSameState, or"
         + " implement stateDigest() or snapshot()");

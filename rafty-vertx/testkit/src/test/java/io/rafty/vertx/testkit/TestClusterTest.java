@@ -345,7 +345,7 @@ class TestClusterTest {
   @Test
   void everyMethodOfAStateMachineIsPassedOn() throws NoSuchMethodException {
     for (Method method : DiskStateMachine.class.getMethods()) {
-      Method own = SimulatedDiskMachine.class.getMethod(method.getName(), method.getParameterTypes());
+      Method own = SimulatedDiskStateMachine.class.getMethod(method.getName(), method.getParameterTypes());
       assertFalse(own.getDeclaringClass().isInterface(), own::toString);
     }
   }

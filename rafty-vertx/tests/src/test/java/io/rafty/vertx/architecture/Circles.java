@@ -41,7 +41,7 @@ final class Circles extends ArchCondition<JavaClass> {
     // The default method backup() makes a Backup, which the released BackupStream.of returns
     new Forced(".RaftNode", ".log.BackupStream"),
     // The released record has a List<LogEntry> that it must copy, unless that is made of runs
-    new Forced(".message.AppendEntries", ".entries.Entries"));
+    new Forced(".message.AppendEntries", ".entries.EncodedEntryList"));
 
   private final Map<List<String>, String> uses = new HashMap<>();
 

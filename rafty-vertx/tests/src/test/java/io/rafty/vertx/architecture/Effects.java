@@ -18,14 +18,16 @@ final class Effects {
   private static final String ENVIRONMENT =
     ".node.VertxEnv .cluster.RaftClusterManager .cluster.internal.HttpHost .tool.terminal.ToolContext";
   /** Their values must be unpredictable, even for somebody who knows a seed. */
-  private static final String SECRETS = ".http.Handshake .http.names.DnsExchange .client.RaftClient";
+  private static final String SECRETS = ".http.Handshake .http.dns.DnsExchange .client.RaftClient";
   /** Vert.x demands that the maps of a cluster manager take objects of any class. */
   private static final String ANY_OBJECT = ".cluster.internal.vertx.Serialization";
 
   /** They read the types that an application has declared. */
-  private static final String RECORDS = ".service.json.(Shapes|ObjectShape|ClassLayout|KotlinClasses|Generics"
-    + "|JacksonAnnotations|TypeSettings|SubtypeShape) .service.(DeclaredTypes|CellShape|OutputType|Handlers|Service) "
-    + ".service.state.(StateTypes|CollectionShape)";
+  private static final String RECORDS =
+    ".service.json.(TypeSerializers|ObjectSerializer|ClassLayout|KotlinClasses|Generics"
+    + "|JacksonAnnotations|SerializationSettings|PolymorphicSerializer) "
+    + ".service.(ServiceTypeMetadata|CellSerializer|ResultOrEventType|RequestHandlerRegistry|Service) "
+    + ".service.state.(AllowedStateTypes|StateCollectionSerializer)";
 
   static final ArchRule CLOCK = noClasses().that(not(named(ENVIRONMENT)))
     .should().accessTargetWhere(member("java.lang.System.(nanoTime|currentTimeMillis).*|java.time.\\w+.now\\(.*"

@@ -18,14 +18,14 @@ import java.util.stream.Stream;
 /** What each package of the library may use besides itself, in the patterns of {@link Uses#names}. */
 final class Layers {
 
-  private static final String API = ".* .spi.* .message.* .status.* .input.. .quorum.* .entries.* .guard.* "
-    + ".conditions.* .options.(Addresses|FixedLimits|HeapShare|Hosts|ShellSyntaxCheck) ";
+  private static final String API = ".* .spi.* .message.* .status.* .input.. .quorum.* .entries.* .safecalls.* "
+    + ".conditions.* .options.(Addresses|FixedLimits|HeapShare|HostNames|UnexpandedShellSyntaxDetector) ";
   private static final String JDK = "java.. javax.. ";
   private static final String VERTX = "io.vertx.core.. ";
-  private static final String BASE = API + JDK + VERTX + ".round.* ";
+  private static final String BASE = API + JDK + VERTX + ".eventloop.* ";
   private static final String WEB = "io.vertx.ext.web.. ";
   private static final String HEADERS = "io.netty..(HttpHeaderNames|HttpHeaderValues|AsciiString) ";
-  private static final String PARTS = ".node.. .log.* .log.files.StorageOrigin .http.* .server.* " + WEB;
+  private static final String PARTS = ".node.. .log.* .log.files.StorageLocationAndFactory .http.* .server.* " + WEB;
   private static final String CLUSTER = BASE + ".cluster.* .shared.* .node.Env .log.InMemory* .options.* "
     + ".http.(PeerAddress|NameResolver|GroupName) .cluster.internal.group.* ";
   private static final String HTTP = BASE + WEB + HEADERS + ".options.* io.netty.handler.codec.http.. ";
@@ -35,7 +35,7 @@ final class Layers {
   /** The children of released packages. Of their parent they may use only values, interfaces and exceptions. */
   private static final List<Row> CHILDREN = Stream.of(
     children(".http", HTTP + ".http.(MalformedMessageException|PeerAddress|RouteAnswer|RouteRequest)",
-      "names", "wire", "exchange", "link", "events"),
+      "dns", "wire", "exchange", "link", "events"),
     children(".log", BASE + ".log.(Disk|FileReport|Finding)", "files", "segments", "snapshots", "journal"),
     children(".shared", BASE + ".node.Env .log.InMemorySnapshots .options.* .shared.(Candidacy|Election|FencedLock"
         + "|Map(Change|State)|Raft(Map|Semaphore)|Registration|Service(Instance|Registry)"
@@ -46,7 +46,7 @@ final class Layers {
 
   private static final List<Row> PACKAGES = List.of(
     new Row(".*", BASE + ".options.* .folders.*"),
-    new Row(".folders.*", JDK + VERTX + ".guard.*"),
+    new Row(".folders.*", JDK + VERTX + ".safecalls.*"),
     new Row(".spi.*", BASE),
     new Row(".message.*", API + VERTX + "java.util.."),
     new Row(".status.*", API + VERTX + "java.util.. .divergence.*"),
@@ -55,32 +55,33 @@ final class Layers {
     new Row(".entries.*", ".spi.(LogEntry|EntryType) java.util.* io.vertx.core.buffer.Buffer"),
     new Row(".conditions.*", ".(NodeCondition|RaftEvent) java.util.. java.io.IOException "
       + "io.vertx.core.json.JsonObject"),
-    new Row(".guard.*", "java.util.. io.vertx.core.(Future|CompositeFuture|Promise|Completable|Handler|AsyncResult)"),
-    new Row(".round.*", "java.util.. io.vertx.core.(Context|Handler)"),
+    new Row(".safecalls.*",
+      "java.util.. io.vertx.core.(Future|CompositeFuture|Promise|Completable|Handler|AsyncResult)"),
+    new Row(".eventloop.*", "java.util.. io.vertx.core.(Context|Handler)"),
     new Row(".quorum.*", ".(Configuration|Member|MemberRole) java.util.."),
     new Row(".protocol..", API + "java.util.. io.vertx.core.buffer.Buffer"),
-    new Row(".node..", API + VERTX + "java.util.. .protocol.. .session.* .divergence.* .round.* "
+    new Row(".node..", API + VERTX + "java.util.. .protocol.. .session.* .divergence.* .eventloop.* "
       + ".transaction.*"),
     new Row(".session.*", BASE + ".divergence.* .transaction.*"),
     new Row(".transaction.*", BASE),
     new Row(".divergence.*", BASE),
     new Row(".log.*", BASE + ".log.."),
     new Row(".http.*", HTTP + ".http.."),
-    new Row(".server.*", BASE + PARTS + HEADERS + ".http.link.PeerLimits .groups.ServerConditions"),
+    new Row(".server.*", BASE + PARTS + HEADERS + ".http.link.PeerLimits .groups.ServerHealthConditions"),
     new Row(".service.*", BASE + WEB + ".service.. .transaction.* .http.* .http.events.* .node.Env "
       + "com.fasterxml.jackson.core.*"),
     new Row(".service.state.*", JDK + VERTX + ".service.json.* .CommandFailedException "
       + "com.fasterxml.jackson.core.."),
     new Row(".service.json.*", JDK + VERTX + "com.fasterxml.jackson.core.."),
     new Row(".groups.*", BASE + ".node.(Env|LogLines) .node.loop.LocalNode .log.* .http.GroupName "
-      + ".protocol.raft.ElectionTimeoutMultiple"),
+      + ".protocol.raft.DerivedProtocolTimeout"),
     new Row(".kv.*", BASE + WEB + HEADERS + ".http.*"),
     new Row(".client.*", JDK + VERTX + HEADERS + ".http.* .node.Env .options.* .service.* "
-      + ".transaction.QueryBytes .(Codec"
+      + ".transaction.AllFieldsQueryMarker .(Codec"
       + "|CommandFailedException|MemberRole|RaftNode|RaftOptions|RejectedException|SecurityOptions|StateMachines"
       + "|UnknownOutcomeException)"),
     new Row(".shared.*", BASE + ".shared.. .node.Env .http.Statuses .log.InMemorySnapshots .options.*"),
-    new Row(".cluster.internal.group.*", CLUSTER + ".node.repair.DataFolder"),
+    new Row(".cluster.internal.group.*", CLUSTER + ".node.repair.DataFolderRepairOperations"),
     new Row(".cluster.internal.directory.*", CLUSTER),
     new Row(".cluster.internal.shared.*", DIRECTORY),
     new Row(".cluster.internal.*", DIRECTORY + ".cluster.internal.shared.*"),
@@ -101,13 +102,13 @@ final class Layers {
   private static final List<Row> CLASSES = List.of(
     // they put the parts together
     new Row(".(RaftNode|RaftVerticle|RaftGroups) .cluster.internal.HttpHost", PARTS),
-    new Row(".RaftGroups", ".groups.(GroupCoordinator|DeployedGroup|ServerConditions)"),
+    new Row(".RaftGroups", ".groups.(GroupCoordinator|DeployedGroup|ServerHealthConditions)"),
     // they report on the keys of a node, and wait for its next heartbeat
     new Row(".http.KeyReloader .status.Diagnosis", ".node.loop.LocalNode .node.(Env|LogLines)"),
     // a timeout is no proof that nothing listens
     new Row("..(ClientExchange|Inspection)", "java.net.ConnectException io.netty.channel.ConnectTimeoutException"),
     // rafty log
-    new Row("..(LogCommand|LogEntryFormatter)", ".log.journal.FolderEntries .session.LoggedCommand"),
+    new Row("..(LogCommand|LogEntryFormatter)", ".log.journal.ReadOnlyLogEntryReader .session.LoggedCommand"),
     // loggers, the tracer, and the end of a context
     new Row(".node.VertxEnv", "java.io.PrintStream io.vertx.core.internal.logging.Logger* "
       + "io.vertx.core.internal.(ContextInternal|PromiseInternal|CloseFuture)"),
@@ -117,12 +118,13 @@ final class Layers {
     // how Vert.x takes a service
     new Row("..ManagerProvider", "io.vertx.core.internal.VertxBootstrap"),
     // one marks a buffer, the other reaches its array
-    new Row("..ReproducibleChunk .entries.ArrayBackedBuffer",
+    new Row("..RecreatableSnapshotChunk .entries.ArrayBackedBuffer",
       "io.netty.buffer.* io.vertx.core.internal.buffer.BufferInternal"),
     // queues a task without waking its event loop
-    new Row(".round.EventLoopRound", "io.netty.channel.* io.vertx.core.internal.ContextInternal"),
+    new Row(".eventloop.WakeupAndWriteBatcher", "io.netty.channel.* io.vertx.core.internal.ContextInternal"),
     // Vert.x has no timer without a delay
-    new Row(".round.BulkWork", "io.netty.channel.* io.netty.util.concurrent.* io.vertx.core.internal.ContextInternal"),
+    new Row(".eventloop.LargeDataWorkThrottle",
+      "io.netty.channel.* io.netty.util.concurrent.* io.vertx.core.internal.ContextInternal"),
     // the JDK's ThreadLocal costs several percent of a command
     new Row(".service.json.Reused(Parser|Generator)", "io.netty.util.concurrent.FastThreadLocal"),
     // leaves the context of a request for that of its port

@@ -9,18 +9,18 @@ import io.rafty.vertx.SnapshotOptions;
 import io.rafty.vertx.StateMachines;
 import io.rafty.vertx.cluster.internal.directory.Directory;
 import io.rafty.vertx.cluster.internal.group.ApplicationIdentity;
+import io.rafty.vertx.cluster.internal.group.DiscoveryRollCallResponse;
 import io.rafty.vertx.cluster.internal.group.Host;
-import io.rafty.vertx.cluster.internal.group.RollCallResponse;
 import io.rafty.vertx.cluster.internal.group.Storage;
 import io.rafty.vertx.cluster.internal.shared.DataGroup;
-import io.rafty.vertx.guard.BuiltInComponent;
 import io.rafty.vertx.node.Env;
-import io.rafty.vertx.node.loop.HostContext;
 import io.rafty.vertx.node.loop.LocalNode;
-import io.rafty.vertx.sim.ForwardedRequests;
-import io.rafty.vertx.sim.PeerRequest;
+import io.rafty.vertx.node.loop.NodeSettingsFromOwner;
+import io.rafty.vertx.safecalls.BuiltInSpiImplementation;
+import io.rafty.vertx.sim.PeerRequestType;
 import io.rafty.vertx.sim.SimClock;
 import io.rafty.vertx.sim.SimEnv;
+import io.rafty.vertx.sim.UniformPeerRequestAdapter;
 import io.rafty.vertx.spi.Peer;
 import io.rafty.vertx.spi.PeersProvider;
 import io.vertx.core.AsyncResult;
@@ -46,7 +46,7 @@ final class SimHost implements Host {
   private final SimNode owner;
   private final SimEnv env;
   private final long clockError;
-  private final Promise<RollCallResponse> connections = Promise.promise();
+  private final Promise<DiscoveryRollCallResponse> connections = Promise.promise();
   private final Map<String, RaftNode> served = new HashMap<>();
   private final Set<String> watchers = new HashSet<>();
 
@@ -92,14 +92,14 @@ final class SimHost implements Host {
   }
 
   @Override
-  public Future<RollCallResponse> ask(String address) {
+  public Future<DiscoveryRollCallResponse> ask(String address) {
     if (fleet.denies(address)) {
       return Future.future(answer -> env.schedule(1,
         () -> answer.fail(new RejectedException(RejectedException.Reason.NOT_ALLOWED, address + " denies access"))));
     }
     if (fleet.isForeign(address)) {
       return Future.future(answer -> env.schedule(1,
-        () -> answer.complete(RollCallResponse.forOtherApplication(new ApplicationIdentity("another", "", "",
+        () -> answer.complete(DiscoveryRollCallResponse.forOtherApplication(new ApplicationIdentity("another", "", "",
           false)))));
     }
     return call(address, there -> Future.succeededFuture(presenceOf(there)));
@@ -107,7 +107,7 @@ final class SimHost implements Host {
 
   /** A real node responds every few seconds. More than the first response would only slow the simulation down. */
   @Override
-  public Future<RollCallResponse> watch(String address, String nodeId) {
+  public Future<DiscoveryRollCallResponse> watch(String address, String nodeId) {
     return call(address, there -> !there.id.equals(nodeId) ? Future.succeededFuture(presenceOf(there))
       : Future.future(answer -> {
         there.host.connections.future().onFailure(answer::tryFail);
@@ -117,7 +117,7 @@ final class SimHost implements Host {
       }));
   }
 
-  private RollCallResponse presenceOf(SimNode there) {
+  private DiscoveryRollCallResponse presenceOf(SimNode there) {
     return there.manager.presence(fleet.callerHost(owner), false);
   }
 
@@ -127,7 +127,7 @@ final class SimHost implements Host {
   }
 
   @Override
-  public Future<RollCallResponse> askThrough(String relay, String address) {
+  public Future<DiscoveryRollCallResponse> askThrough(String relay, String address) {
     return call(relay, there -> there.host.ask(address).onSuccess(answer -> there.manager.met(address)));
   }
 
@@ -164,7 +164,7 @@ final class SimHost implements Host {
         public Peer connect(String address) {
           return new Connection(group, address.split("/")[0]);
         }
-      }, HostContext.managed());
+      }, NodeSettingsFromOwner.managed());
     node.onEvent(event -> {
       if (event instanceof RaftEvent.Stopped) {
         node.ended().onFailure(cause ->
@@ -193,7 +193,7 @@ final class SimHost implements Host {
   }
 
   /** Passes messages as they are: other simulations cover the codec. */
-  private final class Connection implements Peer, ForwardedRequests, BuiltInComponent {
+  private final class Connection implements Peer, UniformPeerRequestAdapter, BuiltInSpiImplementation {
 
     private final String group;
     private final String address;
@@ -204,7 +204,7 @@ final class SimHost implements Host {
     }
 
     @Override
-    public <Q, A> Future<A> call(PeerRequest<Q, A> kind, Q request) {
+    public <Q, A> Future<A> call(PeerRequestType<Q, A> kind, Q request) {
       return SimHost.this.call(address, there -> Optional.ofNullable(there.host.served.get(group))
         .map(node -> kind.method().apply(node.endpoint(), request))
         .orElseGet(() -> Future.failedFuture("no group '" + group + "' at " + address)));

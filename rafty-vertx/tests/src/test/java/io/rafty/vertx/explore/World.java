@@ -1,7 +1,7 @@
 package io.rafty.vertx.explore;
 
 import io.rafty.vertx.MembershipChange;
-import io.rafty.vertx.entries.Payload;
+import io.rafty.vertx.entries.EntryPayload;
 import io.rafty.vertx.explore.Action.Kind;
 import io.rafty.vertx.message.CommandRequest;
 import io.rafty.vertx.spi.LogEntry;
@@ -117,7 +117,7 @@ final class World {
       case PAUSE -> runs && input(action, Process::pause);
       case PROPOSE -> leads && input(action, process -> {
         process.core().admit();
-        process.core().propose(process.now(), List.of(Payload.of(Buffer.buffer("x" + number))));
+        process.core().propose(process.now(), List.of(EntryPayload.of(Buffer.buffer("x" + number))));
       });
       case REMOVE -> leads && input(action, process ->
         process.core().receive(process.now(), 0, CommandRequest.Kind.CHANGE,

@@ -6,7 +6,7 @@ import io.rafty.vertx.Depth;
 import io.rafty.vertx.Simulated;
 import io.rafty.vertx.http.MalformedMessageException;
 import io.rafty.vertx.http.WireCodec;
-import io.rafty.vertx.sim.PeerRequest;
+import io.rafty.vertx.sim.PeerRequestType;
 import io.rafty.vertx.spi.SnapshotStore;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -61,10 +61,10 @@ class MessageFuzzTest {
       Numbers numbers = new Numbers(random, to.node().state());
       Lies lies = new Lies(numbers, state);
       Object lie = lies.request(real.message(), to.node().state().configuration());
-      PeerRequest<?, ?> kind = PeerRequest.of(lie);
+      PeerRequestType<?, ?> kind = PeerRequestType.of(lie);
       Object request = stranger ? lies.misdirected(lie) : lie;
       // a snapshot is begun, written and done with one piece each
-      for (int times = !stranger && kind == PeerRequest.SNAPSHOT ? 3 : 1; times > 0; times--) {
+      for (int times = !stranger && kind == PeerRequestType.SNAPSHOT ? 3 : 1; times > 0; times--) {
         sent++;
         try {
           answers.add(send(kind, to, numbers, request));
@@ -78,11 +78,11 @@ class MessageFuzzTest {
       }
     }
 
-    private <Q> Future<?> send(PeerRequest<Q, ?> kind, PlayedServer to, Numbers numbers, Object request) {
+    private <Q> Future<?> send(PeerRequestType<Q, ?> kind, PlayedServer to, Numbers numbers, Object request) {
       @SuppressWarnings("unchecked")
       Buffer bytes = WireCodec.encode(kind.asking(), (Q) request);
       // snapshots stay as they are, since their content must be valid: see Lies
-      boolean changes = kind != PeerRequest.SNAPSHOT && random.nextInt(8) == 0;
+      boolean changes = kind != PeerRequestType.SNAPSHOT && random.nextInt(8) == 0;
       return kind.ask(to.node().endpoint(), changes ? numbers.changed(bytes) : bytes);
     }
   }

@@ -3,7 +3,7 @@ package io.rafty.vertx.fuzz;
 import io.rafty.vertx.Role;
 import io.rafty.vertx.http.WireCodec;
 import io.rafty.vertx.message.AppendEntries;
-import io.rafty.vertx.sim.PeerRequest;
+import io.rafty.vertx.sim.PeerRequestType;
 import io.rafty.vertx.sim.World;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -136,7 +136,7 @@ final class PlayedCluster {
     }
   }
 
-  <A> Buffer answered(PeerRequest<?, A> kind, A answer) {
+  <A> Buffer answered(PeerRequestType<?, A> kind, A answer) {
     @SuppressWarnings("unchecked")
     A changed = (A) answers.apply(answer);
     return WireCodec.encode(kind.answering(), changed);

@@ -1,18 +1,18 @@
 package io.rafty.vertx.fuzz;
 
-import io.rafty.vertx.guard.BuiltInComponent;
 import io.rafty.vertx.http.MalformedMessageException;
 import io.rafty.vertx.http.Messages;
 import io.rafty.vertx.http.WireCodec;
-import io.rafty.vertx.sim.ForwardedRequests;
-import io.rafty.vertx.sim.PeerRequest;
+import io.rafty.vertx.safecalls.BuiltInSpiImplementation;
+import io.rafty.vertx.sim.PeerRequestType;
+import io.rafty.vertx.sim.UniformPeerRequestAdapter;
 import io.rafty.vertx.spi.Peer;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
 
 /** The connection from one server to another. The cluster sees all messages, and may change the answers. */
-final class PlayedPeer implements Peer, ForwardedRequests, BuiltInComponent {
+final class PlayedPeer implements Peer, UniformPeerRequestAdapter, BuiltInSpiImplementation {
 
   private static final long DELAY_MICROS = 300;
 
@@ -27,7 +27,7 @@ final class PlayedPeer implements Peer, ForwardedRequests, BuiltInComponent {
   }
 
   @Override
-  public <Q, A> Future<A> call(PeerRequest<Q, A> kind, Q request) {
+  public <Q, A> Future<A> call(PeerRequestType<Q, A> kind, Q request) {
     Promise<A> promise = Promise.promise();
     Buffer bytes = WireCodec.encode(kind.asking(), request);
     int life = from.lives();
@@ -51,7 +51,7 @@ final class PlayedPeer implements Peer, ForwardedRequests, BuiltInComponent {
     return promise.future();
   }
 
-  private static <A> Future<A> decoded(PeerRequest<?, A> kind, Buffer reply) {
+  private static <A> Future<A> decoded(PeerRequestType<?, A> kind, Buffer reply) {
     try {
       return WireCodec.decodeAnswer(kind.answering(), reply);
     } catch (MalformedMessageException e) {

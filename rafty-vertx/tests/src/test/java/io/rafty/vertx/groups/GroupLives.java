@@ -1,7 +1,7 @@
 package io.rafty.vertx.groups;
 
 import io.rafty.vertx.Configuration;
-import io.rafty.vertx.groups.RegistryEntry.Kind;
+import io.rafty.vertx.groups.GroupRegistryEntry.Kind;
 import io.rafty.vertx.node.loop.LocalNode;
 import io.rafty.vertx.sim.SimCluster;
 import io.rafty.vertx.sim.SimServer;
@@ -74,7 +74,7 @@ final class GroupLives {
 
   private void see(String id) {
     if (!clusterOf(id).isEmpty()) {
-      registers.get(id).add(new RegistryEntry(Kind.EXISTS, GROUP, clusterOf(id)));
+      registers.get(id).add(new GroupRegistryEntry(Kind.EXISTS, GROUP, clusterOf(id)));
     }
   }
 
@@ -83,7 +83,7 @@ final class GroupLives {
     registers.get(other).from(0, Integer.MAX_VALUE).stream().filter(entry -> entry.kind().isShared())
       .forEach(registers.get(id)::add);
     registers.get(id)
-      .add(new RegistryEntry(cluster.server(other).options().isReadReplica() ? Kind.HEARD_REPLICA : Kind.HEARD,
+      .add(new GroupRegistryEntry(cluster.server(other).options().isReadReplica() ? Kind.HEARD_REPLICA : Kind.HEARD,
       other, other, PEERS));
   }
 
@@ -110,7 +110,7 @@ final class GroupLives {
 
   private void delete(String id) {
     if (!clusterOf(id).isEmpty()) {
-      for (RegistryEntry entry : registers.get(id).deleting(GROUP, clusterOf(id))) {
+      for (GroupRegistryEntry entry : registers.get(id).deleting(GROUP, clusterOf(id))) {
         deleted.add(entry.id());
         registers.get(id).add(entry);
       }

@@ -2,14 +2,14 @@ package io.rafty.vertx.http;
 
 import io.rafty.vertx.http.exchange.RaftCall;
 import io.rafty.vertx.http.link.PendingCall;
-import io.rafty.vertx.http.link.RequestBacklog;
+import io.rafty.vertx.http.link.PendingRequestOrdering;
 import io.rafty.vertx.http.wire.Frames;
 import io.vertx.core.Future;
 
 /** Lets a simulated peer decide by the rule of real ones which requests take the bypass. */
 public final class Overtaking {
 
-  private final RequestBacklog backlog = new RequestBacklog();
+  private final PendingRequestOrdering backlog = new PendingRequestOrdering();
 
   /** A request is sent. Returns true if it overtakes those before it. */
   public <Q> boolean sends(MessageKind<Q> kind, Q request, Future<?> answer) {

@@ -11,7 +11,7 @@ import io.rafty.vertx.DeletedGroup;
 import io.rafty.vertx.ExpectSevere;
 import io.rafty.vertx.cluster.InProcessManagers;
 import io.rafty.vertx.tool.Program;
-import io.rafty.vertx.transaction.WrongKindException;
+import io.rafty.vertx.transaction.WrongStateMachineKindException;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.json.JsonArray;
@@ -117,7 +117,7 @@ class ReleasedDataTest {
         cluster.stopLastServer();
         cluster.deployAs(other);
         String message = assertThrows(RuntimeException.class, cluster::startNextServer).getMessage();
-        assertTrue(message.contains(WrongKindException.MIGRATION), message);
+        assertTrue(message.contains(WrongStateMachineKindException.MIGRATION), message);
       }
       cluster.deployAs(kind);
       cluster.start();

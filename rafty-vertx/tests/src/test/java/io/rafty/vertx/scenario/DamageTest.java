@@ -11,7 +11,7 @@ import io.rafty.vertx.CorruptLogException;
 import io.rafty.vertx.NodeCondition;
 import io.rafty.vertx.Simulated;
 import io.rafty.vertx.SnapshotOptions;
-import io.rafty.vertx.conditions.ConditionKind;
+import io.rafty.vertx.conditions.HealthConditionKind;
 import io.rafty.vertx.log.ForwardingLog;
 import io.rafty.vertx.sim.Plant;
 import io.rafty.vertx.sim.SimCluster;
@@ -43,7 +43,7 @@ class DamageTest extends Story {
       .setSnapshots(new SnapshotOptions().setLogBytes(1 << 20))).start("a", "b", "c");
     writeMore(60);
     SimServer leader = leader(cluster);
-    leader.node().onConditions(all -> all.stream().filter(ConditionKind.DAMAGED::is).map(NodeCondition::subject)
+    leader.node().onConditions(all -> all.stream().filter(HealthConditionKind.DAMAGED::is).map(NodeCondition::subject)
       .forEach(reported::add));
     return leader;
   }
@@ -71,7 +71,7 @@ class DamageTest extends Story {
   }
 
   private static boolean isDamaged(SimServer server) {
-    return server.node().conditions().stream().anyMatch(ConditionKind.DAMAGED::is);
+    return server.node().conditions().stream().anyMatch(HealthConditionKind.DAMAGED::is);
   }
 
   private SimServer replaceDiskOfAFollower() {

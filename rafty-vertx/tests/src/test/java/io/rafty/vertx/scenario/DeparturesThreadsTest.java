@@ -21,8 +21,8 @@ import io.rafty.vertx.message.CommandRequest;
 import io.rafty.vertx.message.CommandResponse;
 import io.rafty.vertx.message.RequestVote;
 import io.rafty.vertx.message.RequestVoteResponse;
-import io.rafty.vertx.sim.ForwardedRequests;
-import io.rafty.vertx.sim.PeerRequest;
+import io.rafty.vertx.sim.PeerRequestType;
+import io.rafty.vertx.sim.UniformPeerRequestAdapter;
 import io.rafty.vertx.spi.EntryType;
 import io.rafty.vertx.spi.HardState;
 import io.rafty.vertx.spi.Log;
@@ -200,7 +200,7 @@ class DeparturesThreadsTest {
   }
 
   /** Records which threads forward commands. */
-  private record WatchedPeer(Peer peer, Set<String> threads) implements Peer, ForwardedRequests {
+  private record WatchedPeer(Peer peer, Set<String> threads) implements Peer, UniformPeerRequestAdapter {
 
     @Override
     public Future<CommandResponse> command(CommandRequest request) {
@@ -209,7 +209,7 @@ class DeparturesThreadsTest {
     }
 
     @Override
-    public <Q, A> Future<A> call(PeerRequest<Q, A> kind, Q request) {
+    public <Q, A> Future<A> call(PeerRequestType<Q, A> kind, Q request) {
       return kind.method().apply(peer, request);
     }
 

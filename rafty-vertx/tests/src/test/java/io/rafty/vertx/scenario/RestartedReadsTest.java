@@ -9,7 +9,7 @@ import io.rafty.vertx.Simulated;
 import io.rafty.vertx.kv.KeyValueStateMachine;
 import io.rafty.vertx.kv.KvCommand;
 import io.rafty.vertx.kv.KvResult;
-import io.rafty.vertx.log.segments.AppliedMarkFile;
+import io.rafty.vertx.log.segments.AppliedIndexFile;
 import io.rafty.vertx.sim.SimCluster;
 import io.rafty.vertx.sim.SimServer;
 import io.rafty.vertx.spi.AppliedMark;
@@ -85,7 +85,7 @@ class RestartedReadsTest {
     cluster.servers().forEach(SimServer::kill);
     for (AppliedMark mark : List.of(new AppliedMark("other", last, term), new AppliedMark(clusterId, last, term + 1),
       new AppliedMark(clusterId, last + 1, term))) {
-      AppliedMarkFile.write(server.disk(), mark);
+      AppliedIndexFile.write(server.disk(), mark);
       Future<String> read = readAfterStart(server);
       cluster.run(server.options().getRequestTimeout() + 1_000);
       assertEquals(RejectedException.Reason.NOT_CONFIRMED,

@@ -22,7 +22,7 @@ import io.rafty.vertx.testkit.StateMachineCheck;
 import io.rafty.vertx.testkit.StateMachineError;
 import io.rafty.vertx.testkit.TestCluster;
 import io.rafty.vertx.testkit.TestOptions;
-import io.rafty.vertx.transaction.TransactionalMachine;
+import io.rafty.vertx.transaction.LeaderExecutedStateMachine;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
@@ -230,7 +230,7 @@ class ServiceKindsTest {
   void theKitFindsARefusalThatChangesTheStateOfServiceOf() {
     Function<Service<Notes, Void>, StateMachineCheck> check = empty -> {
       Service<Notes, Void> service = empty.command(Add.class, (notes, add, step) -> {
-        notes.all.add(add.text + (empty.newMachine() instanceof TransactionalMachine ? UUID.randomUUID() : ""));
+        notes.all.add(add.text + (empty.newMachine() instanceof LeaderExecutedStateMachine ? UUID.randomUUID() : ""));
         if (add.text.equals("0")) {
           throw new CommandFailedException("NO", "too late");
         }

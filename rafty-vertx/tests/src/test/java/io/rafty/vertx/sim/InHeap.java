@@ -6,8 +6,8 @@ import io.rafty.vertx.StateMachine;
 import io.rafty.vertx.StateMachines;
 import io.rafty.vertx.log.Disk;
 import io.rafty.vertx.node.Env;
-import io.rafty.vertx.node.loop.HostContext;
 import io.rafty.vertx.node.loop.LocalNode;
+import io.rafty.vertx.node.loop.NodeSettingsFromOwner;
 import io.rafty.vertx.shared.SharedDataOptions;
 import io.rafty.vertx.spi.Log;
 import io.rafty.vertx.spi.PeersProvider;
@@ -21,7 +21,7 @@ import java.util.function.Function;
  *
  * @param hosting gives the hosting of the server with an id
  */
-public record InHeap(long heap, Function<String, HostContext> hosting) implements Nodes, Plant {
+public record InHeap(long heap, Function<String, NodeSettingsFromOwner> hosting) implements Nodes, Plant {
 
   @Override
   public Nodes nodes() {

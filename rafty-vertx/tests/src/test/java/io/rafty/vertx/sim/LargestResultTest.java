@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.rafty.vertx.Simulated;
 import io.rafty.vertx.UnknownOutcomeException;
-import io.rafty.vertx.node.loop.HostContext;
+import io.rafty.vertx.node.loop.NodeSettingsFromOwner;
 import io.rafty.vertx.sim.transport.Host;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -19,7 +19,8 @@ class LargestResultTest {
 
   private static final int LARGEST = 3 << 20;
 
-  private final SimCluster cluster = SimCluster.of(5).plant(new InHeap(8L * LARGEST, id -> HostContext.standalone()))
+  private final SimCluster cluster =
+    SimCluster.of(5).plant(new InHeap(8L * LARGEST, id -> NodeSettingsFromOwner.standalone()))
     .machines(() -> (index, command) -> Future.succeededFuture(Buffer.buffer(new byte[command.getInt(0)])));
 
   @BeforeEach

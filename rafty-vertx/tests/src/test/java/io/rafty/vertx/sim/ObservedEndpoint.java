@@ -15,10 +15,10 @@ import java.util.function.Supplier;
  * @param caller the server that has sent the request which is being passed
  */
 record ObservedEndpoint(SimServer server, RaftEndpoint node, BooleanSupplier ended, Supplier<SimServer> caller)
-  implements RaftEndpoint, ForwardedRequests {
+  implements RaftEndpoint, UniformPeerRequestAdapter {
 
   @Override
-  public <Q, A> Future<A> call(PeerRequest<Q, A> kind, Q request) {
+  public <Q, A> Future<A> call(PeerRequestType<Q, A> kind, Q request) {
     SimServer from = caller.get();
     SimCluster cluster = from.cluster();
     boolean foreign = cluster != server.cluster();

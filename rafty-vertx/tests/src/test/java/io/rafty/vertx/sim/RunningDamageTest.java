@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.rafty.vertx.Depth;
 import io.rafty.vertx.Simulated;
 import io.rafty.vertx.SnapshotOptions;
-import io.rafty.vertx.conditions.ConditionKind;
+import io.rafty.vertx.conditions.HealthConditionKind;
 import io.rafty.vertx.sim.story.StoryEvent.Kind;
 import io.rafty.vertx.status.ClusterStatus;
 import io.vertx.core.Future;
@@ -61,7 +61,7 @@ class RunningDamageTest {
     }
 
     private void watch(SimServer server) {
-      server.node().onConditions(all -> all.stream().filter(ConditionKind.DAMAGED::is)
+      server.node().onConditions(all -> all.stream().filter(HealthConditionKind.DAMAGED::is)
         .forEach(damage -> repaired.add(damage.subject())));
     }
 

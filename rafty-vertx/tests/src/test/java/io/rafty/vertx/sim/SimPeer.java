@@ -1,7 +1,6 @@
 package io.rafty.vertx.sim;
 
 import io.rafty.vertx.NodeState;
-import io.rafty.vertx.guard.BuiltInComponent;
 import io.rafty.vertx.http.MalformedMessageException;
 import io.rafty.vertx.http.MessageKind;
 import io.rafty.vertx.http.Messages;
@@ -9,6 +8,7 @@ import io.rafty.vertx.http.Overtaking;
 import io.rafty.vertx.http.WireCodec;
 import io.rafty.vertx.message.JoinRequest;
 import io.rafty.vertx.message.JoinResponse;
+import io.rafty.vertx.safecalls.BuiltInSpiImplementation;
 import io.rafty.vertx.spi.Peer;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -16,7 +16,7 @@ import io.vertx.core.buffer.Buffer;
 import java.net.ConnectException;
 
 /** A peer over the simulated network. Messages pass through the production codec. */
-final class SimPeer implements Peer, ForwardedRequests, BuiltInComponent {
+final class SimPeer implements Peer, UniformPeerRequestAdapter, BuiltInSpiImplementation {
 
   private final SimCluster cluster;
   private final SimServer from;
@@ -30,7 +30,7 @@ final class SimPeer implements Peer, ForwardedRequests, BuiltInComponent {
   }
 
   @Override
-  public <Q, A> Future<A> call(PeerRequest<Q, A> kind, Q request) {
+  public <Q, A> Future<A> call(PeerRequestType<Q, A> kind, Q request) {
     Promise<A> response = Promise.promise();
     String address = cluster.names().resolve(from, name);
     if (address.equals(Names.SILENCE)) {
@@ -112,7 +112,7 @@ final class SimPeer implements Peer, ForwardedRequests, BuiltInComponent {
     if (cluster.losesGreetings() && isGreeting(request)) {
       return Future.failedFuture("the greeting is lost");
     }
-    return call(PeerRequest.JOIN, request);
+    return call(PeerRequestType.JOIN, request);
   }
 
   /** A server that waits for nothing, as its note shows, or has just been founded, says that it knows no leader. */

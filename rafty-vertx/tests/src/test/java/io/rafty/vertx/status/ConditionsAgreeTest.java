@@ -8,7 +8,7 @@ import io.rafty.vertx.InProcessPeers;
 import io.rafty.vertx.NodeCondition;
 import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.RaftOptions;
-import io.rafty.vertx.conditions.ConditionKind;
+import io.rafty.vertx.conditions.HealthConditionKind;
 import io.rafty.vertx.health.RaftHealth;
 import io.rafty.vertx.http.RaftRouter;
 import io.rafty.vertx.log.InMemoryLog;
@@ -51,7 +51,7 @@ class ConditionsAgreeTest {
 
   private final Vertx vertx = Vertx.vertx();
   private final List<RaftNode> nodes = new ArrayList<>();
-  private volatile Optional<ConditionKind> raised = Optional.empty();
+  private volatile Optional<HealthConditionKind> raised = Optional.empty();
   private volatile boolean garbled;
   private RaftNode observer;
   private int port;
@@ -75,7 +75,8 @@ class ConditionsAgreeTest {
       .onSuccess(json -> context.json(garbled ? garble(json) : json)));
     RaftRouter.create(vertx, observer, options.setNodeId("a")).mountClients(router);
     // a page of its own for each kind, whose first view is fresh
-    Stream.of(ConditionKind.values()).forEach(kind -> ClusterPage.create(vertx, observer).mount(router, "/" + kind));
+    Stream.of(HealthConditionKind.values()).forEach(kind -> ClusterPage.create(vertx, observer)
+      .mount(router, "/" + kind));
     port = vertx.createHttpServer().requestHandler(router).listen(0, HOST).await().actualPort();
     until(() -> Diagnosis.of(observer).await().isSettled());
   }
@@ -94,7 +95,7 @@ class ConditionsAgreeTest {
   private Future<JsonObject> report(String id) {
     return nodes.get(0).inspect(id).map(JsonObject::copy).map(report -> {
       raised.filter(kind -> id.equals("c")).ifPresent(kind -> report.getJsonArray("conditions")
-        .add(ConditionKind.toReport(new NodeCondition(kind.stableName(), "c", "something is wrong"))));
+        .add(HealthConditionKind.toReport(new NodeCondition(kind.stableName(), "c", "something is wrong"))));
       return garbled ? garble(report) : report;
     });
   }
@@ -126,9 +127,9 @@ class ConditionsAgreeTest {
     SimpleMeterRegistry registry = new SimpleMeterRegistry();
     RaftMeters.create(observer, registry, new RaftMetersOptions().setPollInterval(100));
     WebClient client = WebClient.create(vertx);
-    for (ConditionKind kind : ConditionKind.values()) {
-      boolean attention = kind.impact() != ConditionKind.Impact.NONE;
-      int margin = kind.impact() == ConditionKind.Impact.FAULT_TOLERANCE ? 0 : 1;
+    for (HealthConditionKind kind : HealthConditionKind.values()) {
+      boolean attention = kind.impact() != HealthConditionKind.Impact.NONE;
+      int margin = kind.impact() == HealthConditionKind.Impact.FAULT_TOLERANCE ? 0 : 1;
       raised = Optional.of(kind);
       garbled = false;
       JsonObject plain = Diagnosis.of(observer).await().toJson();
@@ -149,7 +150,8 @@ class ConditionsAgreeTest {
   @Test
   void aConditionOfAllServersFailsNoProbe() {
     nodes.forEach(node -> ((LocalNode) node).keysFailing("the secret is too short"));
-    until(() -> nodes.stream().allMatch(node -> node.conditions().stream().anyMatch(ConditionKind.KEYS_FAILING::is)));
+    until(() -> nodes.stream().allMatch(node -> node.conditions().stream()
+      .anyMatch(HealthConditionKind.KEYS_FAILING::is)));
     Program status = Program.run("status", "--servers", HOST + ":" + port).ends(ExitCode.DEGRADED);
     assertTrue(status.out().contains("the secret is too short"), status::toString);
     nodes.forEach(node -> assertTrue(ask(RaftHealth.liveness(node)).isOk() && ask(RaftHealth.readiness(node)).isOk()));

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.Simulated;
 import io.rafty.vertx.SourceFile;
-import io.rafty.vertx.conditions.ConditionKind;
+import io.rafty.vertx.conditions.HealthConditionKind;
 import io.rafty.vertx.sim.SimCluster;
 import io.rafty.vertx.sim.SimServer;
 import io.rafty.vertx.status.ServerStatus.Condition;
@@ -89,7 +89,7 @@ class DiagnosisTest {
   @Test
   void theManualHasTheImpactOfEachKind() throws IOException {
     String page = Files.readString(SourceFile.root().resolve("src-docs/metrics.adoc"));
-    for (ConditionKind kind : ConditionKind.values()) {
+    for (HealthConditionKind kind : HealthConditionKind.values()) {
       String impact = List.of("", " attention", " margin").get(kind.impact().ordinal());
       assertTrue(page.lines().anyMatch(line -> line.matches("[|][^|]*`" + kind.stableName() + "`[^|]*[|]" + impact
         + " [|].*")), kind::name);

@@ -17,7 +17,7 @@ import io.rafty.vertx.WrittenLog;
 import io.rafty.vertx.cluster.RaftClusterManager;
 import io.rafty.vertx.cluster.RaftClusterOptions;
 import io.rafty.vertx.cluster.internal.directory.Directory;
-import io.rafty.vertx.conditions.ConditionKind;
+import io.rafty.vertx.conditions.HealthConditionKind;
 import io.rafty.vertx.http.HttpPeers;
 import io.rafty.vertx.http.RaftRouter;
 import io.rafty.vertx.http.Security;
@@ -256,7 +256,8 @@ class HostingTest {
       try (WrittenLog log = WrittenLog.open(); Server server = new Server(way, folder.resolve(way.name()))) {
         server.options.setSecurity(keys.options("ending"));
         server.start(verticle -> verticle);
-        server.eventually(() -> server.node.conditions().stream().anyMatch(ConditionKind.CERTIFICATE_EXPIRING::is));
+        server.eventually(() -> server.node.conditions().stream()
+          .anyMatch(HealthConditionKind.CERTIFICATE_EXPIRING::is));
         if (way == Way.MOUNTED || way == Way.EMBEDDED) {
           server.status(server.peers("/requestvote"));
           assertEquals(1, log.with("'security.requireCertificates' has no effect").size());
@@ -327,7 +328,7 @@ class HostingTest {
       while (nodes.get(0).repair("c").transform(end -> Future.succeededFuture(end.failed())).await()) {
         vertx.timer(50).await();
       }
-      while (nodes.get(2).conditions().stream().noneMatch(ConditionKind.REPAIRED::is)
+      while (nodes.get(2).conditions().stream().noneMatch(HealthConditionKind.REPAIRED::is)
         || !Diagnosis.of(nodes.get(0)).await().isSettled()) {
         vertx.timer(50).await();
       }

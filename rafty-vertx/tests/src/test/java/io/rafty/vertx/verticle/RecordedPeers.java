@@ -2,8 +2,8 @@ package io.rafty.vertx.verticle;
 
 import io.rafty.vertx.message.InstallSnapshot;
 import io.rafty.vertx.message.InstallSnapshotResponse;
-import io.rafty.vertx.sim.ForwardedRequests;
-import io.rafty.vertx.sim.PeerRequest;
+import io.rafty.vertx.sim.PeerRequestType;
+import io.rafty.vertx.sim.UniformPeerRequestAdapter;
 import io.rafty.vertx.spi.Peer;
 import io.rafty.vertx.spi.PeersProvider;
 import io.vertx.core.Future;
@@ -25,7 +25,7 @@ record RecordedPeers(PeersProvider others, Consumer<InstallSnapshot> told, Consu
   }
 
   private record RecordedPeer(Peer peer, Consumer<InstallSnapshot> told, Consumer<InstallSnapshotResponse> answered)
-    implements Peer, ForwardedRequests {
+    implements Peer, UniformPeerRequestAdapter {
 
     @Override
     public Future<InstallSnapshotResponse> installSnapshot(InstallSnapshot request) {
@@ -34,7 +34,7 @@ record RecordedPeers(PeersProvider others, Consumer<InstallSnapshot> told, Consu
     }
 
     @Override
-    public <Q, A> Future<A> call(PeerRequest<Q, A> kind, Q request) {
+    public <Q, A> Future<A> call(PeerRequestType<Q, A> kind, Q request) {
       return kind.method().apply(peer, request);
     }
 

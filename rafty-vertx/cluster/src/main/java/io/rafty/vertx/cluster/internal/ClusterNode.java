@@ -18,16 +18,16 @@ import io.rafty.vertx.cluster.internal.directory.SplitBrainGuard;
 import io.rafty.vertx.cluster.internal.directory.View;
 import io.rafty.vertx.cluster.internal.group.ApplicationIdentity;
 import io.rafty.vertx.cluster.internal.group.ClusterId;
-import io.rafty.vertx.cluster.internal.group.CommonFailures;
+import io.rafty.vertx.cluster.internal.group.ClusterManagerExceptions;
+import io.rafty.vertx.cluster.internal.group.DiscoveryRollCallResponse;
 import io.rafty.vertx.cluster.internal.group.Group;
 import io.rafty.vertx.cluster.internal.group.Host;
 import io.rafty.vertx.cluster.internal.group.Reaper;
 import io.rafty.vertx.cluster.internal.group.Replica;
 import io.rafty.vertx.cluster.internal.group.RollCall;
-import io.rafty.vertx.cluster.internal.group.RollCallResponse;
 import io.rafty.vertx.cluster.internal.group.Self;
 import io.rafty.vertx.cluster.internal.shared.DataGroup;
-import io.rafty.vertx.cluster.internal.shared.NodeLocks;
+import io.rafty.vertx.cluster.internal.shared.HeldLockTracker;
 import io.rafty.vertx.node.Env;
 import io.rafty.vertx.shared.FencedLock;
 import io.rafty.vertx.shared.RaftSharedData;
@@ -58,7 +58,7 @@ public final class ClusterNode implements Group.Owner<Directory> {
   private final ProcessExitWatcher lookout;
   private final Reaper reaper;
   private final DataGroup data;
-  private final NodeLocks locks;
+  private final HeldLockTracker locks;
   private final Promise<Void> joined = Promise.promise();
   private Optional<Future<Void>> leaving = Optional.empty();
   private boolean left;
@@ -89,7 +89,7 @@ public final class ClusterNode implements Group.Owner<Directory> {
     this.lookout = new ProcessExitWatcher(self, view);
     this.reaper = new Reaper(self, this::expel);
     this.data = new DataGroup(self, enrollment::listedAt, certainty, this::changed);
-    this.locks = new NodeLocks(host, data::current, data::locksBarredFor);
+    this.locks = new HeldLockTracker(host, data::current, data::locksBarredFor);
   }
 
   public Self self() {
@@ -125,7 +125,7 @@ public final class ClusterNode implements Group.Owner<Directory> {
   /** Why this node is not ready; empty if it is. */
   private String trouble() {
     if (left) {
-      return CommonFailures.left().getMessage();
+      return ClusterManagerExceptions.left().getMessage();
     }
     if (view.connected()) {
       return !data.ready() ? data.unavailable().getMessage() : certainty.splitBrainRisk()
@@ -135,7 +135,7 @@ public final class ClusterNode implements Group.Owner<Directory> {
     if (listedSince.isEmpty() && group.replica().isEmpty()) {
       return discoveryFailure.isEmpty() ? obstacle : discoveryFailure;
     }
-    return listedSince.isPresent() || group.note().isEmpty() ? CommonFailures.noMajority().getMessage()
+    return listedSince.isPresent() || group.note().isEmpty() ? ClusterManagerExceptions.noMajority().getMessage()
       : "a cluster responds, but has not admitted this node: check the firewall, and that the other nodes can reach"
         + " this node at " + self.address() + ", or set options 'publicHost' and 'publicPort' (" + group.note() + ")";
   }
@@ -315,7 +315,8 @@ public final class ClusterNode implements Group.Owner<Directory> {
   public void called(RollCall roll) {
     view.called(roll);
     lastMet = lastMet.filter(address -> !roll.asked().contains(address) || roll.answers().containsKey(address));
-    List<RollCallResponse> members = roll.answers().values().stream().filter(other -> !other.replicas().isEmpty())
+    List<DiscoveryRollCallResponse> members = roll.answers().values().stream()
+      .filter(other -> !other.replicas().isEmpty())
       .toList();
     if (listedSince.isEmpty() && !members.isEmpty()
       && members.stream().allMatch(other -> other.durable() != self.durable())) {
@@ -340,9 +341,9 @@ public final class ClusterNode implements Group.Owner<Directory> {
   }
 
   /** {@code olderRelease} is true for a caller of release 590f2758 or before. */
-  public RollCallResponse presence(String callerHost, boolean olderRelease) {
+  public DiscoveryRollCallResponse presence(String callerHost, boolean olderRelease) {
     self.fates().heardFrom(callerHost);
-    return new RollCallResponse(ApplicationIdentity.of(options), self.id(), callerHost, !left, self.durable(),
+    return new DiscoveryRollCallResponse(ApplicationIdentity.of(options), self.id(), callerHost, !left, self.durable(),
       data.holdsOtherData(), certainty.lastCertainCluster(), Stream.concat(group.seat().stream(), data.seat().stream())
       .map(seat -> olderRelease ? seat.forOlderRelease(certainty.isGathering()) : seat).toList(),
       self.fates().lastMissing(), self.fates().declaredDead());
@@ -350,7 +351,7 @@ public final class ClusterNode implements Group.Owner<Directory> {
 
   public Future<Void> addRegistration(String address, RegistrationInfo info) {
     if (left) {
-      return Future.failedFuture(CommonFailures.left());
+      return Future.failedFuture(ClusterManagerExceptions.left());
     }
     Registration registration = new Registration(address, info.seq());
     view.touch(List.of(registration));
@@ -383,7 +384,7 @@ public final class ClusterNode implements Group.Owner<Directory> {
   public Future<Void> describe(NodeInfo info) {
     Future<Void> described = self.checkEventBus(info).compose(reachable -> enrollment.describe(info));
     return host.atMost(options.getJoinTimeout(), described)
-      .compose(over -> described.isComplete() ? described : Future.failedFuture(CommonFailures.noMajority()));
+      .compose(over -> described.isComplete() ? described : Future.failedFuture(ClusterManagerExceptions.noMajority()));
   }
 
   public Future<NodeInfo> nodeInfo(String nodeId) {
@@ -453,7 +454,7 @@ public final class ClusterNode implements Group.Owner<Directory> {
 
   private Future<Void> depart(long millis) {
     left = true;
-    joined.tryFail(CommonFailures.left());
+    joined.tryFail(ClusterManagerExceptions.left());
     Future<Void> passedOn = data.leave(millis);
     // The directory must record that this node has closed before the node leaves its group.
     Future<Void> written = host.atMost(millis / 3, Future.join(enrollment.leave(), passedOn));

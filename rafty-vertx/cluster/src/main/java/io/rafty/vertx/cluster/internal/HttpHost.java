@@ -9,10 +9,10 @@ import io.rafty.vertx.cluster.ClusterException;
 import io.rafty.vertx.cluster.RaftClusterOptions;
 import io.rafty.vertx.cluster.internal.directory.Directory;
 import io.rafty.vertx.cluster.internal.group.ApplicationIdentity;
+import io.rafty.vertx.cluster.internal.group.DiscoveryRollCallResponse;
 import io.rafty.vertx.cluster.internal.group.Fields;
 import io.rafty.vertx.cluster.internal.group.Host;
-import io.rafty.vertx.cluster.internal.group.PortBinding;
-import io.rafty.vertx.cluster.internal.group.RollCallResponse;
+import io.rafty.vertx.cluster.internal.group.ListenAndAdvertisedAddress;
 import io.rafty.vertx.cluster.internal.group.Storage;
 import io.rafty.vertx.http.GroupRouter;
 import io.rafty.vertx.http.HttpPeers;
@@ -21,13 +21,13 @@ import io.rafty.vertx.http.RaftRouter;
 import io.rafty.vertx.http.SecretGate;
 import io.rafty.vertx.log.FileLog;
 import io.rafty.vertx.node.Env;
-import io.rafty.vertx.node.loop.HostContext;
 import io.rafty.vertx.node.loop.LocalNode;
-import io.rafty.vertx.options.Hosts;
-import io.rafty.vertx.server.NodeAssembly;
+import io.rafty.vertx.node.loop.NodeSettingsFromOwner;
+import io.rafty.vertx.options.HostNames;
+import io.rafty.vertx.server.NodeFactory;
 import io.rafty.vertx.server.PortProbe;
 import io.rafty.vertx.server.Ports;
-import io.rafty.vertx.server.RepairSpace;
+import io.rafty.vertx.server.RepairDiskSpaceReservations;
 import io.rafty.vertx.server.RepairableFolder;
 import io.rafty.vertx.server.Routers;
 import io.rafty.vertx.spi.Peer;
@@ -72,7 +72,7 @@ public final class HttpHost implements Host {
   private final Vertx vertx;
   private final Env env;
   private final RaftClusterOptions options;
-  private final PortBinding binding;
+  private final ListenAndAdvertisedAddress binding;
   private final RaftOptions bound;
   private final Ports ports;
   private final GroupRouter router;
@@ -89,7 +89,7 @@ public final class HttpHost implements Host {
     this.vertx = vertx;
     this.env = Env.of(vertx);
     this.options = options;
-    this.binding = new PortBinding(options);
+    this.binding = new ListenAndAdvertisedAddress(options);
     this.bound = bound;
     this.ports = ports;
     this.resolver = resolver;
@@ -113,7 +113,7 @@ public final class HttpHost implements Host {
 
   private static Future<HttpHost> open(Vertx vertx, String nodeId, RaftClusterOptions options,
                                        Function<String, Future<List<String>>> resolver, int from) {
-    PortBinding binding = new PortBinding(options);
+    ListenAndAdvertisedAddress binding = new ListenAndAdvertisedAddress(options);
     Future<Integer> free = binding.onLoopback() ? vertx.executeBlocking(() -> freePort(options, from))
       : Future.succeededFuture(from);
     return free.compose(port -> {
@@ -126,7 +126,7 @@ public final class HttpHost implements Host {
 
   /** Faster than trying to listen, which waits for a port to become free. */
   private static int freePort(RaftClusterOptions options, int from) throws IOException {
-    PortBinding binding = new PortBinding(options);
+    ListenAndAdvertisedAddress binding = new ListenAndAdvertisedAddress(options);
     if (!isFree(binding.bindHost(), 0)) {
       throw new BindException("option 'host' is '" + binding.bindHost() + "'; allowed: an address of this machine");
     }
@@ -147,7 +147,7 @@ public final class HttpHost implements Host {
 
   /** Routes for operators accept commands, so they exist only behind a secret or on a port of their own. */
   public void answerFor(ClusterNode node) {
-    log(Env.Level.INFO, "listening on " + Hosts.address(binding.bindHost(), port()) + ", and looking for nodes "
+    log(Env.Level.INFO, "listening on " + HostNames.address(binding.bindHost(), port()) + ", and looking for nodes "
       + (binding.onLoopback() ? "on this machine only, since neither option 'dns' nor 'peers' is set"
       : "at " + options.getDns() + String.join(", ", options.getPeers())));
     SecurityOptions security = options.getSecurity();
@@ -179,7 +179,8 @@ public final class HttpHost implements Host {
     Optional.ofNullable(query.get(CLUSTER_NAME)).map(name -> new ApplicationIdentity(name,
         Objects.requireNonNullElse(query.get(DNS), ""), Objects.requireNonNullElse(query.get(PROGRAM), ""), false))
       .filter(caller -> own.reasonToIgnore(caller).isPresent())
-      .ifPresentOrElse(caller -> context.json(RollCallResponse.forOtherApplication(own.maskedFor(caller)).toJson()),
+      .ifPresentOrElse(caller -> context.json(DiscoveryRollCallResponse.forOtherApplication(own.maskedFor(caller))
+        .toJson()),
         context::next);
   }
 
@@ -204,7 +205,7 @@ public final class HttpHost implements Host {
     }
     relayed++;
     Future<Buffer> answer = peers(Directory.GROUP).getOnce(address, PRESENCE);
-    answer.map(body -> RollCallResponse.of(Fields.of(body))).onComplete((presence, failure) -> {
+    answer.map(body -> DiscoveryRollCallResponse.of(Fields.of(body))).onComplete((presence, failure) -> {
       relayed--;
       if (failure == null && presence.reasonToIgnore(options).isEmpty()) {
         node.met(address);
@@ -240,14 +241,14 @@ public final class HttpHost implements Host {
   public Future<List<String>> discover() {
     if (binding.onLoopback()) {
       return Future.succeededFuture(IntStream.range(0, options.getLoopbackPorts())
-        .mapToObj(offset -> Hosts.address(binding.knownHost().orElseThrow(), options.getPort() + offset)).toList());
+        .mapToObj(offset -> HostNames.address(binding.knownHost().orElseThrow(), options.getPort() + offset)).toList());
     }
     if (options.getDns().isEmpty()) {
       return Future.succeededFuture(options.getPeers());
     }
     if (lookup.isComplete()) {
       int port = options.getPublicPort() > 0 ? options.getPublicPort() : options.getPort();
-      lookup = resolver.apply(options.getDns()).map(ips -> ips.stream().map(ip -> Hosts.address(ip, port)).toList())
+      lookup = resolver.apply(options.getDns()).map(ips -> ips.stream().map(ip -> HostNames.address(ip, port)).toList())
         .recover(failure -> Future.failedFuture(new ClusterException(ClusterException.Reason.NOT_JOINED, "DNS has no"
           + " address for '" + options.getDns() + "' (" + failure.getMessage() + "): check option 'dns'. In Kubernetes,"
           + " the Service must be headless, with publishNotReadyAddresses")));
@@ -256,7 +257,7 @@ public final class HttpHost implements Host {
   }
 
   @Override
-  public Future<RollCallResponse> ask(String address) {
+  public Future<DiscoveryRollCallResponse> ask(String address) {
     ApplicationIdentity own = ApplicationIdentity.of(options);
     return presence(address, "?" + parameter(CLUSTER_NAME, own.clusterName()) + "&" + parameter(DNS, own.dns()) + "&"
       + parameter(PROGRAM, own.program()))
@@ -271,12 +272,12 @@ public final class HttpHost implements Host {
 
   /** A node of release 2da5714d answers at once. */
   @Override
-  public Future<RollCallResponse> watch(String address, String nodeId) {
+  public Future<DiscoveryRollCallResponse> watch(String address, String nodeId) {
     return presence(address, "?" + parameter(WATCHED, nodeId));
   }
 
   @Override
-  public Future<RollCallResponse> askThrough(String relay, String address) {
+  public Future<DiscoveryRollCallResponse> askThrough(String relay, String address) {
     return presence(relay, "?" + parameter(RELAYED_TO, address));
   }
 
@@ -284,8 +285,9 @@ public final class HttpHost implements Host {
     return name + "=" + URLEncoder.encode(value, StandardCharsets.UTF_8);
   }
 
-  private Future<RollCallResponse> presence(String address, String query) {
-    return peers(Directory.GROUP).get(address, PRESENCE + query).map(body -> RollCallResponse.of(Fields.of(body)));
+  private Future<DiscoveryRollCallResponse> presence(String address, String query) {
+    return peers(Directory.GROUP).get(address, PRESENCE + query)
+      .map(body -> DiscoveryRollCallResponse.of(Fields.of(body)));
   }
 
   /** The JDK has no types for a reset connection or a broken pipe, but it has subtypes for all other failures. */
@@ -295,7 +297,7 @@ public final class HttpHost implements Host {
   }
 
   /** After most of these mistakes the node founds a cluster of its own, and nothing else would say why. */
-  private Optional<String> mistake(String address, AsyncResult<RollCallResponse> answer) {
+  private Optional<String> mistake(String address, AsyncResult<DiscoveryRollCallResponse> answer) {
     if (answer.succeeded()) {
       return answer.result().reasonToIgnore(options).map(why -> "the node at " + address + " is ignored: " + why);
     } else if (answer.cause() instanceof UnknownHostException) {
@@ -331,8 +333,9 @@ public final class HttpHost implements Host {
         return connections.connect(address);
       }
     };
-    LocalNode node = NodeAssembly.create(vertx, secured, NodeAssembly.Part.of(storage.log()),
-      NodeAssembly.Part.of(storage.snapshots()), machines, provider, HostContext.managed(), RepairSpace.UNSHARED);
+    LocalNode node = NodeFactory.create(vertx, secured, NodeFactory.Part.of(storage.log()),
+      NodeFactory.Part.of(storage.snapshots()), machines, provider, NodeSettingsFromOwner.managed(),
+      RepairDiskSpaceReservations.UNSHARED);
     Routers routers = Routers.apart(vertx);
     RaftRouter.create(vertx, node, secured, ports.security()).mountClients(routers.clients());
     Optional.ofNullable(router.nodes().get(group)).ifPresent(earlier -> router.unmount(group, earlier));

@@ -3,14 +3,14 @@ package io.rafty.vertx.http.exchange;
 import io.netty.channel.ConnectTimeoutException;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.rafty.vertx.RejectedException.Reason;
-import io.rafty.vertx.guard.Guard;
+import io.rafty.vertx.eventloop.WakeupAndWriteBatcher;
 import io.rafty.vertx.http.MalformedMessageException;
 import io.rafty.vertx.http.wire.FrameReader;
 import io.rafty.vertx.http.wire.Frames;
 import io.rafty.vertx.http.wire.WireLimits;
 import io.rafty.vertx.http.wire.WireMessageType;
 import io.rafty.vertx.http.wire.WireVersion;
-import io.rafty.vertx.round.EventLoopRound;
+import io.rafty.vertx.safecalls.ExceptionSafeCalls;
 import io.vertx.core.Context;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpClient;
@@ -171,7 +171,7 @@ public final class ClientExchange {
 
   public void connect(HttpClient client) {
     // a closed client throws an exception
-    Guard.call(() -> client.request(post)).onComplete((connected, failure) -> {
+    ExceptionSafeCalls.call(() -> client.request(post)).onComplete((connected, failure) -> {
       if (failure != null) {
         // for TLS, only the cause says what is wrong
         String why = failure instanceof SSLException ? ": " + failure.getCause() : "";
@@ -261,7 +261,7 @@ public final class ClientExchange {
       flush();
     } else if (state == State.STREAMING && out.length() > 0 && !flushScheduled) {
       flushScheduled = true;
-      EventLoopRound.pass(context, () -> {
+      WakeupAndWriteBatcher.pass(context, () -> {
         flushScheduled = false;
         flush();
       });

@@ -1,10 +1,10 @@
 package io.rafty.vertx.http.exchange;
 
-import io.rafty.vertx.guard.Guard;
+import io.rafty.vertx.eventloop.WakeupAndWriteBatcher;
 import io.rafty.vertx.http.MalformedMessageException;
 import io.rafty.vertx.message.AppendEntries;
 import io.rafty.vertx.message.AppendEntriesResponse;
-import io.rafty.vertx.round.EventLoopRound;
+import io.rafty.vertx.safecalls.ExceptionSafeCalls;
 import io.rafty.vertx.spi.RaftEndpoint;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -83,7 +83,7 @@ public final class Dispatcher implements ServerExchange.Service {
   }
 
   private <Q, A> Future<A> perform(RaftCall<Q, A> call, Q request) {
-    return Guard.call(() -> call.method().apply(node, request));
+    return ExceptionSafeCalls.call(() -> call.method().apply(node, request));
   }
 
   /** Passes the result of a call, which may complete on any thread, to the context of a connection. */
@@ -92,7 +92,7 @@ public final class Dispatcher implements ServerExchange.Service {
       if (Vertx.currentContext() == context && Context.isOnEventLoopThread()) {
         end.accept(result, failure);
       } else {
-        EventLoopRound.pass(context, () -> end.accept(result, failure));
+        WakeupAndWriteBatcher.pass(context, () -> end.accept(result, failure));
       }
     });
   }

@@ -1,6 +1,6 @@
 package io.rafty.vertx.http.exchange;
 
-import io.rafty.vertx.entries.Entries;
+import io.rafty.vertx.entries.EncodedEntryList;
 import io.rafty.vertx.http.MalformedMessageException;
 import io.rafty.vertx.http.wire.WireMessageType;
 import io.rafty.vertx.message.AppendEntries;
@@ -34,7 +34,7 @@ public record RaftCall<Q, A>(String path, WireMessageType<Q> request, WireMessag
 
   public static final RaftCall<AppendEntries, AppendEntriesResponse> APPEND_ENTRIES = new RaftCall<>("/appendentries",
     WireMessageType.APPEND_ENTRIES, WireMessageType.APPEND_ENTRIES_RESPONSE,
-    message -> SMALL + (int) Entries.of(message.entries()).bytes(), RaftRequests::appendEntries);
+    message -> SMALL + (int) EncodedEntryList.of(message.entries()).bytes(), RaftRequests::appendEntries);
 
   public static final RaftCall<RequestVote, RequestVoteResponse> REQUEST_VOTE = new RaftCall<>("/requestvote",
     WireMessageType.REQUEST_VOTE, WireMessageType.REQUEST_VOTE_RESPONSE, message -> SMALL, RaftRequests::requestVote);

@@ -2,6 +2,7 @@ package io.rafty.vertx.http.exchange;
 
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.rafty.vertx.RejectedException;
+import io.rafty.vertx.eventloop.WakeupAndWriteBatcher;
 import io.rafty.vertx.http.MalformedMessageException;
 import io.rafty.vertx.http.wire.FrameReader;
 import io.rafty.vertx.http.wire.Frames;
@@ -9,7 +10,6 @@ import io.rafty.vertx.http.wire.WireFailure;
 import io.rafty.vertx.http.wire.WireLimits;
 import io.rafty.vertx.http.wire.WireMessageType;
 import io.rafty.vertx.http.wire.WireVersion;
-import io.rafty.vertx.round.EventLoopRound;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -253,7 +253,7 @@ public final class ServerExchange {
   private void scheduleFlush() {
     if (!flushScheduled) {
       flushScheduled = true;
-      EventLoopRound.pass(context, () -> {
+      WakeupAndWriteBatcher.pass(context, () -> {
         flushScheduled = false;
         flush();
       });

@@ -1,8 +1,8 @@
 package io.rafty.vertx.http.link;
 
 import io.rafty.vertx.RejectedException.Reason;
+import io.rafty.vertx.eventloop.WakeupAndWriteBatcher;
 import io.rafty.vertx.http.PeerAddress;
-import io.rafty.vertx.round.EventLoopRound;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
@@ -11,7 +11,7 @@ import java.util.Optional;
 
 /**
  * The connection to another server, for one peer or for those of all groups. It chooses the way of each request: the
- * main {@link ReconnectingStream}, a second one, or {@link BatchFallback} where no stream gets through.
+ * main {@link ReconnectingStream}, a second one, or {@link BufferingProxyFallback} where no stream gets through.
  * {@code HttpPeer} describes its behavior. All state belongs to its context.
  *
  * <p>While bulk data is on its way, heartbeats, votes and other small requests take the second channel, the
@@ -22,15 +22,15 @@ public final class Link implements ReconnectingStream.Listener {
   private record Refusal(Reason reason, String why) {
   }
 
-  private final ExchangeFactory dialer;
+  private final HttpExchangeFactory dialer;
   private final Context context;
   private final OpenRequests requests;
   private final OutageReporter outage;
   private final ReconnectingStream main;
-  private final RequestBacklog backlog = new RequestBacklog();
+  private final PendingRequestOrdering backlog = new PendingRequestOrdering();
   private final ReconnectingStream bypass;
-  private final RequestBacklog bypassBacklog = new RequestBacklog();
-  private final BatchFallback batches;
+  private final PendingRequestOrdering bypassBacklog = new PendingRequestOrdering();
+  private final BufferingProxyFallback batches;
   /** Why every request fails: the address is not valid, or the link is closed. */
   private Optional<Refusal> refusal = Optional.empty();
 
@@ -40,14 +40,14 @@ public final class Link implements ReconnectingStream.Listener {
    *
    * @param guarded true if keys or secrets protect the connection: a wrong one is reported at once
    */
-  public Link(ExchangeFactory dialer, boolean guarded) {
+  public Link(HttpExchangeFactory dialer, boolean guarded) {
     this.dialer = dialer;
     this.context = dialer.context();
     this.requests = new OpenRequests(dialer.limits().wire());
     this.outage = new OutageReporter(context.owner(), guarded ? 0 : 2 * dialer.limits().connectTimeout());
     this.main = new ReconnectingStream(dialer, this);
     this.bypass = new ReconnectingStream(dialer, new ReconnectingStream.Listener() { });
-    this.batches = new BatchFallback(dialer, main, outage);
+    this.batches = new BufferingProxyFallback(dialer, main, outage);
     try {
       PeerAddress.parse(dialer.address());
     } catch (IllegalArgumentException e) {
@@ -63,7 +63,7 @@ public final class Link implements ReconnectingStream.Listener {
     if (isOnContext()) {
       route(pending);
     } else {
-      EventLoopRound.pass(context, () -> route(pending));
+      WakeupAndWriteBatcher.pass(context, () -> route(pending));
     }
     return pending.promise().future();
   }
@@ -99,7 +99,7 @@ public final class Link implements ReconnectingStream.Listener {
     return refusal.isPresent();
   }
 
-  private void begin(PendingCall<?, ?> call, RequestBacklog way) {
+  private void begin(PendingCall<?, ?> call, PendingRequestOrdering way) {
     requests.begin(call);
     way.begin(call);
     call.promise().future().onComplete((answer, failure) -> {
@@ -126,12 +126,12 @@ public final class Link implements ReconnectingStream.Listener {
       return false;
     }
     bypass.open(dialer.limits().pause());
-    return bypass.isUsable() && !(RequestBacklog.isCommand(call) && bypassBacklog.isCongested());
+    return bypass.isUsable() && !(PendingRequestOrdering.isCommand(call) && bypassBacklog.isCongested());
   }
 
   private boolean isCongested() {
     return main.hasExchange() && !batches.areInUse() && refusal.isEmpty()
-      && (backlog.isCongested() || main.arriving() > RequestBacklog.BULK_BYTES);
+      && (backlog.isCongested() || main.arriving() > PendingRequestOrdering.BULK_BYTES);
   }
 
   /** Opens the exchange, unless it is open already or the last attempt was too recent. */

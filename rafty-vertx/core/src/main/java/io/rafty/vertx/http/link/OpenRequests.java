@@ -42,7 +42,7 @@ final class OpenRequests {
     boolean shared = !call.group().equals(Frames.NO_GROUP);
     Load own = shared ? groups.getOrDefault(call.group(), NOTHING) : NOTHING;
     boolean forwarded = call.call() == RaftCall.COMMAND && (!shared || own.calls > 0);
-    boolean command = forwarded && RequestBacklog.isCommand(call);
+    boolean command = forwarded && PendingRequestOrdering.isCommand(call);
     // operators and read indexes may use half of the room for heartbeats
     int calls = command ? limits.commands() : limits.calls() - (forwarded ? limits.reserved() / 2 : 0);
     long bytes = command ? limits.commandBytes() : limits.bytes();

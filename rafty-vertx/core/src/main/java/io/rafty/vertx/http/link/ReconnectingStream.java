@@ -65,7 +65,7 @@ final class ReconnectingStream implements ClientExchange.Owner {
   /** The assumed speed for bulk data: 1 Mbit/s. It is lowered if the link proves slower. */
   private static final int SLOW_LINK_BYTES_PER_MILLI = 125;
 
-  private final ExchangeFactory exchangeFactory;
+  private final HttpExchangeFactory exchangeFactory;
   private final PeerLimits limits;
   private final Listener listener;
   /** All exchanges that may still be open: the current and the next one, replaced exchanges, and batches. */
@@ -85,7 +85,7 @@ final class ReconnectingStream implements ClientExchange.Owner {
   /** The delay for which the timer was set, or 0 if it is not running. These delays are this class's only clock. */
   private long delay;
 
-  ReconnectingStream(ExchangeFactory exchangeFactory, Listener listener) {
+  ReconnectingStream(HttpExchangeFactory exchangeFactory, Listener listener) {
     this.exchangeFactory = exchangeFactory;
     this.limits = exchangeFactory.limits();
     this.listener = listener;
@@ -247,7 +247,7 @@ final class ReconnectingStream implements ClientExchange.Owner {
   /** The transmission time of the pending requests in milliseconds, which is added to the usual timeouts. */
   private long travelTime(ClientExchange exchange) {
     long bytes = exchange.silence() == 0 ? 0 : exchange.bulk();
-    return bytes > RequestBacklog.BULK_BYTES / 4 ? bytes / assumedBytesPerMilli : 0;
+    return bytes > PendingRequestOrdering.BULK_BYTES / 4 ? bytes / assumedBytesPerMilli : 0;
   }
 
   /** Opens the next exchange. Each tick starts a new attempt, because TCP also backs off between connect attempts. */

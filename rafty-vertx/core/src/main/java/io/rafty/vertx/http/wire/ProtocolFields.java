@@ -2,7 +2,7 @@ package io.rafty.vertx.http.wire;
 
 import io.rafty.vertx.Configuration;
 import io.rafty.vertx.ServerId;
-import io.rafty.vertx.entries.Entries;
+import io.rafty.vertx.entries.EncodedEntryList;
 import io.rafty.vertx.message.AppendEntries;
 import io.rafty.vertx.message.AppendEntriesResponse;
 import io.rafty.vertx.message.InstallSnapshot;
@@ -34,7 +34,7 @@ final class ProtocolFields {
     out.number(message.prevLogTerm());
     out.number(message.leaderCommit());
     out.octet(message.timeoutNow() ? TIMEOUT_NOW : message.timeoutFactor() > 1 ? message.timeoutFactor() : 0);
-    out.entries(Entries.of(message.entries()));
+    out.entries(EncodedEntryList.of(message.entries()));
   }
 
   static AppendEntries appendEntries(WireReader in) {
@@ -46,7 +46,7 @@ final class ProtocolFields {
     long prevLogTerm = in.number("prevLogTerm");
     long leaderCommit = in.number("leaderCommit");
     int factor = in.octet("timeoutFactor");
-    Entries entries = in.entries("entries");
+    EncodedEntryList entries = in.entries("entries");
     long expected = prevLogIndex + 1;
     for (int i = 0; i < entries.runCount(); expected += entries.run(i++).count()) {
       if (entries.run(i).firstIndex() != expected) {
@@ -121,7 +121,7 @@ final class ProtocolFields {
     long lastIncludedIndex = in.number("lastIncludedIndex");
     long lastIncludedTerm = in.number("lastIncludedTerm");
     long configurationIndex = in.number("configurationIndex");
-    Configuration members = PlacementCodec.restored(ServiceFields.configuration(in), term);
+    Configuration members = ZoneAndReadReplicaCodec.restored(ServiceFields.configuration(in), term);
     long offset = in.number("offset");
     boolean done = in.flag("done");
     Buffer data = in.bytes("data");

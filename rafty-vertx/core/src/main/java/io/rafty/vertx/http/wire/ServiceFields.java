@@ -63,7 +63,7 @@ final class ServiceFields {
     out.text(message.clusterId());
     out.server(message.server());
     out.text(message.address());
-    out.list(PlacementCodec.peersWithPlacement(message), WireWriter::text);
+    out.list(ZoneAndReadReplicaCodec.peersWithPlacement(message), WireWriter::text);
     out.count(message.priority());
     out.flag(message.witness());
     out.number(message.process());
@@ -80,9 +80,9 @@ final class ServiceFields {
     boolean witness = in.flag("witness");
     long process = in.number("process");
     int flags = in.choice("flags", JOIN_FLAGS);
-    PlacementCodec.Placement placement = PlacementCodec.among(peers);
-    return new JoinRequest(clusterId, server, address, PlacementCodec.peersAmong(peers), priority, witness, process,
-      (flags & NEVER_VOTED) != 0, in.text("application"), (flags & LEAVING) != 0, placement.zone(),
+    ZoneAndReadReplicaCodec.Placement placement = ZoneAndReadReplicaCodec.among(peers);
+    return new JoinRequest(clusterId, server, address, ZoneAndReadReplicaCodec.peersAmong(peers), priority, witness,
+      process, (flags & NEVER_VOTED) != 0, in.text("application"), (flags & LEAVING) != 0, placement.zone(),
       placement.readReplica());
   }
 
@@ -100,15 +100,15 @@ final class ServiceFields {
     JoinResponse.Standing standing = in.choice("standing", STANDINGS);
     Configuration members = configuration(in);
     long term = in.number("term");
-    return new JoinResponse(server, standing, PlacementCodec.restored(members, term), term, in.text("leaderAddress"),
-      peers(in));
+    return new JoinResponse(server, standing, ZoneAndReadReplicaCodec.restored(members, term), term,
+      in.text("leaderAddress"), peers(in));
   }
 
   static void write(WireWriter out, Configuration configuration, long term) {
     out.text(configuration.clusterId());
     out.list(configuration.members(), ServiceFields::write);
     out.list(configuration.outgoing(), ServiceFields::write);
-    out.list(PlacementCodec.removedWithPlacements(configuration, term), WireWriter::server);
+    out.list(ZoneAndReadReplicaCodec.removedWithPlacements(configuration, term), WireWriter::server);
   }
 
   static Configuration configuration(WireReader in) {

@@ -2,8 +2,8 @@ package io.rafty.vertx.http.wire;
 
 import io.rafty.vertx.ServerId;
 import io.rafty.vertx.entries.ArrayBackedBuffer;
-import io.rafty.vertx.entries.Entries;
-import io.rafty.vertx.entries.EntryRun;
+import io.rafty.vertx.entries.EncodedEntryList;
+import io.rafty.vertx.entries.EncodedEntryRange;
 import io.rafty.vertx.http.MalformedMessageException;
 import io.vertx.core.buffer.Buffer;
 import java.nio.charset.StandardCharsets;
@@ -137,12 +137,12 @@ final class WireReader {
   }
 
   /** A list of entries, which keeps the whole message in memory. */
-  Entries entries(String field) {
-    int count = count(field, EntryRun.HEADER_BYTES);
+  EncodedEntryList entries(String field) {
+    int count = count(field, EncodedEntryRange.HEADER_BYTES);
     if (count == 0) {
-      return Entries.NONE;
+      return EncodedEntryList.NONE;
     }
-    Entries entries = Entries.read(in, at, count);
+    EncodedEntryList entries = EncodedEntryList.read(in, at, count);
     at += (int) entries.encodedBytes();
     return entries;
   }

@@ -2,8 +2,8 @@ package io.rafty.vertx.http.wire;
 
 import io.rafty.vertx.ServerId;
 import io.rafty.vertx.entries.ArrayBackedBuffer;
-import io.rafty.vertx.entries.Entries;
-import io.rafty.vertx.entries.EntryRun;
+import io.rafty.vertx.entries.EncodedEntryList;
+import io.rafty.vertx.entries.EncodedEntryRange;
 import io.vertx.core.buffer.Buffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -88,10 +88,10 @@ final class WireWriter {
   }
 
   /** A list of entries. They are encoded already. */
-  void entries(Entries entries) {
+  void entries(EncodedEntryList entries) {
     count(entries.size());
     for (int i = 0; i < entries.runCount(); i++) {
-      EntryRun run = entries.run(i);
+      EncodedEntryRange run = entries.run(i);
       int start = run.start(run.firstIndex());
       write(run.memory().array(), start, run.start(run.lastIndex() + 1) - start);
     }

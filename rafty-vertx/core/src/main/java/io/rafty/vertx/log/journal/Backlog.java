@@ -1,7 +1,7 @@
 package io.rafty.vertx.log.journal;
 
-import io.rafty.vertx.entries.Entries;
-import io.rafty.vertx.entries.EntryRun;
+import io.rafty.vertx.entries.EncodedEntryList;
+import io.rafty.vertx.entries.EncodedEntryRange;
 import io.rafty.vertx.log.Disk;
 import io.rafty.vertx.log.segments.Damage;
 import io.rafty.vertx.log.segments.HardStateFile;
@@ -50,18 +50,18 @@ public record Backlog(String owner, long ticket, List<JournalRecord> records) {
    *
    * @throws io.rafty.vertx.CorruptLogException if entries are neither in the files nor here
    */
-  public Entries after(long lastIndex, Disk folder) {
-    List<EntryRun> runs = new ArrayList<>();
+  public EncodedEntryList after(long lastIndex, Disk folder) {
+    List<EncodedEntryRange> runs = new ArrayList<>();
     for (JournalRecord record : records) {
-      Entries recorded = record.entries();
+      EncodedEntryList recorded = record.entries();
       for (int i = 0; i < recorded.runCount(); i++) {
-        EntryRun run = recorded.run(i);
+        EncodedEntryRange run = recorded.run(i);
         if (run.lastIndex() > lastIndex) {
           runs.add(run.part(Math.max(run.firstIndex(), lastIndex + 1), run.lastIndex()));
         }
       }
     }
-    Entries entries = Entries.ofRuns(runs);
+    EncodedEntryList entries = EncodedEntryList.ofRuns(runs);
     if (!entries.isEmpty() && entries.lastIndex() != lastIndex + entries.size()) {
       throw Damage.at(folder, HardStateFile.NAME, 0, "the files end with entry " + lastIndex + ", and the journal of"
         + " the server does not continue them without a gap");
@@ -72,7 +72,7 @@ public record Backlog(String owner, long ticket, List<JournalRecord> records) {
   /** Completes the files of a log that was just opened, so that it needs no journal. Returns what it has then. */
   public RecoveredLog replay(Storage storage, Disk folder) throws IOException {
     RecoveredLog found = storage.recovered();
-    Entries entries = after(found.lastIndex(), folder);
+    EncodedEntryList entries = after(found.lastIndex(), folder);
     storage.append(found.hardState(), entries);
     storage.ticket(StateRecord.NO_TICKET);
     return new RecoveredLog(found.hardState(), found.baseIndex(), found.baseTerm(), storage.lastIndex(),

@@ -2,8 +2,8 @@ package io.rafty.vertx.log.journal;
 
 import io.rafty.vertx.UnknownFormatException;
 import io.rafty.vertx.entries.ArrayBackedBuffer;
-import io.rafty.vertx.entries.Entries;
-import io.rafty.vertx.entries.EntryRun;
+import io.rafty.vertx.entries.EncodedEntryList;
+import io.rafty.vertx.entries.EncodedEntryRange;
 import io.rafty.vertx.log.Disk;
 import io.vertx.core.buffer.Buffer;
 import java.nio.ByteBuffer;
@@ -28,8 +28,8 @@ public record JournalRecord(Buffer bytes) {
   private static final byte FORMAT = 1;
   private static final int TICKET_AT = 2;
   private static final int HEADER = 10;
-  private static final int LENGTH_AT = EntryRun.LENGTH_OFFSET - Long.BYTES;
-  private static final int ENTRY_HEADER = EntryRun.HEADER_BYTES - Long.BYTES;
+  private static final int LENGTH_AT = EncodedEntryRange.LENGTH_OFFSET - Long.BYTES;
+  private static final int ENTRY_HEADER = EncodedEntryRange.HEADER_BYTES - Long.BYTES;
   /** Covers the objects around the bytes in memory, and the frame around them on the disk. */
   private static final int OVERHEAD = 128;
 
@@ -42,7 +42,7 @@ public record JournalRecord(Buffer bytes) {
   }
 
   /** Encodes contiguous entries, at least one. An entry is as in its run, but without its index. */
-  public static JournalRecord of(long ticket, Entries entries) {
+  public static JournalRecord of(long ticket, EncodedEntryList entries) {
     ArrayBackedBuffer to =
       ArrayBackedBuffer.allocate((int) (HEADER + entries.encodedBytes() - (entries.size() - 1L) * Long.BYTES));
     byte[] array = to.array();
@@ -52,7 +52,7 @@ public record JournalRecord(Buffer bytes) {
     ArrayBackedBuffer.putLong(array, HEADER, entries.firstIndex());
     int at = HEADER + Long.BYTES;
     for (int i = 0; i < entries.runCount(); i++) {
-      EntryRun run = entries.run(i);
+      EncodedEntryRange run = entries.run(i);
       for (long index = run.firstIndex(); index <= run.lastIndex(); index++) {
         int length = ENTRY_HEADER + run.length(index);
         System.arraycopy(run.memory().array(), run.start(index) + Long.BYTES, array, at, length);
@@ -95,7 +95,7 @@ public record JournalRecord(Buffer bytes) {
     return bytes.getLong(HEADER);
   }
 
-  Entries entries() {
+  EncodedEntryList entries() {
     ArrayBackedBuffer from = ArrayBackedBuffer.of(bytes);
     int first = from.start() + HEADER + Long.BYTES;
     int count = 0;
@@ -111,6 +111,6 @@ public record JournalRecord(Buffer bytes) {
       at += length;
       end += Long.BYTES + length;
     }
-    return Entries.read(to, 0, count);
+    return EncodedEntryList.read(to, 0, count);
   }
 }

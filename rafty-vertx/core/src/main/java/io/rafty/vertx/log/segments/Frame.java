@@ -1,7 +1,7 @@
 package io.rafty.vertx.log.segments;
 
 import io.rafty.vertx.entries.ArrayBackedBuffer;
-import io.rafty.vertx.entries.EntryRun;
+import io.rafty.vertx.entries.EncodedEntryRange;
 import java.nio.ByteBuffer;
 
 /**
@@ -82,7 +82,8 @@ public final class Frame {
   }
 
   /** Appends the frame of an entry to {@code to}, which must have an array and enough room. Returns its size. */
-  static int encode(EntryRun run, long index, long write, int position, boolean last, int place, ByteBuffer to) {
+  static int encode(EncodedEntryRange run, long index, long write, int position, boolean last, int place,
+                    ByteBuffer to) {
     byte[] array = to.array();
     int start = to.arrayOffset() + to.position();
     int length = run.length(index);
@@ -97,7 +98,8 @@ public final class Frame {
     ArrayBackedBuffer.putInt(array, start + POSITION_AT, position);
     array[start + TYPE_AT] = (byte) run.type().ordinal();
     array[start + FLAGS_AT] = (byte) (last ? LAST : 0);
-    System.arraycopy(run.memory().array(), run.start(index) + EntryRun.HEADER_BYTES, array, start + HEADER, length);
+    System.arraycopy(run.memory().array(), run.start(index) + EncodedEntryRange.HEADER_BYTES, array, start + HEADER,
+      length);
     ArrayBackedBuffer.putInt(array, start, Checksum.of(array, start + LENGTH_AT, size - LENGTH_AT) ^ place);
     to.position(to.position() + size);
     return size;

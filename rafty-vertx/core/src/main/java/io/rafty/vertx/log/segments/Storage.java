@@ -1,8 +1,8 @@
 package io.rafty.vertx.log.segments;
 
 import io.rafty.vertx.CorruptLogException;
-import io.rafty.vertx.entries.Entries;
-import io.rafty.vertx.entries.EntryRun;
+import io.rafty.vertx.entries.EncodedEntryList;
+import io.rafty.vertx.entries.EncodedEntryRange;
 import io.rafty.vertx.log.Disk;
 import io.rafty.vertx.log.files.DescriptorReserve;
 import io.rafty.vertx.spi.HardState;
@@ -93,7 +93,7 @@ public final class Storage {
     return stateFile.newest().base();
   }
 
-  public void append(HardState hardState, Entries entries) throws IOException {
+  public void append(HardState hardState, EncodedEntryList entries) throws IOException {
     checkContiguous(entries, base().index(), lastIndex);
     boolean replaces = !entries.isEmpty() && entries.firstIndex() <= lastIndex;
     StateRecord state = stateFile.newest();
@@ -177,7 +177,7 @@ public final class Storage {
   }
 
   /** Rejects entries that would leave a gap, or replace entries up to the base, which the log no longer has. */
-  public static void checkContiguous(Entries entries, long baseIndex, long lastIndex) {
+  public static void checkContiguous(EncodedEntryList entries, long baseIndex, long lastIndex) {
     if (!entries.isEmpty() && entries.firstIndex() <= baseIndex) {
       throw new IllegalArgumentException("entry " + entries.firstIndex() + " cannot be replaced: the log begins after"
         + " entry " + baseIndex);
@@ -207,7 +207,7 @@ public final class Storage {
   }
 
   /** Writes all entries to their segments, and only then syncs these, so that the disk can do the work at once. */
-  private void write(Entries entries) throws IOException {
+  private void write(EncodedEntryList entries) throws IOException {
     lastWrite++;
     long firstUsed = segments.isEmpty() ? entries.firstIndex() : segments.lastKey();
     Set<Segment> touched = new LinkedHashSet<>();
@@ -233,11 +233,11 @@ public final class Storage {
   }
 
   /** Writes one entry or more. Pieces are small enough to be still in the CPU cache when they are written. */
-  private void writePiece(Segment segment, Entries entries, int position, int room) throws IOException {
+  private void writePiece(Segment segment, EncodedEntryList entries, int position, int room) throws IOException {
     long offset = segment.end();
     ByteBuffer frames = buffer(room).limit(room);
     long next = entries.firstIndex() + position;
-    EntryRun run;
+    EncodedEntryRange run;
     do {
       run = entries.runAt((int) (next - entries.firstIndex()));
       if (run.term() != lastTerm) {
@@ -251,7 +251,7 @@ public final class Storage {
   }
 
   /** Appends the frames of a run from an index on, as far as they fit. Returns the index after the last of them. */
-  private long encode(EntryRun run, long from, Entries write, Segment segment, ByteBuffer frames) {
+  private long encode(EncodedEntryRange run, long from, EncodedEntryList write, Segment segment, ByteBuffer frames) {
     long first = write.firstIndex();
     long last = write.lastIndex();
     long index = from;

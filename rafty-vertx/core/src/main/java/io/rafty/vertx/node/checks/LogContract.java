@@ -4,7 +4,7 @@ import io.rafty.vertx.Configuration;
 import io.rafty.vertx.LogUnavailableException;
 import io.rafty.vertx.Member;
 import io.rafty.vertx.ServerId;
-import io.rafty.vertx.guard.Guard;
+import io.rafty.vertx.safecalls.ExceptionSafeCalls;
 import io.rafty.vertx.session.Envelope;
 import io.rafty.vertx.spi.EntryType;
 import io.rafty.vertx.spi.HardState;
@@ -119,7 +119,7 @@ final class LogContract {
   private static void checkData(String method, LogEntry entry) {
     boolean intact = switch (entry.type()) {
       case COMMAND -> Envelope.isWellFormed(entry.data());
-      case CONFIGURATION -> Guard.run(() -> Configuration.fromBuffer(entry.data())).isEmpty();
+      case CONFIGURATION -> ExceptionSafeCalls.run(() -> Configuration.fromBuffer(entry.data())).isEmpty();
       case NO_OP -> true;
     };
     if (!intact) {

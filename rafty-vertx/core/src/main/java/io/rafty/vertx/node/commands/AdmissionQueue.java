@@ -5,8 +5,8 @@ import io.rafty.vertx.RejectedException.Reason;
 import io.rafty.vertx.node.NodeContext;
 import io.rafty.vertx.protocol.RaftCore;
 import io.rafty.vertx.session.Answer;
-import io.rafty.vertx.session.EvaluationBatch;
-import io.rafty.vertx.transaction.Evaluation;
+import io.rafty.vertx.session.LeaderTransactionBatchExecutor;
+import io.rafty.vertx.transaction.CommandHandlerOutcome;
 import io.vertx.core.Completable;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -29,9 +29,9 @@ final class AdmissionQueue {
   private final NodeContext context;
   private final RaftCore core;
   private final HandlerFailureReporter failures;
-  private final EntryBatch batch;
+  private final LeaderAppendBatch batch;
   private final OverloadGuard overloadGuard;
-  private final ResentCommands resent = new ResentCommands();
+  private final ResentCommandDeduplicator resent = new ResentCommandDeduplicator();
   private final Deque<Waiting> queue = new ArrayDeque<>();
   /** Commands whose entries were void, in their order. They come before the queue. */
   private final Deque<Waiting> voided = new ArrayDeque<>();
@@ -39,7 +39,7 @@ final class AdmissionQueue {
   private long lastTerm;
   private long lastIndex;
 
-  AdmissionQueue(NodeContext context, RaftCore core, HandlerFailureReporter failures, EntryBatch batch,
+  AdmissionQueue(NodeContext context, RaftCore core, HandlerFailureReporter failures, LeaderAppendBatch batch,
                  OverloadGuard overloadGuard) {
     this.context = context;
     this.core = core;
@@ -132,7 +132,8 @@ final class AdmissionQueue {
     long end = now + Math.max(1, context.options().getHeartbeatInterval() / BATCHES_PER_HEARTBEAT);
     long bytes = 0;
     int entries = 0;
-    try (EvaluationBatch evaluations = new EvaluationBatch(context.machine(), batch.time(),
+    try (LeaderTransactionBatchExecutor evaluations =
+      new LeaderTransactionBatchExecutor(context.machine(), batch.time(),
       context.options().getMaxCommandBytes(), () -> context.now() < end)) {
       while (!queue.isEmpty() && voided.isEmpty()) {
         Waiting next = queue.element();
@@ -159,16 +160,16 @@ final class AdmissionQueue {
   }
 
   /** Evaluates a due timer or else the first command, and returns the size of its entry. */
-  private int evaluate(EvaluationBatch evaluations) {
+  private int evaluate(LeaderTransactionBatchExecutor evaluations) {
     String machine = queue.element().command.envelope().machine();
     if (evaluations.hasDueTimer(machine)) {
-      EvaluationBatch.Evaluated timer = evaluations.scheduled(machine, batch.nextIndex());
-      Optional<Evaluation.Bug> bug = timer.bug();
+      LeaderTransactionBatchExecutor.Evaluated timer = evaluations.scheduled(machine, batch.nextIndex());
+      Optional<CommandHandlerOutcome.Bug> bug = timer.bug();
       return timer.rejection().isPresent() ? 0 : add(timer, (answer, failure) ->
         bug.filter(any -> failure == null && answer != Answer.VOID).ifPresent(own -> failures.failed(machine, own)));
     }
     Waiting first = queue.remove();
-    EvaluationBatch.Evaluated command = evaluations.command(first.command.envelope(), batch.nextIndex());
+    LeaderTransactionBatchExecutor.Evaluated command = evaluations.command(first.command.envelope(), batch.nextIndex());
     if (command.rejection().isPresent()) {
       batch.reject(first.command, command.rejection().get());
       return 0;
@@ -177,7 +178,7 @@ final class AdmissionQueue {
     return add(command, first);
   }
 
-  private int add(EvaluationBatch.Evaluated evaluated, Completable<Answer> handler) {
+  private int add(LeaderTransactionBatchExecutor.Evaluated evaluated, Completable<Answer> handler) {
     lastTerm = core.term();
     lastIndex = batch.nextIndex();
     batch.add(evaluated.entry(), handler);
@@ -198,7 +199,7 @@ final class AdmissionQueue {
 
     private final CommandBatcher.Command command;
     private final long since;
-    private Optional<Evaluation.Bug> bug = Optional.empty();
+    private Optional<CommandHandlerOutcome.Bug> bug = Optional.empty();
 
     private Waiting(CommandBatcher.Command command, long since) {
       this.command = command;

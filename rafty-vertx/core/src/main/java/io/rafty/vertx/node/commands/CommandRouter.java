@@ -7,8 +7,8 @@ import io.rafty.vertx.StateMachines;
 import io.rafty.vertx.message.CommandRequest;
 import io.rafty.vertx.message.CommandRequest.Kind;
 import io.rafty.vertx.node.ApplyStopwatch;
-import io.rafty.vertx.node.Feature;
 import io.rafty.vertx.node.NodeContext;
+import io.rafty.vertx.node.NodeLoopParticipant;
 import io.rafty.vertx.node.PendingReplies;
 import io.rafty.vertx.node.RequestLimits;
 import io.rafty.vertx.node.RequestLimits.Priority;
@@ -39,7 +39,7 @@ import java.util.stream.Stream;
  * to the leader. In the leader's log, a command waits among the {@link Proposals} until it is applied. The requests of
  * operators, and those for the read index, take the same way.
  */
-public final class CommandRouter implements Feature, RequestTable.Performer {
+public final class CommandRouter implements NodeLoopParticipant, RequestTable.Performer {
 
   private final NodeContext context;
   private final RaftOptions options;
@@ -51,7 +51,7 @@ public final class CommandRouter implements Feature, RequestTable.Performer {
   private final OverloadGuard overloadGuard;
   private final CommandBatcher batcher;
   private final Proposals proposals;
-  private final EntryBatch batch;
+  private final LeaderAppendBatch batch;
   private final AdmissionQueue queue;
   private final ClusterTime clusterTime = new ClusterTime();
   private final Map<String, RequestTable> tables = new HashMap<>();
@@ -76,8 +76,8 @@ public final class CommandRouter implements Feature, RequestTable.Performer {
     this.proposals =
       new Proposals(Math.max(options.getMaxCommandBytes(), HeapShare.largestMessage(context.env().heap())));
     this.overloadGuard = new OverloadGuard(options, stopwatch, machine::isUrgent);
-    this.batcher = new CommandBatcher(busyLeaders, options, new ReturningCallers(context.env()));
-    this.batch = new EntryBatch(context, core, limits, overloadGuard, proposals);
+    this.batcher = new CommandBatcher(busyLeaders, options, new FsyncSharingCommandDelay(context.env()));
+    this.batch = new LeaderAppendBatch(context, core, limits, overloadGuard, proposals);
     this.queue = new AdmissionQueue(context, core, failures, batch, overloadGuard);
     this.operations = new RequestTable(StateMachines.UNNAMED, context, limits, this);
     this.readIndexes = new RequestTable(StateMachines.UNNAMED, context, limits, this);

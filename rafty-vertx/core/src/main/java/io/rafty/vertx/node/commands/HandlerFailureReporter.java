@@ -1,10 +1,10 @@
 package io.rafty.vertx.node.commands;
 
-import io.rafty.vertx.conditions.ConditionKind;
-import io.rafty.vertx.conditions.Conditions;
+import io.rafty.vertx.conditions.HealthConditionKind;
+import io.rafty.vertx.conditions.HealthConditions;
 import io.rafty.vertx.node.NodeContext;
 import io.rafty.vertx.node.events.Instrumentation;
-import io.rafty.vertx.transaction.Evaluation;
+import io.rafty.vertx.transaction.CommandHandlerOutcome;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -18,18 +18,18 @@ public final class HandlerFailureReporter {
 
   private final NodeContext context;
   private final Instrumentation instrumentation;
-  private final Conditions conditions;
+  private final HealthConditions conditions;
   private final Map<String, Long> lastTimerFailures = new HashMap<>();
   private long secondEnds = Long.MIN_VALUE;
   private int stackTraces;
 
-  public HandlerFailureReporter(NodeContext context, Instrumentation instrumentation, Conditions conditions) {
+  public HandlerFailureReporter(NodeContext context, Instrumentation instrumentation, HealthConditions conditions) {
     this.context = context;
     this.instrumentation = instrumentation;
     this.conditions = conditions;
   }
 
-  void commandFailed(Evaluation.Bug bug) {
+  void commandFailed(CommandHandlerOutcome.Bug bug) {
     instrumentation.handlerFailed();
     long now = context.now();
     if (now >= secondEnds) {
@@ -42,18 +42,18 @@ public final class HandlerFailureReporter {
   }
 
   /** No caller learns that a timer has failed, so that is also a condition. */
-  void failed(String machine, Evaluation.Bug bug) {
+  void failed(String machine, CommandHandlerOutcome.Bug bug) {
     commandFailed(bug);
     if (!bug.ofTimer()) {
       return;
     }
     lastTimerFailures.put(machine, context.now());
-    conditions.set(ConditionKind.TIMER_FAILED, machine, describe(bug) + " (" + bug.cause().getClass().getName()
+    conditions.set(HealthConditionKind.TIMER_FAILED, machine, describe(bug) + " (" + bug.cause().getClass().getName()
       + "), and its timer was dropped: see the exception in this server's log output");
     context.wake();
   }
 
-  private static String describe(Evaluation.Bug bug) {
+  private static String describe(CommandHandlerOutcome.Bug bug) {
     return "the handler of " + bug.command() + " has failed";
   }
 
@@ -61,9 +61,9 @@ public final class HandlerFailureReporter {
     if (lastTimerFailures.isEmpty()) {
       return;
     }
-    for (String machine : conditions.subjects(ConditionKind.TIMER_FAILED)) {
+    for (String machine : conditions.subjects(HealthConditionKind.TIMER_FAILED)) {
       if (now - lastTimerFailures.getOrDefault(machine, now) > TIMER_CONDITION_MILLIS) {
-        conditions.clear(ConditionKind.TIMER_FAILED, machine);
+        conditions.clear(HealthConditionKind.TIMER_FAILED, machine);
       }
     }
   }

@@ -5,11 +5,11 @@ import io.rafty.vertx.NodeCondition;
 import io.rafty.vertx.NodeState;
 import io.rafty.vertx.RaftEvent;
 import io.rafty.vertx.Role;
-import io.rafty.vertx.conditions.ConditionKind;
-import io.rafty.vertx.conditions.Conditions;
 import io.rafty.vertx.conditions.DiskFullException;
-import io.rafty.vertx.guard.Guard;
+import io.rafty.vertx.conditions.HealthConditionKind;
+import io.rafty.vertx.conditions.HealthConditions;
 import io.rafty.vertx.node.LogLines;
+import io.rafty.vertx.safecalls.ExceptionSafeCalls;
 import io.vertx.core.Handler;
 import java.util.List;
 import java.util.Objects;
@@ -27,7 +27,7 @@ public final class Announcer {
   private final List<Handler<NodeState>> stateHandlers = new CopyOnWriteArrayList<>();
   private final List<Handler<RaftEvent>> eventHandlers = new CopyOnWriteArrayList<>();
   private final List<Handler<List<NodeCondition>>> conditionHandlers = new CopyOnWriteArrayList<>();
-  private final Conditions conditions = new Conditions(this::conditionChanged);
+  private final HealthConditions conditions = new HealthConditions(this::conditionChanged);
   private final LogLines lines;
   private volatile NodeState latest;
   private NodeState announced;
@@ -46,7 +46,7 @@ public final class Announcer {
     return latest;
   }
 
-  public Conditions conditions() {
+  public HealthConditions conditions() {
     return conditions;
   }
 
@@ -54,7 +54,8 @@ public final class Announcer {
   public List<NodeCondition> latestConditions() {
     NodeState state = latest;
     return state.running() ? conditions.all()
-      : (diskFull ? Stream.of(ConditionKind.STOPPED, ConditionKind.DISK_FULL) : Stream.of(ConditionKind.STOPPED))
+      : (diskFull ? Stream.of(HealthConditionKind.STOPPED, HealthConditionKind.DISK_FULL)
+        : Stream.of(HealthConditionKind.STOPPED))
         .map(kind -> new NodeCondition(kind.stableName(), "", state.note())).toList();
   }
 
@@ -73,7 +74,7 @@ public final class Announcer {
   /** The mistake of a handler must not stop the node, and with it perhaps all servers. */
   private <T> Handler<T> harmless(Handler<T> handler) {
     Consumer<T> listener = handler::handle;
-    return news -> Guard.pass(listener, news)
+    return news -> ExceptionSafeCalls.pass(listener, news)
       .ifPresent(thrown -> lines.trouble("a handler of the application threw an exception", thrown));
   }
 
@@ -108,8 +109,8 @@ public final class Announcer {
     }
   }
 
-  private void conditionChanged(ConditionKind kind, String subject, String detail, long figure) {
-    if (kind.log() == ConditionKind.Log.ADVICE && !detail.isEmpty() && !over) {
+  private void conditionChanged(HealthConditionKind kind, String subject, String detail, long figure) {
+    if (kind.log() == HealthConditionKind.Log.ADVICE && !detail.isEmpty() && !over) {
       lines.advise(detail);
     }
     kind.event(latest.id(), subject, detail, figure).filter(event -> !over).ifPresent(event -> {

@@ -9,13 +9,13 @@ import io.rafty.vertx.RaftEvent;
 import io.rafty.vertx.RaftyVersion;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.RejectedException.Reason;
-import io.rafty.vertx.conditions.ConditionKind;
-import io.rafty.vertx.conditions.MissingReport;
-import io.rafty.vertx.guard.Guard;
+import io.rafty.vertx.conditions.HealthConditionKind;
+import io.rafty.vertx.conditions.MissingStatusReportCause;
 import io.rafty.vertx.message.CommandRequest;
 import io.rafty.vertx.message.CommandResponse;
 import io.rafty.vertx.node.Env;
 import io.rafty.vertx.node.NodeContext;
+import io.rafty.vertx.safecalls.ExceptionSafeCalls;
 import io.rafty.vertx.spi.DiskUsage;
 import io.rafty.vertx.spi.LogEntry;
 import io.rafty.vertx.spi.Peer;
@@ -125,7 +125,8 @@ public final class Inspection {
       .put("diskStalled", vitals.diskStalled())
       .put("snapshotTrouble", vitals.snapshotTrouble())
       .put("openRequests", vitals.openRequests())
-      .put("conditions", new JsonArray(announcer.latestConditions().stream().map(ConditionKind::toReport).toList()))
+      .put("conditions", new JsonArray(announcer.latestConditions().stream().map(HealthConditionKind::toReport)
+        .toList()))
       .put("followers", followers)
       .put("transfers", transfers)
       .put("events", past)
@@ -178,9 +179,10 @@ public final class Inspection {
     Promise<JsonObject> promise = env.promise();
     boolean measuring = snapshots.isComplete();
     if (measuring) {
-      snapshots = Guard.call(context.store()::usage).map(Objects::requireNonNull).otherwise(Optional.empty());
+      snapshots = ExceptionSafeCalls.call(context.store()::usage).map(Objects::requireNonNull)
+        .otherwise(Optional.empty());
     }
-    Future<Optional<DiskUsage>> log = Guard.call(context.log()::usage).map(Objects::requireNonNull);
+    Future<Optional<DiskUsage>> log = ExceptionSafeCalls.call(context.log()::usage).map(Objects::requireNonNull);
     Future<JsonArray> tail = tail(vitals.state().durableIndex());
     Runnable answer = () -> {
       if (!promise.future().isComplete()) {
@@ -235,7 +237,7 @@ public final class Inspection {
 
   /** Reads entries without a gap up to the last one: a shorter list would look like the end of the log. */
   private Future<List<LogEntry>> last(long last, int count) {
-    return Guard.call(() -> context.log().read(Math.max(1, last + 1 - count), count, MAX_ENTRY_BYTES))
+    return ExceptionSafeCalls.call(() -> context.log().read(Math.max(1, last + 1 - count), count, MAX_ENTRY_BYTES))
       .compose(entries -> count == 1 || !entries.isEmpty() && entries.get(entries.size() - 1).index() == last
         ? Future.succeededFuture(entries) : last(last, count / 2));
   }
@@ -256,7 +258,7 @@ public final class Inspection {
   public Future<JsonObject> ask(Member member, String clusterId, Buffer question) {
     Promise<JsonObject> promise = env.promise();
     Env.Timer patience = env.schedule(context.options().getMaxElectionTimeout(),
-      () -> promise.tryFail(silent(member, "no response before the timeout", MissingReport.Cause.UNKNOWN)));
+      () -> promise.tryFail(silent(member, "no response before the timeout", MissingStatusReportCause.Cause.UNKNOWN)));
     promise.future().onComplete(end -> patience.cancel());
     send(member, clusterId, question).map(JsonObject::new).onComplete(answer -> env.execute(() -> {
       if (answer.succeeded()) {
@@ -274,24 +276,24 @@ public final class Inspection {
   }
 
   private Future<Buffer> send(Member member, String clusterId, Buffer question) {
-    return Guard.call(() -> peers.apply(member.address())
+    return ExceptionSafeCalls.call(() -> peers.apply(member.address())
       .command(new CommandRequest(clusterId, CommandRequest.Kind.INSPECT, question, 0)))
       .compose(CommandResponse::toFuture);
   }
 
   /** Completes on the node's thread. Only a server without data responds to a request that names no cluster. */
-  private Future<MissingReport.Cause> causeOf(Throwable failure, Member member, Buffer question) {
+  private Future<MissingStatusReportCause.Cause> causeOf(Throwable failure, Member member, Buffer question) {
     Reason reason = failure instanceof RejectedException rejected ? rejected.reason() : Reason.NONE;
     if (reason == Reason.FOREIGN_CLUSTER && question.length() == 0) {
       return Future.future(known -> send(member, Configuration.NO_CLUSTER, question).onComplete(again ->
-        env.execute(() -> known.complete(again.succeeded() ? MissingReport.Cause.EMPTY
+        env.execute(() -> known.complete(again.succeeded() ? MissingStatusReportCause.Cause.EMPTY
           : again.cause() instanceof RejectedException second && second.reason() == Reason.FOREIGN_CLUSTER
-            ? MissingReport.Cause.FOREIGN : MissingReport.Cause.UNKNOWN))));
+            ? MissingStatusReportCause.Cause.FOREIGN : MissingStatusReportCause.Cause.UNKNOWN))));
     }
     // from an application's own transport
     boolean refused = failure instanceof ConnectException && !(failure instanceof ConnectTimeoutException);
-    return Future.succeededFuture(refused || reason == Reason.STOPPED ? MissingReport.Cause.DOWN
-      : MissingReport.causeOf(failure));
+    return Future.succeededFuture(refused || reason == Reason.STOPPED ? MissingStatusReportCause.Cause.DOWN
+      : MissingStatusReportCause.causeOf(failure));
   }
 
   /**
@@ -318,8 +320,8 @@ public final class Inspection {
     return null;
   }
 
-  private static Throwable silent(Member member, String why, MissingReport.Cause cause) {
+  private static Throwable silent(Member member, String why, MissingStatusReportCause.Cause cause) {
     return new RejectedException(Reason.NOT_CONFIRMED, "server '" + member.id() + "' at " + member.address()
-      + " cannot be inspected: " + why).initCause(new MissingReport(cause));
+      + " cannot be inspected: " + why).initCause(new MissingStatusReportCause(cause));
   }
 }

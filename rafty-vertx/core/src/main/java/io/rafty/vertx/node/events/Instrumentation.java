@@ -3,10 +3,10 @@ package io.rafty.vertx.node.events;
 import io.rafty.vertx.NodeVitals;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.UnknownOutcomeException;
-import io.rafty.vertx.entries.Entries;
-import io.rafty.vertx.guard.Guard;
+import io.rafty.vertx.entries.EncodedEntryList;
 import io.rafty.vertx.node.Env;
 import io.rafty.vertx.node.LogLines;
+import io.rafty.vertx.safecalls.ExceptionSafeCalls;
 import io.rafty.vertx.spi.LogEntry;
 import io.rafty.vertx.spi.RaftMeasurements;
 import io.rafty.vertx.spi.RaftMeasurements.Outcome;
@@ -71,7 +71,7 @@ public final class Instrumentation {
   public void written(List<LogEntry> entries, long began) {
     if (began != UNTIMED) {
       long nanos = env.nanos() - began;
-      tell(to -> to.logWritten(entries.size(), Entries.of(entries).bytes(), nanos));
+      tell(to -> to.logWritten(entries.size(), EncodedEntryList.of(entries).bytes(), nanos));
     }
   }
 
@@ -140,7 +140,7 @@ public final class Instrumentation {
 
   /** An exception in the measurements must not affect the node: it switches them off. */
   private void tell(Consumer<RaftMeasurements> what) {
-    Optional<Throwable> thrown = Guard.pass(what, measurements);
+    Optional<Throwable> thrown = ExceptionSafeCalls.pass(what, measurements);
     if (thrown.isPresent()) {
       measurements = RaftMeasurements.NONE;
       lines.trouble("measurements are switched off: the RaftMeasurements object threw an exception", thrown.get());

@@ -4,11 +4,11 @@ import io.rafty.vertx.NodeState;
 import io.rafty.vertx.NodeVitals;
 import io.rafty.vertx.RaftEvent.SnapshotStored;
 import io.rafty.vertx.RaftEvent.StateMachineFailed;
-import io.rafty.vertx.conditions.ConditionKind;
-import io.rafty.vertx.conditions.Conditions;
+import io.rafty.vertx.conditions.HealthConditionKind;
+import io.rafty.vertx.conditions.HealthConditions;
 import io.rafty.vertx.message.AppendEntries;
-import io.rafty.vertx.node.Feature;
 import io.rafty.vertx.node.NodeContext;
+import io.rafty.vertx.node.NodeLoopParticipant;
 import io.rafty.vertx.node.RequestLimits;
 import io.rafty.vertx.protocol.RaftCore;
 import io.rafty.vertx.protocol.raft.Ready;
@@ -16,12 +16,12 @@ import java.util.List;
 import java.util.Map;
 
 /** Publishes the state and the conditions of a running node after each turn. */
-public final class NodeEventPublisher implements Feature {
+public final class NodeEventPublisher implements NodeLoopParticipant {
 
   private final NodeContext context;
   private final RaftCore core;
   private final Announcer announcer;
-  private final Conditions conditions;
+  private final HealthConditions conditions;
   private final CatchUpTracker catchUp;
   private final String id;
   /** How long an election may take. */
@@ -64,15 +64,15 @@ public final class NodeEventPublisher implements Feature {
 
   /** Updates the conditions for a node that was removed, or has had no leader for too long. */
   private void updateContactConditions(NodeState state) {
-    if (conditions.has(ConditionKind.REMOVED) || !state.running()) {
+    if (conditions.has(HealthConditionKind.REMOVED) || !state.running()) {
       return;
     }
     boolean leaderless = state.leaderId().isEmpty() && !state.configuration().members().isEmpty();
     isolatedFrom = leaderless ? Math.min(isolatedFrom, context.now() + timeout) : Long.MAX_VALUE;
     if (core.members().removed()) {
-      conditions.set(ConditionKind.REMOVED, "this server is no longer a member");
+      conditions.set(HealthConditionKind.REMOVED, "this server is no longer a member");
     } else {
-      conditions.set(ConditionKind.ISOLATED,
+      conditions.set(HealthConditionKind.ISOLATED,
         context.now() >= isolatedFrom ? "this server has lost contact with the majority" : "");
     }
     announcer.publishConditions();
@@ -80,13 +80,13 @@ public final class NodeEventPublisher implements Feature {
 
   @Override
   public long deadline() {
-    return conditions.has(ConditionKind.REMOVED) || conditions.has(ConditionKind.ISOLATED) ? Long.MAX_VALUE
+    return conditions.has(HealthConditionKind.REMOVED) || conditions.has(HealthConditionKind.ISOLATED) ? Long.MAX_VALUE
       : isolatedFrom;
   }
 
   @Override
   public void tick(long now) {
-    conditions.set(ConditionKind.CALL_OVERDUE, context.overdue(now));
+    conditions.set(HealthConditionKind.CALL_OVERDUE, context.overdue(now));
     core.describeFollowers(conditions);
     catchUp.see(now, core.state());
   }
@@ -105,8 +105,8 @@ public final class NodeEventPublisher implements Feature {
     long now = context.now();
     catchUp.see(now, state);
     return new NodeVitals(state, catchUp.leaderlessMillis(now, state), timeout, catchUp.caughtUp(),
-      catchUp.leaderCommit(state), conditions.has(ConditionKind.DISK_STALLED), core.appliedState().failedAt(),
-      conditions.detail(ConditionKind.SNAPSHOTS_FAILING, ""), requests.open(),
+      catchUp.leaderCommit(state), conditions.has(HealthConditionKind.DISK_STALLED), core.appliedState().failedAt(),
+      conditions.detail(HealthConditionKind.SNAPSHOTS_FAILING, ""), requests.open(),
       requests.bytes(), core.uncommittedBytes(), core.refused(), appliedEntries, core.followers(), transfers,
       context.options().getMaxVoters());
   }
@@ -119,13 +119,14 @@ public final class NodeEventPublisher implements Feature {
 
   /** Why snapshots cannot be stored, in one sentence for the operator; empty if they can. */
   public void snapshotsFail(String why) {
-    conditions.set(ConditionKind.SNAPSHOTS_FAILING, why);
+    conditions.set(HealthConditionKind.SNAPSHOTS_FAILING, why);
     context.wake();
   }
 
   /** Reports that the snapshots are not durable, although the log may be. */
   public void snapshotsNotDurable() {
-    conditions.set(ConditionKind.SNAPSHOTS_NOT_DURABLE, "the snapshots are in memory, but the log may be durable, so"
+    conditions.set(HealthConditionKind.SNAPSHOTS_NOT_DURABLE,
+      "the snapshots are in memory, but the log may be durable, so"
       + " the log grows without limit, and this server cannot restart once it has received a leader's snapshot: use a"
       + " durable SnapshotStore such as FileSnapshots. If the log is also in memory only, override Log.inMemory() to"
       + " return true");
@@ -133,10 +134,10 @@ public final class NodeEventPublisher implements Feature {
 
   /** The members whose state differs, each with the first entry after which that is known. */
   public void diverged(Map<String, Long> members) {
-    conditions.subjects(ConditionKind.DIVERGED).stream().filter(other -> !members.containsKey(other))
-      .forEach(other -> conditions.clear(ConditionKind.DIVERGED, other));
+    conditions.subjects(HealthConditionKind.DIVERGED).stream().filter(other -> !members.containsKey(other))
+      .forEach(other -> conditions.clear(HealthConditionKind.DIVERGED, other));
     members.forEach((other, index) ->
-      conditions.set(ConditionKind.DIVERGED, other, "its state differs from others", index));
+      conditions.set(HealthConditionKind.DIVERGED, other, "its state differs from others", index));
     announcer.publishConditions();
   }
 

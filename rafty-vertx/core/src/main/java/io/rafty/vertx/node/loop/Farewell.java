@@ -4,8 +4,8 @@ import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.UnknownOutcomeException;
 import io.rafty.vertx.message.CommandRequest;
 import io.rafty.vertx.node.Env;
-import io.rafty.vertx.node.Feature;
 import io.rafty.vertx.node.NodeContext;
+import io.rafty.vertx.node.NodeLoopParticipant;
 import io.rafty.vertx.node.commands.CommandRouter;
 import io.rafty.vertx.protocol.RaftCore;
 import io.rafty.vertx.protocol.raft.Ready;
@@ -14,7 +14,7 @@ import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
 
 /** What a node does for its cluster before it stops, within a time limit. */
-final class Farewell implements Feature {
+final class Farewell implements NodeLoopParticipant {
 
   /** The last server lets its answers reach the sockets before they close: the removed have no other server to ask. */
   private static final long LAST_ANSWERS_MILLIS = 10;

@@ -16,32 +16,32 @@ import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.RejectedException.Reason;
 import io.rafty.vertx.ReplicatedMachine;
 import io.rafty.vertx.StateMachines;
-import io.rafty.vertx.conditions.ConditionKind;
-import io.rafty.vertx.guard.Guard;
+import io.rafty.vertx.conditions.HealthConditionKind;
 import io.rafty.vertx.message.CommandRequest.Kind;
 import io.rafty.vertx.node.Env;
 import io.rafty.vertx.node.LogLines;
 import io.rafty.vertx.node.NodeContext;
 import io.rafty.vertx.node.RequestLimits;
-import io.rafty.vertx.node.checks.CheckedLog;
-import io.rafty.vertx.node.checks.CheckedStore;
+import io.rafty.vertx.node.checks.ContractCheckingLog;
+import io.rafty.vertx.node.checks.MonitoredSnapshotStore;
 import io.rafty.vertx.node.events.Announcer;
 import io.rafty.vertx.node.events.Inspection;
 import io.rafty.vertx.node.events.Instrumentation;
-import io.rafty.vertx.node.machine.MachineLifecycle;
+import io.rafty.vertx.node.machine.StateMachineLifecycle;
 import io.rafty.vertx.node.peers.PeerCache;
-import io.rafty.vertx.node.repair.ManualRepairRequest;
-import io.rafty.vertx.node.repair.RecentRepairs;
+import io.rafty.vertx.node.repair.ManualRepairRequestSender;
+import io.rafty.vertx.node.repair.RecentRepairReporter;
 import io.rafty.vertx.node.repair.RepairReason;
 import io.rafty.vertx.node.repair.StartupRepair;
 import io.rafty.vertx.protocol.members.MemberManager;
 import io.rafty.vertx.protocol.raft.Beat;
+import io.rafty.vertx.safecalls.ExceptionSafeCalls;
 import io.rafty.vertx.spi.Log;
 import io.rafty.vertx.spi.PeersProvider;
 import io.rafty.vertx.spi.RaftEndpoint;
 import io.rafty.vertx.spi.RaftMeasurements;
 import io.rafty.vertx.spi.SnapshotStore;
-import io.rafty.vertx.transaction.EarlyRejection;
+import io.rafty.vertx.transaction.RejectionBeforeEncoding;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Promise;
@@ -58,28 +58,28 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * The public side of a node, and its life cycle. Calls reach the node's thread through the {@link Inbox}, and {@link
- * NodeLoop} has what the node does while it runs.
+ * The public side of a node, and its life cycle. Calls reach the node's thread through the {@link NodeThreadInbox}, and
+ * {@link  NodeLoop} has what the node does while it runs.
  */
-public final class LocalNode implements RaftNode, EarlyRejection {
+public final class LocalNode implements RaftNode, RejectionBeforeEncoding {
 
   /** A node starts once, and ends by being stopped or by a failure. */
   private enum Lifecycle { NEW, STARTING, RUNNING, ENDED }
 
   private final Env env;
   private final RaftOptions options;
-  private final HostContext hosting;
+  private final NodeSettingsFromOwner hosting;
   private final PeerCache peerCache;
   private final PeersProvider provider;
   private final NodeContext context;
   private final Announcer announcer;
   private final Inspection inspection;
-  private final RecentRepairs repairs;
+  private final RecentRepairReporter repairs;
   private final Instrumentation instrumentation;
   private final LogLines lines;
-  private final MachineLifecycle life;
+  private final StateMachineLifecycle life;
   private final RequestLimits limits;
-  private final Inbox inbox;
+  private final NodeThreadInbox inbox;
   private final RaftEndpoint endpoint;
   private final ReplicatedMachine requests;
   private final Env.Timer home;
@@ -102,18 +102,18 @@ public final class LocalNode implements RaftNode, EarlyRejection {
   /** Creates the only node of a server. */
   public static LocalNode create(Env env, RaftOptions options, Log log, SnapshotStore snapshots, StateMachines machines,
                                  PeersProvider peers) {
-    return create(env, options, log, snapshots, machines, peers, HostContext.standalone());
+    return create(env, options, log, snapshots, machines, peers, NodeSettingsFromOwner.standalone());
   }
 
   /** Creates a node. Every node is made here, whoever serves it. */
   public static LocalNode create(Env env, RaftOptions options, Log log, SnapshotStore snapshots, StateMachines machines,
-                                 PeersProvider peers, HostContext hosting) {
+                                 PeersProvider peers, NodeSettingsFromOwner hosting) {
     return new LocalNode(env, HeapLimits.of(new RaftOptions(options).validate(), env.heap()), log, snapshots, machines,
       peers, hosting);
   }
 
   private LocalNode(Env env, RaftOptions options, Log log, SnapshotStore snapshots, StateMachines machines,
-                    PeersProvider peers, HostContext hosting) {
+                    PeersProvider peers, NodeSettingsFromOwner hosting) {
     String id = options.getNodeId();
     this.env = env;
     this.options = options;
@@ -121,17 +121,18 @@ public final class LocalNode implements RaftNode, EarlyRejection {
     this.hosting = hosting.reaching(peers);
     this.started = env.promise();
     this.lines = new LogLines(env, id, group(), hosting.quiet());
-    this.life = new MachineLifecycle(machines, options, env, lines);
+    this.life = new StateMachineLifecycle(machines, options, env, lines);
     this.context = new NodeContext(env, options, log, snapshots, life.sessions(), lines, this::fail);
-    context.replace(CheckedLog.of(context, log), CheckedStore.of(context, snapshots));
+    context.replace(ContractCheckingLog.of(context, log), MonitoredSnapshotStore.of(context, snapshots));
     this.announcer = new Announcer(id, lines);
-    this.repairs = new RecentRepairs(env, announcer);
+    this.repairs = new RecentRepairReporter(env, announcer);
     this.peerCache = new PeerCache(context, peers, this::tell);
     this.instrumentation = new Instrumentation(env, lines, id, group());
     this.inspection = new Inspection(context, address -> peerCache.at(address, env.now()), instrumentation, announcer);
     this.limits = new RequestLimits(context, hosting.memory(), () -> state().leaderId().orElse(Member.NO_ID),
       () -> loop.isPresent() ? loop.get().lingering() : 0);
-    this.inbox = new Inbox(env, limits, new InboxReserve(context.machines()), instrumentation, this::loop, this::fail);
+    this.inbox = new NodeThreadInbox(env, limits, new UrgentCommandInboxReserve(context.machines()), instrumentation,
+      this::loop, this::fail);
     this.requests = machine(StateMachines.UNNAMED);
     this.endpoint = new NodeEndpoint(this, inbox, inspection);
     onEvent(inspection::told);
@@ -204,7 +205,7 @@ public final class LocalNode implements RaftNode, EarlyRejection {
     Objects.requireNonNull(memberId, "memberId");
     return inbox.call(() -> {
       refuseUnlessRunning();
-      return ManualRepairRequest.send(this, context, inspection, memberId);
+      return ManualRepairRequestSender.send(this, context, inspection, memberId);
     });
   }
 
@@ -256,8 +257,8 @@ public final class LocalNode implements RaftNode, EarlyRejection {
   /** Fail-stop: a node that can no longer guarantee correctness stops, unless a new copy of the data cures that. */
   private void fail(Throwable cause) {
     if (lifecycle == Lifecycle.RUNNING && stopped.isEmpty() && StartupRepair.isOn(context, hosting.folder())
-      && Guard.value(() -> RepairReason.of(cause, true).isPresent(), false)) {
-      Guard.run(() -> renew(start -> start.after(cause))).ifPresent(thrown -> failForGood(cause));
+      && ExceptionSafeCalls.value(() -> RepairReason.of(cause, true).isPresent(), false)) {
+      ExceptionSafeCalls.run(() -> renew(start -> start.after(cause))).ifPresent(thrown -> failForGood(cause));
     } else {
       failForGood(cause);
     }
@@ -268,7 +269,7 @@ public final class LocalNode implements RaftNode, EarlyRejection {
       close();
       try {
         end("failed: " + cause.getMessage(), cause);
-        Guard.run(() -> lines.failed(cause));
+        ExceptionSafeCalls.run(() -> lines.failed(cause));
       } finally {
         // neither a disk that does not answer nor a lack of memory may prevent the server from being restarted
         ended.tryFail(Printable.of(cause));
@@ -294,16 +295,17 @@ public final class LocalNode implements RaftNode, EarlyRejection {
     home.cancel();
     repairs.close();
     Promise<Void> over = Promise.promise();
-    Map<String, Future<?>> closing = new TreeMap<>(Map.of("Log.close()", Guard.call(context.log()::close),
-      "SnapshotStore.close()", Guard.call(context.store()::close), "Peer.close()", peerCache.close(),
+    Map<String, Future<?>> closing = new TreeMap<>(Map.of("Log.close()", ExceptionSafeCalls.call(context.log()::close),
+      "SnapshotStore.close()", ExceptionSafeCalls.call(context.store()::close), "Peer.close()", peerCache.close(),
       "the repair", repair.map(StartupRepair::close).orElse(Future.succeededFuture()),
       "close() of the state machine, or a call before it", life.close()));
     Future.join(List.copyOf(closing.values())).onComplete(all -> over.tryComplete());
     if (!over.future().isComplete()) {
       // a process that does not end is not restarted
-      Env.Timer timeout = Guard.value(() -> env.schedule(context.callTimeout(), () -> {
+      Env.Timer timeout = ExceptionSafeCalls.value(() -> env.schedule(context.callTimeout(), () -> {
         closing.values().removeIf(Future::isComplete);
-        Guard.run(() -> lines.advise("the node is stopping, although " + String.join(" and ", closing.keySet())
+        ExceptionSafeCalls.run(() -> lines.advise("the node is stopping, although " + String.join(" and ",
+          closing.keySet())
           + " has not completed within " + context.callTimeout() + " ms"));
         over.tryComplete();
       }), () -> { });
@@ -343,18 +345,18 @@ public final class LocalNode implements RaftNode, EarlyRejection {
 
   /** Reports why files with keys and secrets cannot be used; empty once they can. May be called from any thread. */
   public void keysFailing(String why) {
-    tell(ConditionKind.KEYS_FAILING, "", why);
+    tell(HealthConditionKind.KEYS_FAILING, "", why);
   }
 
   /** Reports the Unix time at which the server's certificate ends, and a warning or an empty text. From any thread. */
   public void certificate(long expiry, boolean expired, String warning) {
     context.later(() -> inspection.certificateExpires(expiry));
-    tell(ConditionKind.CERTIFICATE_EXPIRED, "", expired ? warning : "");
-    tell(ConditionKind.CERTIFICATE_EXPIRING, "", expired ? "" : warning);
+    tell(HealthConditionKind.CERTIFICATE_EXPIRED, "", expired ? warning : "");
+    tell(HealthConditionKind.CERTIFICATE_EXPIRING, "", expired ? "" : warning);
   }
 
   /** Sets a condition of the server around this node; an empty detail ends it. May be called from any thread. */
-  public void tell(ConditionKind kind, String subject, String detail) {
+  public void tell(HealthConditionKind kind, String subject, String detail) {
     context.later(() -> {
       announcer.conditions().set(kind, subject, detail);
       announcer.publishConditions();
@@ -447,7 +449,7 @@ public final class LocalNode implements RaftNode, EarlyRejection {
 
   @Override
   public ReplicatedMachine machine(String name) {
-    return new MachineRequests(Objects.requireNonNull(name, "name"), this, inbox, env);
+    return new StateMachineRequests(Objects.requireNonNull(name, "name"), this, inbox, env);
   }
 
   @Override

@@ -1,7 +1,7 @@
 package io.rafty.vertx.node.loop;
 
 import io.rafty.vertx.NodeVitals;
-import io.rafty.vertx.conditions.ConditionKind;
+import io.rafty.vertx.conditions.HealthConditionKind;
 import io.rafty.vertx.message.AppendEntries;
 import io.rafty.vertx.message.AppendEntriesResponse;
 import io.rafty.vertx.message.ClientCommand;
@@ -22,7 +22,7 @@ import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonObject;
 
 /** Requests from other servers and from clients, passed to the node's thread. */
-record NodeEndpoint(LocalNode node, Inbox inbox, Inspection inspection) implements RaftEndpoint {
+record NodeEndpoint(LocalNode node, NodeThreadInbox inbox, Inspection inspection) implements RaftEndpoint {
 
   @Override
   public Future<AppendEntriesResponse> appendEntries(AppendEntries request) {
@@ -43,7 +43,7 @@ record NodeEndpoint(LocalNode node, Inbox inbox, Inspection inspection) implemen
   public Future<CommandResponse> command(CommandRequest request) {
     Future<Buffer> answer = inbox.call(() -> {
       if (request.kind() == CommandRequest.Kind.INSPECT && request.body().length() == 0
-        && node.conditions().stream().anyMatch(ConditionKind.DISK_FULL::is)) {
+        && node.conditions().stream().anyMatch(HealthConditionKind.DISK_FULL::is)) {
         // a rejection could report the full disk only as text; the next start may have other versions
         return Future.succeededFuture(inspection.report(NodeVitals.notRunning(node.state()))
           .put("machineVersions", new JsonObject()).toBuffer());

@@ -5,7 +5,6 @@ import io.rafty.vertx.NodeVitals;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.RejectedException.Reason;
-import io.rafty.vertx.guard.Guard;
 import io.rafty.vertx.message.AppendEntries;
 import io.rafty.vertx.message.AppendEntriesResponse;
 import io.rafty.vertx.message.JoinRequest;
@@ -14,8 +13,8 @@ import io.rafty.vertx.message.RequestVote;
 import io.rafty.vertx.message.RequestVoteResponse;
 import io.rafty.vertx.node.ApplyStopwatch;
 import io.rafty.vertx.node.Env;
-import io.rafty.vertx.node.Feature;
 import io.rafty.vertx.node.NodeContext;
+import io.rafty.vertx.node.NodeLoopParticipant;
 import io.rafty.vertx.node.PendingReplies;
 import io.rafty.vertx.node.RequestLimits;
 import io.rafty.vertx.node.commands.CommandRouter;
@@ -24,16 +23,17 @@ import io.rafty.vertx.node.events.Announcer;
 import io.rafty.vertx.node.events.Inspection;
 import io.rafty.vertx.node.events.Instrumentation;
 import io.rafty.vertx.node.events.NodeEventPublisher;
-import io.rafty.vertx.node.machine.AppliedMarks;
+import io.rafty.vertx.node.machine.AppliedIndexPersister;
 import io.rafty.vertx.node.machine.Applier;
-import io.rafty.vertx.node.machine.ServiceTasks;
+import io.rafty.vertx.node.machine.ConsumerAndMigrationDriver;
 import io.rafty.vertx.node.peers.PeerCache;
 import io.rafty.vertx.node.peers.Peers;
 import io.rafty.vertx.node.reads.Reads;
 import io.rafty.vertx.node.repair.DiskDamageRepair;
-import io.rafty.vertx.node.snapshots.Snapshots;
+import io.rafty.vertx.node.snapshots.SnapshotCoordinator;
 import io.rafty.vertx.protocol.RaftCore;
 import io.rafty.vertx.protocol.raft.Ready;
+import io.rafty.vertx.safecalls.ExceptionSafeCalls;
 import io.rafty.vertx.spi.Log;
 import io.rafty.vertx.spi.SnapshotStore;
 import io.vertx.core.Future;
@@ -51,7 +51,7 @@ final class NodeLoop {
 
   private final NodeContext context;
   private final Env env;
-  private final HostContext hosting;
+  private final NodeSettingsFromOwner hosting;
   private final RaftCore core;
   private final Instrumentation instrumentation;
   private final RequestLimits limits;
@@ -60,21 +60,22 @@ final class NodeLoop {
   private final NodeEventPublisher events;
   private final CommandRouter commands;
   private final Reads reads;
-  private final Snapshots snapshots;
+  private final SnapshotCoordinator snapshots;
   private final DiskDamageRepair repair;
   private final Applier applier;
-  private final AppliedMarks marks;
+  private final AppliedIndexPersister marks;
   private final Farewell farewell;
   /** In the order of a turn: messages leave before the disk is asked, and events tell of all that has happened. */
-  private final Feature[] features;
+  private final NodeLoopParticipant[] features;
   /** Those that take entries from their callers to their answers. Under load, most turns need no other. */
-  private final Feature[] forEntries;
+  private final NodeLoopParticipant[] forEntries;
   private final Supplier<NodeVitals> vitals = this::vitals;
   private long alarm = Long.MAX_VALUE;
   private Env.Timer timer = () -> { };
 
-  NodeLoop(NodeContext context, HostContext hosting, RequestLimits limits, PeerCache peerCache, Announcer announcer,
-           Instrumentation instrumentation, Inspection inspection, NodeStartup.InitialState beginning) {
+  NodeLoop(NodeContext context, NodeSettingsFromOwner hosting, RequestLimits limits, PeerCache peerCache,
+           Announcer announcer, Instrumentation instrumentation, Inspection inspection,
+           NodeStartup.InitialState beginning) {
     this.context = context;
     this.env = context.env();
     this.hosting = hosting;
@@ -87,7 +88,7 @@ final class NodeLoop {
         core.appliedState().awaitState();
       }
     });
-    this.marks = new AppliedMarks(context, core, beginning.appliedMark());
+    this.marks = new AppliedIndexPersister(context, core, beginning.appliedMark());
     context.machine().started();
     core.appliedState().openWith(context.machine().commandCheck().firstEntryData());
     ApplyStopwatch stopwatch = new ApplyStopwatch(env, context.options(), context.lines()::advise);
@@ -99,16 +100,17 @@ final class NodeLoop {
     this.commands = new CommandRouter(context, core, limits, stopwatch, replies, peers, hosting.busyLeaders(),
       new HandlerFailureReporter(context, instrumentation, announcer.conditions()));
     this.reads = new Reads(context, core, limits, commands);
-    this.snapshots = new Snapshots(context, core, replies, peers, events, beginning.snapshot());
+    this.snapshots = new SnapshotCoordinator(context, core, replies, peers, events, beginning.snapshot());
     this.repair = new DiskDamageRepair(context, core, snapshots, reads, announcer, beginning.repair());
     this.applier = new Applier(context, core, stopwatch, commands, reads, snapshots, events, inspection,
       context.machines().transactional().keySet().stream().map(name ->
-        new ServiceTasks(context, core, commands, announcer.conditions(), instrumentation, name)).toList());
+        new ConsumerAndMigrationDriver(context, core, commands, announcer.conditions(), instrumentation, name))
+          .toList());
     this.farewell = new Farewell(context, core, commands);
-    Feature store = this::store;
-    this.features = new Feature[] {peers, store, snapshots, repair, replies, applier, marks, commands, reads, events,
-      farewell};
-    this.forEntries = new Feature[] {peers, store, replies, applier, commands, events::publishIndexes};
+    NodeLoopParticipant store = this::store;
+    this.features = new NodeLoopParticipant[] {peers, store, snapshots, repair, replies, applier, marks, commands,
+      reads, events, farewell};
+    this.forEntries = new NodeLoopParticipant[] {peers, store, replies, applier, commands, events::publishIndexes};
     inspection.show(report -> report.put("lagging", new JsonArray(core.lagging()))
       .put("setBack", new JsonArray(core.setBack())).put("newLeader", core.isNewLeader())
       .put("failedUpTo", core.appliedState().failedUpTo()).put("otherClusters", peers.otherClusters()));
@@ -123,14 +125,15 @@ final class NodeLoop {
   }
 
   private void turn() {
-    for (Feature feature : context.isEventful() ? features : forEntries) {
+    for (NodeLoopParticipant feature : context.isEventful() ? features : forEntries) {
       feature.beforeTurn();
     }
     boolean eventful = context.isEventful();
     context.awake();
     Ready ready = core.drain();
-    Feature[] visited = eventful || !ready.installs().isEmpty() || !events.isSteady() ? features : forEntries;
-    for (Feature feature : visited) {
+    NodeLoopParticipant[] visited = eventful || !ready.installs().isEmpty() || !events.isSteady()
+      ? features : forEntries;
+    for (NodeLoopParticipant feature : visited) {
       feature.turn(ready);
     }
     instrumentation.turned(vitals);
@@ -138,9 +141,9 @@ final class NodeLoop {
   }
 
   /** Sets the one timer for all deadlines. It may fire early, but never late. */
-  private void rearm(Feature[] visited) {
+  private void rearm(NodeLoopParticipant[] visited) {
     long deadline = core.deadline();
-    for (Feature feature : visited) {
+    for (NodeLoopParticipant feature : visited) {
       deadline = Math.min(deadline, feature.deadline());
     }
     if (deadline < alarm) {
@@ -158,7 +161,7 @@ final class NodeLoop {
     if (core.clusterId().isEmpty() && !context.log().inMemory()) {
       core.members().registered(hosting.registeredClusters().get());
     }
-    for (Feature feature : features) {
+    for (NodeLoopParticipant feature : features) {
       feature.tick(now);
     }
     instrumentation.tick(now);
@@ -189,10 +192,10 @@ final class NodeLoop {
   private void write(Ready.Write write) {
     Log log = context.log();
     long began = instrumentation.begin();
-    Future<Void> written = Guard.call(() -> write.reset().isEmpty()
+    Future<Void> written = ExceptionSafeCalls.call(() -> write.reset().isEmpty()
       ? log.append(write.hardState(), write.entries())
       : log.compact(write.reset().get().lastIncludedIndex(), write.reset().get().lastIncludedTerm())
-        .compose(replaced -> Guard.call(() -> log.append(write.hardState(), write.entries()))));
+        .compose(replaced -> ExceptionSafeCalls.call(() -> log.append(write.hardState(), write.entries()))));
     boolean atOnce = written.isComplete();
     context.back(written, (durable, failure) -> {
       if (failure != null) {
@@ -288,7 +291,7 @@ final class NodeLoop {
     return reads;
   }
 
-  Snapshots snapshots() {
+  SnapshotCoordinator snapshots() {
     return snapshots;
   }
 

@@ -4,21 +4,21 @@ import io.rafty.vertx.Configuration;
 import io.rafty.vertx.CorruptLogException;
 import io.rafty.vertx.LogUnavailableException;
 import io.rafty.vertx.NodeFailedException;
-import io.rafty.vertx.conditions.ConditionKind;
-import io.rafty.vertx.conditions.Conditions;
-import io.rafty.vertx.guard.Guard;
+import io.rafty.vertx.conditions.HealthConditionKind;
+import io.rafty.vertx.conditions.HealthConditions;
 import io.rafty.vertx.input.WrittenText;
-import io.rafty.vertx.input.internal.FolderNameCheck;
 import io.rafty.vertx.input.internal.InvisibleCharacters;
-import io.rafty.vertx.input.internal.SnapshotLogMatch;
+import io.rafty.vertx.input.internal.MistypedFolderPathDetector;
+import io.rafty.vertx.input.internal.SnapshotLogConsistencyCheck;
 import io.rafty.vertx.node.Env;
 import io.rafty.vertx.node.NodeContext;
-import io.rafty.vertx.node.checks.CheckedLog;
+import io.rafty.vertx.node.checks.ContractCheckingLog;
 import io.rafty.vertx.node.peers.ClusterCheck;
 import io.rafty.vertx.node.peers.PeerCache;
 import io.rafty.vertx.node.repair.ApprovedRepair;
 import io.rafty.vertx.node.repair.StartupRepair;
 import io.rafty.vertx.node.snapshots.Restore;
+import io.rafty.vertx.safecalls.ExceptionSafeCalls;
 import io.rafty.vertx.spi.AppliedMark;
 import io.rafty.vertx.spi.PeersProvider;
 import io.rafty.vertx.spi.RecoveredLog;
@@ -45,13 +45,13 @@ final class NodeStartup {
   private final NodeContext context;
   private final PeersProvider provider;
   private final PeerCache peerCache;
-  private final Conditions conditions;
+  private final HealthConditions conditions;
   private final StartupRepair repair;
   private final ServiceStartupSteps services;
   /** Whether the state machine may have been given commands or a snapshot. */
   private boolean hasState;
 
-  NodeStartup(NodeContext context, PeersProvider provider, PeerCache peerCache, Conditions conditions,
+  NodeStartup(NodeContext context, PeersProvider provider, PeerCache peerCache, HealthConditions conditions,
               StartupRepair repair) {
     this.context = context;
     this.provider = provider;
@@ -85,7 +85,7 @@ final class NodeStartup {
   }
 
   private Future<InitialState> open() {
-    return openLog().compose(recovered -> CheckedLog.verify(context.log(), recovered).map(recovered))
+    return openLog().compose(recovered -> ContractCheckingLog.verify(context.log(), recovered).map(recovered))
       .compose(recovered -> repair.readStage().map(recovered))
       .compose(recovered -> repair.intactSnapshot(recovered,
         () -> step("SnapshotStore.open()", context.store()::open)).compose(snapshot -> {
@@ -100,22 +100,22 @@ final class NodeStartup {
 
   private void reportIfOverdue(Future<?> steps) {
     Env.Timer timer = context.after(context.callTimeout(), () -> {
-      conditions.set(ConditionKind.CALL_OVERDUE, context.overdue(context.now()));
+      conditions.set(HealthConditionKind.CALL_OVERDUE, context.overdue(context.now()));
       reportIfOverdue(steps);
     });
     steps.onComplete(over -> {
       timer.cancel();
-      conditions.clear(ConditionKind.CALL_OVERDUE, "");
+      conditions.clear(HealthConditionKind.CALL_OVERDUE, "");
     });
   }
 
   private <T> Future<T> step(String method, Supplier<Future<T>> work) {
-    return context.step(() -> context.watch(method, Guard.call(method, work)));
+    return context.step(() -> context.watch(method, ExceptionSafeCalls.call(method, work)));
   }
 
   private Future<RecoveredLog> openLog() {
     return step("Log.open()", () -> {
-      Optional<Throwable> refusal = Guard.run(() -> provider.check(context.options().getAddress()));
+      Optional<Throwable> refusal = ExceptionSafeCalls.run(() -> provider.check(context.options().getAddress()));
       refusal.filter(thrown -> !(thrown instanceof IllegalArgumentException))
         .ifPresent(thrown -> context.lines().trouble("PeersProvider.check() has failed", thrown));
       return refusal.isPresent() ? Future.failedFuture(refusal.get()) : context.log().open();
@@ -142,7 +142,7 @@ final class NodeStartup {
     if (InvisibleCharacters.isIn(id)) {
       return Optional.of(new IllegalArgumentException(InvisibleCharacters.refusal("the nodeId", id)));
     }
-    if (FolderNameCheck.isForAShell(id, true)) {
+    if (MistypedFolderPathDetector.isForAShell(id, true)) {
       return Optional.of(new IllegalArgumentException("the nodeId '" + id + "' has quotes or a variable, which only a"
         + " shell would replace: write the literal id"));
     }
@@ -152,15 +152,15 @@ final class NodeStartup {
   }
 
   private void checkTogether(RecoveredLog recovered, Optional<SnapshotMeta> snapshot) {
-    SnapshotLogMatch.otherCluster(snapshot, recovered.hardState())
-      .or(() -> SnapshotLogMatch.gap(snapshot, recovered.baseIndex())).ifPresent(found -> {
+    SnapshotLogConsistencyCheck.otherCluster(snapshot, recovered.hardState())
+      .or(() -> SnapshotLogConsistencyCheck.gap(snapshot, recovered.baseIndex())).ifPresent(found -> {
         throw mismatch(found.what(), found.remedy());
       });
   }
 
   /** A log and a snapshot or database that do not match are treated like damaged data. */
   private static LogUnavailableException mismatch(String what, String remedy) {
-    return new LogUnavailableException(what + ": " + remedy + ". Or " + SnapshotLogMatch.REJOIN,
+    return new LogUnavailableException(what + ": " + remedy + ". Or " + SnapshotLogConsistencyCheck.REJOIN,
       new CorruptLogException(what));
   }
 
@@ -197,7 +197,8 @@ final class NodeStartup {
   }
 
   private Future<InitialState> restore(RecoveredLog found, Optional<SnapshotMeta> snapshot) {
-    Optional<SnapshotMeta> newer = snapshot.filter(meta -> SnapshotLogMatch.replacesLog(meta, found.baseIndex(),
+    Optional<SnapshotMeta> newer =
+      snapshot.filter(meta -> SnapshotLogConsistencyCheck.replacesLog(meta, found.baseIndex(),
       found.lastIndex(), index -> TermRun.termAt(index, found.termRuns(), found.baseTerm())));
     RecoveredLog recovered = newer.map(meta -> replaced(meta, found)).orElse(found);
     Supplier<Future<Void>> replaceLog = () -> newer.isEmpty() ? Future.succeededFuture()

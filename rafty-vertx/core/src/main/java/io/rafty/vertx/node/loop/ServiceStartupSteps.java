@@ -8,7 +8,7 @@ import io.rafty.vertx.spi.RecoveredLog;
 import io.rafty.vertx.spi.SnapshotMeta;
 import io.rafty.vertx.spi.SnapshotStore;
 import io.rafty.vertx.spi.TermRun;
-import io.rafty.vertx.transaction.TransactionalMachine;
+import io.rafty.vertx.transaction.LeaderExecutedStateMachine;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.Collection;
@@ -57,9 +57,9 @@ final class ServiceStartupSteps {
 
   /** Replaces a converted snapshot before the node runs, so that no member and no later start gets the old one. */
   Future<Void> storeConverted(Optional<SnapshotMeta> snapshot) {
-    Collection<TransactionalMachine> machines = context.machines().transactional().values();
+    Collection<LeaderExecutedStateMachine> machines = context.machines().transactional().values();
     machines.forEach(machine -> machine.allowConversion(false));
-    if (snapshot.isEmpty() || machines.stream().noneMatch(TransactionalMachine::hasConverted)) {
+    if (snapshot.isEmpty() || machines.stream().noneMatch(LeaderExecutedStateMachine::hasConverted)) {
       return Future.succeededFuture();
     }
     SnapshotMeta meta = snapshot.get();

@@ -2,10 +2,10 @@ package io.rafty.vertx.node.machine;
 
 import io.rafty.vertx.Alarm;
 import io.rafty.vertx.StateMachine;
-import io.rafty.vertx.guard.Guard;
 import io.rafty.vertx.node.NodeContext;
 import io.rafty.vertx.node.commands.CommandRouter;
 import io.rafty.vertx.protocol.RaftCore;
+import io.rafty.vertx.safecalls.ExceptionSafeCalls;
 import io.rafty.vertx.session.Answer;
 import io.rafty.vertx.session.Envelope;
 import io.rafty.vertx.session.MigratedCommand;
@@ -89,7 +89,7 @@ final class AlarmScheduler {
     private void look(boolean first) {
       long before = alarm.isEmpty() || first ? Long.MAX_VALUE : alarm.get().clusterMillis();
       alarm = Optional.empty();
-      Optional<Throwable> thrown = Guard.run(ask);
+      Optional<Throwable> thrown = ExceptionSafeCalls.run(ask);
       if (thrown.isPresent() && !warned) {
         warned = true;
         context.lines().trouble("nextAlarm() has failed, so the cluster time advances only with other commands",

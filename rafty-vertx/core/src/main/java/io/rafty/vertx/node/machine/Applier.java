@@ -1,26 +1,26 @@
 package io.rafty.vertx.node.machine;
 
-import io.rafty.vertx.entries.Entries;
-import io.rafty.vertx.entries.EntryRun;
-import io.rafty.vertx.guard.Guard;
+import io.rafty.vertx.entries.EncodedEntryList;
+import io.rafty.vertx.entries.EncodedEntryRange;
+import io.rafty.vertx.eventloop.LargeDataWorkThrottle;
 import io.rafty.vertx.node.ApplyStopwatch;
-import io.rafty.vertx.node.Feature;
 import io.rafty.vertx.node.NodeContext;
-import io.rafty.vertx.node.changes.ChangeFeed;
+import io.rafty.vertx.node.NodeLoopParticipant;
+import io.rafty.vertx.node.changes.WaitingEventReaders;
 import io.rafty.vertx.node.commands.CommandRouter;
-import io.rafty.vertx.node.commands.LocalResults;
+import io.rafty.vertx.node.commands.ForwardedCommandResultCache;
 import io.rafty.vertx.node.commands.Proposals;
 import io.rafty.vertx.node.events.Inspection;
 import io.rafty.vertx.node.events.NodeEventPublisher;
 import io.rafty.vertx.node.reads.Reads;
-import io.rafty.vertx.node.snapshots.Snapshots;
+import io.rafty.vertx.node.snapshots.SnapshotCoordinator;
 import io.rafty.vertx.protocol.RaftCore;
 import io.rafty.vertx.protocol.raft.Invariant;
 import io.rafty.vertx.protocol.raft.Ready;
-import io.rafty.vertx.round.BulkWork;
+import io.rafty.vertx.safecalls.ExceptionSafeCalls;
 import io.rafty.vertx.session.Answer;
-import io.rafty.vertx.session.MachineBatch;
 import io.rafty.vertx.session.SessionMachine;
+import io.rafty.vertx.session.StateMachineApplyBatch;
 import io.rafty.vertx.spi.EntryType;
 import io.rafty.vertx.spi.LogEntry;
 import io.rafty.vertx.spi.SnapshotMeta;
@@ -34,7 +34,7 @@ import java.util.Optional;
  * come from memory if they are still there, otherwise from the log. Between two batches, other tasks on the event loop
  * get their turn.
  */
-public final class Applier implements Feature {
+public final class Applier implements NodeLoopParticipant {
 
   /**
    * The most entries in one batch. A client sends its next command when it has its answer, so answers should not wait
@@ -49,25 +49,25 @@ public final class Applier implements Feature {
 
   private final NodeContext context;
   private final RaftCore core;
-  private final LocalResults localResults;
+  private final ForwardedCommandResultCache localResults;
   private final CommandRouter commands;
   private final Proposals proposals;
   private final Reads reads;
-  private final Snapshots snapshots;
+  private final SnapshotCoordinator snapshots;
   private final NodeEventPublisher events;
   private final FailedMachine failedMachine;
   private final StateDigests digests;
-  private final ReplicaCheck check;
+  private final ReplicaDivergenceDetector check;
   private final AlarmScheduler alarms;
-  private final VersionSurvey survey;
+  private final StateMachineUpgradeDetector survey;
   private final UnsavableStateCheck saveCheck;
-  private final ChangeFeed feed;
-  private final List<ServiceTasks> serviceTasks;
+  private final WaitingEventReaders feed;
+  private final List<ConsumerAndMigrationDriver> serviceTasks;
   private final ApplyStopwatch stopwatch;
   private final SessionMachine.Boundary batchEnds;
-  private final Guard.ForEntry<EntryRun, Answer> applyOne;
+  private final ExceptionSafeCalls.ForEntry<EncodedEntryRange, Answer> applyOne;
   private Optional<Runnable> interruption = Optional.empty();
-  private Entries batch = Entries.NONE;
+  private EncodedEntryList batch = EncodedEntryList.NONE;
   private int next;
   private long appliedTo;
   private long appliedBytes;
@@ -83,11 +83,11 @@ public final class Applier implements Feature {
   private boolean slowWrites = true;
 
   public Applier(NodeContext context, RaftCore core, ApplyStopwatch stopwatch, CommandRouter commands, Reads reads,
-                 Snapshots snapshots, NodeEventPublisher events, Inspection inspection,
-                 List<ServiceTasks> serviceTasks) {
+                 SnapshotCoordinator snapshots, NodeEventPublisher events, Inspection inspection,
+                 List<ConsumerAndMigrationDriver> serviceTasks) {
     this.context = context;
     this.core = core;
-    this.localResults = new LocalResults(context, core, commands, inspection);
+    this.localResults = new ForwardedCommandResultCache(context, core, commands, inspection);
     this.commands = commands;
     this.proposals = commands.proposals();
     this.reads = reads;
@@ -96,11 +96,11 @@ public final class Applier implements Feature {
     this.stopwatch = stopwatch;
     this.failedMachine = new FailedMachine(context, core, this::machineFailed);
     this.digests = new StateDigests(context);
-    this.check = new ReplicaCheck(context, core, digests, inspection, events, failedMachine, snapshots);
+    this.check = new ReplicaDivergenceDetector(context, core, digests, inspection, events, failedMachine, snapshots);
     this.alarms = new AlarmScheduler(context, core, commands);
-    this.survey = new VersionSurvey(context, core, inspection);
+    this.survey = new StateMachineUpgradeDetector(context, core, inspection);
     this.saveCheck = new UnsavableStateCheck(context, snapshots);
-    this.feed = new ChangeFeed(context, core, commands, reads);
+    this.feed = new WaitingEventReaders(context, core, commands, reads);
     this.serviceTasks = serviceTasks;
     this.appliedTo = core.lastApplied();
     this.applyOne = context.machine()::apply;
@@ -147,7 +147,7 @@ public final class Applier implements Feature {
     if (!busy) {
       saveCheck.tick(now);
     }
-    serviceTasks.forEach(ServiceTasks::look);
+    serviceTasks.forEach(ConsumerAndMigrationDriver::look);
     feed.tick(now);
   }
 
@@ -157,7 +157,7 @@ public final class Applier implements Feature {
   }
 
   /** The readers of the state machines' events. */
-  public ChangeFeed feed() {
+  public WaitingEventReaders feed() {
     return feed;
   }
 
@@ -232,7 +232,7 @@ public final class Applier implements Feature {
   public void restore(SnapshotMeta meta) {
     snapshots.replacedLog(meta);
     failedMachine.refuseSnapshot();
-    batch = Entries.NONE;
+    batch = EncodedEntryList.NONE;
     Runnable quietly = () -> {
       reads.applying();
       snapshots.restore(this::resumeAfter);
@@ -267,7 +267,7 @@ public final class Applier implements Feature {
   }
 
   private void load() {
-    Optional<Entries> entries = core.appliedState().inMemory(appliedTo + 1);
+    Optional<EncodedEntryList> entries = core.appliedState().inMemory(appliedTo + 1);
     if (entries.isPresent()) {
       loaded(entries.get());
     } else {
@@ -293,7 +293,7 @@ public final class Applier implements Feature {
     }
     boolean whole = slowWrites || context.machines().batches();
     long most = Math.min(whole ? Integer.MAX_VALUE : AT_ONCE, core.applicable() - appliedTo);
-    batch = Entries.of(entries).subList(0, (int) Math.min(entries.size(), most));
+    batch = EncodedEntryList.of(entries).subList(0, (int) Math.min(entries.size(), most));
     Invariant.check(batch.firstIndex() == appliedTo + 1 && batch.lastIndex() == appliedTo + batch.size(),
       "the log returns contiguous entries", batch.firstIndex(), batch.lastIndex());
     next = 0;
@@ -321,7 +321,7 @@ public final class Applier implements Feature {
    */
   private Runnable applyAtOnce() {
     while (next < batch.size()) {
-      EntryRun run = batch.runAt(next);
+      EncodedEntryRange run = batch.runAt(next);
       for (long index = batch.firstIndex() + next; next < batch.size() && index <= run.lastIndex(); index++) {
         Optional<Runnable> pause = apply(run, index);
         if (pause.isPresent()) {
@@ -333,7 +333,7 @@ public final class Applier implements Feature {
   }
 
   /** Applies the next entry, or begins to. Returns what must follow, unless that is the entry after it. */
-  private Optional<Runnable> apply(EntryRun run, long index) {
+  private Optional<Runnable> apply(EncodedEntryRange run, long index) {
     if (digests.dueBefore(run, index)) {
       Future<Void> taken = digests.takeBefore(index);
       if (!taken.isComplete()) {
@@ -341,7 +341,7 @@ public final class Applier implements Feature {
       }
     }
     if (context.machines().batches()) {
-      Optional<MachineBatch> together = context.machine().collect(batch, next, batchEnds);
+      Optional<StateMachineApplyBatch> together = context.machine().collect(batch, next, batchEnds);
       if (together.isPresent()) {
         return Optional.of(applyTogether(together.get()));
       }
@@ -360,9 +360,9 @@ public final class Applier implements Feature {
     return Optional.empty();
   }
 
-  private Optional<Runnable> applyCommand(EntryRun run, long index) {
+  private Optional<Runnable> applyCommand(EncodedEntryRange run, long index) {
     reads.applying();
-    Future<Answer> result = Guard.call(applyOne, run, index);
+    Future<Answer> result = ExceptionSafeCalls.call(applyOne, run, index);
     if (!result.succeeded()) {
       return Optional.of(() -> await(run, index, result));
     }
@@ -370,7 +370,7 @@ public final class Applier implements Feature {
     reached(run, index);
     answer(run, index, result.result());
     bytesInPass += run.length(index) + result.result().length();
-    if (bytesInPass > BulkWork.BYTES_PER_PASS) {
+    if (bytesInPass > LargeDataWorkThrottle.BYTES_PER_PASS) {
       bytesInPass = 0;
       return Optional.of(() -> context.afterNetwork(this::continueBatch));
     }
@@ -388,13 +388,13 @@ public final class Applier implements Feature {
   }
 
   /** Passes consecutive commands to a state machine that takes them in one call. */
-  private Runnable applyTogether(MachineBatch together) {
-    Entries entries = batch.subList(next, next + together.size());
+  private Runnable applyTogether(StateMachineApplyBatch together) {
+    EncodedEntryList entries = batch.subList(next, next + together.size());
     next += entries.size();
     long last = entries.lastIndex();
     reads.applying();
     stopwatch.batchCalled();
-    Future<Void> applied = context.watch(APPLY, Guard.call(together::apply));
+    Future<Void> applied = context.watch(APPLY, ExceptionSafeCalls.call(together::apply));
     // a turn of its own for a batch that completes at once, or two state machines in turns would overflow the stack
     Runnable then = applied.isComplete() ? this::yieldTurn : this::continueBatch;
     return () -> context.back(applied, done -> {
@@ -411,7 +411,7 @@ public final class Applier implements Feature {
 
   private void finishBatch() {
     stopwatch.end(appliedCommands);
-    batch = Entries.NONE;
+    batch = EncodedEntryList.NONE;
     next = 0;
     if (interruption.isPresent()) {
       Runnable work = interruption.get();
@@ -422,7 +422,7 @@ public final class Applier implements Feature {
     busy = false;
     failIfOutdated();
     alarms.look();
-    serviceTasks.forEach(ServiceTasks::look);
+    serviceTasks.forEach(ConsumerAndMigrationDriver::look);
     feed.serve();
     endBatch();
     if (appliedTo < core.applicable()) {
@@ -439,7 +439,7 @@ public final class Applier implements Feature {
     }
   }
 
-  private void await(EntryRun run, long index, Future<Answer> result) {
+  private void await(EncodedEntryRange run, long index, Future<Answer> result) {
     inARow = 0;
     feed.serveDuring(result);
     context.back(context.watch(APPLY, result), given -> {
@@ -473,7 +473,7 @@ public final class Applier implements Feature {
     applyBatch();
   }
 
-  private void reached(EntryRun run, long index) {
+  private void reached(EncodedEntryRange run, long index) {
     if (index != appliedTo + 1) {
       throw new IllegalStateException("entry " + index + " was about to be applied after " + appliedTo);
     }
@@ -483,7 +483,7 @@ public final class Applier implements Feature {
     appliedCommands += run.type() == EntryType.COMMAND ? 1 : 0;
   }
 
-  private void answer(EntryRun run, long index, Answer result) {
+  private void answer(EncodedEntryRange run, long index, Answer result) {
     proposals.applied(index, run.term(), result);
     localResults.applied(run, index, result);
     reads.applied(index);

@@ -1,15 +1,15 @@
 package io.rafty.vertx.node.machine;
 
 import io.rafty.vertx.NodeFailedException;
-import io.rafty.vertx.guard.ScheduledWorkFailure;
 import io.rafty.vertx.node.NodeContext;
-import io.rafty.vertx.node.machine.FailureRecords.Failure;
+import io.rafty.vertx.node.machine.StateMachineFailureRecords.Failure;
 import io.rafty.vertx.protocol.RaftCore;
 import io.rafty.vertx.protocol.raft.AppliedState;
 import io.rafty.vertx.protocol.raft.AppliedState.Cure;
 import io.rafty.vertx.protocol.raft.SkippedEntries;
-import io.rafty.vertx.session.OutdatedException;
-import io.rafty.vertx.transaction.WrongKindException;
+import io.rafty.vertx.safecalls.ScheduledTaskFailure;
+import io.rafty.vertx.session.ServerVersionTooOldException;
+import io.rafty.vertx.transaction.WrongStateMachineKindException;
 import io.vertx.core.Future;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -31,7 +31,7 @@ final class FailedMachine {
   private final NodeContext context;
   private final RaftCore core;
   private final AppliedState state;
-  private final FailureRecords records;
+  private final StateMachineFailureRecords records;
   private final long recovered;
   private final Consumer<Throwable> stopped;
   private final Deque<Long> termsLed = new ArrayDeque<>();
@@ -55,7 +55,7 @@ final class FailedMachine {
     this.context = context;
     this.core = core;
     this.state = core.appliedState();
-    this.records = new FailureRecords(context);
+    this.records = new StateMachineFailureRecords(context);
     this.recovered = core.lastIndex();
     this.stopped = stopped;
   }
@@ -95,16 +95,16 @@ final class FailedMachine {
    * to blame: the node stops, so that a new process can try again, but only once for each command.
    */
   void begin(long first, long last, Throwable cause) {
-    if (cause instanceof WrongKindException) {
+    if (cause instanceof WrongStateMachineKindException) {
       throw new NodeFailedException(String.valueOf(cause.getMessage()), cause);
     }
-    if (OutdatedException.causes(cause)) {
+    if (ServerVersionTooOldException.causes(cause)) {
       state.failAt(first, last, "the state machine has failed at " + AppliedState.named(first, last) + " ("
         + cause.getMessage() + "): upgrade this server. If it already runs the newest version, put back what that"
         + " version has renamed or removed", Cure.UPGRADE);
     } else {
       noteTerm();
-      scheduled = cause instanceof ScheduledWorkFailure;
+      scheduled = cause instanceof ScheduledTaskFailure;
       own = Optional.of(new Failure(first, last, List.copyOf(termsLed)));
       state.fail(context.now(), first, last, cause.toString());
       if (scheduled) {
@@ -112,7 +112,8 @@ final class FailedMachine {
           + " servers with a version that applies the scheduled command, or rejects it with a CommandFailedException",
           state.cure());
       }
-      core.recordFailure(FailureRecords.added(context.machine().commandCheck().firstEntryData(), own.get()));
+      core.recordFailure(StateMachineFailureRecords.added(context.machine().commandCheck().firstEntryData(),
+        own.get()));
       failedInTerm = core.term();
       state.owesRecord(!termsLed.isEmpty());
     }

@@ -2,7 +2,7 @@ package io.rafty.vertx.node.machine;
 
 import io.rafty.vertx.StateMachine;
 import io.rafty.vertx.divergence.StateFingerprint.DigestKey;
-import io.rafty.vertx.entries.EntryRun;
+import io.rafty.vertx.entries.EncodedEntryRange;
 import io.rafty.vertx.node.NodeContext;
 import io.rafty.vertx.session.Machines;
 import io.rafty.vertx.session.SessionMachine;
@@ -49,7 +49,7 @@ final class StateDigests {
   }
 
   /** Whether the state must be digested before this entry is applied. A replay of the log leaves most seconds out. */
-  boolean dueBefore(EntryRun run, long index) {
+  boolean dueBefore(EncodedEntryRange run, long index) {
     return !names.isEmpty() && run.type() == EntryType.COMMAND
       && machine.timeOf(run, index) / period > machine.time() / period && possibleAt(index - 1)
       && context.now() >= nextInLog;

@@ -1,9 +1,9 @@
 package io.rafty.vertx.node.machine;
 
 import io.rafty.vertx.node.NodeContext;
-import io.rafty.vertx.node.snapshots.Snapshots;
+import io.rafty.vertx.node.snapshots.SnapshotCoordinator;
 import io.rafty.vertx.spi.SnapshotStore;
-import io.rafty.vertx.transaction.ReplayingService;
+import io.rafty.vertx.transaction.HandlerReplayingStateMachine;
 import java.util.List;
 
 /**
@@ -16,16 +16,16 @@ final class UnsavableStateCheck {
   private static final long INTERVAL_MILLIS = 2000;
 
   private final NodeContext context;
-  private final Snapshots snapshots;
-  private List<ReplayingService> services;
+  private final SnapshotCoordinator snapshots;
+  private List<HandlerReplayingStateMachine> services;
   private long checkedCommands;
   private long nextCheck = Long.MIN_VALUE;
 
-  UnsavableStateCheck(NodeContext context, Snapshots snapshots) {
+  UnsavableStateCheck(NodeContext context, SnapshotCoordinator snapshots) {
     this.context = context;
     this.snapshots = snapshots;
     this.services = context.machines().names().stream().map(context.machines()::named)
-      .filter(ReplayingService.class::isInstance).map(ReplayingService.class::cast).toList();
+      .filter(HandlerReplayingStateMachine.class::isInstance).map(HandlerReplayingStateMachine.class::cast).toList();
     services.forEach(service -> service.warnings().forEach(context.lines()::advise));
   }
 
@@ -36,7 +36,7 @@ final class UnsavableStateCheck {
     }
     nextCheck = now + INTERVAL_MILLIS;
     checkedCommands = context.machine().commands();
-    if (snapshots.isAble() && services.stream().anyMatch(ReplayingService::mayBeUnsavable)) {
+    if (snapshots.isAble() && services.stream().anyMatch(HandlerReplayingStateMachine::mayBeUnsavable)) {
       // a false alarm must not cause a snapshot again and again
       services = List.of();
       snapshots.request().onSuccess(SnapshotStore.Reader::close);

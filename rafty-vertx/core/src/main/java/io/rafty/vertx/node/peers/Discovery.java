@@ -1,11 +1,11 @@
 package io.rafty.vertx.node.peers;
 
-import io.rafty.vertx.conditions.ConditionKind;
-import io.rafty.vertx.conditions.Conditions;
-import io.rafty.vertx.guard.BuiltInComponent;
-import io.rafty.vertx.guard.Guard;
+import io.rafty.vertx.conditions.HealthConditionKind;
+import io.rafty.vertx.conditions.HealthConditions;
 import io.rafty.vertx.node.NodeContext;
 import io.rafty.vertx.protocol.raft.Beat;
+import io.rafty.vertx.safecalls.BuiltInSpiImplementation;
+import io.rafty.vertx.safecalls.ExceptionSafeCalls;
 import io.rafty.vertx.spi.PeersProvider;
 import java.util.List;
 import java.util.Objects;
@@ -21,7 +21,7 @@ final class Discovery {
   private final NodeContext context;
   private final PeersProvider provider;
   private final Consumer<List<String>> found;
-  private final Conditions conditions;
+  private final HealthConditions conditions;
   private long next;
   private long patience;
   private long asked;
@@ -29,7 +29,7 @@ final class Discovery {
   /** The last question that was answered or has failed. */
   private long ended;
 
-  Discovery(NodeContext context, PeersProvider provider, Conditions conditions, Consumer<List<String>> found) {
+  Discovery(NodeContext context, PeersProvider provider, HealthConditions conditions, Consumer<List<String>> found) {
     this.context = context;
     this.provider = provider;
     this.next = context.now();
@@ -49,12 +49,12 @@ final class Discovery {
       fail(ADDRESSES + " has not completed within " + timeout * (SELDOM - 1) + " ms");
     }
     long question = ++asked;
-    context.ask(() -> Guard.callForResult(ADDRESSES, provider::addresses).map(List::copyOf), addresses -> {
+    context.ask(() -> ExceptionSafeCalls.callForResult(ADDRESSES, provider::addresses).map(List::copyOf), addresses -> {
       ended = Math.max(ended, question);
       if (question > answered) {
         answered = question;
         patience = next;
-        conditions.clear(ConditionKind.DISCOVERY_FAILING, "");
+        conditions.clear(HealthConditionKind.DISCOVERY_FAILING, "");
         found.accept(addresses);
       }
     }, failure -> {
@@ -62,13 +62,13 @@ final class Discovery {
       patience = next;
       if (question > answered) {
         fail(Objects.requireNonNullElse(failure.getMessage(), failure)
-          + (provider instanceof BuiltInComponent ? "" : " (in " + ADDRESSES + ")"));
+          + (provider instanceof BuiltInSpiImplementation ? "" : " (in " + ADDRESSES + ")"));
       }
     });
   }
 
   private void fail(String why) {
-    conditions.set(ConditionKind.DISCOVERY_FAILING, "discovery is failing: " + why);
+    conditions.set(HealthConditionKind.DISCOVERY_FAILING, "discovery is failing: " + why);
   }
 
   /** The cluster has come into question: does not wait for the next rare occasion. */

@@ -2,10 +2,10 @@ package io.rafty.vertx.node.peers;
 
 import io.rafty.vertx.Configuration;
 import io.rafty.vertx.RaftOptions;
-import io.rafty.vertx.conditions.ConditionKind;
-import io.rafty.vertx.guard.BuiltInComponent;
-import io.rafty.vertx.guard.Guard;
+import io.rafty.vertx.conditions.HealthConditionKind;
 import io.rafty.vertx.node.NodeContext;
+import io.rafty.vertx.safecalls.BuiltInSpiImplementation;
+import io.rafty.vertx.safecalls.ExceptionSafeCalls;
 import io.rafty.vertx.spi.Peer;
 import io.rafty.vertx.spi.PeersProvider;
 import io.vertx.core.Future;
@@ -29,13 +29,13 @@ public final class PeerCache {
 
     /** Closes the connection. Nothing depends on it any more, so failures are ignored. */
     private Future<Void> close() {
-      return Guard.call(peer::close);
+      return ExceptionSafeCalls.call(peer::close);
     }
   }
 
   /** Sets a condition of the node, or ends it if the detail is empty. May be called from any thread. */
   public interface Reporter {
-    void tell(ConditionKind kind, String address, String detail);
+    void tell(HealthConditionKind kind, String address, String detail);
   }
 
   private final NodeContext context;
@@ -67,21 +67,23 @@ public final class PeerCache {
 
   /** The peers of this library have their own timeouts, and report their own failures. */
   private Peer open(String address) {
-    Optional<Peer> first = Guard.value(() -> Optional.of(connect(address)), Optional.empty());
-    if (first.isPresent() && first.get() instanceof BuiltInComponent) {
+    Optional<Peer> first = ExceptionSafeCalls.value(() -> Optional.of(connect(address)), Optional.empty());
+    if (first.isPresent() && first.get() instanceof BuiltInSpiImplementation) {
       return first.get();
     }
     customTransport |= first.isPresent();
     return new TimeLimitedPeer(context, first, () -> {
       // the closed peer can no longer withdraw its reason
-      reporter.tell(ConditionKind.CONNECTION_FAILING, address, "");
+      reporter.tell(HealthConditionKind.CONNECTION_FAILING, address, "");
       return connect(address);
-    }, new PeerFailureReporter(context, address, detail -> reporter.tell(ConditionKind.PEER_FAILING, address, detail)));
+    }, new PeerFailureReporter(context, address, detail -> reporter.tell(HealthConditionKind.PEER_FAILING, address,
+      detail)));
   }
 
   private Peer connect(String address) {
     Peer peer = Objects.requireNonNull(provider.connect(address), "PeersProvider.connect() has returned null");
-    Guard.run(() -> peer.onFailing(why -> reporter.tell(ConditionKind.CONNECTION_FAILING, address, why)));
+    ExceptionSafeCalls.run(() -> peer.onFailing(why -> reporter.tell(HealthConditionKind.CONNECTION_FAILING,
+      address, why)));
     return peer;
   }
 
@@ -104,7 +106,7 @@ public final class PeerCache {
 
   /** Passes the hint on if there is a peer at this address. */
   void heardFrom(String address) {
-    Optional.ofNullable(connections.get(address)).ifPresent(known -> Guard.run(known.peer::heardFrom));
+    Optional.ofNullable(connections.get(address)).ifPresent(known -> ExceptionSafeCalls.run(known.peer::heardFrom));
   }
 
   /** Closes connections that were not used since {@code time}. */

@@ -7,9 +7,8 @@ import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.RejectedException.Reason;
 import io.rafty.vertx.ServerId;
 import io.rafty.vertx.UnknownOutcomeException;
-import io.rafty.vertx.conditions.ConditionKind;
-import io.rafty.vertx.conditions.Conditions;
-import io.rafty.vertx.guard.Guard;
+import io.rafty.vertx.conditions.HealthConditionKind;
+import io.rafty.vertx.conditions.HealthConditions;
 import io.rafty.vertx.message.AppendEntries;
 import io.rafty.vertx.message.CommandRequest;
 import io.rafty.vertx.message.InstallSnapshot;
@@ -18,13 +17,14 @@ import io.rafty.vertx.message.JoinRequest;
 import io.rafty.vertx.message.JoinResponse;
 import io.rafty.vertx.node.Calls;
 import io.rafty.vertx.node.Env;
-import io.rafty.vertx.node.Feature;
 import io.rafty.vertx.node.NodeContext;
+import io.rafty.vertx.node.NodeLoopParticipant;
 import io.rafty.vertx.node.events.Instrumentation;
 import io.rafty.vertx.protocol.RaftCore;
 import io.rafty.vertx.protocol.members.MemberManager;
 import io.rafty.vertx.protocol.raft.Ready;
-import io.rafty.vertx.transaction.WrongKindException;
+import io.rafty.vertx.safecalls.ExceptionSafeCalls;
+import io.rafty.vertx.transaction.WrongStateMachineKindException;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
@@ -40,7 +40,7 @@ import java.util.function.Supplier;
  * little memory. Entries and snapshot chunks have no timeout, because a link may be slow: their senders limit how many
  * are in flight, and probe when they are overdue.
  */
-public final class Peers implements Feature {
+public final class Peers implements NodeLoopParticipant {
 
   private static final int CLOSE_IDLE_AFTER_TIMEOUTS = 100;
 
@@ -50,13 +50,13 @@ public final class Peers implements Feature {
   private final RaftCore core;
   private final PeerCache peerCache;
   private final Instrumentation instrumentation;
-  private final Conditions conditions;
+  private final HealthConditions conditions;
   private final String application;
   private final Calls messages;
   private final Calls commands;
   private final Optional<BooleanSupplier> idleLeaders;
   private final RivalClusterDetector watch;
-  private final TransportCheck transportCheck;
+  private final MessageCorruptionDetector transportCheck;
   private final Discovery discovery;
   private final BooleanSupplier often;
   private List<NodeCondition> knownConditions = List.of();
@@ -72,7 +72,7 @@ public final class Peers implements Feature {
    * @param discovered  called when the protocol has received addresses, so that it acts on them immediately
    */
   public Peers(NodeContext context, RaftCore core, PeerCache peerCache, Instrumentation instrumentation,
-               Conditions conditions, Optional<BooleanSupplier> idleLeaders, Runnable discovered) {
+               HealthConditions conditions, Optional<BooleanSupplier> idleLeaders, Runnable discovered) {
     this.context = context;
     this.env = context.env();
     this.options = context.options();
@@ -85,7 +85,7 @@ public final class Peers implements Feature {
     this.commands = new Calls(options.getRequestTimeout());
     this.idleLeaders = idleLeaders;
     this.watch = new RivalClusterDetector(context, core, conditions, idleLeaders.isPresent());
-    this.transportCheck = new TransportCheck(context, conditions);
+    this.transportCheck = new MessageCorruptionDetector(context, conditions);
     this.often = () -> core.clusterId().isEmpty() || watch.isAlert();
     this.discovery = new Discovery(context, peerCache.provider(), conditions, addresses -> {
       core.seeds(env.now(), addresses);
@@ -144,7 +144,7 @@ public final class Peers implements Feature {
   public void turn(Ready ready) {
     if (!knownConditions.equals(conditions.all())) {
       knownConditions = conditions.all();
-      core.cannotCall(conditions.subjects(ConditionKind.CONNECTION_FAILING));
+      core.cannotCall(conditions.subjects(HealthConditionKind.CONNECTION_FAILING));
     }
     for (int i = 0; i < ready.sends().size(); i++) {
       send(ready.sends().get(i));
@@ -160,7 +160,7 @@ public final class Peers implements Feature {
     } else if (message instanceof Ready.SendJoin join) {
       introduce(join);
     } else if (message instanceof Ready.WarmUp way) {
-      Guard.run(() -> peerCache.at(way.address(), env.now()).warmUp());
+      ExceptionSafeCalls.run(() -> peerCache.at(way.address(), env.now()).warmUp());
     }
   }
 
@@ -186,7 +186,7 @@ public final class Peers implements Feature {
     if (!advisedMigration && !context.machine().kinds().services().isEmpty()) {
       advisedMigration = true;
       context.lines().advise("the server at " + address + " rejects this server. If they are meant to be one cluster,"
-        + " check that both use Service.create, or both Service.of. " + WrongKindException.MIGRATION);
+        + " check that both use Service.create, or both Service.of. " + WrongStateMachineKindException.MIGRATION);
     }
   }
 
@@ -196,7 +196,8 @@ public final class Peers implements Feature {
     Optional<Calls.Call> timed = entries == 0 ? Optional.of(messages.begin(env.now(), () -> lost(append)))
       : Optional.empty();
     long began = instrumentation.begin();
-    context.back(Guard.call(() -> peerCache.at(append.address(), env.now()).appendEntries(append.message())),
+    context.back(ExceptionSafeCalls.call(() -> peerCache.at(append.address(), env.now())
+      .appendEntries(append.message())),
       (response, failure) -> {
         boolean inTime = timed.isEmpty() || messages.end(timed.get());
         if (failure != null) {
@@ -353,7 +354,7 @@ public final class Peers implements Feature {
     messages.expire(now);
     commands.expire(now);
     peerCache.tick(now, core.state().configuration(), options);
-    conditions.forget(ConditionKind.CONNECTION_FAILING, peerCache::isClosed);
+    conditions.forget(HealthConditionKind.CONNECTION_FAILING, peerCache::isClosed);
   }
 
   @Override

@@ -6,8 +6,8 @@ import io.rafty.vertx.NodeState;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.ServerId;
-import io.rafty.vertx.conditions.ConditionKind;
-import io.rafty.vertx.conditions.Conditions;
+import io.rafty.vertx.conditions.HealthConditionKind;
+import io.rafty.vertx.conditions.HealthConditions;
 import io.rafty.vertx.message.JoinRequest;
 import io.rafty.vertx.message.JoinResponse;
 import io.rafty.vertx.node.NodeContext;
@@ -26,9 +26,9 @@ import java.util.stream.Stream;
 
 /**
  * Detects a split brain while a node runs: other clusters that should be the same cluster as this node's. {@link
- * ClusterCheck} sees only those that respond at startup. A {@link RestoredServer} may have to stop serving; any other
- * server only reports its rivals. Members are contacted anyway, so this class probes only the peers that are not
- * members.
+ * ClusterCheck} sees only those that respond at startup. A {@link RestoredClusterSoleVoter} may have to stop serving;
+ * any other server only reports its rivals. Members are contacted anyway, so this class probes only the peers that are
+ * not members.
  */
 final class RivalClusterDetector {
 
@@ -42,7 +42,7 @@ final class RivalClusterDetector {
   private final NodeContext context;
   private final RaftOptions options;
   private final RaftCore core;
-  private final Conditions conditions;
+  private final HealthConditions conditions;
   private final boolean on;
   private final Map<String, Rival> rivals = new TreeMap<>();
   /** Peers that are members under another address. */
@@ -50,10 +50,10 @@ final class RivalClusterDetector {
   private List<String> peers = List.of();
   private boolean gaveWay;
   /** The state of this server when it stopped serving. */
-  private Optional<RestoredServer> former = Optional.empty();
+  private Optional<RestoredClusterSoleVoter> former = Optional.empty();
 
   /** {@code on} is false if the node's owner decides what happens when two clusters meet. */
-  RivalClusterDetector(NodeContext context, RaftCore core, Conditions conditions, boolean on) {
+  RivalClusterDetector(NodeContext context, RaftCore core, HealthConditions conditions, boolean on) {
     this.context = context;
     this.options = context.options();
     this.core = core;
@@ -68,13 +68,14 @@ final class RivalClusterDetector {
     }
   }
 
-  private Optional<RestoredServer> restored() {
+  private Optional<RestoredClusterSoleVoter> restored() {
     if (!on || gaveWay || !ClusterLineage.isRestored(core.clusterId())) {
       return Optional.empty();
     }
     NodeState state = core.state();
-    return RestoredServer.of(state.id(), options.getAddress(), state.configuration(),
-      state.isLeader() ? RestoredServer.Stage.LEADING : RestoredServer.Stage.LISTENING, state.votedFor().isPresent());
+    return RestoredClusterSoleVoter.of(state.id(), options.getAddress(), state.configuration(),
+      state.isLeader() ? RestoredClusterSoleVoter.Stage.LEADING : RestoredClusterSoleVoter.Stage.LISTENING,
+      state.votedFor().isPresent());
   }
 
   /** True if the peers should be probed once per election timeout, instead of at the normal, longer interval. */
@@ -155,7 +156,7 @@ final class RivalClusterDetector {
     } else if (on && isOnlyFounded(options, last) && !ClusterLineage.isRestored(core.clusterId())
       && peers.stream().anyMatch(peer -> MemberManager.samePlace(peer, request.address()))) {
       join.accept(new SecondClusterException(theirs, request.address(), false));
-    } else if (conditions.all().stream().anyMatch(ConditionKind.FOUNDED_SECOND_CLUSTER::is)
+    } else if (conditions.all().stream().anyMatch(HealthConditionKind.FOUNDED_SECOND_CLUSTER::is)
       && core.snapshots().baseIndex() == 0 && last <= MAX_UNUSED_LOG_ENTRIES) {
       context.ask(() -> context.log().read(1, MAX_UNUSED_LOG_ENTRIES, options.getMaxBytesPerAppend()), entries -> {
         if (entries.size() == last && entries.stream().noneMatch(entry -> entry.type() == EntryType.COMMAND)) {
@@ -191,7 +192,7 @@ final class RivalClusterDetector {
   /** The server at that address has not responded, or is no rival. */
   void silent(String address) {
     rivals.remove(address);
-    conditions.clear(ConditionKind.OTHER_CLUSTER, address);
+    conditions.clear(HealthConditionKind.OTHER_CLUSTER, address);
   }
 
   /** Unrelated clusters are rivals only if each lists the other: one wrong address is no reason for an alarm. */
@@ -204,7 +205,7 @@ final class RivalClusterDetector {
       silent(address);
     } else if (rivals.size() < MAX_RIVALS || rivals.containsKey(address)) {
       rivals.put(address, new Rival(theirs.clusterId(), !answer.leaderAddress().isEmpty()));
-      conditions.set(ConditionKind.OTHER_CLUSTER, address, "this server belongs to cluster " + core.clusterId()
+      conditions.set(HealthConditionKind.OTHER_CLUSTER, address, "this server belongs to cluster " + core.clusterId()
         + ", but " + address + " to cluster " + theirs.clusterId()
         + " (possible split brain): keep all data folders, and run 'rafty status' against each of the two servers");
     }
@@ -218,7 +219,7 @@ final class RivalClusterDetector {
   private void giveWay(String why) {
     former = restored();
     gaveWay = true;
-    core.members().retire(ConditionKind.GAVE_WAY, why);
+    core.members().retire(HealthConditionKind.GAVE_WAY, why);
     context.wake();
   }
 

@@ -2,7 +2,6 @@ package io.rafty.vertx.node.peers;
 
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.UnknownOutcomeException;
-import io.rafty.vertx.guard.Guard;
 import io.rafty.vertx.message.AppendEntries;
 import io.rafty.vertx.message.AppendEntriesResponse;
 import io.rafty.vertx.message.CommandRequest;
@@ -14,6 +13,7 @@ import io.rafty.vertx.message.JoinResponse;
 import io.rafty.vertx.message.RequestVote;
 import io.rafty.vertx.message.RequestVoteResponse;
 import io.rafty.vertx.node.NodeContext;
+import io.rafty.vertx.safecalls.ExceptionSafeCalls;
 import io.rafty.vertx.spi.Peer;
 import io.vertx.core.Future;
 import java.util.Map;
@@ -111,7 +111,7 @@ final class TimeLimitedPeer implements Peer {
     int calledGeneration = generation;
     Unanswered calls = unanswered.computeIfAbsent(method, first -> new Unanswered(began, withData));
     calls.count++;
-    Future<T> response = Guard.callForResult(method, () -> {
+    Future<T> response = ExceptionSafeCalls.callForResult(method, () -> {
       try {
         return request.apply(peer.orElseThrow());
       } catch (Throwable thrown) {
@@ -131,7 +131,7 @@ final class TimeLimitedPeer implements Peer {
     if (peer.isPresent()) {
       return Optional.empty();
     }
-    Optional<Throwable> thrown = Guard.run(() -> peer = Optional.of(connect.get()));
+    Optional<Throwable> thrown = ExceptionSafeCalls.run(() -> peer = Optional.of(connect.get()));
     thrown.ifPresentOrElse(cause -> failures.threw(CONNECT, cause), () -> failures.ended(CONNECT));
     return thrown;
   }
@@ -195,7 +195,7 @@ final class TimeLimitedPeer implements Peer {
     peer = Optional.empty();
     generation++;
     unanswered.clear();
-    return closing.map(open -> Guard.call(CLOSE, open::close)).orElseGet(Future::succeededFuture)
+    return closing.map(open -> ExceptionSafeCalls.call(CLOSE, open::close)).orElseGet(Future::succeededFuture)
       .onFailure(cause -> {
         if (!closeHasFailed) {
           closeHasFailed = true;

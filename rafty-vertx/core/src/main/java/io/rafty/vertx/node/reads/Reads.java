@@ -5,8 +5,8 @@ import io.rafty.vertx.RejectedException.Reason;
 import io.rafty.vertx.StateMachines;
 import io.rafty.vertx.node.Calls;
 import io.rafty.vertx.node.Env;
-import io.rafty.vertx.node.Feature;
 import io.rafty.vertx.node.NodeContext;
+import io.rafty.vertx.node.NodeLoopParticipant;
 import io.rafty.vertx.node.RequestLimits;
 import io.rafty.vertx.node.commands.CommandRouter;
 import io.rafty.vertx.node.commands.RequestTable;
@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * for the read index, and wait until the state machine has applied it. A read changes nothing, so a failed read is
  * always rejected, and its outcome is never unknown.
  */
-public final class Reads implements Feature {
+public final class Reads implements NodeLoopParticipant {
 
   /** After so many bytes of answers, the event loop gets a turn to send them: until then they are in memory. */
   private static final int AT_ONCE = 1 << 20;

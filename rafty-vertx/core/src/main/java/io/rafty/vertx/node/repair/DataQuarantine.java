@@ -2,11 +2,11 @@ package io.rafty.vertx.node.repair;
 
 import io.rafty.vertx.Configuration;
 import io.rafty.vertx.Member;
-import io.rafty.vertx.guard.Guard;
 import io.rafty.vertx.node.NodeContext;
-import io.rafty.vertx.node.repair.DataFolder.QuarantineFolder;
-import io.rafty.vertx.node.repair.DataFolder.Stage;
+import io.rafty.vertx.node.repair.DataFolderRepairOperations.QuarantineFolder;
+import io.rafty.vertx.node.repair.DataFolderRepairOperations.Stage;
 import io.rafty.vertx.node.repair.StartupRepair.Rejoin;
+import io.rafty.vertx.safecalls.ExceptionSafeCalls;
 import io.rafty.vertx.spi.SnapshotMeta;
 import io.rafty.vertx.spi.SnapshotStore;
 import io.vertx.core.Future;
@@ -22,13 +22,13 @@ import java.util.function.Supplier;
 final class DataQuarantine {
 
   private final NodeContext context;
-  private final DataFolder folder;
-  private final RecentRepairs repairs;
+  private final DataFolderRepairOperations folder;
+  private final RecentRepairReporter repairs;
   /** The actions that close open resources, the most recent first. */
   private final Deque<Supplier<Future<?>>> open = new ArrayDeque<>();
   private Future<?> closed = Future.succeededFuture();
 
-  DataQuarantine(NodeContext context, DataFolder folder, RecentRepairs repairs) {
+  DataQuarantine(NodeContext context, DataFolderRepairOperations folder, RecentRepairReporter repairs) {
     this.repairs = repairs;
     this.context = context;
     this.folder = folder;
@@ -67,14 +67,14 @@ final class DataQuarantine {
   Future<?> close() {
     while (!open.isEmpty()) {
       Supplier<Future<?>> next = open.pop();
-      closed = closed.transform(before -> Guard.call(() -> next.get().mapEmpty()).otherwiseEmpty());
+      closed = closed.transform(before -> ExceptionSafeCalls.call(() -> next.get().mapEmpty()).otherwiseEmpty());
     }
     return closed;
   }
 
   /** Runs work that must end before the folder is unlocked. */
   private <T> Future<T> step(Supplier<Future<T>> work) {
-    Future<T> begun = Guard.call(work);
+    Future<T> begun = ExceptionSafeCalls.call(work);
     open.push(() -> begun);
     return context.step(() -> begun);
   }
@@ -100,7 +100,7 @@ final class DataQuarantine {
   }
 
   private Future<Void> copy(SnapshotStore store, SnapshotMeta meta) {
-    DatabaseCopy copy = new DatabaseCopy(context, folder, store);
+    OfflineDatabaseSnapshotter copy = new OfflineDatabaseSnapshotter(context, folder, store);
     open.push(copy::close);
     return copy.run(meta);
   }

@@ -2,16 +2,16 @@ package io.rafty.vertx.node.repair;
 
 import io.rafty.vertx.CorruptLogException;
 import io.rafty.vertx.NodeFailedException;
-import io.rafty.vertx.conditions.ConditionKind;
-import io.rafty.vertx.guard.Guard;
-import io.rafty.vertx.node.Feature;
+import io.rafty.vertx.conditions.HealthConditionKind;
 import io.rafty.vertx.node.NodeContext;
+import io.rafty.vertx.node.NodeLoopParticipant;
 import io.rafty.vertx.node.events.Announcer;
 import io.rafty.vertx.node.reads.Reads;
-import io.rafty.vertx.node.repair.DataFolder.Stage;
-import io.rafty.vertx.node.snapshots.Snapshots;
+import io.rafty.vertx.node.repair.DataFolderRepairOperations.Stage;
+import io.rafty.vertx.node.snapshots.SnapshotCoordinator;
 import io.rafty.vertx.protocol.RaftCore;
 import io.rafty.vertx.protocol.raft.Ready;
+import io.rafty.vertx.safecalls.ExceptionSafeCalls;
 import io.rafty.vertx.spi.SnapshotMeta;
 import io.rafty.vertx.spi.SnapshotStore;
 import io.vertx.core.Future;
@@ -27,20 +27,20 @@ import java.util.Optional;
  * to take a snapshot of, and the data of an accidental second cluster or of an outdated copy is useless. In these cases
  * the server quarantines its data, if the leader permits that.
  */
-public final class DiskDamageRepair implements Feature {
+public final class DiskDamageRepair implements NodeLoopParticipant {
 
   private static final String LOG = "log";
   private static final String SNAPSHOT = "snapshot";
 
   private final NodeContext context;
   private final RaftCore core;
-  private final Snapshots snapshots;
+  private final SnapshotCoordinator snapshots;
   private final Announcer announcer;
   private final DiskScrubber check;
-  private final RepairPermitIssuer permitIssuer;
-  private final ManualRepair manualRepair;
+  private final QuarantineApprover permitIssuer;
+  private final ManualRepairHandler manualRepair;
   private final StartupRepair start;
-  private final Optional<DataFolder> folder;
+  private final Optional<DataFolderRepairOperations> folder;
   private Stage stage;
   /** The log is intact again when it is compacted up to this entry; 0 if it is intact. */
   private long damagedUpTo;
@@ -52,19 +52,19 @@ public final class DiskDamageRepair implements Feature {
   private boolean holdsReservation;
   private long nextRequestAsOutdated = Long.MIN_VALUE;
 
-  public DiskDamageRepair(NodeContext context, RaftCore core, Snapshots snapshots, Reads reads, Announcer announcer,
-                          StartupRepair start) {
+  public DiskDamageRepair(NodeContext context, RaftCore core, SnapshotCoordinator snapshots, Reads reads,
+                          Announcer announcer, StartupRepair start) {
     this.context = context;
     this.core = core;
     this.snapshots = snapshots;
     this.announcer = announcer;
     this.check = new DiskScrubber(context, core, this);
-    this.permitIssuer = new RepairPermitIssuer(context, core, reads, snapshots);
+    this.permitIssuer = new QuarantineApprover(context, core, reads, snapshots);
     this.start = start;
     this.folder = start.folder();
     this.stage = start.stage();
     this.holdsReservation = start.rejoin().isPresent();
-    this.manualRepair = new ManualRepair(context, core, snapshots, permitIssuer, start);
+    this.manualRepair = new ManualRepairHandler(context, core, snapshots, permitIssuer, start);
     snapshots.afterRestore(() -> stage != Stage.COPYING ? Future.succeededFuture()
       : context.step(context.machine()::sync).compose(durable -> advance(Stage.COPYING, Stage.DONE)));
     snapshots.onUnreadable((meta, cause) -> {
@@ -90,11 +90,11 @@ public final class DiskDamageRepair implements Feature {
 
   /** Handles a request from another server; empty if the request is not about a repair. */
   public Optional<Future<JsonObject>> respond(JsonObject question) {
-    if (question.containsKey(ManualRepairRequest.ORDER)) {
-      return Optional.of(manualRepair.answer(question).map(RepairPermit::toJson));
+    if (question.containsKey(ManualRepairRequestSender.ORDER)) {
+      return Optional.of(manualRepair.answer(question).map(QuarantineDecision::toJson));
     }
-    return question.containsKey(RepairPermit.REQUEST)
-      ? Optional.of(permitIssuer.answer(RepairPermit.Request.of(question)).map(RepairPermit::toJson))
+    return question.containsKey(QuarantineDecision.REQUEST)
+      ? Optional.of(permitIssuer.answer(QuarantineDecision.Request.of(question)).map(QuarantineDecision::toJson))
       : Optional.empty();
   }
 
@@ -178,7 +178,7 @@ public final class DiskDamageRepair implements Feature {
       public Future<Buffer> read(long offset, int maxBytes) {
         return reader.read(offset, maxBytes).onFailure(cause -> {
           if (cause instanceof CorruptLogException) {
-            Guard.run(() -> context.later(() -> snapshotFailed(reader.meta(), cause)));
+            ExceptionSafeCalls.run(() -> context.later(() -> snapshotFailed(reader.meta(), cause)));
           }
         });
       }
@@ -199,8 +199,8 @@ public final class DiskDamageRepair implements Feature {
 
   private void report(String part, Throwable cause) {
     requireDamage(part, cause);
-    if (announcer.conditions().detail(ConditionKind.DAMAGED, part).isEmpty()) {
-      announcer.conditions().set(ConditionKind.DAMAGED, part, "the " + part + " of this server is damaged ("
+    if (announcer.conditions().detail(HealthConditionKind.DAMAGED, part).isEmpty()) {
+      announcer.conditions().set(HealthConditionKind.DAMAGED, part, "the " + part + " of this server is damaged ("
         + RepairReason.what(cause) + "): keep the server running, so that it can replace the file, and check its disk");
       // the repair may be over before the next turn, and meters must see it
       announcer.publishConditions();
@@ -208,7 +208,7 @@ public final class DiskDamageRepair implements Feature {
   }
 
   private void clearDamage(String part) {
-    announcer.conditions().clear(ConditionKind.DAMAGED, part);
+    announcer.conditions().clear(HealthConditionKind.DAMAGED, part);
     context.wake();
   }
 
@@ -232,7 +232,7 @@ public final class DiskDamageRepair implements Feature {
       damagedUpTo = 0;
       clearDamage(LOG);
     }
-    if (!snapshots.isDamaged() && !announcer.conditions().detail(ConditionKind.DAMAGED, SNAPSHOT).isEmpty()) {
+    if (!snapshots.isDamaged() && !announcer.conditions().detail(HealthConditionKind.DAMAGED, SNAPSHOT).isEmpty()) {
       clearDamage(SNAPSHOT);
     }
     if (damagedUpTo == 0 && !snapshots.isDamaged()) {
@@ -254,7 +254,7 @@ public final class DiskDamageRepair implements Feature {
     quarantineIfOutdated(now);
     if (holdsReservation && core.lastApplied() > 0 && hasVote()) {
       holdsReservation = false;
-      folder.ifPresent(DataFolder::releaseRoom);
+      folder.ifPresent(DataFolderRepairOperations::releaseRoom);
     }
     if (now >= nextAttempt && context.options().isWitness()) {
       giveUp(new CorruptLogException("the log or the snapshot of this witness is damaged"));

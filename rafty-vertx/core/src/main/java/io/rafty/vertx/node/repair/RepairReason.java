@@ -1,9 +1,9 @@
 package io.rafty.vertx.node.repair;
 
 import io.rafty.vertx.CorruptLogException;
-import io.rafty.vertx.conditions.ConditionKind;
+import io.rafty.vertx.conditions.HealthConditionKind;
 import io.rafty.vertx.node.peers.SecondClusterException;
-import io.rafty.vertx.session.DatabaseBehindException;
+import io.rafty.vertx.session.DatabaseLostEntriesException;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -22,7 +22,7 @@ public record RepairReason(Cause cause, String what, String clusterId, List<Stri
   /** The reasons for a repair, with their subjects in the condition {@code repaired}. */
   public enum Cause {
     DAMAGE("damage"), DATABASE_BEHIND("database-behind"), SECOND_CLUSTER("second-cluster"),
-    OUTDATED_COPY("outdated-copy"), OPERATOR(ConditionKind.BY_OPERATOR);
+    OUTDATED_COPY("outdated-copy"), OPERATOR(HealthConditionKind.BY_OPERATOR);
 
     final String subject;
 
@@ -47,7 +47,7 @@ public record RepairReason(Cause cause, String what, String clusterId, List<Stri
       return Optional.of(new RepairReason(Cause.SECOND_CLUSTER, what(cause), second.clusterId(),
         List.of(second.address()), second.hasState()));
     }
-    return cause instanceof CorruptLogException || cause instanceof DatabaseBehindException
+    return cause instanceof CorruptLogException || cause instanceof DatabaseLostEntriesException
       ? Optional.of(new RepairReason(cause instanceof CorruptLogException ? Cause.DAMAGE : Cause.DATABASE_BEHIND,
         what(cause), "", List.of(), hasState)) : Optional.empty();
   }

@@ -3,13 +3,13 @@ package io.rafty.vertx.node.repair;
 import io.rafty.vertx.Configuration;
 import io.rafty.vertx.CorruptLogException;
 import io.rafty.vertx.Member;
-import io.rafty.vertx.guard.Guard;
 import io.rafty.vertx.node.NodeContext;
 import io.rafty.vertx.node.events.Inspection;
 import io.rafty.vertx.node.peers.PeerCache;
-import io.rafty.vertx.node.repair.DataFolder.SalvagedState;
-import io.rafty.vertx.node.repair.DataFolder.Stage;
+import io.rafty.vertx.node.repair.DataFolderRepairOperations.SalvagedState;
+import io.rafty.vertx.node.repair.DataFolderRepairOperations.Stage;
 import io.rafty.vertx.node.snapshots.Restore;
+import io.rafty.vertx.safecalls.ExceptionSafeCalls;
 import io.rafty.vertx.spi.HardState;
 import io.rafty.vertx.spi.RecoveredLog;
 import io.rafty.vertx.spi.SnapshotMeta;
@@ -36,10 +36,10 @@ public final class StartupRepair {
     + " this server, move its data folder and any database aside, and start it with the others as its peers";
 
   private final NodeContext context;
-  private final Optional<DataFolder> folder;
+  private final Optional<DataFolderRepairOperations> folder;
   private final PeerCache peers;
   private final Inspection inspection;
-  private final RecentRepairs repairs;
+  private final RecentRepairReporter repairs;
   private final Consumer<ApprovedRepair> restartForRepair;
   private final Optional<DataQuarantine> dataQuarantine;
   private Stage stage = Stage.NONE;
@@ -51,8 +51,8 @@ public final class StartupRepair {
    * @param folder  empty if the application has a custom log or snapshot store
    * @param restartForRepair stops the node after it has started, and starts it again with a permit
    */
-  public StartupRepair(NodeContext context, Optional<DataFolder> folder, PeerCache peers, Inspection inspection,
-                       RecentRepairs repairs, Consumer<ApprovedRepair> restartForRepair) {
+  public StartupRepair(NodeContext context, Optional<DataFolderRepairOperations> folder, PeerCache peers,
+                       Inspection inspection, RecentRepairReporter repairs, Consumer<ApprovedRepair> restartForRepair) {
     this.repairs = repairs;
     this.context = context;
     this.folder = folder;
@@ -63,7 +63,7 @@ public final class StartupRepair {
   }
 
   /** Whether a server with these options and this folder quarantines bad data automatically. */
-  public static boolean isOn(NodeContext context, Optional<DataFolder> folder) {
+  public static boolean isOn(NodeContext context, Optional<DataFolderRepairOperations> folder) {
     return folder.isPresent() && context.options().isSelfRepair();
   }
 
@@ -77,7 +77,7 @@ public final class StartupRepair {
     return stage;
   }
 
-  Optional<DataFolder> folder() {
+  Optional<DataFolderRepairOperations> folder() {
     return folder;
   }
 
@@ -172,14 +172,15 @@ public final class StartupRepair {
   }
 
   private Future<?> closeFiles() {
-    return context.step(() -> Future.join(Guard.call(context.log()::close), Guard.call(context.store()::close))
+    return context.step(() -> Future.join(ExceptionSafeCalls.call(context.log()::close),
+      ExceptionSafeCalls.call(context.store()::close))
       .otherwiseEmpty());
   }
 
   private Future<Configuration> search(RepairReason bad, Supplier<Future<List<String>>> discover) {
     return context.step(() -> folder.orElseThrow().salvage().otherwise(SalvagedState.NONE))
       .compose(known -> discover.get()
-      .compose(found -> new RepairPermitRequester(context, peers, inspection, bad, known, false).run(found)));
+      .compose(found -> new QuarantineApprovalRequester(context, peers, inspection, bad, known, false).run(found)));
   }
 
   /** Quarantines the data with a permit that the node obtained before its restart. */
@@ -207,13 +208,13 @@ public final class StartupRepair {
     // an outdated copy is not the current member; that member must be silent and have the same address
     boolean isMember = bad.cause() != RepairReason.Cause.OUTDATED_COPY;
     return context.step(() -> folder.orElseThrow().requireRoom(0))
-      .compose(enough -> new RepairPermitRequester(context, peers,
+      .compose(enough -> new QuarantineApprovalRequester(context, peers,
       inspection, bad, new SalvagedState(HardState.EMPTY, members), isMember).run(List.of()))
       .compose(theirs -> context.step(folder.orElseThrow()::reserveRoom).map(new ApprovedRepair(bad, theirs, false)));
   }
 
-  Future<RepairPermit> ask(Member leader, String clusterId, RepairPermit.Request request) {
-    return inspection.ask(leader, clusterId, request.toBuffer()).map(RepairPermit::of);
+  Future<QuarantineDecision> ask(Member leader, String clusterId, QuarantineDecision.Request request) {
+    return inspection.ask(leader, clusterId, request.toBuffer()).map(QuarantineDecision::of);
   }
 
   /** Deferred until after the current task, which may still have to send a response. */

@@ -40,7 +40,7 @@ final class SnapshotReceiver {
   private final RaftCore core;
   private final SnapshotStore store;
   private final SnapshotStoreLock writers;
-  private final Snapshots owner;
+  private final SnapshotCoordinator owner;
   private Optional<Incoming> incoming = Optional.empty();
   private long position;
   private long lastPiece;
@@ -48,7 +48,7 @@ final class SnapshotReceiver {
   private boolean unable;
   private boolean rejecting;
 
-  SnapshotReceiver(NodeContext context, RaftCore core, SnapshotStoreLock writers, Snapshots owner) {
+  SnapshotReceiver(NodeContext context, RaftCore core, SnapshotStoreLock writers, SnapshotCoordinator owner) {
     this.context = context;
     this.store = context.store();
     this.core = core;
@@ -58,7 +58,7 @@ final class SnapshotReceiver {
 
   /** A chunk has arrived. The protocol judges it when its turn comes, since the term may end while it waits. */
   void receive(long call, InstallSnapshot piece) {
-    if (busy && waiting.size() < SnapshotDelivery.MAX_CHUNKS_IN_FLIGHT) {
+    if (busy && waiting.size() < OutgoingSnapshotTransfer.MAX_CHUNKS_IN_FLIGHT) {
       waiting.add(new Waiting(call, piece));
     } else if (core.snapshots().receive(context.now(), call, piece)) {
       accept(call, piece);

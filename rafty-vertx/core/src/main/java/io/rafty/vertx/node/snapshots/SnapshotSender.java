@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 
 /**
  * Sends snapshots to followers that need entries the log no longer has. Each follower has its own
- * {@link SnapshotDelivery}, so entries and heartbeats for other followers do not wait for it.
+ * {@link OutgoingSnapshotTransfer}, so entries and heartbeats for other followers do not wait for it.
  */
 final class SnapshotSender {
 
@@ -29,12 +29,12 @@ final class SnapshotSender {
   private final SnapshotStore store;
   private final Peers peers;
   private final SnapshotTaker taker;
-  private final Snapshots owner;
-  private final List<SnapshotDelivery> deliveries = new ArrayList<>();
-  private final List<SnapshotDelivery> copies = new ArrayList<>();
+  private final SnapshotCoordinator owner;
+  private final List<OutgoingSnapshotTransfer> deliveries = new ArrayList<>();
+  private final List<OutgoingSnapshotTransfer> copies = new ArrayList<>();
   private final Map<ServerId, Long> copiedAt = new HashMap<>();
 
-  SnapshotSender(NodeContext context, RaftCore core, Peers peers, SnapshotTaker taker, Snapshots owner) {
+  SnapshotSender(NodeContext context, RaftCore core, Peers peers, SnapshotTaker taker, SnapshotCoordinator owner) {
     this.context = context;
     this.taker = taker;
     this.owner = owner;
@@ -60,7 +60,7 @@ final class SnapshotSender {
           } else {
             deliver(copies, witness, reader, () -> copiedAt.put(witness.to(), appliedBytes));
           }
-        }), SnapshotDelivery.UNREADABLE);
+        }), OutgoingSnapshotTransfer.UNREADABLE);
       }
     }
   }
@@ -78,7 +78,7 @@ final class SnapshotSender {
         found.ifPresent(SnapshotStore.Reader::close);
         takeWholeFor(install);
       }
-    }, SnapshotDelivery.UNREADABLE);
+    }, OutgoingSnapshotTransfer.UNREADABLE);
   }
 
   /** Copying a database is expensive, so this waits until the follower responds: it may stay down for a long time. */
@@ -92,16 +92,16 @@ final class SnapshotSender {
     }
     Future<SnapshotStore.Reader> taken = taker.request();
     context.back(taken, reader -> deliver(deliveries, install, reader, () -> { }), failed ->
-      context.after(SnapshotDelivery.MAX_STALL_TIMEOUTS * options.getMaxElectionTimeout(), () -> {
+      context.after(OutgoingSnapshotTransfer.MAX_STALL_TIMEOUTS * options.getMaxElectionTimeout(), () -> {
         core.snapshots().undelivered(context.now(), install);
         context.wake();
       }));
   }
 
-  private void deliver(List<SnapshotDelivery> list, Ready.Install install, SnapshotStore.Reader reader,
+  private void deliver(List<OutgoingSnapshotTransfer> list, Ready.Install install, SnapshotStore.Reader reader,
                        Runnable installed) {
-    SnapshotDelivery delivery = new SnapshotDelivery(context, core.snapshots(), owner, peers, install, reader,
-      installed, ended -> {
+    OutgoingSnapshotTransfer delivery = new OutgoingSnapshotTransfer(context, core.snapshots(), owner, peers,
+      install, reader, installed, ended -> {
         list.remove(ended);
         context.wake();
       });
@@ -109,7 +109,7 @@ final class SnapshotSender {
     delivery.watch();
   }
 
-  private Stream<SnapshotDelivery> all() {
+  private Stream<OutgoingSnapshotTransfer> all() {
     return Stream.concat(deliveries.stream(), copies.stream());
   }
 
@@ -118,10 +118,11 @@ final class SnapshotSender {
    * over. Copies for witnesses do not count: a witness has these entries already.
    */
   Optional<SnapshotTransfer> oldest() {
-    return deliveries.stream().map(SnapshotDelivery::describe).min(Comparator.comparingLong(SnapshotTransfer::index));
+    return deliveries.stream().map(OutgoingSnapshotTransfer::describe)
+      .min(Comparator.comparingLong(SnapshotTransfer::index));
   }
 
   Stream<SnapshotTransfer> transfers() {
-    return all().map(SnapshotDelivery::describe);
+    return all().map(OutgoingSnapshotTransfer::describe);
   }
 }

@@ -3,10 +3,10 @@ package io.rafty.vertx.node.snapshots;
 import io.rafty.vertx.ChunkSource;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.RejectedException.Reason;
-import io.rafty.vertx.guard.Guard;
 import io.rafty.vertx.node.NodeContext;
 import io.rafty.vertx.node.snapshots.SnapshotStoreLock.State;
 import io.rafty.vertx.protocol.RaftCore;
+import io.rafty.vertx.safecalls.ExceptionSafeCalls;
 import io.rafty.vertx.spi.SnapshotMeta;
 import io.rafty.vertx.spi.SnapshotStore;
 import io.vertx.core.Future;
@@ -31,7 +31,7 @@ final class SnapshotTaker {
   private final NodeContext context;
   private final RaftCore core;
   private final SnapshotStoreLock writers;
-  private final Snapshots owner;
+  private final SnapshotCoordinator owner;
   private final List<Promise<SnapshotStore.Reader>> waiting = new ArrayList<>();
   /** The requests for the snapshot that is being taken. */
   private final List<Promise<SnapshotStore.Reader>> served = new ArrayList<>();
@@ -51,7 +51,7 @@ final class SnapshotTaker {
   private long begunAt = Long.MIN_VALUE / 2;
   private final long startedAt;
 
-  SnapshotTaker(NodeContext context, RaftCore core, SnapshotStoreLock writers, Snapshots owner) {
+  SnapshotTaker(NodeContext context, RaftCore core, SnapshotStoreLock writers, SnapshotCoordinator owner) {
     this.context = context;
     this.core = core;
     this.writers = writers;
@@ -118,7 +118,8 @@ final class SnapshotTaker {
   }
 
   private void give(Promise<SnapshotStore.Reader> request) {
-    Future<SnapshotStore.Reader> newest = context.watch("SnapshotStore.newest()", Guard.call(context.store()::newest))
+    Future<SnapshotStore.Reader> newest =
+      context.watch("SnapshotStore.newest()", ExceptionSafeCalls.call(context.store()::newest))
       .map(found -> found.orElseThrow(() -> new IllegalStateException("the snapshot is gone")));
     // Bypasses the context, which drops results once the node has stopped: the caller must close the file.
     newest.onComplete(found -> context.env().execute(() -> request.handle(found)));
@@ -166,7 +167,7 @@ final class SnapshotTaker {
   }
 
   private Future<Optional<ChunkSource>> capture() {
-    return context.watch((whole ? "snapshot()" : "sync()") + " of the state machine", Guard.call(() ->
+    return context.watch((whole ? "snapshot()" : "sync()") + " of the state machine", ExceptionSafeCalls.call(() ->
       context.machine().snapshot(core.lastApplied(), whole, skips, core.appliedState().commitIndex())));
   }
 
@@ -223,7 +224,7 @@ final class SnapshotTaker {
       return;
     }
     Future<Optional<Buffer>> next = context.watch("ChunkSource.next()",
-      Guard.call(() -> chunks.next().map(chunk -> Objects.requireNonNull(chunk, "a chunk is null"))));
+      ExceptionSafeCalls.call(() -> chunks.next().map(chunk -> Objects.requireNonNull(chunk, "a chunk is null"))));
     reading = next;
     context.back(next, chunk -> {
       if (chunk.isPresent()) {
@@ -259,7 +260,7 @@ final class SnapshotTaker {
   }
 
   private void close(ChunkSource chunks) {
-    Guard.run(chunks::close)
+    ExceptionSafeCalls.run(chunks::close)
       .ifPresent(thrown -> context.lines().trouble("the chunks of a snapshot could not be closed", thrown));
   }
 

@@ -1,2 +1,2 @@
-/** Taking, sending and restoring snapshots, behind {@link io.rafty.vertx.node.snapshots.Snapshots}. */
+/** Taking, sending and restoring snapshots, behind {@link io.rafty.vertx.node.snapshots.SnapshotCoordinator}. */
 package io.rafty.vertx.node.snapshots;

@@ -5,8 +5,8 @@ import io.rafty.vertx.Member;
 import io.rafty.vertx.ServerId;
 import io.rafty.vertx.message.JoinResponse;
 import io.rafty.vertx.options.Addresses;
-import io.rafty.vertx.protocol.members.AddressProbes.Probe;
-import io.rafty.vertx.protocol.members.AddressProbes.Purpose;
+import io.rafty.vertx.protocol.members.ServerIdentityProber.Probe;
+import io.rafty.vertx.protocol.members.ServerIdentityProber.Purpose;
 import io.rafty.vertx.protocol.raft.Replica;
 import java.util.List;
 import java.util.Optional;
@@ -19,11 +19,11 @@ import java.util.Optional;
 final class AddressCheck {
 
   private final Replica replica;
-  private final AddressProbes probes;
+  private final ServerIdentityProber probes;
   private final CopyCheck copyCheck;
   private boolean seenHere;
 
-  AddressCheck(Replica replica, AddressProbes probes, CopyCheck copyCheck) {
+  AddressCheck(Replica replica, ServerIdentityProber probes, CopyCheck copyCheck) {
     this.replica = replica;
     this.probes = probes;
     this.copyCheck = copyCheck;

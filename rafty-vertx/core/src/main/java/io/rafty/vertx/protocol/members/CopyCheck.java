@@ -5,7 +5,7 @@ import io.rafty.vertx.message.JoinRequest;
 import io.rafty.vertx.message.JoinResponse;
 import io.rafty.vertx.message.JoinResponse.Standing;
 import io.rafty.vertx.options.Addresses;
-import io.rafty.vertx.protocol.members.AddressProbes.Purpose;
+import io.rafty.vertx.protocol.members.ServerIdentityProber.Purpose;
 import io.rafty.vertx.protocol.raft.Replica;
 import java.util.HashSet;
 import java.util.List;
@@ -25,14 +25,14 @@ final class CopyCheck {
   private static final long COPY = (1L << 53) - 1;
 
   private final Replica replica;
-  private final AddressProbes probes;
+  private final ServerIdentityProber probes;
   private final Leaving leaving;
   private final long process;
   private final Set<String> here = new HashSet<>();
   private String claimed = "";
 
   /** Creates the check; {@code process} is a random number that a copy does not have. */
-  CopyCheck(Replica replica, AddressProbes probes, Leaving leaving, long process) {
+  CopyCheck(Replica replica, ServerIdentityProber probes, Leaving leaving, long process) {
     this.replica = replica;
     this.probes = probes;
     this.leaving = leaving;

@@ -3,16 +3,16 @@ package io.rafty.vertx.protocol.members;
 import io.rafty.vertx.Member;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.ServerId;
-import io.rafty.vertx.conditions.ConditionKind;
-import io.rafty.vertx.conditions.Conditions;
+import io.rafty.vertx.conditions.HealthConditionKind;
+import io.rafty.vertx.conditions.HealthConditions;
 import io.rafty.vertx.message.JoinRequest;
 import io.rafty.vertx.message.JoinResponse;
 import io.rafty.vertx.message.JoinResponse.Standing;
 import io.rafty.vertx.options.Addresses;
-import io.rafty.vertx.protocol.members.AddressProbes.Probe;
-import io.rafty.vertx.protocol.members.AddressProbes.Purpose;
+import io.rafty.vertx.protocol.members.ServerIdentityProber.Probe;
+import io.rafty.vertx.protocol.members.ServerIdentityProber.Purpose;
 import io.rafty.vertx.protocol.raft.Beat;
-import io.rafty.vertx.protocol.raft.ElectionTimeoutMultiple;
+import io.rafty.vertx.protocol.raft.DerivedProtocolTimeout;
 import io.rafty.vertx.protocol.raft.Progress;
 import io.rafty.vertx.protocol.raft.Replica;
 import java.util.ArrayList;
@@ -40,7 +40,7 @@ final class JoinClient {
     List.of(Standing.NOT_LEADER, Standing.PENDING, Standing.ACCEPTED, Standing.ADDRESS_IN_USE);
 
   private final Replica replica;
-  private final AddressProbes probes;
+  private final ServerIdentityProber probes;
   private final Founding founding;
   private final SingleNodeBootstrap lone;
   private final CopyCheck copyCheck;
@@ -70,8 +70,8 @@ final class JoinClient {
   private String admitting = "";
   private boolean outdatedCopy;
 
-  JoinClient(Replica replica, AddressProbes probes, Founding founding, SingleNodeBootstrap lone, CopyCheck copyCheck,
-             Leaving leaving) {
+  JoinClient(Replica replica, ServerIdentityProber probes, Founding founding, SingleNodeBootstrap lone,
+             CopyCheck copyCheck, Leaving leaving) {
     this.replica = replica;
     this.probes = probes;
     this.founding = founding;
@@ -107,7 +107,7 @@ final class JoinClient {
   }
 
   /** Sets the conditions that say what this server waits for. */
-  void describe(Conditions conditions) {
+  void describe(HealthConditions conditions) {
     String waiting = !needed() ? ""
       : replica.recent(notedAt) || asked.isEmpty() ? note : "waiting for a response from " + String.join(", ", asked);
     if (replica.options().isReadReplica() && replica.configuration().isVoter(replica.selfId())
@@ -115,9 +115,9 @@ final class JoinClient {
       waiting = "this server runs as a read replica and does not vote, but is still listed as a voter: if the others"
         + " elect no leader, restart this server without readReplica";
     }
-    conditions.set(ConditionKind.COPY_OF_ANOTHER_SERVER, copyCheck.isCopy() ? copied() : "");
-    conditions.set(ConditionKind.REFUSED_AS_MEMBER, waiting.equals(REMOVED) ? waiting : "");
-    conditions.set(ConditionKind.JOINING, waiting.equals(REMOVED) ? "" : waiting);
+    conditions.set(HealthConditionKind.COPY_OF_ANOTHER_SERVER, copyCheck.isCopy() ? copied() : "");
+    conditions.set(HealthConditionKind.REFUSED_AS_MEMBER, waiting.equals(REMOVED) ? waiting : "");
+    conditions.set(HealthConditionKind.JOINING, waiting.equals(REMOVED) ? "" : waiting);
   }
 
   private void note(String sentence) {
@@ -256,7 +256,7 @@ final class JoinClient {
     }
     // a server may have thousands of groups that all ask; a founder needs answers that are recent
     long longest = replica.fresh() ? replica.options().getMinElectionTimeout()
-      : ElectionTimeoutMultiple.PROBE_PAUSE.millis(replica.options());
+      : DerivedProtocolTimeout.PROBE_PAUSE.millis(replica.options());
     pause = Math.max(usual, Math.min(2 * pause, longest));
     return pause;
   }

@@ -33,7 +33,7 @@ final class MemberAdmission {
   private final AddressCheck addressCheck;
   private final Map<String, Applicant> applicants = new TreeMap<>();
 
-  MemberAdmission(Replica replica, MembershipChangeRules rules, AddressProbes probes, CopyCheck copyCheck,
+  MemberAdmission(Replica replica, MembershipChangeRules rules, ServerIdentityProber probes, CopyCheck copyCheck,
                   Founding founding) {
     this.founding = founding;
     this.replica = replica;

@@ -5,13 +5,13 @@ import io.rafty.vertx.Member;
 import io.rafty.vertx.MembershipChange;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.ServerId;
-import io.rafty.vertx.conditions.ConditionKind;
-import io.rafty.vertx.conditions.Conditions;
+import io.rafty.vertx.conditions.HealthConditionKind;
+import io.rafty.vertx.conditions.HealthConditions;
 import io.rafty.vertx.message.AppendEntries;
 import io.rafty.vertx.message.JoinRequest;
 import io.rafty.vertx.message.JoinResponse;
 import io.rafty.vertx.options.Addresses;
-import io.rafty.vertx.protocol.members.AddressProbes.Purpose;
+import io.rafty.vertx.protocol.members.ServerIdentityProber.Purpose;
 import io.rafty.vertx.protocol.raft.ElectionTimer;
 import io.rafty.vertx.protocol.raft.Leadership;
 import io.rafty.vertx.protocol.raft.Ready;
@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * Manages the members of the cluster, and which of them vote. A server makes its requests through {@link JoinClient},
  * {@link Founding} and {@link Leaving}. A leader decides on them through {@link MemberAdmission}, {@link Departures},
  * {@link Promotion}, {@link Seats} and {@link Reconfiguration}, which all follow the {@link MembershipChangeRules}.
- * Both sides use {@link AddressProbes} to find out which server is at an address.
+ * Both sides use {@link ServerIdentityProber} to find out which server is at an address.
  *
  * <p>Membership changes are rare. While none of these components has work, the manager is {@link #resting}, and the
  * node's turns skip it.
@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 public final class MemberManager {
 
   private final Replica replica;
-  private final AddressProbes probes;
+  private final ServerIdentityProber probes;
   private final Leaving leaving;
   private final CopyCheck copyCheck;
   private final SingleNodeBootstrap singleNode;
@@ -42,7 +42,7 @@ public final class MemberManager {
   private final JoinClient joinClient;
   private final Greetings greetings;
   private final Seats seats;
-  private final UnreachableMembers unreachable;
+  private final UnreachableMemberRemover unreachable;
   private final MembershipChangeRules rules;
   private final MemberAdmission admission;
   private final Departures departures;
@@ -63,14 +63,14 @@ public final class MemberManager {
   public MemberManager(Replica replica, ElectionTimer timer, long process, boolean known) {
     this.replica = replica;
     this.leaving = new Leaving(replica, known);
-    this.probes = new AddressProbes(replica);
+    this.probes = new ServerIdentityProber(replica);
     this.copyCheck = new CopyCheck(replica, probes, leaving, process);
     this.singleNode = new SingleNodeBootstrap(replica, probes);
     this.founding = new Founding(replica);
     this.joinClient = new JoinClient(replica, probes, founding, singleNode, copyCheck, leaving);
     this.greetings = new Greetings(replica, joinClient, timer);
     this.seats = new Seats(replica);
-    this.unreachable = new UnreachableMembers(replica);
+    this.unreachable = new UnreachableMemberRemover(replica);
     this.rules = new MembershipChangeRules(replica);
     this.admission = new MemberAdmission(replica, rules, probes, copyCheck, founding);
     this.departures = new Departures(replica, rules, seats, leaving);
@@ -90,11 +90,11 @@ public final class MemberManager {
 
   /** A request that asks a server for its cluster, without asking to join. */
   public static JoinRequest anonymousRequest(RaftOptions options) {
-    return AddressProbes.asStranger(options);
+    return ServerIdentityProber.asStranger(options);
   }
 
   public static boolean isOfStranger(JoinRequest request) {
-    return AddressProbes.isOfStranger(request);
+    return ServerIdentityProber.isOfStranger(request);
   }
 
   /** The milliseconds within which any leader contacts a member that has started. */
@@ -175,14 +175,14 @@ public final class MemberManager {
   /** Asks the server at that address for its cluster. Rate-limited if that server's own message prompted the probe. */
   public void askForCluster(String address, boolean hasCalled) {
     if (hasCalled) {
-      probes.ask(address, Purpose.CALLER, AddressProbes.asStranger(replica.options()));
+      probes.ask(address, Purpose.CALLER, ServerIdentityProber.asStranger(replica.options()));
     } else {
-      probes.send(address, AddressProbes.asStranger(replica.options()));
+      probes.send(address, ServerIdentityProber.asStranger(replica.options()));
     }
   }
 
   /** Stops this server from leading and campaigning until its restart, and shows the reason as its note. */
-  public void retire(ConditionKind kind, String why) {
+  public void retire(HealthConditionKind kind, String why) {
     restingIn = null;
     replica.retire(kind, why);
   }
@@ -210,7 +210,7 @@ public final class MemberManager {
   }
 
   /** Sets the conditions that say what this server waits for. */
-  public void describe(Conditions conditions) {
+  public void describe(HealthConditions conditions) {
     if (!resting() || !conditions.all().isEmpty()) {
       joinClient.describe(conditions);
     }
@@ -233,7 +233,7 @@ public final class MemberManager {
   public void settled(Ready.SendJoin sent, Optional<JoinResponse> answer, Optional<Leadership> leadership) {
     restingIn = null;
     probes.settle(sent, answer);
-    if (!AddressProbes.isOfStranger(sent.message())) {
+    if (!ServerIdentityProber.isOfStranger(sent.message())) {
       answer.ifPresentOrElse(response -> answered(sent.address(), response, leadership),
         () -> copyCheck.settled(sent.address()));
     } else if (singleNode.settled(sent.address(), answer)) {

@@ -4,7 +4,7 @@ import io.rafty.vertx.Configuration;
 import io.rafty.vertx.Member;
 import io.rafty.vertx.MemberRole;
 import io.rafty.vertx.RejectedException;
-import io.rafty.vertx.protocol.raft.ElectionTimeoutMultiple;
+import io.rafty.vertx.protocol.raft.DerivedProtocolTimeout;
 import io.rafty.vertx.protocol.raft.FollowerHealth;
 import io.rafty.vertx.protocol.raft.Leadership;
 import io.rafty.vertx.protocol.raft.Progress;
@@ -105,7 +105,7 @@ final class MembershipChangeRules {
       return 0;
     }
     if (proof < leader.firstIndexOfTerm()
-      || replica.now() - proofAppendedAt > ElectionTimeoutMultiple.PROOF.millis(replica.options())) {
+      || replica.now() - proofAppendedAt > DerivedProtocolTimeout.PROOF.millis(replica.options())) {
       proofAppendedAt = replica.now();
       proof = leader.appendNoOp();
     }

@@ -4,12 +4,12 @@ import io.rafty.vertx.Configuration;
 import io.rafty.vertx.Member;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.ServerId;
-import io.rafty.vertx.conditions.ConditionKind;
+import io.rafty.vertx.conditions.HealthConditionKind;
 import io.rafty.vertx.message.JoinRequest;
 import io.rafty.vertx.message.JoinResponse;
 import io.rafty.vertx.options.Addresses;
-import io.rafty.vertx.protocol.members.AddressProbes.Probe;
-import io.rafty.vertx.protocol.members.AddressProbes.Purpose;
+import io.rafty.vertx.protocol.members.ServerIdentityProber.Probe;
+import io.rafty.vertx.protocol.members.ServerIdentityProber.Purpose;
 import io.rafty.vertx.protocol.raft.Replica;
 import io.rafty.vertx.spi.HardState;
 import java.util.List;
@@ -41,7 +41,7 @@ final class SingleNodeBootstrap {
 
   private final Replica replica;
   private final RaftOptions options;
-  private final AddressProbes probes;
+  private final ServerIdentityProber probes;
   private final long began;
   private State state = State.NOT_LISTENING;
   private boolean idleLeaders;
@@ -55,7 +55,7 @@ final class SingleNodeBootstrap {
   /** A caller's configuration, while its voters are being asked whether this server is still a member. */
   private Optional<Configuration> unconfirmed = Optional.empty();
 
-  SingleNodeBootstrap(Replica replica, AddressProbes probes) {
+  SingleNodeBootstrap(Replica replica, ServerIdentityProber probes) {
     this.replica = replica;
     this.options = replica.options();
     this.probes = probes;
@@ -117,9 +117,9 @@ final class SingleNodeBootstrap {
 
   /** Only a join request carries its sender's address. It does not name its recipient, so the sender is probed. */
   void introduced(JoinRequest request) {
-    if (!AddressProbes.isOfStranger(request) && isRival(request.clusterId())) {
+    if (!ServerIdentityProber.isOfStranger(request) && isRival(request.clusterId())) {
       introducing = request.clusterId();
-      probes.ask(request.address(), Purpose.CALLER, AddressProbes.asStranger(options));
+      probes.ask(request.address(), Purpose.CALLER, ServerIdentityProber.asStranger(options));
     }
   }
 
@@ -151,7 +151,7 @@ final class SingleNodeBootstrap {
     } else if (state == State.LISTENING) {
       unconfirmed = Optional.of(theirs);
       probes.forget(Purpose.VOTER_OF_CALLER, any -> true);
-      voters.forEach(address -> probes.ask(address, Purpose.VOTER_OF_CALLER, AddressProbes.asStranger(options)));
+      voters.forEach(address -> probes.ask(address, Purpose.VOTER_OF_CALLER, ServerIdentityProber.asStranger(options)));
     }
     return replica.fresh();
   }
@@ -185,7 +185,8 @@ final class SingleNodeBootstrap {
       state = State.CLAIMED;
       calling = clusterId;
       if (!replica.fresh()) {
-        replica.retire(ConditionKind.FOUNDED_SECOND_CLUSTER, "this server has founded a second cluster, and has stopped"
+        replica.retire(HealthConditionKind.FOUNDED_SECOND_CLUSTER,
+          "this server has founded a second cluster, and has stopped"
           + " serving (split brain): it is also a member of cluster " + clusterId + ". If this server has acknowledged"
           + " no commands, it rejoins that cluster automatically. Otherwise, to rejoin and lose those commands, move"
           + " this data folder aside and restart. To keep them instead, stop the other cluster and restart this"

@@ -2,10 +2,10 @@ package io.rafty.vertx.protocol.raft;
 
 import io.rafty.vertx.Member;
 import io.rafty.vertx.RejectedException;
-import io.rafty.vertx.conditions.ConditionKind;
-import io.rafty.vertx.conditions.Conditions;
-import io.rafty.vertx.entries.Entries;
-import io.rafty.vertx.entries.EntryRun;
+import io.rafty.vertx.conditions.HealthConditionKind;
+import io.rafty.vertx.conditions.HealthConditions;
+import io.rafty.vertx.entries.EncodedEntryList;
+import io.rafty.vertx.entries.EncodedEntryRange;
 import io.rafty.vertx.spi.EntryType;
 import io.rafty.vertx.spi.SnapshotMeta;
 import io.vertx.core.buffer.Buffer;
@@ -160,12 +160,12 @@ public final class AppliedState {
   }
 
   /** A configuration is being applied. */
-  public void reached(EntryRun configuration) {
+  public void reached(EncodedEntryRange configuration) {
     replica.membership().reached(configuration);
   }
 
   /** Entries to apply, from {@code index} on, if they are in memory; otherwise they must be read from the log. */
-  public Optional<Entries> inMemory(long index) {
+  public Optional<EncodedEntryList> inMemory(long index) {
     return replica.log().inMemory(index) ? Optional.of(replica.log().slice(index)) : Optional.empty();
   }
 
@@ -275,13 +275,13 @@ public final class AppliedState {
   }
 
   /** Sets the conditions that make the state unavailable. */
-  void describe(Conditions conditions) {
+  void describe(HealthConditions conditions) {
     if (failedAt > 0) {
       String entries = failedAt == failedUpTo ? Long.toString(failedAt) : failedAt + "-" + failedUpTo;
-      conditions.forget(ConditionKind.STATE_MACHINE_FAILED, other -> !other.equals(entries));
-      conditions.set(ConditionKind.STATE_MACHINE_FAILED, entries, trouble);
+      conditions.forget(HealthConditionKind.STATE_MACHINE_FAILED, other -> !other.equals(entries));
+      conditions.set(HealthConditionKind.STATE_MACHINE_FAILED, entries, trouble);
     }
-    conditions.set(ConditionKind.RESTORING_SNAPSHOT, restoresSlowly() ? "restoring the leader's snapshot"
+    conditions.set(HealthConditionKind.RESTORING_SNAPSHOT, restoresSlowly() ? "restoring the leader's snapshot"
       : awaitsState && !replica.leaderId().isEmpty() ? "waiting for the leader's snapshot, to replace the state that"
         + " this server has quarantined. A leader of an earlier release may not send a snapshot: in that case, choose"
         + " another leader with rafty lead"

@@ -239,7 +239,7 @@ public final class ElectionTimer {
 
   /** True if there has been no leader for so long that something must be wrong. */
   public boolean lonely() {
-    return replica.now() - heardFromLeader > ElectionTimeoutMultiple.LONELY.millis(replica.options()) * times;
+    return replica.now() - heardFromLeader > DerivedProtocolTimeout.LONELY.millis(replica.options()) * times;
   }
 
   /**

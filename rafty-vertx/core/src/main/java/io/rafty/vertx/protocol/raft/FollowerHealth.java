@@ -50,7 +50,7 @@ public final class FollowerHealth {
       lastRecordedIndex = replica.commitIndex();
       committedAt.put(lastRecordedIndex, replica.now());
       Map.Entry<Long, Long> second = committedAt.higherEntry(committedAt.firstKey());
-      if (replica.now() - second.getValue() > ElectionTimeoutMultiple.GONE.millis(options)) {
+      if (replica.now() - second.getValue() > DerivedProtocolTimeout.GONE.millis(options)) {
         committedAt.pollFirstEntry();
       }
     }
@@ -177,7 +177,7 @@ public final class FollowerHealth {
   /** True if the member may be replaced. Its lag does not count while it is receiving a snapshot. */
   public boolean isGone(String id) {
     return followers.progress(id).filter(follower -> Math.min(trackedFor(id),
-      Math.max(silence(id), follower.installing() ? 0 : lag(follower))) > ElectionTimeoutMultiple.GONE.millis(options))
+      Math.max(silence(id), follower.installing() ? 0 : lag(follower))) > DerivedProtocolTimeout.GONE.millis(options))
         .isPresent();
   }
 }

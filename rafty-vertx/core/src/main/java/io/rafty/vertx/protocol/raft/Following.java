@@ -2,8 +2,8 @@ package io.rafty.vertx.protocol.raft;
 
 import io.rafty.vertx.Member;
 import io.rafty.vertx.RejectedException;
-import io.rafty.vertx.entries.Entries;
-import io.rafty.vertx.entries.EntryRun;
+import io.rafty.vertx.entries.EncodedEntryList;
+import io.rafty.vertx.entries.EncodedEntryRange;
 import io.rafty.vertx.message.AppendEntries;
 import io.rafty.vertx.message.AppendEntriesResponse;
 import java.util.List;
@@ -40,7 +40,7 @@ public final class Following {
         + "' is " + log.undurableBytes() + " bytes behind");
       return;
     }
-    Entries entries = Entries.of(request.entries());
+    EncodedEntryList entries = EncodedEntryList.of(request.entries());
     for (int i = 0; i < entries.runCount(); i++) {
       store(entries.run(i));
     }
@@ -67,7 +67,7 @@ public final class Following {
     return bits;
   }
 
-  private void store(EntryRun run) {
+  private void store(EncodedEntryRange run) {
     ReplicaLog log = replica.log();
     long index = run.firstIndex();
     while (log.contains(index, run.term())) {

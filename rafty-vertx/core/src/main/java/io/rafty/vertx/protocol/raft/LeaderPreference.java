@@ -129,7 +129,7 @@ public final class LeaderPreference {
 
   private boolean isDue(Offer offer) {
     return replica.now() >= notBefore.getOrDefault(offer, Progress.NEVER)
-      && (offer.reason() != Reason.SLOW_DISK || leader.hasLedFor(ElectionTimeoutMultiple.SETTLED.millis(options)));
+      && (offer.reason() != Reason.SLOW_DISK || leader.hasLedFor(DerivedProtocolTimeout.SETTLED.millis(options)));
   }
 
   /** A voter's disk counts as faster only if it is ahead at the first tick at which the leader's disk is late. */
@@ -190,11 +190,11 @@ public final class LeaderPreference {
   private long waitFor(Reason reason) {
     return switch (reason) {
       case WITNESS, UNAVAILABLE, DIVERGED, BALANCE -> 0;
-      case UNCALLABLE -> ElectionTimeoutMultiple.UNCALLABLE.millis(options);
+      case UNCALLABLE -> DerivedProtocolTimeout.UNCALLABLE.millis(options);
       case SLOW_DISK -> options.getMinElectionTimeout() / 2;
       case SLOW_APPLY -> options.getMinElectionTimeout();
       case PRIORITY -> options.getMaxElectionTimeout();
-      case UNREADABLE -> ElectionTimeoutMultiple.MENDED.millis(options);
+      case UNREADABLE -> DerivedProtocolTimeout.MENDED.millis(options);
     };
   }
 
@@ -207,7 +207,7 @@ public final class LeaderPreference {
       // on a saturated link, the voter catches up only while no commands are added
       case SLOW_DISK, SLOW_APPLY -> 0;
       case UNAVAILABLE, UNCALLABLE, DIVERGED, UNREADABLE, PRIORITY,
-        BALANCE -> ElectionTimeoutMultiple.OFFER_PAUSE.millis(options);
+        BALANCE -> DerivedProtocolTimeout.OFFER_PAUSE.millis(options);
     };
   }
 

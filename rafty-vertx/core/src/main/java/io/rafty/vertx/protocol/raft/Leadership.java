@@ -3,11 +3,11 @@ package io.rafty.vertx.protocol.raft;
 import io.rafty.vertx.Member;
 import io.rafty.vertx.NodeVitals;
 import io.rafty.vertx.RejectedException;
-import io.rafty.vertx.conditions.ConditionKind;
-import io.rafty.vertx.conditions.Conditions;
-import io.rafty.vertx.entries.Entries;
-import io.rafty.vertx.entries.EntryWriter;
-import io.rafty.vertx.entries.Payload;
+import io.rafty.vertx.conditions.HealthConditionKind;
+import io.rafty.vertx.conditions.HealthConditions;
+import io.rafty.vertx.entries.EncodedEntryList;
+import io.rafty.vertx.entries.EntryPayload;
+import io.rafty.vertx.entries.LogEntryEncoder;
 import io.rafty.vertx.message.AppendEntries;
 import io.rafty.vertx.message.AppendEntriesResponse;
 import io.rafty.vertx.quorum.Quorum;
@@ -85,8 +85,8 @@ public final class Leadership {
   }
 
   /** Appends commands that were admitted in this turn, and returns the index of the first. */
-  public long propose(List<? extends Payload> commands) {
-    Entries entries = EntryWriter.commands(replica.log().lastIndex() + 1, replica.term(), commands);
+  public long propose(List<? extends EntryPayload> commands) {
+    EncodedEntryList entries = LogEntryEncoder.commands(replica.log().lastIndex() + 1, replica.term(), commands);
     for (int i = 0; i < entries.runCount(); i++) {
       replica.append(entries.run(i));
     }
@@ -247,24 +247,24 @@ public final class Leadership {
   }
 
   /** Sets the conditions of the followers. One that is new to this leader has none yet. */
-  public void describe(Conditions conditions) {
+  public void describe(HealthConditions conditions) {
     for (Progress follower : followers.all()) {
       String id = follower.id();
-      conditions.set(ConditionKind.FOLLOWER_SET_BACK, id, !follower.hasLostEntries() ? "" : "server '" + id
+      conditions.set(HealthConditionKind.FOLLOWER_SET_BACK, id, !follower.hasLostEntries() ? "" : "server '" + id
         + "' has lost entries that it had stored, and is getting them again: its data folder is an old copy, or its"
         + " disk loses synced data. Find the cause: if this happens on two servers, commands can be lost");
       if (!health.mayBeAlive(id)) {
-        conditions.set(ConditionKind.FOLLOWER_LOST, id, "it stopped responding, and has not recovered yet");
+        conditions.set(HealthConditionKind.FOLLOWER_LOST, id, "it stopped responding, and has not recovered yet");
       } else if (health.storesSlowly(id)) {
-        conditions.set(ConditionKind.FOLLOWER_BEHIND, id, "it has fallen behind, and has not recovered yet",
+        conditions.set(HealthConditionKind.FOLLOWER_BEHIND, id, "it has fallen behind, and has not recovered yet",
           replica.log().lastIndex() - follower.matchIndex());
       } else if (health.isHealthy(id)) {
-        if (!conditions.detail(ConditionKind.FOLLOWER_LOST, id).isEmpty()) {
+        if (!conditions.detail(HealthConditionKind.FOLLOWER_LOST, id).isEmpty()) {
           // one event ends both
-          conditions.forget(ConditionKind.FOLLOWER_BEHIND, id::equals);
+          conditions.forget(HealthConditionKind.FOLLOWER_BEHIND, id::equals);
         }
-        conditions.clear(ConditionKind.FOLLOWER_LOST, id);
-        conditions.clear(ConditionKind.FOLLOWER_BEHIND, id);
+        conditions.clear(HealthConditionKind.FOLLOWER_LOST, id);
+        conditions.clear(HealthConditionKind.FOLLOWER_BEHIND, id);
       }
     }
   }
@@ -285,7 +285,7 @@ public final class Leadership {
    */
   public boolean reachesNobody() {
     long since = replica.now()
-      - Math.max(ElectionTimeoutMultiple.ARRIVAL.millis(replica.options()), 2 * replica.options().getRequestTimeout());
+      - Math.max(DerivedProtocolTimeout.ARRIVAL.millis(replica.options()), 2 * replica.options().getRequestTimeout());
     return !Quorum.of(replica.membership().electorate(),
       id -> health.mayBeAlive(id) && progress(id).filter(follower -> follower.waitsSince(since)).isEmpty());
   }
@@ -432,9 +432,9 @@ public final class Leadership {
       || (follower.awaitsNotice(replica.commitIndex()) && replica.now() >= notice.due());
     boolean ripe = transfer.isPresent() && transfer.get().ripe(member.id(), follower);
     if (due || follower.mayProbe() || follower.mayConfirm(confirmation) || ripe) {
-      send(member, follower, follower.heartbeatAfter(replica.now()), Entries.NONE);
+      send(member, follower, follower.heartbeatAfter(replica.now()), EncodedEntryList.NONE);
       if (follower.bytes().shouldProbe(replica.now())) {
-        send(member, follower, follower.nextIndex() - 1, Entries.NONE);
+        send(member, follower, follower.nextIndex() - 1, EncodedEntryList.NONE);
       }
       follower.sentEmpty(reads.round());
     }
@@ -468,7 +468,7 @@ public final class Leadership {
     Optional<Member> member = replica.configuration().member(id);
     if (member.isPresent() && !entries.isEmpty() && follower.mayStream(replica.now())
       && follower.nextIndex() == fromIndex) {
-      sendEntries(member.get(), follower, Entries.of(entries).within(messageBytes(follower)));
+      sendEntries(member.get(), follower, EncodedEntryList.of(entries).within(messageBytes(follower)));
     }
   }
 
@@ -476,12 +476,12 @@ public final class Leadership {
     return follower.bytes().messageBytes(replica.options().getMaxBytesPerAppend());
   }
 
-  private void sendEntries(Member member, Progress follower, Entries entries) {
+  private void sendEntries(Member member, Progress follower, EncodedEntryList entries) {
     send(member, follower, follower.nextIndex() - 1, entries);
     follower.sentEntries(replica.now(), entries);
   }
 
-  private void send(Member member, Progress follower, long after, Entries entries) {
+  private void send(Member member, Progress follower, long after, EncodedEntryList entries) {
     long prevLogIndex = Math.max(after, replica.log().baseIndex());
     boolean timeoutNow = entries.isEmpty() && transfer.isPresent() && transfer.get().tell(member.id(), follower);
     follower.told(Math.min(replica.commitIndex(), prevLogIndex + entries.size()));

@@ -1,7 +1,7 @@
 package io.rafty.vertx.protocol.raft;
 
-import io.rafty.vertx.entries.Entries;
-import io.rafty.vertx.entries.EntryRun;
+import io.rafty.vertx.entries.EncodedEntryList;
+import io.rafty.vertx.entries.EncodedEntryRange;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -10,7 +10,7 @@ final class LogTail {
 
   private static final int SMALLEST = 8;
 
-  private EntryRun[] ring = new EntryRun[SMALLEST];
+  private EncodedEntryRange[] ring = new EncodedEntryRange[SMALLEST];
   /** For each run, the bytes of all earlier entries, counted from some point in the past. */
   private long[] totals = new long[SMALLEST];
   /** The same, up to the last entry. */
@@ -48,7 +48,7 @@ final class LogTail {
     return total - totals[slot] - ring[slot].bytesUpTo(upTo);
   }
 
-  void append(EntryRun run) {
+  void append(EncodedEntryRange run) {
     Invariant.check(run.firstIndex() == lastIndex + 1, "entries are contiguous", run.firstIndex(), lastIndex + 1);
     if (runs == ring.length) {
       grow();
@@ -64,7 +64,7 @@ final class LogTail {
   void truncateFrom(long index) {
     while (runs > 0 && lastIndex >= index) {
       int slot = slot(--runs);
-      EntryRun last = ring[slot];
+      EncodedEntryRange last = ring[slot];
       ring[slot] = null;
       total = totals[slot];
       lastIndex = last.firstIndex() - 1;
@@ -79,7 +79,7 @@ final class LogTail {
   /** Removes the oldest entries up to {@code upTo}, while the tail has more than {@code keepBytes}. */
   void trim(long upTo, long keepBytes) {
     while (runs > 0 && firstIndex <= upTo && total - totals[head] > keepBytes) {
-      EntryRun oldest = ring[head];
+      EncodedEntryRange oldest = ring[head];
       long last = Math.min(upTo, oldest.lastWithin(total - totals[head] - keepBytes - 1) + 1);
       if (last >= oldest.lastIndex()) {
         firstIndex = oldest.lastIndex() + 1;
@@ -102,21 +102,21 @@ final class LogTail {
   }
 
   /** Entries from {@code from} on, which must be in the tail: as many as both limits allow, but at least one. */
-  Entries slice(long from, int maxEntries, long maxBytes) {
+  EncodedEntryList slice(long from, int maxEntries, long maxBytes) {
     if (from > lastIndex) {
-      return Entries.NONE;
+      return EncodedEntryList.NONE;
     }
     long last = Math.min(lastIndex(), from + maxEntries - 1);
-    List<EntryRun> parts = new ArrayList<>();
+    List<EncodedEntryRange> parts = new ArrayList<>();
     long bytes = 0;
     for (int i = runWith(from); i < runs && ring[slot(i)].firstIndex() <= last
       && (bytes < maxBytes || bytes == 0); i++) {
-      EntryRun run = ring[slot(i)];
-      EntryRun part = run.part(Math.max(from, run.firstIndex()), Math.min(last, run.lastIndex()));
+      EncodedEntryRange run = ring[slot(i)];
+      EncodedEntryRange part = run.part(Math.max(from, run.firstIndex()), Math.min(last, run.lastIndex()));
       parts.add(part);
       bytes += part.bytes();
     }
-    return Entries.ofRuns(parts).within(maxBytes);
+    return EncodedEntryList.ofRuns(parts).within(maxBytes);
   }
 
   /** The number of the run that has an entry, counted from the oldest. */
@@ -138,7 +138,7 @@ final class LogTail {
   }
 
   private void grow() {
-    EntryRun[] more = new EntryRun[ring.length * 2];
+    EncodedEntryRange[] more = new EncodedEntryRange[ring.length * 2];
     long[] sizes = new long[more.length];
     for (int i = 0; i < runs; i++) {
       more[i] = ring[slot(i)];

@@ -3,7 +3,7 @@ package io.rafty.vertx.protocol.raft;
 import io.rafty.vertx.Configuration;
 import io.rafty.vertx.Member;
 import io.rafty.vertx.ServerId;
-import io.rafty.vertx.entries.EntryRun;
+import io.rafty.vertx.entries.EncodedEntryRange;
 import io.rafty.vertx.spi.EntryType;
 import io.rafty.vertx.spi.LogEntry;
 import io.rafty.vertx.spi.SnapshotMeta;
@@ -34,7 +34,7 @@ public final class Membership {
   private final Map<String, String> metAt = new TreeMap<>();
   /** For each skipped entry, the first configuration that is known to list it. */
   private final TreeMap<Long, Long> skippedBy = new TreeMap<>();
-  private final Map<EntryRun, Configuration> readInTurn = new IdentityHashMap<>();
+  private final Map<EncodedEntryRange, Configuration> readInTurn = new IdentityHashMap<>();
 
   /**
    * Reads the configurations of a recovered log.
@@ -140,7 +140,7 @@ public final class Membership {
   }
 
   /** Parses an entry once, although it is first screened and then appended: with many members, that takes long. */
-  public Configuration read(EntryRun entry) {
+  public Configuration read(EncodedEntryRange entry) {
     return readInTurn.computeIfAbsent(entry, unread -> Configuration.fromBuffer(unread.data(unread.firstIndex())));
   }
 
@@ -150,7 +150,7 @@ public final class Membership {
     }
   }
 
-  void appended(EntryRun run) {
+  void appended(EncodedEntryRange run) {
     if (run.type() == EntryType.CONFIGURATION) {
       place(run.firstIndex(), read(run));
     }
@@ -205,7 +205,7 @@ public final class Membership {
   }
 
   /** A configuration is being applied. */
-  void reached(EntryRun run) {
+  void reached(EncodedEntryRange run) {
     if (!isPlacedAt(run.firstIndex())) {
       earlier = Optional.of(new Applied(run.firstIndex(), Configuration.fromBuffer(run.data(run.firstIndex()))));
     }

@@ -3,7 +3,7 @@ package io.rafty.vertx.protocol.raft;
 import io.rafty.vertx.NodeVitals;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.ServerId;
-import io.rafty.vertx.entries.Entries;
+import io.rafty.vertx.entries.EncodedEntryList;
 import io.rafty.vertx.message.AppendEntries;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -179,7 +179,7 @@ public final class Progress {
     fetching = now;
   }
 
-  void sentEntries(long now, Entries entries) {
+  void sentEntries(long now, EncodedEntryList entries) {
     long upTo = entries.lastIndex();
     // entries behind others may be stuck, so they stand for a heartbeat only once they are answered
     lastSent = inFlight.isEmpty() ? now : lastSent;

@@ -98,7 +98,7 @@ final class Quiescence {
    * after an election or a suspicion, since these come to all groups of a server at once.
    */
   int timeoutFactor() {
-    long idle = ElectionTimeoutMultiple.IDLE.millis(replica.options());
+    long idle = DerivedProtocolTimeout.IDLE.millis(replica.options());
     long brief = beat.shared() ? BRIEF_HEARTBEATS * replica.options().getHeartbeatInterval() : idle;
     return replica.now() - lastBusy >= brief && replica.now() - lastRequest >= idle ? slowdown : 1;
   }

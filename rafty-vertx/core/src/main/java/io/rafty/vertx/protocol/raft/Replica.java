@@ -7,10 +7,10 @@ import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.Role;
 import io.rafty.vertx.ServerId;
-import io.rafty.vertx.conditions.ConditionKind;
-import io.rafty.vertx.conditions.Conditions;
-import io.rafty.vertx.entries.Entries;
-import io.rafty.vertx.entries.EntryRun;
+import io.rafty.vertx.conditions.HealthConditionKind;
+import io.rafty.vertx.conditions.HealthConditions;
+import io.rafty.vertx.entries.EncodedEntryList;
+import io.rafty.vertx.entries.EncodedEntryRange;
 import io.rafty.vertx.options.Addresses;
 import io.rafty.vertx.spi.HardState;
 import io.rafty.vertx.spi.LogEntry;
@@ -45,7 +45,7 @@ public final class Replica {
   private boolean storingChunk;
   private boolean identityChecked;
   private String retirement = "";
-  private ConditionKind retiredAs = ConditionKind.GAVE_WAY;
+  private HealthConditionKind retiredAs = HealthConditionKind.GAVE_WAY;
   private String leaderId = Member.NO_ID;
 
   public Replica(RaftOptions options, RecoveredLog recovered, Optional<SnapshotMeta> snapshot, long lastApplied,
@@ -257,7 +257,7 @@ public final class Replica {
   }
 
   /** Until its restart, this server neither leads nor campaigns, for this reason. */
-  public void retire(ConditionKind kind, String why) {
+  public void retire(HealthConditionKind kind, String why) {
     retiredAs = kind;
     retirement = why;
   }
@@ -301,10 +301,10 @@ public final class Replica {
   }
 
   public void append(LogEntry entry) {
-    append(Entries.of(List.of(entry)).run(0));
+    append(EncodedEntryList.of(List.of(entry)).run(0));
   }
 
-  void append(EntryRun run) {
+  void append(EncodedEntryRange run) {
     log.append(run);
     membership.appended(run);
   }
@@ -411,10 +411,10 @@ public final class Replica {
   }
 
   /** Sets the conditions of the disk, the state machine and the log. */
-  public void describe(Conditions conditions) {
-    conditions.set(ConditionKind.DISK_STALLED, diskStalled() ? "the disk is not responding" : "");
+  public void describe(HealthConditions conditions) {
+    conditions.set(HealthConditionKind.DISK_STALLED, diskStalled() ? "the disk is not responding" : "");
     applied.describe(conditions);
-    conditions.set(ConditionKind.LACKS_COMMITTED_ENTRIES, leaderId.isEmpty() ? hearsay.trouble() : "");
+    conditions.set(HealthConditionKind.LACKS_COMMITTED_ENTRIES, leaderId.isEmpty() ? hearsay.trouble() : "");
     conditions.set(retiredAs, retirement);
   }
 

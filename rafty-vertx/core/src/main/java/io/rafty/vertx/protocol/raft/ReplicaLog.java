@@ -1,8 +1,8 @@
 package io.rafty.vertx.protocol.raft;
 
 import io.rafty.vertx.RaftOptions;
-import io.rafty.vertx.entries.Entries;
-import io.rafty.vertx.entries.EntryRun;
+import io.rafty.vertx.entries.EncodedEntryList;
+import io.rafty.vertx.entries.EncodedEntryRange;
 import io.rafty.vertx.spi.RecoveredLog;
 import io.rafty.vertx.spi.SnapshotMeta;
 import java.util.Optional;
@@ -69,7 +69,7 @@ public final class ReplicaLog {
     return index <= lastIndex && (index < baseIndex() || terms.at(index) == term);
   }
 
-  void append(EntryRun run) {
+  void append(EncodedEntryRange run) {
     tail.append(run);
     terms.appended(run.firstIndex(), run.term());
     lastIndex = run.lastIndex();
@@ -121,8 +121,8 @@ public final class ReplicaLog {
   }
 
   /** All entries that are not part of a write yet. One write takes all of them: this is the group commit. */
-  Entries takeUnwritten() {
-    Entries entries = tail.slice(nextToWrite, Integer.MAX_VALUE, Long.MAX_VALUE);
+  EncodedEntryList takeUnwritten() {
+    EncodedEntryList entries = tail.slice(nextToWrite, Integer.MAX_VALUE, Long.MAX_VALUE);
     nextToWrite = lastIndex + 1;
     writingUpTo = lastIndex;
     return entries;
@@ -168,11 +168,11 @@ public final class ReplicaLog {
   }
 
   /** Entries for one message or one step of applying; {@code from} must be in memory. */
-  Entries slice(long from) {
+  EncodedEntryList slice(long from) {
     return slice(from, options.getMaxBytesPerAppend());
   }
 
-  Entries slice(long from, int maxBytes) {
+  EncodedEntryList slice(long from, int maxBytes) {
     return tail.slice(from, options.getMaxEntriesPerAppend(), maxBytes);
   }
 }

@@ -36,7 +36,8 @@ public final class Json {
     .build();
 
   private static final JsonFactory INPUT = FACTORY.rebuild()
-    .streamReadConstraints(FACTORY.streamReadConstraints().rebuild().maxNestingDepth(InputCheck.MAX_DEPTH).build())
+    .streamReadConstraints(FACTORY.streamReadConstraints().rebuild().maxNestingDepth(StrictRequestValidator.MAX_DEPTH)
+      .build())
     .build();
 
   private static final ReusedGenerator GENERATOR = new ReusedGenerator(FACTORY);
@@ -47,16 +48,16 @@ public final class Json {
   }
 
   /** Writes a value as one line. */
-  public static Buffer encode(Shape shape, @Nullable Object value, Shape.Rules rules) {
+  public static Buffer encode(TypeSerializer shape, @Nullable Object value, TypeSerializer.Rules rules) {
     return Buffer.buffer(bytes(shape, value, rules));
   }
 
   /** The same as text. */
-  public static String encodeText(Shape shape, @Nullable Object value, Shape.Rules rules) {
+  public static String encodeText(TypeSerializer shape, @Nullable Object value, TypeSerializer.Rules rules) {
     return new String(bytes(shape, value, rules), StandardCharsets.UTF_8);
   }
 
-  private static byte[] bytes(Shape shape, @Nullable Object value, Shape.Rules rules) {
+  private static byte[] bytes(TypeSerializer shape, @Nullable Object value, TypeSerializer.Rules rules) {
     try {
       return GENERATOR.write(out -> shape.write(out, value, rules), anySize -> { });
     } catch (IOException e) {
@@ -64,8 +65,8 @@ public final class Json {
     }
   }
 
-  /** Throws an {@link IllegalArgumentException} unless the bytes are one value of that shape. */
-  public static @Nullable Object decode(Shape shape, Buffer bytes, Shape.Rules rules) {
+  /** Throws an {@link IllegalArgumentException} unless the bytes are one value of that serializer. */
+  public static @Nullable Object decode(TypeSerializer shape, Buffer bytes, TypeSerializer.Rules rules) {
     byte[] document = bytes.getBytes();
     Reading reading = in -> next(in, shape, rules);
     try {
@@ -77,8 +78,9 @@ public final class Json {
   }
 
   /** The same for a new request, which must also pass the checks. */
-  public static Object decodeInput(Shape shape, Buffer bytes, int version, Shape.View view, InputCheck check) {
-    Shape.Rules rules = new Shape.Rules(version, Shape.Use.REQUEST, view, check);
+  public static Object decodeInput(TypeSerializer shape, Buffer bytes, int version, TypeSerializer.View view,
+                                   StrictRequestValidator check) {
+    TypeSerializer.Rules rules = new TypeSerializer.Rules(version, TypeSerializer.Use.REQUEST, view, check);
     byte[] document = bytes.getBytes();
     Reading reading = in -> next(in, shape, rules);
     try {
@@ -94,7 +96,7 @@ public final class Json {
       try {
         return Objects.requireNonNull(toEnd(in, reading));
       } catch (IOException e) {
-        throw InputCheck.notJson(in, e);
+        throw StrictRequestValidator.notJson(in, e);
       }
     } catch (IOException e) {
       throw new InvalidInputException(InvalidInputException.Kind.MALFORMED, "the value is not JSON in UTF-8");
@@ -144,9 +146,10 @@ public final class Json {
   }
 
   /** Reads the next value of a document. */
-  public static @Nullable Object next(JsonParser in, Shape shape, Shape.Rules rules) throws IOException {
+  public static @Nullable Object next(JsonParser in, TypeSerializer shape, TypeSerializer.Rules rules)
+      throws IOException {
     if (in.nextToken() == null) {
-      throw Shape.wrong(in, "JSON, but is empty");
+      throw TypeSerializer.wrong(in, "JSON, but is empty");
     }
     return shape.read(in, rules);
   }
@@ -189,7 +192,7 @@ public final class Json {
 
   static void requireEnd(JsonParser in) throws IOException {
     if (in.nextToken() != null) {
-      throw Shape.wrong(in, "the end of the text");
+      throw TypeSerializer.wrong(in, "the end of the text");
     }
   }
 

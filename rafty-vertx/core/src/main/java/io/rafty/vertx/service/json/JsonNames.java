@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
  */
 record JsonNames(String stored, String http, List<String> aliases, boolean hidden, boolean readOnly) {
 
-  String in(Shape.Rules rules) {
-    return rules.view() == Shape.View.HTTP ? http : stored;
+  String in(TypeSerializer.Rules rules) {
+    return rules.view() == TypeSerializer.View.HTTP ? http : stored;
   }
 
   boolean differInHttp() {
@@ -44,8 +44,8 @@ record JsonNames(String stored, String http, List<String> aliases, boolean hidde
       return Optional.ofNullable(sameStored == null ? sameHttp : sameStored);
     }
 
-    @Nullable T find(String name, Shape.Rules rules) {
-      if (rules.view() != Shape.View.HTTP) {
+    @Nullable T find(String name, TypeSerializer.Rules rules) {
+      if (rules.view() != TypeSerializer.View.HTTP) {
         return byStoredName.get(name);
       }
       T found = byHttpName.get(name);

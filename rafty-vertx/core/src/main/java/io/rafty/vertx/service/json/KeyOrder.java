@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /** The order of a map or set: the natural order of its keys if they have one, and otherwise field by field. */
 public final class KeyOrder {
 
-  private record ByFields(Shape shape) implements Comparator<Object> {
+  private record ByFields(TypeSerializer shape) implements Comparator<Object> {
 
     @Override
     public int compare(Object one, Object other) {
@@ -19,7 +19,7 @@ public final class KeyOrder {
 
   private final @Nullable Comparator<Object> comparator;
 
-  KeyOrder(Class<?> type, Shape shape) {
+  KeyOrder(Class<?> type, TypeSerializer shape) {
     this.comparator = Comparable.class.isAssignableFrom(type) ? null : new ByFields(shape);
   }
 

@@ -90,7 +90,7 @@ public final class RoundTripCopy {
   }
 
   /** Copies an initial value. No command has seen it, so an unordered collection may become a sorted collection. */
-  static @Nullable Object ofInitial(String field, Shape shape, @Nullable Object value) {
+  static @Nullable Object ofInitial(String field, TypeSerializer shape, @Nullable Object value) {
     RoundTripCopy copy = new RoundTripCopy(Integer.MAX_VALUE, true, field);
     Object copied = copy.element(shape, value);
     copy.requireFaithful();
@@ -98,12 +98,12 @@ public final class RoundTripCopy {
   }
 
   /** Copies a value. The copy is valid only if {@link #requireFaithful} passes. */
-  public @Nullable Object of(Shape shape, @Nullable Object value) {
+  public @Nullable Object of(TypeSerializer shape, @Nullable Object value) {
     if (value == null || !shape.needsCopy(this) || flaw.isPresent() || (sample && seen.size() > MAX_SAMPLED_OBJECTS)) {
       return value;
     }
     boolean changes = !(value instanceof Record || value instanceof Optional || value instanceof Enum
-      || shape instanceof SubtypeShape || !shape.isMutable() || isImmutable(value.getClass()));
+      || shape instanceof PolymorphicSerializer || !shape.isMutable() || isImmutable(value.getClass()));
     String first = changes ? seen.put(value, field) : null;
     if (first != null) {
       recordFlaw("holds an object that " + first + " holds too, and a restore would make two of it: keep it in one"
@@ -119,7 +119,7 @@ public final class RoundTripCopy {
   }
 
   /** Like {@link #of}, for a value that no constructor can replace. */
-  @Nullable Object element(Shape shape, @Nullable Object value) {
+  @Nullable Object element(TypeSerializer shape, @Nullable Object value) {
     Object copied = of(shape, value);
     compare(value, copied);
     return copied;

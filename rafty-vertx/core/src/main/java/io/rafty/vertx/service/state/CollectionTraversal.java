@@ -1,7 +1,7 @@
 package io.rafty.vertx.service.state;
 
 import io.rafty.vertx.service.json.Json;
-import io.rafty.vertx.service.json.Shape;
+import io.rafty.vertx.service.json.TypeSerializer;
 import io.vertx.core.buffer.Buffer;
 import java.util.Collection;
 import java.util.Objects;
@@ -47,7 +47,7 @@ public final class CollectionTraversal {
     this.collection = Objects.requireNonNull(source.collection);
   }
 
-  /** The name of the collection for {@link CollectionLocks}. */
+  /** The name of the collection for {@link CollectionAccessBlocker}. */
   public String path() {
     return path;
   }
@@ -62,7 +62,7 @@ public final class CollectionTraversal {
   /** Continues after a position. */
   public void resumeAfter(String json) {
     position = collection instanceof StoredMap
-      ? Json.decode(collection.shape.key(), Buffer.buffer(json), Shape.Rules.LENIENT) : Integer.valueOf(json);
+      ? Json.decode(collection.shape.key(), Buffer.buffer(json), TypeSerializer.Rules.LENIENT) : Integer.valueOf(json);
     if (!position().equals(json)) {
       throw new UnstorableException("the fields of the keys of " + collection.shape.field() + " have changed, and with"
         + " them the order of its elements: deploy a version with the old keys until the migration has ended");
@@ -75,7 +75,7 @@ public final class CollectionTraversal {
         : map.entries().firstKey();
     }
     int next = position == null ? 0 : (Integer) position + 1;
-    return next < ((StoredSequence) collection).size() ? next : null;
+    return next < ((StoredListOrQueue) collection).size() ? next : null;
   }
 
   public boolean hasNext() {
@@ -88,7 +88,7 @@ public final class CollectionTraversal {
     position = current;
     int mark = store.mark();
     action.accept(source.elementAt.apply(current));
-    for (CollectionWrite write : store.writesSince(mark)) {
+    for (CollectionChange write : store.writesSince(mark)) {
       if (write.target() == collection && !changesOnly(write, current)) {
         throw new UnstorableException("a migration may only replace the current element of " + collection.shape.field()
           + ", or remove it from a map or set: put other elements into a new collection");
@@ -96,9 +96,9 @@ public final class CollectionTraversal {
     }
   }
 
-  private boolean changesOnly(CollectionWrite write, Object current) {
+  private boolean changesOnly(CollectionChange write, Object current) {
     return collection instanceof StoredMap
-      ? write.operation() != CollectionWrite.Operation.CLEAR && collection.isSameSlot(write.key(), current)
-      : write.operation() == CollectionWrite.Operation.SET && write.key().equals(current);
+      ? write.operation() != CollectionChange.Operation.CLEAR && collection.isSameSlot(write.key(), current)
+      : write.operation() == CollectionChange.Operation.SET && write.key().equals(current);
   }
 }

@@ -14,9 +14,9 @@ import java.util.stream.IntStream;
 final class ListView extends AbstractList<Object> implements RandomAccess, StoredCollection.View,
   CollectionTraversal.View {
 
-  private final StoredSequence stored;
+  private final StoredListOrQueue stored;
 
-  ListView(StoredSequence stored) {
+  ListView(StoredListOrQueue stored) {
     this.stored = stored;
   }
 

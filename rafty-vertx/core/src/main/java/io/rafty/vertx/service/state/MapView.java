@@ -86,8 +86,8 @@ final class MapView extends AbstractMap<Object, Object> implements NavigableMap<
 
   @Override
   public Object getOrDefault(Object key, Object otherwise) {
-    Object value = entries().getOrDefault(key, CollectionWrite.ABSENT);
-    return value == CollectionWrite.ABSENT ? otherwise : isolatedValue(value);
+    Object value = entries().getOrDefault(key, CollectionChange.ABSENT);
+    return value == CollectionChange.ABSENT ? otherwise : isolatedValue(value);
   }
 
   @Override
@@ -106,13 +106,13 @@ final class MapView extends AbstractMap<Object, Object> implements NavigableMap<
     return range == WHOLE || containsKey(key) ? orNull(stored.remove(key)) : null;
   }
 
-  /** The values behind the elements of a set have no shape. */
+  /** The values behind the elements of a set have no serializer. */
   private Object isolatedValue(Object value) {
-    return stored.shape.kind() == CollectionShape.Kind.SET ? value : stored.shape.isolatedElement(value);
+    return stored.shape.kind() == StateCollectionSerializer.Kind.SET ? value : stored.shape.isolatedElement(value);
   }
 
   private Object orNull(Object old) {
-    return old == CollectionWrite.ABSENT ? null : isolatedValue(old);
+    return old == CollectionChange.ABSENT ? null : isolatedValue(old);
   }
 
   @Override

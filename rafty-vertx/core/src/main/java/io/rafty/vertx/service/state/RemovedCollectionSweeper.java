@@ -8,13 +8,13 @@ import org.jspecify.annotations.Nullable;
 /** Releases the ids of removed collections a few at a time, so that removing a large collection causes no pause. */
 final class RemovedCollectionSweeper {
 
-  private record Elements(CollectionShape shape, Iterator<@Nullable Object> rest) {
+  private record Elements(StateCollectionSerializer shape, Iterator<@Nullable Object> rest) {
   }
 
-  private final CollectionIds ids;
+  private final CollectionsById ids;
   private final Deque<Elements> pending = new ArrayDeque<>();
 
-  RemovedCollectionSweeper(CollectionIds ids) {
+  RemovedCollectionSweeper(CollectionsById ids) {
     this.ids = ids;
   }
 
@@ -26,7 +26,7 @@ final class RemovedCollectionSweeper {
   }
 
   /** Adds the former elements of a collection. Their nested collections may have been moved elsewhere. */
-  void add(CollectionShape shape, Iterator<@Nullable Object> elements) {
+  void add(StateCollectionSerializer shape, Iterator<@Nullable Object> elements) {
     if (shape.isNesting()) {
       pending.push(new Elements(shape, elements));
     }

@@ -2,7 +2,7 @@ package io.rafty.vertx.service.state;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.rafty.vertx.service.json.Json;
-import io.rafty.vertx.service.json.Shape;
+import io.rafty.vertx.service.json.TypeSerializer;
 import io.vertx.core.buffer.Buffer;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -68,7 +68,8 @@ public final class SnapshotWriter {
     gaps.add(new Gap(text.size(), elements));
   }
 
-  private void write(JsonGenerator out, CollectionShape shape, Object value, Shape.Rules rules) throws IOException {
+  private void write(JsonGenerator out, StateCollectionSerializer shape, Object value, TypeSerializer.Rules rules)
+      throws IOException {
     StoredCollection stored = shape.stored(value);
     if (stored == null) {
       // a constructor has made it immutable

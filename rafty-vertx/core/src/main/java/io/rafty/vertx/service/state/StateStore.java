@@ -8,8 +8,8 @@ import com.fasterxml.jackson.core.StreamReadConstraints;
 import io.rafty.vertx.service.json.Json;
 import io.rafty.vertx.service.json.ReusedGenerator;
 import io.rafty.vertx.service.json.ReusedParser;
-import io.rafty.vertx.service.json.Shape;
-import io.rafty.vertx.service.json.Shapes;
+import io.rafty.vertx.service.json.TypeSerializer;
+import io.rafty.vertx.service.json.TypeSerializers;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.ArrayList;
@@ -47,18 +47,18 @@ public final class StateStore {
   /** The map in which an error has interrupted a write. */
   @Nullable StoredMap interrupted;
 
-  private final CollectionIds ids = new CollectionIds();
+  private final CollectionsById ids = new CollectionsById();
   private final RemovedCollectionSweeper sweeper = new RemovedCollectionSweeper(ids);
-  private final RemovedFields removedFields = new RemovedFields();
-  private final ElementCopies elementCopies = new ElementCopies(this);
-  private final CollectionLocks locks = new CollectionLocks(this);
-  private final CellView.Type cells;
-  private final CollectionShape rootShape;
+  private final RemovedFieldCollectionIds removedFields = new RemovedFieldCollectionIds();
+  private final MutableKeyCopier elementCopies = new MutableKeyCopier(this);
+  private final CollectionAccessBlocker locks = new CollectionAccessBlocker(this);
+  private final SingleValueView.Type cells;
+  private final StateCollectionSerializer rootShape;
   /** Undoes the writes and placements that are not final, in reverse order. */
   private final List<Runnable> undoLog = new ArrayList<>();
-  private StoredSequence root;
+  private StoredListOrQueue root;
   private long nextId = ROOT_ID + 1;
-  private CollectionWriter writer = CollectionWriter.PLAIN;
+  private NestedCollectionJsonWriter writer = NestedCollectionJsonWriter.PLAIN;
   private @Nullable Thread handlerThread;
   private @Nullable SnapshotWriter snapshot;
   private int snapshotNumber;
@@ -71,23 +71,24 @@ public final class StateStore {
    *
    * @throws IllegalArgumentException if the type cannot be a state; the message names the field
    */
-  public StateStore(Class<?> state, CellView.Type cells, Function<Shapes.Extension, Shapes> shapes) {
+  public StateStore(Class<?> state, SingleValueView.Type cells,
+                    Function<TypeSerializers.Extension, TypeSerializers> shapes) {
     this.cells = cells;
-    StateTypes types = new StateTypes(this);
+    AllowedStateTypes types = new AllowedStateTypes(this);
     this.rootShape = types.rootShape(state, shapes.apply(types));
-    Shape stateShape = rootShape.element();
-    this.root = rootOf(Json.decode(stateShape, StateTypes.initialJson(state.getName(), stateShape).toBuffer(),
-      Shape.Rules.LENIENT));
+    TypeSerializer stateShape = rootShape.element();
+    this.root = rootOf(Json.decode(stateShape, AllowedStateTypes.initialJson(state.getName(), stateShape).toBuffer(),
+      TypeSerializer.Rules.LENIENT));
     stateShape.forEachContainer(state(), (shape, value) -> {
-      if (((CollectionShape) shape).stored(value) == null) {
-        throw new IllegalArgumentException("no command could change " + ((CollectionShape) shape).field()
+      if (((StateCollectionSerializer) shape).stored(value) == null) {
+        throw new IllegalArgumentException("no command could change " + ((StateCollectionSerializer) shape).field()
           + ", because the constructor replaces it: keep the argument");
       }
     });
   }
 
-  private StoredSequence rootOf(@Nullable Object state) {
-    StoredSequence cell = (StoredSequence) rootShape.create(ROOT_ID, Objects.requireNonNull(state));
+  private StoredListOrQueue rootOf(@Nullable Object state) {
+    StoredListOrQueue cell = (StoredListOrQueue) rootShape.create(ROOT_ID, Objects.requireNonNull(state));
     attachElements(cell);
     ids.add(cell);
     return cell;
@@ -99,13 +100,14 @@ public final class StateStore {
   }
 
   /**
-   * The shape of the application's record. Outside an entry or a snapshot, it writes the JSON of {@code Service.of}.
+   * The serializer of the application's record. Outside an entry or a snapshot, it writes the JSON of
+   * {@code Service.of}.
    */
-  public Shape stateShape() {
+  public TypeSerializer stateShape() {
     return rootShape.element();
   }
 
-  CellView.Type cells() {
+  SingleValueView.Type cells() {
     return cells;
   }
 
@@ -174,11 +176,11 @@ public final class StateStore {
   }
 
   /** The locks that prevent handlers from using the collections of a running migration. */
-  public CollectionLocks locks() {
+  public CollectionAccessBlocker locks() {
     return locks;
   }
 
-  ElementCopies elementCopies() {
+  MutableKeyCopier elementCopies() {
     return elementCopies;
   }
 
@@ -188,7 +190,7 @@ public final class StateStore {
     }
   }
 
-  void record(CollectionWrite write) {
+  void record(CollectionChange write) {
     undoLog.add(write);
   }
 
@@ -209,10 +211,10 @@ public final class StateStore {
     }
   }
 
-  List<CollectionWrite> writesSince(int mark) {
-    List<CollectionWrite> writes = new ArrayList<>(undoLog.size() - mark);
+  List<CollectionChange> writesSince(int mark) {
+    List<CollectionChange> writes = new ArrayList<>(undoLog.size() - mark);
     for (int i = mark; i < undoLog.size(); i++) {
-      if (undoLog.get(i) instanceof CollectionWrite write) {
+      if (undoLog.get(i) instanceof CollectionChange write) {
         writes.add(write);
       }
     }
@@ -222,11 +224,11 @@ public final class StateStore {
   // Entries
 
   /** Encodes the writes of the handler that began at a mark, as elements of an open array. */
-  public void encode(JsonGenerator out, int mark, Shape.Rules rules) throws IOException {
+  public void encode(JsonGenerator out, int mark, TypeSerializer.Rules rules) throws IOException {
     // an entry cannot refer to a collection without an id, so rewrite the element that contains the collection
     Set<StoredCollection> rewritten = new HashSet<>();
     for (int i = mark; i < undoLog.size(); i++) {
-      if (undoLog.get(i) instanceof CollectionWrite write && write.target().id == StoredCollection.NO_ID
+      if (undoLog.get(i) instanceof CollectionChange write && write.target().id == StoredCollection.NO_ID
         && rewritten.add(write.target())) {
         Objects.requireNonNull(write.target().owner).rewrite(Objects.requireNonNull(write.target().slot));
       }
@@ -238,12 +240,12 @@ public final class StateStore {
     try {
       encoder.encode(out, rules);
     } finally {
-      writer = CollectionWriter.PLAIN;
+      writer = NestedCollectionJsonWriter.PLAIN;
     }
   }
 
   /** Applies one write of an entry. The parser is at the name of its operation. */
-  public void apply(JsonParser in, String operation, Shape.Rules rules) throws IOException {
+  public void apply(JsonParser in, String operation, TypeSerializer.Rules rules) throws IOException {
     long id = in.nextLongValue(-1);
     if (removedFields.contains(id)) {
       while (in.nextToken() != JsonToken.END_ARRAY) {
@@ -255,7 +257,7 @@ public final class StateStore {
   }
 
   /** The collections that this version has removed. */
-  public RemovedFields removedFields() {
+  public RemovedFieldCollectionIds removedFields() {
     return removedFields;
   }
 
@@ -264,10 +266,10 @@ public final class StateStore {
    * {@link #undo} can still revert the entry.
    */
   public void endTrial(int mark) {
-    List<CollectionWrite> writes = writesSince(mark);
+    List<CollectionChange> writes = writesSince(mark);
     place(writes);
     Set<StoredCollection> checked = new HashSet<>();
-    for (CollectionWrite write : writes) {
+    for (CollectionChange write : writes) {
       for (StoredCollection changed = write.target(); !isRoot(changed) && changed.isLive() && checked.add(changed);
            changed = Objects.requireNonNull(changed.owner)) {
         checkConstructors(changed);
@@ -303,12 +305,12 @@ public final class StateStore {
   /** Ends the entry that {@link #beginCommit} began. A larger entry releases more of the removed collections. */
   public void commit(int entryBytes) {
     committing = false;
-    List<CollectionWrite> writes = writesSince(0);
+    List<CollectionChange> writes = writesSince(0);
     List<StoredCollection> removed = place(writes);
     undoLog.clear();
     removed.forEach(sweeper::add);
-    for (CollectionWrite write : writes) {
-      if (write.operation() == CollectionWrite.Operation.CLEAR) {
+    for (CollectionChange write : writes) {
+      if (write.operation() == CollectionChange.Operation.CLEAR) {
         sweeper.add(write.target().shape, write.target().removedBy(write));
       }
     }
@@ -318,16 +320,16 @@ public final class StateStore {
   /**
    * Sets the owner of each collection that the writes have stored. Returns the collections that have left the state.
    */
-  private List<StoredCollection> place(List<CollectionWrite> writes) {
+  private List<StoredCollection> place(List<CollectionChange> writes) {
     boolean nests = false;
-    for (CollectionWrite write : writes) {
+    for (CollectionChange write : writes) {
       nests |= write.target().shape.isNesting();
     }
     if (!nests) {
       return List.of();
     }
-    CollectionPlacements placements = new CollectionPlacements(this, writes, true);
-    Map<StoredCollection, List<CollectionPlacements.Place>> places = new LinkedHashMap<>();
+    NestedCollectionMoveTracker placements = new NestedCollectionMoveTracker(this, writes, true);
+    Map<StoredCollection, List<NestedCollectionMoveTracker.Place>> places = new LinkedHashMap<>();
     placements.affected().forEach(collection -> places.put(collection, placements.livePlaces(collection)));
     for (StoredCollection cleared : placements.cleared()) {
       undoLog.add(() -> cleared.epoch--);
@@ -342,7 +344,7 @@ public final class StateStore {
     return places.keySet().stream().filter(collection -> collection.owner == null).toList();
   }
 
-  private void move(StoredCollection collection, List<CollectionPlacements.Place> places) {
+  private void move(StoredCollection collection, List<NestedCollectionMoveTracker.Place> places) {
     if (places.size() > 1) {
       throw new UnstorableException("the constructor of a record puts " + collection.shape.field() + " into two"
         + " fields: keep each argument in its own field");
@@ -368,18 +370,18 @@ public final class StateStore {
 
   // JSON
 
-  CollectionWriter writer() {
+  NestedCollectionJsonWriter writer() {
     return writer;
   }
 
-  void write(CollectionWriter collections, OutputStream bytes, Json.Writing writing) {
+  void write(NestedCollectionJsonWriter collections, OutputStream bytes, Json.Writing writing) {
     writer = collections;
     try (JsonGenerator out = FACTORY.createGenerator(bytes)) {
       writing.to(out);
     } catch (IOException e) {
       throw tooDeep(e);
     } finally {
-      writer = CollectionWriter.PLAIN;
+      writer = NestedCollectionJsonWriter.PLAIN;
     }
   }
 
@@ -438,7 +440,7 @@ public final class StateStore {
   }
 
   /** Writes the state as a part of {@link SnapshotWriter#begin}. */
-  public void writeState(JsonGenerator out, Shape.Rules rules) throws IOException {
+  public void writeState(JsonGenerator out, TypeSerializer.Rules rules) throws IOException {
     stateShape().write(out, state(), rules);
   }
 
@@ -447,7 +449,7 @@ public final class StateStore {
    *
    * @param restoredNextId the snapshot's {@link #nextId()}, or 0 if {@code Service.of} wrote the snapshot
    */
-  public void restore(JsonParser in, long restoredNextId, Shape.Rules rules) throws IOException {
+  public void restore(JsonParser in, long restoredNextId, TypeSerializer.Rules rules) throws IOException {
     restoring = true;
     converting = restoredNextId == 0;
     nextId = Math.max(nextId, restoredNextId);

@@ -1,7 +1,7 @@
 package io.rafty.vertx.service.state;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import io.rafty.vertx.service.json.Shape;
+import io.rafty.vertx.service.json.TypeSerializer;
 import java.io.IOException;
 import java.util.Iterator;
 import java.util.function.BiConsumer;
@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * The content of a map, set, list, queue or cell in the state, and its place in the tree of collections. Handlers see
  * it through a view that implements the JDK interface.
  */
-abstract sealed class StoredCollection permits StoredMap, StoredSequence {
+abstract sealed class StoredCollection permits StoredMap, StoredListOrQueue {
 
   /** The id of a collection that no entry has assigned an id yet, such as that of a field which older data lacks. */
   static final long NO_ID = 0;
@@ -23,7 +23,7 @@ abstract sealed class StoredCollection permits StoredMap, StoredSequence {
     @Nullable StoredCollection whole();
   }
 
-  final CollectionShape shape;
+  final StateCollectionSerializer shape;
   /** The same on all servers, and never reused. */
   final long id;
   /** The collection with the element that contains this collection; null for the root, and once it is removed. */
@@ -41,7 +41,7 @@ abstract sealed class StoredCollection permits StoredMap, StoredSequence {
   /** True while a handler runs that must not use this collection. */
   boolean locked;
 
-  StoredCollection(CollectionShape shape, long id) {
+  StoredCollection(StateCollectionSerializer shape, long id) {
     this.shape = shape;
     this.id = id;
     this.doneInSnapshot = shape.store().snapshotNumber();
@@ -81,7 +81,7 @@ abstract sealed class StoredCollection permits StoredMap, StoredSequence {
   abstract Iterator<@Nullable Object> elements();
 
   /** The elements that a write has removed. */
-  abstract Iterator<@Nullable Object> removedBy(CollectionWrite write);
+  abstract Iterator<@Nullable Object> removedBy(CollectionChange write);
 
   abstract @Nullable Object elementAt(Object slotOfElement);
 
@@ -92,7 +92,7 @@ abstract sealed class StoredCollection permits StoredMap, StoredSequence {
 
   abstract void clear();
 
-  abstract void undo(CollectionWrite write);
+  abstract void undo(CollectionChange write);
 
   /** Returns a view of the current content that later writes do not affect. */
   abstract Frozen freeze();
@@ -101,6 +101,6 @@ abstract sealed class StoredCollection permits StoredMap, StoredSequence {
   interface Frozen {
 
     /** Writes the next element or entry, or returns false at the end. */
-    boolean writeNext(JsonGenerator out, Shape.Rules rules) throws IOException;
+    boolean writeNext(JsonGenerator out, TypeSerializer.Rules rules) throws IOException;
   }
 }

@@ -1,7 +1,7 @@
 package io.rafty.vertx.service.state;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import io.rafty.vertx.service.json.Shape;
+import io.rafty.vertx.service.json.TypeSerializer;
 import java.io.IOException;
 import java.util.Collections;
 import java.util.Iterator;
@@ -19,7 +19,7 @@ final class StoredMap extends StoredCollection {
 
   private NavigableMap<Object, @Nullable Object> entries;
 
-  StoredMap(CollectionShape shape, long id, NavigableMap<Object, @Nullable Object> entries) {
+  StoredMap(StateCollectionSerializer shape, long id, NavigableMap<Object, @Nullable Object> entries) {
     super(shape, id);
     this.entries = entries;
   }
@@ -29,10 +29,10 @@ final class StoredMap extends StoredCollection {
     return entries;
   }
 
-  /** Returns the previous value, or {@link CollectionWrite#ABSENT}. */
+  /** Returns the previous value, or {@link CollectionChange#ABSENT}. */
   @Nullable Object put(Object key, @Nullable Object value) {
-    Object old = entries.getOrDefault(key, CollectionWrite.ABSENT);
-    write(new CollectionWrite(CollectionWrite.Operation.PUT, this, key, value, old), () -> entries.put(key, value));
+    Object old = entries.getOrDefault(key, CollectionChange.ABSENT);
+    write(new CollectionChange(CollectionChange.Operation.PUT, this, key, value, old), () -> entries.put(key, value));
     return old;
   }
 
@@ -42,7 +42,7 @@ final class StoredMap extends StoredCollection {
     entries.put(key, value);
   }
 
-  /** Returns the previous value, or {@link CollectionWrite#ABSENT}. */
+  /** Returns the previous value, or {@link CollectionChange#ABSENT}. */
   @Nullable Object remove(Object key) {
     return remove(key, () -> entries.remove(key));
   }
@@ -51,9 +51,9 @@ final class StoredMap extends StoredCollection {
   @Nullable Object remove(Object key, Runnable removal) {
     Map.Entry<Object, @Nullable Object> old = entries.floorEntry(Objects.requireNonNull(key));
     if (old == null || shape.order().compare(old.getKey(), key) != 0) {
-      return CollectionWrite.ABSENT;
+      return CollectionChange.ABSENT;
     }
-    write(new CollectionWrite(CollectionWrite.Operation.REMOVE, this, old.getKey(), null, old.getValue()), removal);
+    write(new CollectionChange(CollectionChange.Operation.REMOVE, this, old.getKey(), null, old.getValue()), removal);
     return old.getValue();
   }
 
@@ -62,12 +62,12 @@ final class StoredMap extends StoredCollection {
     NavigableMap<Object, @Nullable Object> empty = shape.newTree();
     if (!entries.isEmpty()) {
       shape.store().frozen(this);
-      shape.store().record(new CollectionWrite(CollectionWrite.Operation.CLEAR, this, 0, null, entries));
+      shape.store().record(new CollectionChange(CollectionChange.Operation.CLEAR, this, 0, null, entries));
       entries = empty;
     }
   }
 
-  private void write(CollectionWrite write, Runnable change) {
+  private void write(CollectionChange write, Runnable change) {
     StateStore store = shape.store();
     try {
       saveForSnapshot(write.key());
@@ -98,13 +98,13 @@ final class StoredMap extends StoredCollection {
 
   @Override
   @SuppressWarnings("unchecked") // clear() has recorded it
-  void undo(CollectionWrite write) {
-    if (write.operation() == CollectionWrite.Operation.CLEAR) {
+  void undo(CollectionChange write) {
+    if (write.operation() == CollectionChange.Operation.CLEAR) {
       entries = (NavigableMap<Object, @Nullable Object>) Objects.requireNonNull(write.old());
       return;
     }
     saveForSnapshot(write.key());
-    if (write.old() == CollectionWrite.ABSENT) {
+    if (write.old() == CollectionChange.ABSENT) {
       int size = entries.size();
       entries.remove(write.key());
       if (entries.size() == size) {
@@ -132,11 +132,11 @@ final class StoredMap extends StoredCollection {
 
   @Override
   @SuppressWarnings("unchecked") // clear() has recorded it
-  Iterator<@Nullable Object> removedBy(CollectionWrite write) {
-    if (write.operation() == CollectionWrite.Operation.CLEAR) {
+  Iterator<@Nullable Object> removedBy(CollectionChange write) {
+    if (write.operation() == CollectionChange.Operation.CLEAR) {
       return ((Map<Object, @Nullable Object>) Objects.requireNonNull(write.old())).values().iterator();
     }
-    return Collections.<@Nullable Object>singleton(write.old() == CollectionWrite.ABSENT ? null : write.old())
+    return Collections.<@Nullable Object>singleton(write.old() == CollectionChange.ABSENT ? null : write.old())
       .iterator();
   }
 
@@ -159,13 +159,14 @@ final class StoredMap extends StoredCollection {
 
   @Override
   Frozen freeze() {
-    return new FrozenEntries(shape, new FrozenMap<>(entries));
+    return new FrozenEntries(shape, new PointInTimeMapReader<>(entries));
   }
 
-  private record FrozenEntries(CollectionShape shape, FrozenMap<Object, @Nullable Object> map) implements Frozen {
+  private record FrozenEntries(StateCollectionSerializer shape, PointInTimeMapReader<Object, @Nullable Object> map)
+      implements Frozen {
 
     @Override
-    public boolean writeNext(JsonGenerator out, Shape.Rules rules) throws IOException {
+    public boolean writeNext(JsonGenerator out, TypeSerializer.Rules rules) throws IOException {
       Map.Entry<Object, @Nullable Object> entry = map.next();
       if (entry != null) {
         shape.writeEntry(out, entry.getKey(), entry.getValue(), rules);

@@ -1,7 +1,7 @@
 package io.rafty.vertx.service.state;
 
 import io.rafty.vertx.CommandFailedException;
-import io.rafty.vertx.service.json.UnknownKindException;
+import io.rafty.vertx.service.json.UnknownJsonNameException;
 
 /** A command has put something into the state that cannot be stored. The message names the field, but no value. */
 public final class UnstorableException extends IllegalArgumentException {
@@ -12,7 +12,7 @@ public final class UnstorableException extends IllegalArgumentException {
 
   /** Returns the failure itself if it is descriptive enough, and otherwise a failure that names the field. */
   static RuntimeException naming(String field, RuntimeException failure) {
-    if (failure instanceof UnstorableException || failure instanceof UnknownKindException
+    if (failure instanceof UnstorableException || failure instanceof UnknownJsonNameException
       || failure instanceof CommandFailedException) {
       return failure;
     }

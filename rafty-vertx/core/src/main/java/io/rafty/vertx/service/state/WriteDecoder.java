@@ -3,7 +3,7 @@ package io.rafty.vertx.service.state;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import io.rafty.vertx.service.json.Json;
-import io.rafty.vertx.service.json.Shape;
+import io.rafty.vertx.service.json.TypeSerializer;
 import java.io.IOException;
 import java.util.BitSet;
 import java.util.Map;
@@ -14,44 +14,47 @@ import java.util.stream.Stream;
 /** Applies the writes that {@link WriteEncoder} has encoded. */
 final class WriteDecoder {
 
-  private static final Map<String, CollectionWrite.Operation> OPERATIONS = Stream.of(CollectionWrite.Operation.values())
+  private static final Map<String, CollectionChange.Operation> OPERATIONS =
+    Stream.of(CollectionChange.Operation.values())
     .collect(Collectors.toUnmodifiableMap(operation -> operation.text, operation -> operation));
 
   private WriteDecoder() {
   }
 
   /** Applies one write. The parser is at its id, and then at the end of its array. */
-  static void apply(JsonParser in, String name, StoredCollection target, Shape.Rules rules) throws IOException {
-    CollectionWrite.Operation operation = OPERATIONS.get(name);
+  static void apply(JsonParser in, String name, StoredCollection target, TypeSerializer.Rules rules)
+      throws IOException {
+    CollectionChange.Operation operation = OPERATIONS.get(name);
     if (operation == null) {
       throw new IllegalArgumentException("the operation '" + name + "' is unknown to this release");
     }
     try {
-      if (operation == CollectionWrite.Operation.CLEAR) {
+      if (operation == CollectionChange.Operation.CLEAR) {
         target.clear();
       } else if (target instanceof StoredMap map) {
         apply(in, operation, map, rules);
       } else {
-        apply(in, operation, (StoredSequence) target, rules);
+        apply(in, operation, (StoredListOrQueue) target, rules);
       }
     } catch (RuntimeException e) {
       throw UnstorableException.naming(target.shape.field(), e);
     }
-    if (operation != CollectionWrite.Operation.DELETE_ALL) {
+    if (operation != CollectionChange.Operation.DELETE_ALL) {
       in.nextToken();
     }
-    Shape.expect(in, JsonToken.END_ARRAY, "the end of a write");
+    TypeSerializer.expect(in, JsonToken.END_ARRAY, "the end of a write");
   }
 
-  private static void apply(JsonParser in, CollectionWrite.Operation operation, StoredMap map, Shape.Rules rules)
+  private static void apply(JsonParser in, CollectionChange.Operation operation, StoredMap map,
+                            TypeSerializer.Rules rules)
     throws IOException {
     Object key = Objects.requireNonNull(Json.next(in, map.shape.key(), rules));
-    boolean isSet = map.shape.kind() == CollectionShape.Kind.SET;
+    boolean isSet = map.shape.kind() == StateCollectionSerializer.Kind.SET;
     // an element of a set may differ from the element that it replaces in a field that is not compared
-    if (operation == CollectionWrite.Operation.REMOVE || isSet) {
+    if (operation == CollectionChange.Operation.REMOVE || isSet) {
       map.remove(key);
     }
-    if (operation == CollectionWrite.Operation.PUT) {
+    if (operation == CollectionChange.Operation.PUT) {
       Object value = isSet ? StoredMap.PRESENT : Json.next(in, map.shape.element(), rules);
       if (map.shape.store().isCommitting() && !map.shape.isNesting()) {
         map.putForGood(key, value);
@@ -61,8 +64,8 @@ final class WriteDecoder {
     }
   }
 
-  private static void apply(JsonParser in, CollectionWrite.Operation operation, StoredSequence sequence,
-                            Shape.Rules rules)
+  private static void apply(JsonParser in, CollectionChange.Operation operation, StoredListOrQueue sequence,
+                            TypeSerializer.Rules rules)
     throws IOException {
     switch (operation) {
       case SET -> sequence.set(in.nextIntValue(-1), Json.next(in, sequence.shape.element(), rules));

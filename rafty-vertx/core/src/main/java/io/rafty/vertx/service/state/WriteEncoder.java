@@ -2,7 +2,7 @@ package io.rafty.vertx.service.state;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.rafty.vertx.service.json.KeyOrder;
-import io.rafty.vertx.service.json.Shape;
+import io.rafty.vertx.service.json.TypeSerializer;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -23,24 +23,24 @@ import java.util.TreeSet;
  * value. Values are encoded as they are when the handler has returned. A collection of the state within a value is
  * moved by its id, unless it is also in another place: then it is copied, like the handler's own collections.
  */
-final class WriteEncoder implements CollectionWriter {
+final class WriteEncoder implements NestedCollectionJsonWriter {
 
   /** Its spliterator reports an order, which is meaningless for one element. */
   private static final Class<?> SINGLETON = Collections.singleton(0).getClass();
 
   private final StateStore store;
-  private final List<CollectionWrite> writes;
-  private Optional<CollectionPlacements> placements = Optional.empty();
+  private final List<CollectionChange> writes;
+  private Optional<NestedCollectionMoveTracker> placements = Optional.empty();
   /** Above 0 within a value whose collections must all be copied. */
   private int copying;
 
-  WriteEncoder(StateStore store, List<CollectionWrite> writes) {
+  WriteEncoder(StateStore store, List<CollectionChange> writes) {
     this.store = store;
     this.writes = writes;
   }
 
-  void encode(JsonGenerator out, Shape.Rules rules) throws IOException {
-    for (CollectionWrite write : writes.size() == 1 ? writes : withoutOverwritten()) {
+  void encode(JsonGenerator out, TypeSerializer.Rules rules) throws IOException {
+    for (CollectionChange write : writes.size() == 1 ? writes : withoutOverwritten()) {
       if (write.target().id != StoredCollection.NO_ID) {
         try {
           encode(out, write, rules);
@@ -52,15 +52,15 @@ final class WriteEncoder implements CollectionWriter {
   }
 
   /** Keeps only the last write of each key or cell, and drops writes that precede a clear of their collection. */
-  private List<CollectionWrite> withoutOverwritten() {
+  private List<CollectionChange> withoutOverwritten() {
     Map<StoredCollection, Set<Object>> keys = new HashMap<>();
     Set<StoredCollection> cleared = new HashSet<>();
-    List<CollectionWrite> needed = new ArrayList<>();
+    List<CollectionChange> needed = new ArrayList<>();
     for (int i = writes.size() - 1; i >= 0; i--) {
-      CollectionWrite write = writes.get(i);
+      CollectionChange write = writes.get(i);
       StoredCollection target = write.target();
-      boolean keyed = target instanceof StoredMap || target.shape.kind() == CollectionShape.Kind.CELL;
-      if (write.operation() == CollectionWrite.Operation.CLEAR ? cleared.add(target) : !cleared.contains(target)
+      boolean keyed = target instanceof StoredMap || target.shape.kind() == StateCollectionSerializer.Kind.CELL;
+      if (write.operation() == CollectionChange.Operation.CLEAR ? cleared.add(target) : !cleared.contains(target)
         && (!keyed || keys.computeIfAbsent(target, WriteEncoder::newKeys).add(write.key()))) {
         needed.add(write);
       }
@@ -73,8 +73,8 @@ final class WriteEncoder implements CollectionWriter {
     return new TreeSet<>(target instanceof StoredMap ? target.shape.order().comparator() : null);
   }
 
-  private void encode(JsonGenerator out, CollectionWrite write, Shape.Rules rules) throws IOException {
-    CollectionShape shape = write.target().shape;
+  private void encode(JsonGenerator out, CollectionChange write, TypeSerializer.Rules rules) throws IOException {
+    StateCollectionSerializer shape = write.target().shape;
     out.writeStartArray();
     out.writeString(write.operation().text);
     out.writeNumber(write.target().id);
@@ -100,7 +100,8 @@ final class WriteEncoder implements CollectionWriter {
   }
 
   @Override
-  public void write(JsonGenerator out, CollectionShape shape, Object value, Shape.Rules rules) throws IOException {
+  public void write(JsonGenerator out, StateCollectionSerializer shape, Object value, TypeSerializer.Rules rules)
+      throws IOException {
     StoredCollection stored = shape.stored(value);
     if (stored != null) {
       stored.requireUnlocked();
@@ -119,7 +120,8 @@ final class WriteEncoder implements CollectionWriter {
 
   /** The element of a set never changes, so it cannot own a collection of the state. */
   @Override
-  public void writeKey(JsonGenerator out, Shape shape, Object key, Shape.Rules rules) throws IOException {
+  public void writeKey(JsonGenerator out, TypeSerializer shape, Object key, TypeSerializer.Rules rules)
+      throws IOException {
     copying++;
     shape.write(out, key, rules);
     copying--;
@@ -127,12 +129,12 @@ final class WriteEncoder implements CollectionWriter {
 
   private boolean isShared(StoredCollection stored) {
     if (placements.isEmpty()) {
-      placements = Optional.of(new CollectionPlacements(store, writes, false));
+      placements = Optional.of(new NestedCollectionMoveTracker(store, writes, false));
     }
     return placements.get().livePlaces(stored).size() > 1;
   }
 
-  private static void requireNaturalOrder(CollectionShape shape, Object value) {
+  private static void requireNaturalOrder(StateCollectionSerializer shape, Object value) {
     if (value instanceof Map<?, ?> map ? hasOwnOrder(map.keySet(), shape.isOfKotlin())
       : value instanceof Set<?> set && hasOwnOrder(set, shape.isOfKotlin())) {
       throw new UnstorableException(shape.field() + " got a " + value.getClass().getName() + " with its own order, but"

@@ -10,10 +10,10 @@ import io.rafty.vertx.StateMachines;
 import io.rafty.vertx.UnknownOutcomeException;
 import io.rafty.vertx.message.CommandRequest.Kind;
 import io.rafty.vertx.node.Env;
-import io.rafty.vertx.node.GroupMemory;
 import io.rafty.vertx.node.NodeBench;
 import io.rafty.vertx.node.NodeContext;
 import io.rafty.vertx.node.RequestLimits;
+import io.rafty.vertx.node.SharedGroupHeapBudgets;
 import io.rafty.vertx.session.Answer;
 import io.rafty.vertx.session.Envelope;
 import io.rafty.vertx.session.SessionId;
@@ -44,7 +44,7 @@ class RequestTableTest implements Env {
   private final RandomGenerator random = new SplittableRandom(1);
   private final NodeContext context = NodeBench.context(this, options);
   private final RequestTable table = new RequestTable("", context,
-    new RequestLimits(context, GroupMemory.Parts.ALONE, () -> "a", () -> 0), new Leader());
+    new RequestLimits(context, SharedGroupHeapBudgets.Parts.ALONE, () -> "a", () -> 0), new Leader());
   private long now;
   private long index;
   private boolean losing;

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.RaftOptions;
-import io.rafty.vertx.conditions.Conditions;
+import io.rafty.vertx.conditions.HealthConditions;
 import io.rafty.vertx.node.NodeBench;
 import io.rafty.vertx.node.PassingTime;
 import io.rafty.vertx.spi.Peer;
@@ -21,7 +21,7 @@ class DiscoveryTest implements PeersProvider {
   private final PassingTime time = new PassingTime();
   private final List<Promise<List<String>>> questions = new ArrayList<>();
   private final List<String> found = new ArrayList<>();
-  private final Conditions conditions = new Conditions((kind, subject, detail, figure) -> { });
+  private final HealthConditions conditions = new HealthConditions((kind, subject, detail, figure) -> { });
   private final Discovery discovery =
     new Discovery(NodeBench.context(time, new RaftOptions()), this, conditions, found::addAll);
 

@@ -9,7 +9,7 @@ import io.rafty.vertx.MemberRole;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.ServerId;
-import io.rafty.vertx.conditions.ConditionKind;
+import io.rafty.vertx.conditions.HealthConditionKind;
 import io.rafty.vertx.message.AppendEntries;
 import io.rafty.vertx.message.AppendEntriesResponse;
 import io.rafty.vertx.message.CommandRequest;
@@ -51,7 +51,7 @@ class TimeLimitedPeerTest implements PeersProvider {
   private final RaftOptions options = new RaftOptions().setRequestTimeout(60_000);
   private final List<String> reasons = new ArrayList<>();
   private final PeerCache cache = new PeerCache(NodeBench.context(time, options), this,
-    (kind, address, detail) -> (kind == ConditionKind.PEER_FAILING ? details : reasons).add(detail));
+    (kind, address, detail) -> (kind == HealthConditionKind.PEER_FAILING ? details : reasons).add(detail));
   private Function<Object, Future<?>> respond;
   private int connected;
   private int closed;

@@ -166,7 +166,7 @@ class CopyCheckTest {
       new HardState(CoreBench.ME, CoreBench.CLUSTER, 1, ServerId.NONE), 1, List.of(new TermRun(1, 1)),
       List.of(new LogEntry(1, 1, EntryType.CONFIGURATION, cluster.toBuffer()))), Optional.empty(), 0,
       new SplittableRandom(1), 0);
-    new CopyCheck(copy, new AddressProbes(copy), new Leaving(copy, true), 1)
+    new CopyCheck(copy, new ServerIdentityProber(copy), new Leaving(copy, true), 1)
       .answered("at-a", new JoinResponse(CoreBench.ME, Standing.ID_IN_USE, cluster, 1, "", List.of()));
     assertNotEquals(CoreBench.ME, copy.self());
   }

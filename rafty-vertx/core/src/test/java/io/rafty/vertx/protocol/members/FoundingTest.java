@@ -144,7 +144,7 @@ class FoundingTest {
   void aServerThatFindsTwoClustersJoinsNeither() {
     areFresh("c");
     Replica a = server("a");
-    new Founding(a).withoutPeers(new SingleNodeBootstrap(a, new AddressProbes(a)));
+    new Founding(a).withoutPeers(new SingleNodeBootstrap(a, new ServerIdentityProber(a)));
     assertFalse(a.fresh());
     assertTrue(a.configuration().isVoter("a"));
     hasFounded("a", a.configuration());
@@ -166,8 +166,8 @@ class FoundingTest {
     Replica one = server("a");
     Replica other = new Replica(one.options(), new RecoveredLog(HardState.EMPTY, 0, List.of(), List.of()),
       Optional.empty(), 0, new SplittableRandom(2), 0);
-    new Founding(one).withoutPeers(new SingleNodeBootstrap(one, new AddressProbes(one)));
-    new Founding(other).withoutPeers(new SingleNodeBootstrap(other, new AddressProbes(other)));
+    new Founding(one).withoutPeers(new SingleNodeBootstrap(one, new ServerIdentityProber(one)));
+    new Founding(other).withoutPeers(new SingleNodeBootstrap(other, new ServerIdentityProber(other)));
     assertNotEquals(one.clusterId(), other.clusterId());
   }
 
@@ -178,7 +178,7 @@ class FoundingTest {
       Configuration.NO_CLUSTER, Founding.FIRST_TERM, CoreBench.server("b")), 0, List.of(), List.of()),
       Optional.empty(), 0,
       new SplittableRandom(1), 0);
-    new Founding(again).withoutPeers(new SingleNodeBootstrap(again, new AddressProbes(again)));
+    new Founding(again).withoutPeers(new SingleNodeBootstrap(again, new ServerIdentityProber(again)));
     assertEquals(Founding.FIRST_TERM, again.term());
     assertEquals(CoreBench.server("b"), again.drain(0).write().orElseThrow().hardState().votedFor());
   }

@@ -8,7 +8,7 @@ import io.rafty.vertx.Configuration;
 import io.rafty.vertx.MemberRole;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.ServerId;
-import io.rafty.vertx.conditions.Conditions;
+import io.rafty.vertx.conditions.HealthConditions;
 import io.rafty.vertx.message.JoinResponse;
 import io.rafty.vertx.message.JoinResponse.Standing;
 import io.rafty.vertx.protocol.CoreBench;
@@ -34,7 +34,7 @@ class JoinClientTest {
     new RecoveredLog(new HardState(CoreBench.server("d"), Configuration.NO_CLUSTER, 0, ServerId.NONE), 0, List.of(),
       List.of()),
     Optional.empty(), 0, new SplittableRandom(1), 0);
-  private final AddressProbes probes = new AddressProbes(replica);
+  private final ServerIdentityProber probes = new ServerIdentityProber(replica);
   private final JoinClient client = newClient();
 
   private String noteAfter(String id, Standing standing) {
@@ -150,7 +150,7 @@ class JoinClientTest {
   }
 
   private static String noteOf(JoinClient client) {
-    Conditions conditions = new Conditions((kind, subject, detail, figure) -> { });
+    HealthConditions conditions = new HealthConditions((kind, subject, detail, figure) -> { });
     client.describe(conditions);
     return conditions.note(false);
   }

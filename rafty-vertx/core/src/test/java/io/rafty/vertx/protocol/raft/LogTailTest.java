@@ -3,7 +3,7 @@ package io.rafty.vertx.protocol.raft;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import io.rafty.vertx.entries.Entries;
+import io.rafty.vertx.entries.EncodedEntryList;
 import io.rafty.vertx.protocol.CoreBench;
 import io.rafty.vertx.spi.EntryType;
 import io.rafty.vertx.spi.LogEntry;
@@ -89,7 +89,7 @@ class LogTailTest {
       List<LogEntry> added = LongStream.rangeClosed(tail.lastIndex() + 1, tail.lastIndex() + 1 + random.nextInt(9))
         .mapToObj(index -> new LogEntry(index, 1, EntryType.COMMAND, Buffer.buffer("x".repeat(random.nextInt(50)))))
         .toList();
-      tail.append(Entries.of(added).run(0));
+      tail.append(EncodedEntryList.of(added).run(0));
       plain.addAll(added);
       if (random.nextInt(10) == 0) {
         long from = tail.firstIndex() + random.nextInt(40);

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.NodeVitals;
 import io.rafty.vertx.RaftOptions;
-import io.rafty.vertx.entries.Entries;
+import io.rafty.vertx.entries.EncodedEntryList;
 import io.rafty.vertx.protocol.CoreBench;
 import io.rafty.vertx.spi.EntryType;
 import io.rafty.vertx.spi.LogEntry;
@@ -21,7 +21,7 @@ class ProgressTest {
 
   /** Sends all entries up to an index, of ten bytes each, that were not sent yet. */
   private void send(long now, long upTo) {
-    follower.sentEntries(now, Entries.of(LongStream.rangeClosed(follower.nextIndex(), upTo)
+    follower.sentEntries(now, EncodedEntryList.of(LongStream.rangeClosed(follower.nextIndex(), upTo)
       .mapToObj(index -> new LogEntry(index, 1, EntryType.COMMAND, Buffer.buffer(new byte[10]))).toList()));
   }
 

@@ -27,16 +27,16 @@ class ReusedJsonTest {
   /** As every release reads an entry. */
   private static final JsonFactory RELEASED = JsonFactory.builder()
     .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES).build();
-  private static final Map<Shape, List<String>> DOCUMENTS = new LinkedHashMap<>();
+  private static final Map<TypeSerializer, List<String>> DOCUMENTS = new LinkedHashMap<>();
 
   static {
     String values = "\"number\":-9223372036854775808,\"small\":999999999,\"flags\":[true],\"values\":{\"é\":1e3}}";
-    DOCUMENTS.put(Shapes.withoutVersions(Sample.class), List.of("{\"text\":\"a\\n\\ud83d€\"," + values,
+    DOCUMENTS.put(TypeSerializers.withoutVersions(Sample.class), List.of("{\"text\":\"a\\n\\ud83d€\"," + values,
       "{\"text\":\"" + "ü".repeat(5_000) + "\"," + values, "{} {}", "{}\n", " {}"));
-    DOCUMENTS.put(Shapes.withoutVersions(long.class),
+    DOCUMENTS.put(TypeSerializers.withoutVersions(long.class),
       List.of("12", "-0", "999999999999999999", "\"7\"", "1 2", "null"));
-    DOCUMENTS.put(Shapes.withoutVersions(int.class), List.of("2147483647", "2147483648", "1.0"));
-    DOCUMENTS.put(Shapes.withoutVersions(String.class), List.of("\"text\"", "true", "\"\"", "\uFEFF\"mark\""));
+    DOCUMENTS.put(TypeSerializers.withoutVersions(int.class), List.of("2147483647", "2147483648", "1.0"));
+    DOCUMENTS.put(TypeSerializers.withoutVersions(String.class), List.of("\"text\"", "true", "\"\"", "\uFEFF\"mark\""));
   }
 
   private static String outcome(Supplier<Object> reading) {
@@ -47,9 +47,9 @@ class ReusedJsonTest {
     }
   }
 
-  private static Object readWithNewParser(Shape shape, byte[] document) {
+  private static Object readWithNewParser(TypeSerializer shape, byte[] document) {
     try (JsonParser in = RELEASED.createParser(document)) {
-      Object value = Json.next(in, shape, Shape.Rules.LENIENT);
+      Object value = Json.next(in, shape, TypeSerializer.Rules.LENIENT);
       Json.requireEnd(in);
       return value;
     } catch (IOException e) {
@@ -71,12 +71,12 @@ class ReusedJsonTest {
   @Test
   void validAndDamagedDocumentsAreReadAsByANewParser() {
     SplittableRandom random = new SplittableRandom(1);
-    List<Shape> shapes = List.copyOf(DOCUMENTS.keySet());
+    List<TypeSerializer> shapes = List.copyOf(DOCUMENTS.keySet());
     for (int i = 0; i < 20_000; i++) {
-      Shape shape = shapes.get(random.nextInt(shapes.size()));
+      TypeSerializer shape = shapes.get(random.nextInt(shapes.size()));
       byte[] document = damaged(DOCUMENTS.get(shape).get(random.nextInt(DOCUMENTS.get(shape).size())), random);
       assertEquals(outcome(() -> readWithNewParser(shape, document)),
-        outcome(() -> Json.decode(shape, Buffer.buffer(document), Shape.Rules.LENIENT)));
+        outcome(() -> Json.decode(shape, Buffer.buffer(document), TypeSerializer.Rules.LENIENT)));
     }
   }
 
@@ -95,11 +95,11 @@ class ReusedJsonTest {
 
   @Test
   void aFailedDocumentLeavesNothingInTheNextDocument() {
-    Shape shape = Shapes.withoutVersions(Sample.class);
+    TypeSerializer shape = TypeSerializers.withoutVersions(Sample.class);
     assertThrows(IllegalArgumentException.class,
-      () -> Json.encode(shape, new Sample("lost", 1, 2, null, Map.of()), Shape.Rules.STRICT));
+      () -> Json.encode(shape, new Sample("lost", 1, 2, null, Map.of()), TypeSerializer.Rules.STRICT));
     assertEquals("{\"text\":\"kept\",\"number\":1,\"small\":2,\"flags\":[],\"values\":{}}",
-      Json.encodeText(shape, new Sample("kept", 1, 2, List.of(), Map.of()), Shape.Rules.STRICT));
-    assertEquals("5", Json.encodeText(Shapes.withoutVersions(long.class), 5L, Shape.Rules.STRICT));
+      Json.encodeText(shape, new Sample("kept", 1, 2, List.of(), Map.of()), TypeSerializer.Rules.STRICT));
+    assertEquals("5", Json.encodeText(TypeSerializers.withoutVersions(long.class), 5L, TypeSerializer.Rules.STRICT));
   }
 }

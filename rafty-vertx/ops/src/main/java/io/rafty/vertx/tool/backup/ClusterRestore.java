@@ -16,7 +16,7 @@ import io.rafty.vertx.tool.folder.AuditLog;
 import io.rafty.vertx.tool.folder.BackupFile;
 import io.rafty.vertx.tool.folder.DataFolder;
 import io.rafty.vertx.tool.folder.FileOwnership;
-import io.rafty.vertx.tool.migration.FileChanges;
+import io.rafty.vertx.tool.migration.MigrationFileOperations;
 import io.rafty.vertx.tool.terminal.ExitCode;
 import io.rafty.vertx.tool.terminal.ToolContext;
 import io.rafty.vertx.tool.terminal.ToolException;
@@ -88,7 +88,7 @@ public final class ClusterRestore {
     if (Files.exists(folder) && !Files.isDirectory(folder)) {
       throw new ToolException(ExitCode.CANNOT_CREATE, folder + " is a file: name a folder");
     }
-    for (Path found : FileChanges.list(folder)) {
+    for (Path found : MigrationFileOperations.list(folder)) {
       if (!OF_VOLUMES.contains(found.getFileName().toString())
         && !found.toAbsolutePath().normalize().equals(snapshots.toAbsolutePath().normalize())) {
         throw new ToolException(ExitCode.CANNOT_CREATE, "the folder " + folder + " is not empty: it has "

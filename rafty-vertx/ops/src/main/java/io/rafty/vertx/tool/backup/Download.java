@@ -5,7 +5,7 @@ import io.rafty.vertx.log.Disk;
 import io.rafty.vertx.log.FolderDisk;
 import io.rafty.vertx.log.SnapshotScan;
 import io.rafty.vertx.tool.folder.BackupFile;
-import io.rafty.vertx.tool.migration.Migration;
+import io.rafty.vertx.tool.migration.LegacyDataMigration;
 import io.rafty.vertx.tool.remote.Reply;
 import io.rafty.vertx.tool.remote.Server;
 import io.rafty.vertx.tool.terminal.ExitCode;
@@ -69,10 +69,10 @@ final class Download {
 
   private SnapshotScan check(Path part) throws IOException {
     try {
-      if (Migration.isOldBackup(part)) {
+      if (LegacyDataMigration.isOldBackup(part)) {
         context.err().println("rafty: " + server + " runs release af37554: later releases restore this backup after"
           + " 'rafty migrate'");
-        return Migration.checkOldBackup(part);
+        return LegacyDataMigration.checkOldBackup(part);
       }
       return BackupFile.read(context, part, progress, "Checking", block -> { });
     } catch (ToolException e) {

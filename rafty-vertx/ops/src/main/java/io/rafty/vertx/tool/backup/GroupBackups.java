@@ -10,7 +10,7 @@ import io.rafty.vertx.spi.HardState;
 import io.rafty.vertx.spi.SnapshotMeta;
 import io.rafty.vertx.tool.folder.BackupFile;
 import io.rafty.vertx.tool.folder.DataFolder;
-import io.rafty.vertx.tool.migration.FileChanges;
+import io.rafty.vertx.tool.migration.MigrationFileOperations;
 import io.rafty.vertx.tool.remote.AllGroupsRunner;
 import io.rafty.vertx.tool.remote.Cluster;
 import io.rafty.vertx.tool.terminal.ExitCode;
@@ -81,7 +81,7 @@ record GroupBackups(ToolContext context, Format format, Path folder) {
   }
 
   private List<String> names() throws IOException {
-    return FileChanges.list(folder).stream().map(file -> String.valueOf(file.getFileName()))
+    return MigrationFileOperations.list(folder).stream().map(file -> String.valueOf(file.getFileName()))
       .filter(name -> name.endsWith(SUFFIX)).map(name -> name.substring(0, name.length() - SUFFIX.length()))
       .filter(GroupName::isValid).sorted().toList();
   }
@@ -116,7 +116,7 @@ record GroupBackups(ToolContext context, Format format, Path folder) {
   /** Restores atomically, because a rerun would reject a partial folder. The temporary name is no valid group name. */
   private void restoreAtOnce(Path backup, Path target, Member member) throws IOException {
     Path part = target.resolveSibling("." + target.getFileName() + ".restoring");
-    FileChanges changes = new FileChanges();
+    MigrationFileOperations changes = new MigrationFileOperations();
     changes.delete(part);
     new ClusterRestore(context, backup, false).into(DataFolder.of(part, Optional.empty()), member);
     changes.move(part, target);

@@ -8,8 +8,8 @@ import io.rafty.vertx.log.Journal;
 import io.rafty.vertx.log.Verifier;
 import io.rafty.vertx.spi.SnapshotMeta;
 import io.rafty.vertx.spi.SnapshotStore;
-import io.rafty.vertx.tool.migration.FileChanges;
-import io.rafty.vertx.tool.migration.Migration;
+import io.rafty.vertx.tool.migration.LegacyDataMigration;
+import io.rafty.vertx.tool.migration.MigrationFileOperations;
 import io.rafty.vertx.tool.terminal.ExitCode;
 import io.rafty.vertx.tool.terminal.ProgressBar;
 import io.rafty.vertx.tool.terminal.ToolContext;
@@ -66,7 +66,7 @@ public record DataFolder(Path log, Path snapshots, String prefix) {
 
   /** A server of groups has no log of its own, so that nothing else would recognize its release. */
   private void refuseOldGroups() throws IOException {
-    if (Migration.hasOldGroups(log)) {
+    if (LegacyDataMigration.hasOldGroups(log)) {
       throw new ToolException(ExitCode.NO_INPUT, log + " has groups that were written by release af37554, and need a"
         + " migration. Keep them as they are: stop all servers, and run 'rafty migrate' on the data folder of each");
     }
@@ -135,7 +135,7 @@ public record DataFolder(Path log, Path snapshots, String prefix) {
 
   private static long bytes(Path folder) throws IOException {
     long bytes = 0;
-    for (Path file : FileChanges.list(folder)) {
+    for (Path file : MigrationFileOperations.list(folder)) {
       bytes += Files.isRegularFile(file) ? Files.size(file) : 0;
     }
     return bytes;

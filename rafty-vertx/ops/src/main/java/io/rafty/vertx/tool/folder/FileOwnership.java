@@ -1,8 +1,8 @@
 package io.rafty.vertx.tool.folder;
 
-import static io.rafty.vertx.tool.migration.FileChanges.allowed;
+import static io.rafty.vertx.tool.migration.MigrationFileOperations.allowed;
 
-import io.rafty.vertx.tool.migration.FileChanges;
+import io.rafty.vertx.tool.migration.MigrationFileOperations;
 import io.rafty.vertx.tool.terminal.ExitCode;
 import io.rafty.vertx.tool.terminal.ToolException;
 import java.io.IOException;
@@ -87,7 +87,7 @@ public final class FileOwnership {
   public void handOver() throws IOException {
     List<Path> all = new ArrayList<>(newFolders.stream().filter(Files::isDirectory).toList());
     for (Path each : List.of(folder.log(), folder.snapshots())) {
-      all.addAll(0, FileChanges.list(each).stream()
+      all.addAll(0, MigrationFileOperations.list(each).stream()
         .filter(file -> WRITTEN.matcher(file.getFileName().toString()).matches()).toList());
     }
     for (Path path : all) {

@@ -1,6 +1,6 @@
 package io.rafty.vertx.tool.folder;
 
-import io.rafty.vertx.tool.migration.Migration;
+import io.rafty.vertx.tool.migration.LegacyDataMigration;
 import io.rafty.vertx.tool.migration.MigrationException;
 import io.rafty.vertx.tool.migration.MigrationProgress;
 import io.rafty.vertx.tool.terminal.ExitCode;
@@ -53,12 +53,12 @@ public final class MigrateCommand implements Callable<Integer> {
     }
     try (Report report = new Report()) {
       if (Files.isDirectory(place)) {
-        Migration.create(report).folder(place, snapshots);
+        LegacyDataMigration.create(report).folder(place, snapshots);
       } else {
-        if (!Migration.isOldBackup(place)) {
+        if (!LegacyDataMigration.isOldBackup(place)) {
           BackupFile.check(context, place.toRealPath(), !noProgress);
         }
-        Migration.create(report).backup(place);
+        LegacyDataMigration.create(report).backup(place);
       }
       format.print(context.out(), new JsonObject().put("places", report.places), out -> { });
       return ExitCode.OK.number();

@@ -30,7 +30,7 @@ final class FolderMigration {
 
   private static final String LOCK = "lock";
   /** A copy of the old hard state. Locking the folder fails once the original has another one. */
-  private static final String AT_MIGRATION = OldHardState.NAME + "-" + Migration.ORIGINAL;
+  private static final String AT_MIGRATION = OldHardState.NAME + "-" + LegacyDataMigration.ORIGINAL;
 
   private final Path folder;
   private final Path snapshots;
@@ -38,23 +38,23 @@ final class FolderMigration {
   private final Path oldLog;
   private final Path snapshotWork;
   private final Path original;
-  private final FileChanges changes;
+  private final MigrationFileOperations changes;
   private final MigrationProgress progress;
 
-  FolderMigration(Path folder, Path snapshots, FileChanges changes, MigrationProgress progress) {
+  FolderMigration(Path folder, Path snapshots, MigrationFileOperations changes, MigrationProgress progress) {
     this.folder = folder;
     this.snapshots = snapshots;
-    this.work = folder.resolve(Migration.WORK);
-    this.oldLog = work.resolve(Migration.ORIGINAL);
-    this.snapshotWork = snapshots.resolve(Migration.WORK);
-    this.original = folder.resolve(Migration.ORIGINAL);
+    this.work = folder.resolve(LegacyDataMigration.WORK);
+    this.oldLog = work.resolve(LegacyDataMigration.ORIGINAL);
+    this.snapshotWork = snapshots.resolve(LegacyDataMigration.WORK);
+    this.original = folder.resolve(LegacyDataMigration.ORIGINAL);
     this.changes = changes;
     this.progress = progress;
   }
 
   /** True if the folder has anything of af37554 in use, or the remains of an interrupted migration. */
   private boolean needed() throws IOException {
-    return Migration.read(folder, disk -> OldHardState.isIn(disk) || OldHardState.isMarked(disk))
+    return LegacyDataMigration.read(folder, disk -> OldHardState.isIn(disk) || OldHardState.isMarked(disk))
       || !oldSnapshots().isEmpty() || Files.exists(work) || Files.exists(snapshotWork) || originalWasUsed();
   }
 
@@ -79,10 +79,10 @@ final class FolderMigration {
     Disk store = FolderDisk.of(snapshots);
     try {
       log.lock();
-      FileChanges.adopt(folder.resolve(LOCK), folder.resolve(OldHardState.NAME));
+      MigrationFileOperations.adopt(folder.resolve(LOCK), folder.resolve(OldHardState.NAME));
       if (Files.isDirectory(snapshots)) {
         store.lock();
-        FileChanges.adopt(snapshots.resolve(LOCK), folder.resolve(OldHardState.NAME));
+        MigrationFileOperations.adopt(snapshots.resolve(LOCK), folder.resolve(OldHardState.NAME));
       }
       migrate();
     } finally {
@@ -93,11 +93,11 @@ final class FolderMigration {
   }
 
   private void migrate() throws IOException {
-    if (Migration.read(folder, OldHardState::isMarked)) {
+    if (LegacyDataMigration.read(folder, OldHardState::isMarked)) {
       exchangeLog();
     }
     clearWork();
-    boolean withLog = Migration.read(folder, OldHardState::isIn);
+    boolean withLog = LegacyDataMigration.read(folder, OldHardState::isIn);
     List<String> old = oldSnapshots();
     if (!withLog && old.isEmpty()) {
       return;
@@ -120,15 +120,15 @@ final class FolderMigration {
 
   /** Writes all new files, and returns the snapshot. As in af37554, that of a server without a cluster is ignored. */
   private Optional<Path> prepare(boolean withLog, List<String> old) throws IOException {
-    if (withLog && (Files.isRegularFile(original) || !FileChanges.list(original).isEmpty())) {
-      throw FileChanges.occupied(original);
+    if (withLog && (Files.isRegularFile(original) || !MigrationFileOperations.list(original).isEmpty())) {
+      throw MigrationFileOperations.occupied(original);
     }
     if (!withLog && !Files.exists(original.resolve(OldHardState.NAME))) {
       throw new MigrationException(MigrationException.Reason.NO_DATA, "the snapshots in " + snapshots + " were written"
         + " by release af37554, but " + folder + " has no log of that release: name the data folder that belongs to"
         + " them");
     }
-    OldHardState state = Migration.read(withLog ? folder : original, OldHardState::read);
+    OldHardState state = LegacyDataMigration.read(withLog ? folder : original, OldHardState::read);
     Optional<SnapshotConversion> snapshot = Optional.empty();
     if (!old.isEmpty() && !state.fresh()) {
       String newest = old.get(old.size() - 1);
@@ -136,7 +136,7 @@ final class FolderMigration {
       changes.makeFolder(snapshotWork, snapshots);
       snapshot = Optional.of(SnapshotConversion.of(snapshots, newest, snapshotWork, Optional.of(state.clusterId()),
         progress));
-      FileChanges.adopt(snapshot.get().file(), snapshots.resolve(newest));
+      MigrationFileOperations.adopt(snapshot.get().file(), snapshots.resolve(newest));
     }
     if (withLog) {
       refuseMissingSnapshots(state);
@@ -145,8 +145,8 @@ final class FolderMigration {
       LogConversion.run(folder, state, snapshot, work, progress);
       changes.write(work.resolve("marker"), OldHardState.marker());
       changes.write(work.resolve(AT_MIGRATION), Files.readAllBytes(hardState));
-      for (Path file : FileChanges.list(work)) {
-        FileChanges.adopt(file, hardState);
+      for (Path file : MigrationFileOperations.list(work)) {
+        MigrationFileOperations.adopt(file, hardState);
       }
       changes.makeFolder(oldLog, folder);
       changes.keep(hardState, oldLog.resolve(OldHardState.NAME));
@@ -156,7 +156,7 @@ final class FolderMigration {
 
   /** A snapshot of another cluster fits only if the log goes on with a recovery: the new cluster, with one member. */
   private void refuseForeign(String name, Path log, OldHardState state) throws IOException {
-    SnapshotMeta meta = Migration.read(snapshots, disk -> OldSnapshot.open(disk, name).meta());
+    SnapshotMeta meta = LegacyDataMigration.read(snapshots, disk -> OldSnapshot.open(disk, name).meta());
     String cluster = meta.configuration().clusterId();
     if (!cluster.equals(state.clusterId()) && configurations(log, state).entrySet().stream()
       .filter(each -> each.getValue().clusterId().equals(state.clusterId())).findFirst()
@@ -179,7 +179,7 @@ final class FolderMigration {
 
   private static SortedMap<Long, Configuration> configurations(Path log, OldHardState state) throws IOException {
     SortedMap<Long, Configuration> found = new TreeMap<>();
-    Migration.read(log, disk -> OldLog.read(disk, state, entry -> {
+    LegacyDataMigration.read(log, disk -> OldLog.read(disk, state, entry -> {
       if (entry.type() == EntryType.CONFIGURATION) {
         found.put(entry.index(), OldMembers.convert(entry.data()));
       }
@@ -200,7 +200,7 @@ final class FolderMigration {
       Files.deleteIfExists(original);
       changes.move(oldLog, original);
     }
-    for (Path file : FileChanges.list(work)) {
+    for (Path file : MigrationFileOperations.list(work)) {
       if (!file.endsWith(OldHardState.NAME) && !file.endsWith(LOCK)) {
         changes.move(file, folder.resolve(file.getFileName()));
       }
@@ -232,7 +232,8 @@ final class FolderMigration {
   }
 
   private static List<Path> segments(Path in) throws IOException {
-    return FileChanges.list(in).stream().filter(file -> OldSegment.isName(file.getFileName().toString())).toList();
+    return MigrationFileOperations.list(in).stream().filter(file -> OldSegment.isName(file.getFileName().toString()))
+      .toList();
   }
 
   /**
@@ -243,8 +244,8 @@ final class FolderMigration {
     if (!Files.isDirectory(snapshots)) {
       return List.of();
     }
-    boolean withLog = Migration.read(folder, OldHardState::isIn);
-    return Migration.read(snapshots, disk -> {
+    boolean withLog = LegacyDataMigration.read(folder, OldHardState::isIn);
+    return LegacyDataMigration.read(snapshots, disk -> {
       List<String> names = disk.list().stream().filter(OldSnapshot::isName).toList();
       return withLog || (!names.isEmpty() && OldSnapshot.is(disk, names.get(names.size() - 1))) ? names : List.of();
     });

@@ -1,7 +1,7 @@
 package io.rafty.vertx.tool.remote;
 
 import io.rafty.vertx.Configuration;
-import io.rafty.vertx.conditions.ConditionKind;
+import io.rafty.vertx.conditions.HealthConditionKind;
 import io.rafty.vertx.status.ServerStatus;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -33,7 +33,7 @@ final class LegacyStatusAdapter {
       }
     }
     boolean attention = servers.stream().flatMap(LegacyStatusAdapter::conditionKinds)
-      .anyMatch(kind -> ConditionKind.impactOf(kind) != ConditionKind.Impact.NONE);
+      .anyMatch(kind -> HealthConditionKind.impactOf(kind) != HealthConditionKind.Impact.NONE);
     return json.put("situation", headline.startsWith("Two clusters") ? "two-clusters" : "")
       .put("settled", headline.startsWith("Works") && !attention && isSettled(servers))
       .put("title", headline.replaceFirst("can lose (\\d+) more$", "would survive the loss of $1 servers")

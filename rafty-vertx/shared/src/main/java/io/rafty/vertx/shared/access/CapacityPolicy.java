@@ -5,7 +5,7 @@ import io.rafty.vertx.shared.format.Capacity;
 import io.rafty.vertx.shared.format.Command;
 import io.rafty.vertx.shared.format.Condition;
 import io.rafty.vertx.shared.format.SharedReply;
-import io.rafty.vertx.shared.state.StateUsage;
+import io.rafty.vertx.shared.state.StateCapacityUsage;
 import io.vertx.core.buffer.Buffer;
 import java.util.Optional;
 
@@ -36,7 +36,7 @@ final class CapacityPolicy {
 
   private final SharedDataOptions options;
   private final long ownShare;
-  private StateUsage usage = StateUsage.NONE;
+  private StateCapacityUsage usage = StateCapacityUsage.NONE;
 
   /** {@code heap} is the maximum heap size of the JVM, in bytes. */
   CapacityPolicy(SharedDataOptions options, long heap) {
@@ -44,7 +44,7 @@ final class CapacityPolicy {
     this.ownShare = (long) (heap * options.getMaxHeapShare());
   }
 
-  void measured(StateUsage latest) {
+  void measured(StateCapacityUsage latest) {
     usage = latest;
   }
 
@@ -53,7 +53,7 @@ final class CapacityPolicy {
     boolean unknown = ownShare < usage.noticedShare()
       || (ownShare == usage.noticedShare() && usage.noticedMillis() < NOTICE_MILLIS / 2);
     return unknown && usage.heapBytes() > ownShare / NOTICE_DIVISOR
-      ? Optional.of(new Command.Put(StateUsage.NOTICES, "", Condition.ANY, NOTICE_MILLIS, 0,
+      ? Optional.of(new Command.Put(StateCapacityUsage.NOTICES, "", Condition.ANY, NOTICE_MILLIS, 0,
         Buffer.buffer().appendLong(ownShare)))
       : Optional.empty();
   }
@@ -69,7 +69,7 @@ final class CapacityPolicy {
   }
 
   Capacity capacityFor(Command command) {
-    if (command instanceof Command.Put put && put.lease() == 0 && !put.map().equals(StateUsage.NOTICES)) {
+    if (command instanceof Command.Put put && put.lease() == 0 && !put.map().equals(StateCapacityUsage.NOTICES)) {
       return new Capacity(options.getMaxItems(), bytes(), options.getMaxWaiting());
     }
     int part = command instanceof Command.Add || command instanceof Command.Swap ? 2 : 1;

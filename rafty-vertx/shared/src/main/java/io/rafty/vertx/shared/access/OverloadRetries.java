@@ -1,8 +1,8 @@
 package io.rafty.vertx.shared.access;
 
 import io.rafty.vertx.RejectedException;
-import io.rafty.vertx.guard.Guard;
 import io.rafty.vertx.node.Env;
+import io.rafty.vertx.safecalls.ExceptionSafeCalls;
 import io.rafty.vertx.shared.format.Command;
 import io.rafty.vertx.shared.format.SharedReply;
 import io.vertx.core.Future;
@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
  * other cluster managers does not expect that failure. A write whose outcome is unknown is never sent again.
  *
  * <p>Writes are sent at once, until a write is rejected. New writes then wait. When all sent writes have ended, the
- * rejected and the waiting writes are sent in their order. {@link LaterWrites} decides about a rejected write whose key
- * has been written meanwhile. Used on the context of the shared data.
+ * rejected and the waiting writes are sent in their order. {@link WritesAfterRejectedWrite} decides about a rejected
+ * write whose key has been written meanwhile. Used on the context of the shared data.
  */
 final class OverloadRetries {
   /** A call fails if it is still rejected after this time. */
@@ -107,7 +107,7 @@ final class OverloadRetries {
   private void send(Write write) {
     write.state = State.SENT;
     sent++;
-    Guard.call(() -> sender.apply(write.command)).onComplete((reply, failure) -> {
+    ExceptionSafeCalls.call(() -> sender.apply(write.command)).onComplete((reply, failure) -> {
       sent--;
       if (isOverload(failure)) {
         overload = failure;
@@ -140,7 +140,7 @@ final class OverloadRetries {
     waitingBytes -= write.state == State.WAITING ? write.bytes : 0;
     write.state = State.ENDED;
     write.reply = reply;
-    write.command = LaterWrites.withoutValue(write.command);
+    write.command = WritesAfterRejectedWrite.withoutValue(write.command);
     while (!writes.isEmpty() && writes.element().state == State.ENDED) {
       writes.remove();
     }
@@ -165,7 +165,7 @@ final class OverloadRetries {
   }
 
   private void endUnrepeatable(Throwable rejection) {
-    LaterWrites later = new LaterWrites();
+    WritesAfterRejectedWrite later = new WritesAfterRejectedWrite();
     List<Write> all = List.copyOf(writes);
     for (int i = all.size() - 1; i >= 0; i--) {
       Write write = all.get(i);

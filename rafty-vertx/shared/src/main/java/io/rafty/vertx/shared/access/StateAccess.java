@@ -4,9 +4,9 @@ import io.rafty.vertx.Printable;
 import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.ReplicatedMachine;
-import io.rafty.vertx.guard.Guard;
 import io.rafty.vertx.node.Env;
 import io.rafty.vertx.options.HeapShare;
+import io.rafty.vertx.safecalls.ExceptionSafeCalls;
 import io.rafty.vertx.shared.SharedDataException;
 import io.rafty.vertx.shared.SharedDataException.Reason;
 import io.rafty.vertx.shared.SharedDataOptions;
@@ -18,7 +18,7 @@ import io.rafty.vertx.shared.format.Limits;
 import io.rafty.vertx.shared.format.Query;
 import io.rafty.vertx.shared.format.SharedReply;
 import io.rafty.vertx.shared.format.SharedReply.Status;
-import io.rafty.vertx.shared.state.StateUsage;
+import io.rafty.vertx.shared.state.StateCapacityUsage;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
@@ -44,7 +44,7 @@ public final class StateAccess {
   private final CapacityPolicy room;
   private final RejectedWriteLogger tooLarge;
   private final RejectedWriteLogger full;
-  private final MapListings listings;
+  private final PagedMapReader listings;
   private final LockRequestThrottle turnstile = new LockRequestThrottle();
   private final OverloadRetries retries;
   private final Set<Watch> watches = new LinkedHashSet<>();
@@ -61,7 +61,7 @@ public final class StateAccess {
     this.room = new CapacityPolicy(options, HeapShare.heap());
     this.tooLarge = new RejectedWriteLogger(env);
     this.full = new RejectedWriteLogger(env);
-    this.listings = new MapListings(this);
+    this.listings = new PagedMapReader(this);
     this.retries = new OverloadRetries(env, this::send,
       Math.min(HeapShare.AMPLE_BYTES, HeapShare.CLUSTER_CALLS.bytes()));
     this.measuredAt = env.now() - MEASURE_MILLIS;
@@ -133,7 +133,7 @@ public final class StateAccess {
     if (closed) {
       return Future.failedFuture(closedFailure());
     }
-    return Guard.call(work);
+    return ExceptionSafeCalls.call(work);
   }
 
   /** Runs a task on the same context after a delay, unless this was closed by then. */
@@ -146,7 +146,7 @@ public final class StateAccess {
   }
 
   public Future<SharedReply> command(Command command) {
-    return LaterWrites.isWrite(command) ? retries.write(command) : send(command);
+    return WritesAfterRejectedWrite.isWrite(command) ? retries.write(command) : send(command);
   }
 
   private Future<SharedReply> send(Command command) {
@@ -171,7 +171,7 @@ public final class StateAccess {
   void measure() {
     measuredAt = env.now();
     local(new Query.Measure()).onSuccess(reply -> {
-      reply.value().map(StateUsage::decode).ifPresent(room::measured);
+      reply.value().map(StateCapacityUsage::decode).ifPresent(room::measured);
       room.notice().filter(due -> !noticing && !closed).ifPresent(notice -> {
         noticing = true;
         command(notice).onComplete(over -> noticing = false);

@@ -13,7 +13,7 @@ import java.util.Optional;
 public record Change(Kind kind, String map, String key, long revision, Optional<Buffer> value) {
 
   public long size() {
-    return Item.sizeOf(key, value.map(Buffer::length).orElse(0));
+    return QuotaCountedItem.sizeOf(key, value.map(Buffer::length).orElse(0));
   }
 
   public Buffer append(Buffer out) {

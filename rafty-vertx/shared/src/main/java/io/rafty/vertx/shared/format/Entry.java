@@ -10,7 +10,8 @@ import io.vertx.core.buffer.Buffer;
  * @param expires  when the entry expires, in the cluster's time; 0 for never
  * @param lease    the lease whose end removes the entry; 0 for none
  */
-public record Entry(String map, String key, byte[] bytes, long revision, long expires, long lease) implements Item {
+public record Entry(String map, String key, byte[] bytes, long revision, long expires, long lease)
+    implements QuotaCountedItem {
 
   /** This record, its key, the heads of two arrays, a node of the tree, and a reference in a snapshot. */
   private static final int OVERHEAD = 148;
@@ -28,7 +29,7 @@ public record Entry(String map, String key, byte[] bytes, long revision, long ex
 
   @Override
   public long size() {
-    return Item.sizeOf(key, bytes.length);
+    return QuotaCountedItem.sizeOf(key, bytes.length);
   }
 
   @Override

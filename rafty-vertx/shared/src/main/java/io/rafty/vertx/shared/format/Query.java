@@ -28,7 +28,7 @@ public sealed interface Query {
   record More(long cursor, boolean wanted) implements Query {
   }
 
-  /** The {@code StateUsage} of the state, as the value. */
+  /** The {@code StateCapacityUsage} of the state, as the value. */
   record Measure() implements Query {
   }
 

@@ -1,7 +1,7 @@
 package io.rafty.vertx.shared.maps;
 
-import io.rafty.vertx.guard.Guard;
 import io.rafty.vertx.node.Env;
+import io.rafty.vertx.safecalls.ExceptionSafeCalls;
 import io.rafty.vertx.shared.SharedDataException;
 import io.rafty.vertx.shared.SharedDataException.Reason;
 import io.rafty.vertx.shared.Watch;
@@ -106,7 +106,7 @@ public final class MapWatch implements Watch {
       if (change.revision() <= revision) {
         continue;
       }
-      Optional<Throwable> thrown = Guard.pass(handler::handle, change);
+      Optional<Throwable> thrown = ExceptionSafeCalls.pass(handler::handle, change);
       if (thrown.isPresent()) {
         end(thrown.get());
         return;

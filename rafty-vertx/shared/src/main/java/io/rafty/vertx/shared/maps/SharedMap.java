@@ -238,7 +238,7 @@ public final class SharedMap<K, V> implements RaftMap<K, V> {
   public Future<Watch> follow(K prefix, Handler<MapState<K, V>> stateHandler, Handler<MapChange<K, V>> changeHandler) {
     Caller caller = Caller.current(access.env());
     return access.enter(() -> read(sought(prefix, Limits.NAME_BYTES)).compose(first -> {
-      ResyncingWatch<K, V> watch = new ResyncingWatch<>(access, this, prefix, stateHandler, changeHandler);
+      ResyncingMapWatch<K, V> watch = new ResyncingMapWatch<>(access, this, prefix, stateHandler, changeHandler);
       watch.begin(Optional.of(first));
       return unlessFailed(caller, watch);
     }));
@@ -251,7 +251,7 @@ public final class SharedMap<K, V> implements RaftMap<K, V> {
 
   private Watch handOut(Caller caller, Watch watch) {
     String shown = name.startsWith(KIND) ? name.substring(KIND.length()) : name;
-    return FailureLoggingWatch.of(access, caller, "map '" + shown + "'", watch);
+    return FailureLoggingMapWatch.of(access, caller, "map '" + shown + "'", watch);
   }
 
   @Override

@@ -12,8 +12,8 @@ import io.rafty.vertx.shared.access.LeaseKeeper;
 import io.rafty.vertx.shared.access.StateAccess;
 import io.rafty.vertx.shared.format.Bytes;
 import io.rafty.vertx.shared.format.Limits;
-import io.rafty.vertx.shared.maps.FailureLoggingWatch;
-import io.rafty.vertx.shared.maps.ResyncingWatch;
+import io.rafty.vertx.shared.maps.FailureLoggingMapWatch;
+import io.rafty.vertx.shared.maps.ResyncingMapWatch;
 import io.rafty.vertx.shared.maps.SharedMap;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
@@ -76,7 +76,7 @@ public final class Services implements ServiceRegistry {
   @Override
   public Watch watch(String service, Handler<List<ServiceInstance>> handler) {
     Map<String, JsonObject> entries = new TreeMap<>();
-    ResyncingWatch<String, JsonObject> watch = new ResyncingWatch<>(access, map, prefix(service), state -> {
+    ResyncingMapWatch<String, JsonObject> watch = new ResyncingMapWatch<>(access, map, prefix(service), state -> {
       entries.clear();
       entries.putAll(state.entries());
       handler.handle(instances(service, entries));
@@ -85,6 +85,6 @@ public final class Services implements ServiceRegistry {
       handler.handle(instances(service, entries));
     });
     access.env().execute(() -> watch.begin(Optional.empty()));
-    return FailureLoggingWatch.of(access, Caller.current(access.env()), "service '" + service + "'", watch);
+    return FailureLoggingMapWatch.of(access, Caller.current(access.env()), "service '" + service + "'", watch);
   }
 }

@@ -2,7 +2,7 @@ package io.rafty.vertx.shared.state;
 
 import io.rafty.vertx.shared.format.Capacity;
 import io.rafty.vertx.shared.format.ClaimId;
-import io.rafty.vertx.shared.format.Item;
+import io.rafty.vertx.shared.format.QuotaCountedItem;
 import io.rafty.vertx.shared.format.SharedReply;
 import java.util.Optional;
 
@@ -73,13 +73,13 @@ public final class CommonState {
       ? Optional.of(SharedReply.full("maxBytes", capacity.bytes())) : Optional.empty();
   }
 
-  void reserve(Item item) {
+  void reserve(QuotaCountedItem item) {
     items++;
     bytes += item.size();
     heapBytes += item.heapBytes();
   }
 
-  void free(Item item) {
+  void free(QuotaCountedItem item) {
     items--;
     bytes -= item.size();
     heapBytes -= item.heapBytes();

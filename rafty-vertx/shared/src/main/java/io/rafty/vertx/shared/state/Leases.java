@@ -2,7 +2,7 @@ package io.rafty.vertx.shared.state;
 
 import io.rafty.vertx.shared.format.Capacity;
 import io.rafty.vertx.shared.format.ClaimId;
-import io.rafty.vertx.shared.format.Item;
+import io.rafty.vertx.shared.format.QuotaCountedItem;
 import io.rafty.vertx.shared.format.SharedReply;
 import io.rafty.vertx.shared.format.SharedReply.Status;
 import java.util.Comparator;
@@ -18,11 +18,11 @@ final class Leases {
    * @param released the largest ticket that was released or cancelled. New claims up to that ticket are refused, since
    *                 they may be delayed copies of cancelled ones
    */
-  record Lease(long id, long ttl, long deadline, long released) implements Item {
+  record Lease(long id, long ttl, long deadline, long released) implements QuotaCountedItem {
 
     @Override
     public long size() {
-      return Item.sizeOf("", 0);
+      return QuotaCountedItem.sizeOf("", 0);
     }
 
     @Override
@@ -56,7 +56,7 @@ final class Leases {
   }
 
   SharedReply open(long ttl, Capacity capacity) {
-    Optional<SharedReply> full = common.refusal(capacity, 1, Item.sizeOf("", 0));
+    Optional<SharedReply> full = common.refusal(capacity, 1, QuotaCountedItem.sizeOf("", 0));
     if (full.isPresent()) {
       return full.get();
     }

@@ -5,7 +5,7 @@ import io.rafty.vertx.shared.format.Capacity;
 import io.rafty.vertx.shared.format.Change;
 import io.rafty.vertx.shared.format.Command;
 import io.rafty.vertx.shared.format.Entry;
-import io.rafty.vertx.shared.format.Item;
+import io.rafty.vertx.shared.format.QuotaCountedItem;
 import io.rafty.vertx.shared.format.SharedReply;
 import io.rafty.vertx.shared.format.SharedReply.Status;
 import io.vertx.core.buffer.Buffer;
@@ -82,7 +82,7 @@ public final class Maps {
     if (!put.condition().holds(before)) {
       return refused(before);
     }
-    long more = Item.sizeOf(put.key(), put.value().length()) - before.map(Entry::size).orElse(0L);
+    long more = QuotaCountedItem.sizeOf(put.key(), put.value().length()) - before.map(Entry::size).orElse(0L);
     Optional<SharedReply> full = common.refusal(capacity, before.isPresent() ? 0 : 1, more);
     if (full.isPresent()) {
       return full.get();

@@ -4,7 +4,7 @@ import io.rafty.vertx.shared.format.Bytes;
 import io.rafty.vertx.shared.format.Capacity;
 import io.rafty.vertx.shared.format.ClaimId;
 import io.rafty.vertx.shared.format.Command;
-import io.rafty.vertx.shared.format.Item;
+import io.rafty.vertx.shared.format.QuotaCountedItem;
 import io.rafty.vertx.shared.format.SharedReply;
 import io.rafty.vertx.shared.format.SharedReply.Status;
 import io.vertx.core.buffer.Buffer;
@@ -32,7 +32,7 @@ public final class Semaphores {
    * @param token    the fencing token; 0 while the claim waits
    * @param data     what others can read about the holder, such as the id of a leader
    */
-  public record Claim(ClaimId id, int permits, long revision, long token, Buffer data) implements Item {
+  public record Claim(ClaimId id, int permits, long revision, long token, Buffer data) implements QuotaCountedItem {
 
     /** This record, its id, name and data, its nodes in two trees, and the counts of a semaphore. */
     private static final int OVERHEAD = 360;
@@ -43,7 +43,7 @@ public final class Semaphores {
 
     @Override
     public long size() {
-      return Item.sizeOf(id.name(), data.length());
+      return QuotaCountedItem.sizeOf(id.name(), data.length());
     }
 
     @Override
@@ -118,7 +118,8 @@ public final class Semaphores {
     if (semaphore.waiting() >= capacity.waiting()) {
       return SharedReply.full("maxWaiting", capacity.waiting());
     }
-    Optional<SharedReply> full = common.refusal(capacity, 1, Item.sizeOf(id.name(), acquire.data().length()));
+    Optional<SharedReply> full =
+      common.refusal(capacity, 1, QuotaCountedItem.sizeOf(id.name(), acquire.data().length()));
     if (full.isPresent()) {
       return full.get();
     }

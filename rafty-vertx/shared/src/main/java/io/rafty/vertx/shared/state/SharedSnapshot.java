@@ -5,7 +5,7 @@ import io.rafty.vertx.log.InMemorySnapshots;
 import io.rafty.vertx.shared.format.Bytes;
 import io.rafty.vertx.shared.format.Change;
 import io.rafty.vertx.shared.format.Entry;
-import io.rafty.vertx.shared.format.Item;
+import io.rafty.vertx.shared.format.QuotaCountedItem;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayDeque;
@@ -110,8 +110,9 @@ public final class SharedSnapshot {
       this.pace = pace;
     }
 
-    private <T extends Item> void add(byte kind, ImmutableSortedTree<T> items, BiConsumer<T, Buffer> fields) {
-      add(kind, items, items.size(), Item::size, fields);
+    private <T
+        extends QuotaCountedItem> void add(byte kind, ImmutableSortedTree<T> items, BiConsumer<T, Buffer> fields) {
+      add(kind, items, items.size(), QuotaCountedItem::size, fields);
     }
 
     private <T> void add(byte kind, Iterable<T> items, int count, ToLongFunction<T> size,

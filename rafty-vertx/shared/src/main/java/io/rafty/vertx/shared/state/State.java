@@ -2,7 +2,7 @@ package io.rafty.vertx.shared.state;
 
 import io.rafty.vertx.shared.format.Capacity;
 import io.rafty.vertx.shared.format.Command;
-import io.rafty.vertx.shared.format.Item;
+import io.rafty.vertx.shared.format.QuotaCountedItem;
 import io.rafty.vertx.shared.format.SharedReply;
 import io.rafty.vertx.shared.format.SharedReply.Status;
 import io.vertx.core.Future;
@@ -20,11 +20,11 @@ import java.util.stream.Stream;
 public final class State {
 
   /** A counter that is not 0. */
-  public record Count(String name, long value) implements Item {
+  public record Count(String name, long value) implements QuotaCountedItem {
 
     @Override
     public long size() {
-      return Item.sizeOf(name, Long.BYTES);
+      return QuotaCountedItem.sizeOf(name, Long.BYTES);
     }
 
     @Override

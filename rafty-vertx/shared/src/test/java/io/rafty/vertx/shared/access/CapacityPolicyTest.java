@@ -21,7 +21,7 @@ import io.rafty.vertx.shared.format.Query;
 import io.rafty.vertx.shared.locks.Locks;
 import io.rafty.vertx.shared.maps.RaftCounter;
 import io.rafty.vertx.shared.maps.SharedMap;
-import io.rafty.vertx.shared.state.StateUsage;
+import io.rafty.vertx.shared.state.StateCapacityUsage;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;
@@ -97,8 +97,8 @@ class CapacityPolicyTest {
     solo.clock.pass(60_000);
     solo.ended(access.command(new Command.Tick()));
 
-    assertEquals(StateUsage.NONE,
-      StateUsage.decode(solo.state.ask(new Query.Measure()).result().value().orElseThrow()));
+    assertEquals(StateCapacityUsage.NONE,
+      StateCapacityUsage.decode(solo.state.ask(new Query.Measure()).result().value().orElseThrow()));
     assertEquals(maps, fill("maxHeapShare", mapOfItsOwn), 100);
   }
 

@@ -18,8 +18,8 @@ import com.google.common.collect.testing.features.Feature;
 import com.google.common.collect.testing.features.ListFeature;
 import com.google.common.collect.testing.features.MapFeature;
 import com.google.common.collect.testing.features.SetFeature;
-import io.rafty.vertx.service.json.Shapes;
-import io.rafty.vertx.service.json.TypeSettings;
+import io.rafty.vertx.service.json.SerializationSettings;
+import io.rafty.vertx.service.json.TypeSerializers;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Deque;
@@ -42,11 +42,11 @@ class CollectionSuitesTest {
   record State(NavigableMap<String, String> map, NavigableSet<String> set, List<String> list, Deque<String> queue) {
   }
 
-  private static final CellView.Type NO_CELLS = new CellView.Type(Void.class, () -> null);
+  private static final SingleValueView.Type NO_CELLS = new SingleValueView.Type(Void.class, () -> null);
 
   /** A test uses only a few collections at a time. */
   private final List<StateStore> stores = Stream.generate(() -> new StateStore(State.class, NO_CELLS,
-    extension -> new Shapes(new TypeSettings() { }, extension))).limit(8).toList();
+    extension -> new TypeSerializers(new SerializationSettings() { }, extension))).limit(8).toList();
   private int next;
 
   private State emptyState() {

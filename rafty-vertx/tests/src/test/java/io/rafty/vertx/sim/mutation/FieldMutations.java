@@ -36,9 +36,10 @@ final class FieldMutations {
       bug("A wrong estimate of the speed rejects a burst", "node/commands/OverloadGuard",
         "oldestWaited > shortQueue && ", "", OverloadTest::new,
         OverloadTest::aBurstSucceedsThatIsMuchFasterThanTheCommandsBeforeIt),
-      bug("Callers that wait for their responses need two syncs", "node/commands/ReturningCallers", "expected <= 1",
+      bug("Callers that wait for their responses need two syncs", "node/commands/FsyncSharingCommandDelay",
+        "expected <= 1",
         "expected >= 0", SharedSyncTest::new, SharedSyncTest::callersThatWaitForTheirResponsesNeedOneSync),
-      bug("Commands always wait for the callers before them", "node/commands/ReturningCallers",
+      bug("Commands always wait for the callers before them", "node/commands/FsyncSharingCommandDelay",
         "penalty > TOLERATED_PENALTY", "false", SharedSyncTest::new, SharedSyncTest::independentCallersWaitForNobody),
       bug("A burst is taken for an overload", "node/commands/OverloadGuard", "now - machineFullAt < CALM_MILLIS",
         "true", OverloadTest::new, OverloadTest::aBurstThatFitsIntoTheTimeoutIsAnsweredEvenAfterAnOverload));

@@ -50,7 +50,8 @@ final class FleetMutations {
         "CHURN", "IN_TIME"),
       bug("a node leaves with its vote", "group/Group", "own.node().leave(millis)", "own.node().stop()", "CHURN",
         "MAJORITY"),
-      bug("a node leaves its listing behind", "directory/Enrollment", "Remove(self.id(), Command.Remove.CLOSED)",
+      bug("a node leaves its listing behind", "directory/Enrollment",
+        "Remove(self.id(), Command.Remove.CLOSED)",
         "Remove(self.id(), 0)", "CHURN", "NO_STALE_CONSUMER"),
       bug("a node that wakes up overlooks its removal", "directory/Enrollment", ".flatMap(this::listing)", "", "STORM",
         "SAME_EVENTS"));
@@ -60,7 +61,8 @@ final class FleetMutations {
     return List.of(
       bug("every new node founds", "directory/Founding", "!answer.getValue().nodeId().equals(self.id())", "false",
         "RUSH", "HEALS"),
-      bug("a refused connection is taken for no node", "group/RollCall", "PortBinding.isLoopback(address)", "true",
+      bug("a refused connection is taken for no node", "group/RollCall",
+        "ListenAndAdvertisedAddress.isLoopback(address)", "true",
         "AUTOSCALING", "LOCKS_AND_COUNTERS|ONE_CLUSTER"),
       bug("a node that calls is taken for dead", "ClusterNode", "self.fates().heardFrom(callerHost);", "",
         "AUTOSCALING", "LOCKS_AND_COUNTERS|ONE_CLUSTER"),
@@ -118,7 +120,7 @@ final class FleetMutations {
         "ONE_CLUSTER"),
       bug("a doubt ends beside silent addresses", "directory/SplitBrainGuard", "waived = outvoted\n      ||",
         "waived = true ||", "AUTOSCALING", "ONE_CLUSTER"),
-      bug("the oldest copy goes on", "group/RollCallResponse", "order.compare(this, other) > 0",
+      bug("the oldest copy goes on", "group/DiscoveryRollCallResponse", "order.compare(this, other) > 0",
         "order.compare(this, other) < 0", "MASSACRE", "LOCKS_AND_COUNTERS"),
       bug("the event bus waits for a silent majority", "group/LostMajority", "|| expendable && !isMerelySlow",
         "|| false && !isMerelySlow", "GHOST", "HEALS"));

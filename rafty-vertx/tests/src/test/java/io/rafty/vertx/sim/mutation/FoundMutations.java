@@ -22,7 +22,7 @@ final class FoundMutations {
       edit("Two snapshots in a row are restored as one and a half", FOUND, "node/machine/Applier",
         "ahead = index > core.applicable() ? index : 0;", "ahead = 0;", "fail stop")
         .by(LateSnapshots::inARow),
-      edit("A snapshot is taken that is no newer than the one there is", FOUND, "node/snapshots/Snapshots",
+      edit("A snapshot is taken that is no newer than the one there is", FOUND, "node/snapshots/SnapshotCoordinator",
         " && core.lastApplied() > compaction.newest()", "", "durability", "fail stop").by(LateSnapshots::known),
       edit("A leader that is always busy looks after nothing", FOUND, "protocol/raft/Leadership", "nextAfter(lastTick)",
         "nextAfter(replica.now())", "liveness").by(Troubles::crowds),

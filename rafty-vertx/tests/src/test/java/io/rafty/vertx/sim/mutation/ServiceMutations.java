@@ -20,20 +20,21 @@ final class ServiceMutations {
       edit("The cluster time runs ahead with each command", "Alarms", "node/commands/CommandRouter",
         "return clusterTime.of(clock, machine.time());", "return clusterTime.of(clock, machine.time() + 100);",
         ServiceRun.DEADLINES).by(ServiceRun::run),
-      edit("A paused reader loses an event", "Changes", "node/changes/ChangeStream",
+      edit("A paused reader loses an event", "Changes", "node/changes/EventReadStream",
         "left - 1) == 0) {", "left - 1) == 0) { page.next(); after++;", ServiceRun.EVENTS).by(ServiceRun::run),
-      edit("A server that is behind takes its reader for lost", "Changes", "node/changes/ChangeFeed",
+      edit("A server that is behind takes its reader for lost", "Changes", "node/changes/WaitingEventReaders",
         "group.ahead ? confirmed :", "group.ahead ? true :", ServiceRun.EVENTS).by(ServiceRun::run),
       Mutation.edits("Transactions have counted ids, and a leader does not wait for earlier entries", "Transactions",
-        List.of(new MutatedSources.Edit("session/MachineSlot", "lastTransaction = index;", "lastTransaction++;"),
-          new MutatedSources.Edit("session/EvaluationBatch", "predecessors.put(slot, index);",
+        List.of(new MutatedSources.Edit("session/StateMachineProgress", "lastTransaction = index;",
+          "lastTransaction++;"),
+          new MutatedSources.Edit("session/LeaderTransactionBatchExecutor", "predecessors.put(slot, index);",
             "predecessors.put(slot, predecessors.getOrDefault(slot, slot.lastTransaction()) + 1);"),
           new MutatedSources.Edit("node/commands/AdmissionQueue", "boolean current = isStateCurrent();",
             "boolean current = true;")), TransactionRun.OUTCOMES).by(TransactionRun::run),
       edit("A transaction takes effect although the sessions have dropped its predecessor", "Transactions",
         "session/SessionMachine", "entry.predecessor() != slot.lastTransaction()", "false", TransactionRun.OUTCOMES)
         .by(TransactionRun::run),
-      edit("A failed call of a consumer counts as handled", "Consumers", "node/machine/ConsumerDispatcher",
+      edit("A failed call of a consumer counts as handled", "Consumers", "node/machine/EventConsumerDispatcher",
         "if (cause == null) {", "if (true) {", BackgroundRun.CONSUMED).by(BackgroundRun::run));
   }
 }

@@ -77,7 +77,7 @@ final class SharedMutations {
     return List.of(
       seen("A map is read from a server that may be behind", "Linearizable reads", "maps/SharedMap",
         "access.read(new Query.Get(", "access.local(new Query.Get(", "linearizability"),
-      seen("All of a map is read from a server that may be behind", "Linearizable reads", "access/MapListings",
+      seen("All of a map is read from a server that may be behind", "Linearizable reads", "access/PagedMapReader",
         "access.read(listing.query)", "access.local(listing.query)", "linearizability",
         "discovery"),
       seen("A write does not ask for the value that it expects", "Conditional writes", "format/Condition",

@@ -31,10 +31,10 @@ final class SlowLinkMutations {
       edit("The window does not follow the link", FIELD, "protocol/raft/FlowControlWindow",
         "Math.max(MIN_WINDOW_BYTES, measured)", "limit",
         FAIR_SHARE).by((seed, plant) -> new SlowLinks(seed, plant).limit(10, 0).keepsTheQueueShort()),
-      edit("A snapshot is sent one chunk at a time", FIELD, "node/snapshots/SnapshotDelivery",
+      edit("A snapshot is sent one chunk at a time", FIELD, "node/snapshots/OutgoingSnapshotTransfer",
         "inFlight.size() >= trust / ACKS_PER_EXTRA_CHUNK", "!inFlight.isEmpty()", FAIR_SHARE).by(FAR_SNAPSHOT),
       edit("A chunk is dropped while another is stored", FIELD, "node/snapshots/SnapshotReceiver",
-        "busy && waiting.size() < SnapshotDelivery.MAX_CHUNKS_IN_FLIGHT", "false", FAIR_SHARE)
+        "busy && waiting.size() < OutgoingSnapshotTransfer.MAX_CHUNKS_IN_FLIGHT", "false", FAIR_SHARE)
         .by((seed, plant) -> SlowLinks.snapshotting(seed, plant, 12 << 20, 64 << 20).followerReturns(20, 100)
           .withAHiccup().snapshot(12 << 20)),
       edit("The log does not wait for a follower that gains ground", FIELD, "node/snapshots/Compaction",

@@ -42,7 +42,7 @@ class UnrecordedSkipTest implements Plant {
   private Nodes version = MutantLoader.nodes(MutatedSources.compile(List.of(
     new Edit("node/machine/FailedMachine", "core.recordFailure(", "List.of("),
     new Edit("protocol/members/Skipping", "applied.objection().isPresent()", "false"),
-    new Edit("node/snapshots/Snapshots", "notesFirst(notes)", "notesFirst(false)"))));
+    new Edit("node/snapshots/SnapshotCoordinator", "notesFirst(notes)", "notesFirst(false)"))));
   private final SimCluster cluster = SimCluster.of(1).plant(this).machines(Frail::new).onDatabases();
 
   @Override

@@ -32,7 +32,7 @@ class MigrationCrashTest {
   private final List<Path> killed = new ArrayList<>();
 
   /** Copies a folder whenever the migration has done something, and its content is new. */
-  private final class Killer extends FileChanges implements MigrationProgress {
+  private final class Killer extends MigrationFileOperations implements MigrationProgress {
 
     private final Path folder;
     private Map<String, String> last = Map.of();
@@ -82,7 +82,7 @@ class MigrationCrashTest {
 
   private void killAtEveryStep(Path folder, String place, String verified, int atLeast) throws IOException {
     Killer killer = new Killer(folder);
-    Migration migration = new Migration(killer, killer);
+    LegacyDataMigration migration = new LegacyDataMigration(killer, killer);
     if (place.isEmpty()) {
       migration.folder(folder, Optional.empty());
     } else {

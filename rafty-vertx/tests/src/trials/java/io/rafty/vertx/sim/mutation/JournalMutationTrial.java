@@ -13,13 +13,13 @@ class JournalMutationTrial {
 
   private static final String LOG = "log/JournaledLog";
   private static final String JOURNAL = "log/Journal";
-  private static final String FLUSH = "flush(storage, hardState, Entries.NONE);";
+  private static final String FLUSH = "flush(storage, hardState, EncodedEntryList.NONE);";
 
   static List<Edit> bugs() {
     return List.of(
-      new Edit(LOG, "return leaveJournal().compose(left -> files", "return toFiles(hardState, Entries.NONE)"
+      new Edit(LOG, "return leaveJournal().compose(left -> files", "return toFiles(hardState, EncodedEntryList.NONE)"
         + ".compose(left -> files"),
-      new Edit(LOG, "change(() -> leaveJournal()", "change(() -> toFiles(hardState, Entries.NONE)"),
+      new Edit(LOG, "change(() -> leaveJournal()", "change(() -> toFiles(hardState, EncodedEntryList.NONE)"),
       new Edit(LOG, " || !next.equals(hardState)", ""),
       new Edit(LOG, "journal.add(record).map(", "Future.succeededFuture(journal.add(record)).map("),
       new Edit(LOG, FLUSH, "storage.ticket(StateRecord.NO_TICKET);" + FLUSH),

@@ -243,7 +243,7 @@ public final class Directory implements StateMachine {
         lines.add(() -> listed.put("changes", Fields.array(some, each -> new Change.Register(each, true).toJson())));
       }
     }
-    return Future.succeededFuture(Optional.of(PacedChunks.of(() -> Future.succeededFuture(
+    return Future.succeededFuture(Optional.of(PacedSnapshotChunks.of(() -> Future.succeededFuture(
       Optional.ofNullable(lines.poll()).map(line -> line.get().toBuffer().appendString("\n"))))));
   }
 
@@ -251,7 +251,7 @@ public final class Directory implements StateMachine {
   public Future<Void> restore(long index, ChunkSource chunks) {
     Directory read = new Directory();
     RecordParser lines = RecordParser.newDelimited("\n", line -> read.restoreLine(Fields.of(line)));
-    return PacedChunks.of(chunks).forEach(lines::handle).map(all -> {
+    return PacedSnapshotChunks.of(chunks).forEach(lines::handle).map(all -> {
       Stream.concat(nodes().stream(), read.nodes().stream()).forEach(node -> watcher.accept(node.registrations));
       nodes = read.nodes;
       removed = read.removed;

@@ -1,6 +1,6 @@
 package io.rafty.vertx.cluster.internal.directory;
 
-import io.rafty.vertx.cluster.internal.group.CommonFailures;
+import io.rafty.vertx.cluster.internal.group.ClusterManagerExceptions;
 import io.rafty.vertx.cluster.internal.group.Replica;
 import io.rafty.vertx.cluster.internal.group.Self;
 import io.rafty.vertx.node.Env;
@@ -101,7 +101,7 @@ public final class Enrollment {
     sending = false;
     List<Queued> dropped = List.copyOf(queue);
     queue.clear();
-    dropped.forEach(queued -> queued.done.fail(CommonFailures.noMajority()));
+    dropped.forEach(queued -> queued.done.fail(ClusterManagerExceptions.noMajority()));
   }
 
   /** Succeeds when a majority has the registration, however long that takes, or when it is removed before. */
@@ -147,7 +147,7 @@ public final class Enrollment {
       return tooLarge("an entry of a sync map");
     }
     if (!listed) {
-      return Future.failedFuture(CommonFailures.noMajority());
+      return Future.failedFuture(ClusterManagerExceptions.noMajority());
     }
     Queued queued = new Queued(change, Promise.promise());
     queue.add(queued);
@@ -202,10 +202,10 @@ public final class Enrollment {
   public Future<?> leave() {
     Optional<Replica<Directory>> last = target;
     suspend();
-    described.tryFail(CommonFailures.left());
+    described.tryFail(ClusterManagerExceptions.left());
     List<Promise<Void>> waiting = List.copyOf(unconfirmed.values());
     unconfirmed.clear();
-    waiting.forEach(promise -> promise.fail(CommonFailures.left()));
+    waiting.forEach(promise -> promise.fail(ClusterManagerExceptions.left()));
     return last.map(replica -> new Command.Remove(self.id(), Command.Remove.CLOSED).sendThrough(replica))
       .orElse(Future.succeededFuture());
   }

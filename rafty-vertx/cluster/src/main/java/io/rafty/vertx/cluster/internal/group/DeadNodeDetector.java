@@ -3,7 +3,7 @@ package io.rafty.vertx.cluster.internal.group;
 import io.rafty.vertx.Configuration;
 import io.rafty.vertx.Member;
 import io.rafty.vertx.node.Env;
-import io.rafty.vertx.options.Hosts;
+import io.rafty.vertx.options.HostNames;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -153,7 +153,7 @@ public final class DeadNodeDetector {
   }
 
   /** Records a response that took {@code millis}, even if it was too late for its roll call: a slow node is alive. */
-  public void onResponse(String address, RollCallResponse there, long millis) {
+  public void onResponse(String address, DiscoveryRollCallResponse there, long millis) {
     slowestResponseMillis = Math.max(slowestResponseMillis, millis);
     calls.computeIfPresent(address, (same, call) -> new LastRollCall(call.time, false, 0));
     declaredDead.remove(address);
@@ -172,7 +172,7 @@ public final class DeadNodeDetector {
 
   /** Records a request from that host. Its node is alive, even if a firewall blocks the opposite direction. */
   public void heardFrom(String callerHost) {
-    String prefix = Hosts.address(callerHost, 0).replaceFirst("0$", "");
+    String prefix = HostNames.address(callerHost, 0).replaceFirst("0$", "");
     if (calls.entrySet().stream().noneMatch(call -> !call.getValue().silent && call.getKey().startsWith(prefix))) {
       calls.keySet().removeIf(address -> address.startsWith(prefix));
     }

@@ -2,7 +2,7 @@ package io.rafty.vertx.cluster.internal.group;
 
 import io.rafty.vertx.cluster.OnLostMajority;
 import io.rafty.vertx.cluster.RaftClusterOptions;
-import io.rafty.vertx.options.Hosts;
+import io.rafty.vertx.options.HostNames;
 import io.vertx.core.Future;
 import io.vertx.core.spi.cluster.NodeInfo;
 import java.util.LinkedHashMap;
@@ -27,7 +27,8 @@ public final class Self {
     this.host = host;
     this.options = options;
     this.fates = new DeadNodeDetector(this);
-    this.address = new PortBinding(options).knownHost().map(name -> Hosts.address(name, publicPort())).orElse("");
+    this.address = new ListenAndAdvertisedAddress(options).knownHost()
+      .map(name -> HostNames.address(name, publicPort())).orElse("");
   }
 
   public String id() {
@@ -64,8 +65,8 @@ public final class Self {
     return Timing.of(options);
   }
 
-  public PortBinding binding() {
-    return new PortBinding(options);
+  public ListenAndAdvertisedAddress binding() {
+    return new ListenAndAdvertisedAddress(options);
   }
 
   /** Empty until it is known. May be called from any thread. */
@@ -95,8 +96,8 @@ public final class Self {
     own.forEach(there -> candidates.put(there, host.isLocal(there)));
     // Behind a proxy on its own machine, a node sees all callers on the loopback.
     roll.answers().forEach((there, other) -> other.replicas().stream().findAny().ifPresent(member ->
-      candidates.computeIfAbsent(Hosts.address(other.callerHost(), publicPort()),
-        seen -> host.isLocal(PortBinding.isLoopback(seen) ? there : seen))));
+      candidates.computeIfAbsent(HostNames.address(other.callerHost(), publicPort()),
+        seen -> host.isLocal(ListenAndAdvertisedAddress.isLoopback(seen) ? there : seen))));
     return Future.all(List.copyOf(candidates.values())).onSuccess(checked -> {
       Optional<String> local = candidates.keySet().stream().filter(each -> candidates.get(each).result()).findFirst();
       address = address.isEmpty() ? local.orElse("") : address;
@@ -114,7 +115,8 @@ public final class Self {
   /** Fails if the event bus is on the loopback, and a node on another machine would have to connect to it. */
   public Future<?> checkEventBus(NodeInfo bus) {
     List<Future<Boolean>> local = fates.addresses().stream().filter(other -> !other.equals(address)
-      && !PortBinding.isLoopback(address) && PortBinding.isLoopback(bus.host() + ":" + bus.port())).map(host::isLocal)
+      && !ListenAndAdvertisedAddress.isLoopback(address)
+      && ListenAndAdvertisedAddress.isLoopback(bus.host() + ":" + bus.port())).map(host::isLocal)
         .toList();
     return Future.all(local).compose(checked -> local.stream().allMatch(Future::result) ? checked
       : Future.failedFuture(new IllegalArgumentException("the event bus is on '" + bus.host() + "', where the nodes on"

@@ -7,7 +7,7 @@ import io.rafty.vertx.ServerId;
 import io.rafty.vertx.SnapshotOptions;
 import io.rafty.vertx.log.InMemoryLog;
 import io.rafty.vertx.log.InMemorySnapshots;
-import io.rafty.vertx.node.repair.DataFolder;
+import io.rafty.vertx.node.repair.DataFolderRepairOperations;
 import io.rafty.vertx.spi.EntryType;
 import io.rafty.vertx.spi.HardState;
 import io.rafty.vertx.spi.Log;
@@ -21,13 +21,13 @@ import java.util.List;
 import java.util.Optional;
 
 /** The log and the snapshots of a replica, with their folder if they are on disk. */
-public record Storage(Log log, SnapshotStore snapshots, Optional<DataFolder> folder) {
+public record Storage(Log log, SnapshotStore snapshots, Optional<DataFolderRepairOperations> folder) {
 
   public Storage(Log log, SnapshotStore snapshots) {
     this(log, snapshots, Optional.empty());
   }
 
-  public static Storage in(DataFolder folder) {
+  public static Storage in(DataFolderRepairOperations folder) {
     return new Storage(folder.log(), folder.snapshots(), Optional.of(folder));
   }
 
@@ -39,7 +39,7 @@ public record Storage(Log log, SnapshotStore snapshots, Optional<DataFolder> fol
   public Future<HardState> owner() {
     return log.open().map(RecoveredLog::hardState).eventually(log::close).recover(cause ->
       cause instanceof CorruptLogException && folder.isPresent()
-        ? folder.get().salvage().map(DataFolder.SalvagedState::owner) : Future.failedFuture(cause));
+        ? folder.get().salvage().map(DataFolderRepairOperations.SalvagedState::owner) : Future.failedFuture(cause));
   }
 
   /** Makes the log, empty or not, that of a new cluster with one member, as {@code rafty recover} does. */

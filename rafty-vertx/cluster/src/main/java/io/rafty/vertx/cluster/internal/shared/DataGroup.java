@@ -13,13 +13,13 @@ import io.rafty.vertx.cluster.internal.directory.DataPlan;
 import io.rafty.vertx.cluster.internal.directory.Directory;
 import io.rafty.vertx.cluster.internal.directory.SplitBrainGuard;
 import io.rafty.vertx.cluster.internal.group.ClusterId;
-import io.rafty.vertx.cluster.internal.group.CommonFailures;
+import io.rafty.vertx.cluster.internal.group.ClusterManagerExceptions;
+import io.rafty.vertx.cluster.internal.group.DiscoveryRollCallResponse.ReplicaInfo;
 import io.rafty.vertx.cluster.internal.group.Group;
 import io.rafty.vertx.cluster.internal.group.Host;
 import io.rafty.vertx.cluster.internal.group.Reaper;
 import io.rafty.vertx.cluster.internal.group.Replica;
 import io.rafty.vertx.cluster.internal.group.RollCall;
-import io.rafty.vertx.cluster.internal.group.RollCallResponse.ReplicaInfo;
 import io.rafty.vertx.cluster.internal.group.Self;
 import io.rafty.vertx.node.Env;
 import io.rafty.vertx.quorum.Quorum;
@@ -84,7 +84,7 @@ public final class DataGroup implements Group.Owner<SharedStateMachine> {
   private final Runnable opened;
   private final Reaper reaper;
   private final boolean durable;
-  private final SnapshotRefresh refresh = new SnapshotRefresh();
+  private final SharedDataCompactionTrigger refresh = new SharedDataCompactionTrigger();
   private final Deque<Caller> waiting = new ArrayDeque<>();
   private final SharedDataHandover handover;
   private Optional<SharedDataSession> access = Optional.empty();
@@ -243,7 +243,7 @@ public final class DataGroup implements Group.Owner<SharedStateMachine> {
 
   public ClusterException unavailable() {
     return switch (state()) {
-      case CLOSED -> CommonFailures.left();
+      case CLOSED -> ClusterManagerExceptions.left();
       case SET_ASIDE -> setAside();
       default -> new ClusterException(Reason.NO_MAJORITY, trouble()
         + (group.note().isEmpty() ? "" : " (" + group.note() + ")"));
@@ -272,7 +272,7 @@ public final class DataGroup implements Group.Owner<SharedStateMachine> {
     if (group.replica().isEmpty()) {
       return !obstacle.isEmpty() ? obstacle
         : certainty.splitBrainRisk().filter(why -> !durable)
-          .orElse(UNAVAILABLE + CommonFailures.noMajority().getMessage());
+          .orElse(UNAVAILABLE + ClusterManagerExceptions.noMajority().getMessage());
     }
     Replica<SharedStateMachine> own = group.replica().get();
     Configuration members = own.configuration();
@@ -517,7 +517,7 @@ public final class DataGroup implements Group.Owner<SharedStateMachine> {
   @Override
   public void tune(RaftOptions options) {
     long logBytes = Math.max(options.getSnapshots().getLogBytes(),
-      SnapshotRefresh.logBytes(self.options().getSharedData()));
+      SharedDataCompactionTrigger.logBytes(self.options().getSharedData()));
     options.setSnapshots(new SnapshotOptions().setLogBytes(logBytes));
   }
 

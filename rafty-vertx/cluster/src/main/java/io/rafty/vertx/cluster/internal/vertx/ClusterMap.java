@@ -1,6 +1,6 @@
 package io.rafty.vertx.cluster.internal.vertx;
 
-import io.rafty.vertx.guard.Guard;
+import io.rafty.vertx.safecalls.ExceptionSafeCalls;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.shareddata.AsyncMap;
@@ -27,7 +27,7 @@ final class ClusterMap<K, V> implements AsyncMap<K, V> {
   }
 
   private <T> Future<T> withKey(K key, Function<Buffer, Future<T>> work) {
-    return Guard.call(() -> work.apply(Serialization.encodeKey(key)));
+    return ExceptionSafeCalls.call(() -> work.apply(Serialization.encodeKey(key)));
   }
 
   private <T> Future<T> withEntry(K key, V value, BiFunction<Buffer, Buffer, Future<T>> work) {
@@ -128,7 +128,7 @@ final class ClusterMap<K, V> implements AsyncMap<K, V> {
   @Override
   public Future<Set<K>> keys() {
     Set<K> keys = new HashSet<>();
-    MapPageRelay<Buffer> relay = data.relay(key -> keys.add(Serialization.decode(key)));
+    PagedMapResultDecoder<Buffer> relay = data.relay(key -> keys.add(Serialization.decode(key)));
     return data.onMap(name, map -> map.scanKeys(relay::pass)).compose(read -> relay.finish()).map(keys);
   }
 
@@ -146,7 +146,7 @@ final class ClusterMap<K, V> implements AsyncMap<K, V> {
   }
 
   private Future<Void> scan(Consumer<Map.Entry<Buffer, Buffer>> decode) {
-    MapPageRelay<Map.Entry<Buffer, Buffer>> relay = data.relay(decode);
+    PagedMapResultDecoder<Map.Entry<Buffer, Buffer>> relay = data.relay(decode);
     return data.onMap(name, map -> map.scan(relay::pass)).compose(read -> relay.finish());
   }
 }

@@ -1,7 +1,7 @@
 package io.rafty.vertx.cluster.internal.vertx;
 
 import io.rafty.vertx.RejectedException;
-import io.rafty.vertx.cluster.internal.group.CommonFailures;
+import io.rafty.vertx.cluster.internal.group.ClusterManagerExceptions;
 import io.rafty.vertx.node.Env;
 import io.vertx.core.Completable;
 import io.vertx.core.Future;
@@ -180,7 +180,7 @@ final class SharedDataThrottle {
     closed = true;
     for (Call<?> call = waiting.poll(); call != null; call = waiting.poll()) {
       waitingBytes.addAndGet(-call.size.whileWaiting());
-      call.result.fail(CommonFailures.left());
+      call.result.fail(ClusterManagerExceptions.left());
     }
   }
 }

@@ -1,6 +1,6 @@
 package io.rafty.vertx.cluster.internal.vertx;
 
-import io.rafty.vertx.cluster.internal.group.CommonFailures;
+import io.rafty.vertx.cluster.internal.group.ClusterManagerExceptions;
 import io.rafty.vertx.http.NameResolver;
 import io.rafty.vertx.node.Env;
 import io.vertx.core.Completable;
@@ -103,7 +103,7 @@ public final class Sidecar {
     });
     if (closed || !queued(() -> Future.succeededFuture().compose(begun -> work.get())
       .onComplete(once::tryComplete, once::tryFail))) {
-      once.tryFail(CommonFailures.left());
+      once.tryFail(ClusterManagerExceptions.left());
     }
   }
 
@@ -169,7 +169,7 @@ public final class Sidecar {
    */
   public Future<Void> close() {
     closed = true;
-    open.forEach(call -> call.tryFail(CommonFailures.left()));
+    open.forEach(call -> call.tryFail(ClusterManagerExceptions.left()));
     Promise<Void> over = Promise.promise();
     own.close().onComplete(done -> over.tryComplete());
     CompletableFuture.delayedExecutor(CLOSE_MILLIS, TimeUnit.MILLISECONDS, Runnable::run).execute(() -> {

@@ -1,0 +1,32 @@
+package io.rafty.vertx;
+
+import io.rafty.vertx.RejectedException.Reason;
+import io.vertx.core.Future;
+import io.vertx.core.json.JsonObject;
+import java.util.List;
+
+/** Reads the version of a state machine from the status reports of all members. */
+final class StateMachineVersionReader {
+
+  private StateMachineVersionReader() {
+  }
+
+  /** Uses the leader's member list, because a lagging server may not know all members. */
+  static Future<Integer> lowest(RaftNode node, String machine, int reached) {
+    return node.state().leaderId().map(node::inspect)
+      .orElseGet(() -> Future.failedFuture(new RejectedException(Reason.NO_LEADER,
+        "no leader is known at the moment: retry a little later")))
+      .map(report -> Configuration.fromBuffer(report.getJsonObject("state").toBuffer()))
+      .compose(configuration -> {
+        List<Future<Integer>> versions = configuration.everybody().stream()
+          .filter(member -> !member.role().witnesses())
+          .map(member -> node.inspect(member.id()).map(report -> version(report, machine)).otherwise(reached))
+          .toList();
+        return Future.all(versions).map(all -> versions.stream().mapToInt(Future::result).min().orElse(0));
+      }).otherwise(reached);
+  }
+
+  private static int version(JsonObject report, String machine) {
+    return report.getJsonObject("machineVersions", new JsonObject()).getInteger(machine, 0);
+  }
+}

@@ -1,0 +1,54 @@
+package io.rafty.vertx.node.checks;
+
+import io.rafty.vertx.node.NodeContext;
+import io.rafty.vertx.safecalls.ExceptionSafeCalls;
+import io.vertx.core.Future;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.function.Supplier;
+
+/**
+ * Calls the methods of an application's log or snapshot store. An exception or null becomes a failed Future. A failure
+ * is logged with the name of the method, once until the method succeeds again, and a call that does not complete is
+ * reported as overdue. May be called from any thread.
+ */
+final class CustomStorageInvoker {
+
+  private final NodeContext context;
+  private final Set<String> failingMethods = new HashSet<>();
+
+  CustomStorageInvoker(NodeContext context) {
+    this.context = context;
+  }
+
+  /** Calls a method whose Future has no result. */
+  Future<Void> run(String method, Supplier<Future<Void>> call) {
+    return observed(method, ExceptionSafeCalls.call(method, call));
+  }
+
+  /** Calls a method whose Future must have a result. */
+  <T> Future<T> get(String method, Supplier<Future<T>> call) {
+    return observed(method, ExceptionSafeCalls.callForResult(method, call));
+  }
+
+  /** Calls a method that returns false by default, which is also the result if it throws. */
+  boolean flag(String method, Supplier<Boolean> call) {
+    return get(method, () -> Future.succeededFuture(call.get())).otherwise(false).result();
+  }
+
+  private <T> Future<T> observed(String method, Future<T> response) {
+    onNodeThread(() -> context.watch(method, response));
+    return response.andThen(result -> onNodeThread(() -> {
+      if (result.succeeded()) {
+        failingMethods.remove(method);
+      } else if (failingMethods.add(method)) {
+        context.lines().trouble(method + " has failed", result.cause());
+      }
+    }));
+  }
+
+  /** Also runs the task after the node has stopped, since close() may fail too; but not after Vert.x has closed. */
+  private void onNodeThread(Runnable task) {
+    ExceptionSafeCalls.run(context.env().inContext() ? task : () -> context.env().execute(task));
+  }
+}

@@ -1,0 +1,155 @@
+package io.rafty.vertx.node.commands;
+
+import io.rafty.vertx.RejectedException;
+import io.rafty.vertx.RejectedException.Reason;
+import io.rafty.vertx.eventloop.LargeDataWorkThrottle;
+import io.rafty.vertx.node.NodeContext;
+import io.rafty.vertx.node.RequestLimits;
+import io.rafty.vertx.protocol.RaftCore;
+import io.rafty.vertx.protocol.raft.Invariant;
+import io.rafty.vertx.session.Answer;
+import io.rafty.vertx.session.Envelope;
+import io.rafty.vertx.session.SessionMachine;
+import io.rafty.vertx.spi.LogEntry;
+import io.vertx.core.Completable;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+
+/** The commands that a leader puts into its log in one turn. Each is admitted or rejected behind those before it. */
+final class LeaderAppendBatch {
+
+  private final NodeContext context;
+  private final SessionMachine machine;
+  private final RaftCore core;
+  private final RequestLimits limits;
+  private final OverloadGuard overloadGuard;
+  private final Proposals proposals;
+  private BooleanSupplier postponed = () -> false;
+  private List<Envelope> admitted = List.of();
+  /** Callers may act on a rejection at once, so they get it when the log is in order again. */
+  private List<Runnable> rejections = List.of();
+  private long now;
+  private long time;
+  private long index;
+  private long waiting;
+  /** The bytes of the commands that this batch has checked. Once at the limit, they count until the next pass. */
+  private long bytesInPass;
+
+  LeaderAppendBatch(NodeContext context, RaftCore core, RequestLimits limits, OverloadGuard overloadGuard,
+                    Proposals proposals) {
+    this.context = context;
+    this.machine = context.machine();
+    this.core = core;
+    this.limits = limits;
+    this.overloadGuard = overloadGuard;
+    this.proposals = proposals;
+  }
+
+  void postponeWhile(BooleanSupplier starting) {
+    postponed = starting;
+  }
+
+  /** Begins a batch whose entries get that cluster time. */
+  void begin(long beganAt, long clusterTime, int expectedSize) {
+    now = beganAt;
+    time = clusterTime;
+    bytesInPass = bytesInPass < LargeDataWorkThrottle.BYTES_PER_PASS ? 0 : bytesInPass;
+    index = core.lastIndex();
+    waiting = core.uncommittedBytes();
+    admitted = new ArrayList<>(expectedSize);
+    rejections = new ArrayList<>();
+  }
+
+  long time() {
+    return time;
+  }
+
+  long nextIndex() {
+    return index + 1;
+  }
+
+  /** True if the log takes another command now. Otherwise a later turn follows when it does. */
+  boolean hasRoom() {
+    return bytesInPass < LargeDataWorkThrottle.BYTES_PER_PASS
+      && (core.appliedState().failedAt() > 0 || overloadGuard.hasRoomBehind(now, backlog()));
+  }
+
+  /** The entries that are not applied yet, with those of this batch. */
+  long backlog() {
+    return core.appliedState().backlog() + admitted.size();
+  }
+
+  private void countBytes(int length) {
+    if (bytesInPass < LargeDataWorkThrottle.BYTES_PER_PASS
+        && bytesInPass + length >= LargeDataWorkThrottle.BYTES_PER_PASS) {
+      context.afterNetwork(() -> {
+        bytesInPass = 0;
+        context.wakeForEntries();
+      });
+    }
+    bytesInPass += length;
+  }
+
+  /** Returns true if the command may enter the log now, and otherwise rejects it. */
+  boolean admits(CommandBatcher.Command command) {
+    Envelope envelope = command.envelope();
+    try {
+      // the limits first, so that a command is not decoded only to be rejected
+      core.admit();
+      overloadGuard.admitToCommit(now, core.term(), waiting, envelope);
+      limits.admitEntry(envelope, waiting);
+      countBytes(envelope.length());
+      Optional<Answer> refusal = refusal(envelope);
+      if (refusal.isPresent()) {
+        rejections.add(() -> command.handler().succeed(refusal.get()));
+        return false;
+      }
+      return true;
+    } catch (RejectedException e) {
+      reject(command, e);
+      return false;
+    }
+  }
+
+  void reject(CommandBatcher.Command command, RejectedException why) {
+    rejections.add(() -> command.handler().fail(why));
+  }
+
+  /** An earlier leader with a newer version may have accepted the same command, unless all its entries are applied. */
+  private Optional<Answer> refusal(Envelope envelope) {
+    if (postponed.getAsBoolean()) {
+      throw new RejectedException(Reason.NO_LEADER, "the leader is still asking the members for their versions: retry"
+        + " a little later");
+    }
+    Optional<Answer> refusal = machine.commandCheck().refusal(envelope);
+    if (refusal.isPresent() && core.appliedState().failedAt() > 0) {
+      throw core.appliedState().refusal();
+    }
+    if (refusal.isPresent() && !machine.commandCheck().hasOpened(core.term())) {
+      throw new RejectedException(Reason.NO_LEADER, "the leader is still applying its log: retry a little later");
+    }
+    return refusal;
+  }
+
+  /** Adds the next entry; {@code handler} gets its answer. */
+  void add(Envelope envelope, Completable<Answer> handler) {
+    admitted.add(envelope.stamp(time));
+    proposals.add(++index, core.term(), now + context.options().getRequestTimeout(), handler);
+    overloadGuard.appended(now, core.term(), index, waiting, waiting + LogEntry.OVERHEAD + envelope.length());
+    waiting += LogEntry.OVERHEAD + envelope.length();
+  }
+
+  /** Ends the batch. A caller may begin the next batch while it is rejected. */
+  void propose() {
+    if (!admitted.isEmpty()) {
+      long last = core.propose(now, admitted) + admitted.size() - 1;
+      Invariant.check(last == index, "callers wait for the entries of their commands", index, last);
+    }
+    List<Runnable> rejected = rejections;
+    admitted = List.of();
+    rejections = List.of();
+    rejected.forEach(Runnable::run);
+  }
+}

@@ -1,0 +1,268 @@
+package io.rafty.vertx.node.loop;
+
+import io.rafty.vertx.RejectedException;
+import io.rafty.vertx.node.CallerContextPromise;
+import io.rafty.vertx.node.Env;
+import io.rafty.vertx.node.RequestLimits;
+import io.rafty.vertx.node.events.Instrumentation;
+import io.rafty.vertx.spi.RaftMeasurements.RequestKind;
+import io.vertx.core.Completable;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Passes calls from any thread to the node's thread, and their results back. The calls of one thread keep their order.
+ * Consecutive commands and reads of one thread share a task while the node is busy, and each needs only the promise
+ * that its caller sees. If the node throws an exception, the call fails. Any exception other than a rejection is a bug,
+ * and also stops the node.
+ */
+final class NodeThreadInbox {
+
+  /** The work of a request in a running node. It either completes {@code caller} once, or throws a rejection. */
+  interface Work {
+    void begin(NodeLoop loop, long now, Completable<Buffer> caller);
+  }
+
+  private final Env env;
+  private final RequestLimits limits;
+  private final Instrumentation instrumentation;
+  private final Supplier<NodeLoop> loop;
+  private final Consumer<Throwable> broken;
+  private final InboxFloodThrottle pacing;
+  private final UrgentCommandInboxReserve reserve;
+  /** The number of requests of each kind that were rejected on other threads, and are not yet in the meters. */
+  private final AtomicLongArray uncountedRejections = new AtomicLongArray(RequestKind.values().length);
+  /** The task that was scheduled last, if no other call has followed it. */
+  private volatile @Nullable Task last;
+
+  /** {@code loop} throws a rejection if the node is not running. */
+  NodeThreadInbox(Env env, RequestLimits limits, UrgentCommandInboxReserve reserve, Instrumentation instrumentation,
+                  Supplier<NodeLoop> loop,
+        Consumer<Throwable> broken) {
+    this.env = env;
+    this.limits = limits;
+    this.reserve = reserve;
+    this.instrumentation = instrumentation;
+    this.loop = loop;
+    this.broken = broken;
+    this.pacing = new InboxFloodThrottle(env);
+  }
+
+  /** Runs work on the node's thread. Its result completes on the caller's context, if there is one. */
+  <T> Future<T> call(Supplier<Future<T>> work) {
+    return env.callsAtOnce() ? guarded(work) : schedule(work, env.promiseForCaller());
+  }
+
+  /**
+   * Like {@link #call}, but a caller without a context, such as a main method, can still use the result after Vert.x
+   * was closed.
+   */
+  Future<Void> callForEnd(Supplier<Future<Void>> work) {
+    Promise<Void> promise = Vertx.currentContext() == null ? Promise.promise() : env.promiseForCaller();
+    if (env.inContext()) {
+      guarded(work).onComplete(promise);
+      return promise.future();
+    }
+    return schedule(work, promise);
+  }
+
+  private <T> Future<T> schedule(Supplier<Future<T>> work, Promise<T> promise) {
+    last = null;
+    CallerContextPromise<T> caller = new CallerContextPromise<>(promise, Vertx.currentContext());
+    return env.execute(() -> pacing.run(() -> guarded(work).onComplete(caller)), caller.future());
+  }
+
+  private <T> Future<T> guarded(Supplier<Future<T>> work) {
+    try {
+      return work.get();
+    } catch (Throwable thrown) {
+      if (!(thrown instanceof RejectedException)) {
+        broken.accept(thrown);
+      }
+      return Future.failedFuture(thrown);
+    }
+  }
+
+  /**
+   * Submits a request to a state machine. The body is copied, because the node reads it later, while the caller may
+   * reuse its buffer immediately. A request that exceeds a limit is rejected on the caller's thread.
+   */
+  Future<Buffer> requestWithCopy(RequestKind kind, String machine, Buffer body, Function<Buffer, Work> work) {
+    int length = body.length();
+    Optional<RejectedException> tooLarge = limits.refusalOfSize(length);
+    Optional<RejectedException> refusal = tooLarge.isPresent() || env.callsAtOnce() ? tooLarge
+      : limits.refusalAtInbox(length);
+    if (refusal.isEmpty()) {
+      return request(kind, length, work.apply(Buffer.buffer(length).appendBuffer(body)));
+    }
+    Optional<Runnable> reserved = tooLarge.isEmpty() && kind == RequestKind.COMMAND ? reserve.take(machine, body)
+      : Optional.empty();
+    return reserved.isEmpty() ? reject(kind, refusal.get())
+      : request(kind, length, work.apply(Buffer.buffer(length).appendBuffer(body)))
+        .onComplete(end -> reserved.get().run());
+  }
+
+  /** Rejects a command that is not encoded yet, if the node is full and the state machine has no urgent commands. */
+  Optional<Future<Buffer>> rejectIfFull(String machine) {
+    return limits.refusalAtInbox(0).filter(full -> !reserve.mayBeUsedBy(machine))
+      .map(full -> reject(RequestKind.COMMAND, full));
+  }
+
+  private Future<Buffer> reject(RequestKind kind, RejectedException refusal) {
+    if (env.callsAtOnce()) {
+      return request(kind, 0, (node, now, caller) -> caller.fail(refusal));
+    }
+    if (uncountedRejections.getAndIncrement(kind.ordinal()) == 0) {
+      env.execute(() -> countRejections(kind, refusal), Future.succeededFuture());
+    }
+    instrumentation.span(kind).end(Map.of(), Optional.of(refusal));
+    Context context = Vertx.currentContext();
+    if (context == null) {
+      // not a promise of the node's context, whose handlers would be tasks for its event loop
+      return Future.failedFuture(refusal);
+    }
+    // fail in a separate task, because a handler that submits the next request would overflow the stack
+    CallerContextPromise<Buffer> caller = new CallerContextPromise<>(env.promiseForCaller(), context);
+    caller.fail(refusal);
+    return caller.future();
+  }
+
+  private void countRejections(RequestKind kind, RejectedException refusal) {
+    for (long left = uncountedRejections.getAndSet(kind.ordinal(), 0); left > 0; left--) {
+      instrumentation.observed(kind, (result, failure) -> { }).fail(refusal);
+    }
+  }
+
+  /** Called on the node's thread when the node has stopped. */
+  void end() {
+    pacing.end();
+  }
+
+  /** Submits a command or a read for which {@code copied} bytes were copied, and traces it until its response. */
+  Future<Buffer> request(RequestKind kind, int copied, Work work) {
+    Env.Span span = instrumentation.span(kind);
+    if (span == Env.Span.NONE) {
+      return add(kind, copied, work);
+    }
+    AtomicReference<Map<String, String>> position = new AtomicReference<>(Map.of());
+    return add(kind, copied, (node, now, caller) -> work.begin(node, now, (result, failure) -> {
+      position.set(node.position());
+      caller.complete(result, failure);
+    })).onComplete(end -> span.end(Objects.requireNonNull(position.get()),
+      Optional.ofNullable(end.cause())));
+  }
+
+  private Future<Buffer> add(RequestKind kind, int copied, Work work) {
+    if (env.callsAtOnce()) {
+      Request request = new Request(kind, copied, work, env.promise(), null);
+      begin(env.now(), request);
+      return request.future();
+    }
+    limits.countInbox(1, copied);
+    Request request = new Request(kind, copied, work, env.promiseForCaller(), Vertx.currentContext());
+    Task open = last;
+    if (open != null && open.takes(request)) {
+      return request.future();
+    }
+    Task task = new Task(request);
+    Future<Buffer> result = env.execute(() -> pacing.run(task), request.future());
+    // an environment that has rejected the request will not run the task
+    last = result.isComplete() ? null : task;
+    return result;
+  }
+
+  private void begin(long now, Request request) {
+    Completable<Buffer> caller = request;
+    try {
+      NodeLoop running = loop.get();
+      caller = instrumentation.observed(request.kind, request);
+      request.work.begin(running, now, caller);
+    } catch (RejectedException rejected) {
+      caller.fail(rejected);
+    } catch (Throwable thrown) {
+      broken.accept(thrown);
+      request.fail(thrown);
+    }
+  }
+
+  /**
+   * A batch of requests from one thread. If another thread could add a request, that request might overtake the earlier
+   * tasks of its own thread.
+   */
+  private final class Task implements Runnable {
+
+    private final Thread caller = Thread.currentThread();
+    /** The head of the linked list of requests, or null once the task has started. */
+    private final AtomicReference<@Nullable Request> newest;
+    /** Used only on the caller's thread. */
+    private int size = 1;
+
+    private Task(Request first) {
+      this.newest = new AtomicReference<>(first);
+    }
+
+    private boolean takes(Request request) {
+      Request before = caller.equals(Thread.currentThread()) && size < InboxFloodThrottle.MAX_REQUESTS_PER_TASK
+        ? newest.get() : null;
+      request.next = before;
+      if (before != null && newest.compareAndSet(before, request)) {
+        size++;
+        return true;
+      }
+      request.next = null;
+      return false;
+    }
+
+    @Override
+    public void run() {
+      Request oldest = null;
+      long bytes = 0;
+      int requests = 0;
+      for (Request each = newest.getAndSet(null); each != null; ) {
+        Request older = each.next;
+        each.next = oldest;
+        oldest = each;
+        bytes += each.copied;
+        requests++;
+        each = older;
+      }
+      // subtract first, so that no request is counted both in the inbox and as open
+      limits.countInbox(-requests, -bytes);
+      long now = env.now();
+      while (oldest != null) {
+        Request request = oldest;
+        oldest = request.next;
+        request.next = null;
+        begin(now, request);
+      }
+      pacing.begun(now, requests);
+    }
+  }
+
+  private static final class Request extends CallerContextPromise<Buffer> {
+
+    private final RequestKind kind;
+    private final int copied;
+    private final Work work;
+    private @Nullable Request next;
+
+    private Request(RequestKind kind, int copied, Work work, Promise<Buffer> promise, @Nullable Context caller) {
+      super(promise, caller);
+      this.kind = kind;
+      this.copied = copied;
+      this.work = work;
+    }
+  }
+}

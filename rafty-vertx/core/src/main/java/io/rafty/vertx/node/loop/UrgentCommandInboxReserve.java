@@ -1,0 +1,71 @@
+package io.rafty.vertx.node.loop;
+
+import io.rafty.vertx.StateMachine;
+import io.rafty.vertx.node.RequestLimits;
+import io.rafty.vertx.options.FixedLimits;
+import io.rafty.vertx.safecalls.ThreadSafeIsUrgentMarker;
+import io.rafty.vertx.session.Machines;
+import io.rafty.vertx.transaction.HandlerReplayingStateMachine;
+import io.rafty.vertx.transaction.LeaderExecutedStateMachine;
+import io.vertx.core.buffer.Buffer;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Predicate;
+
+/**
+ * Room in a full inbox for commands that may be urgent. Only the node's thread can ask an application's state machine
+ * whether they are. So each calling thread has its own share for each state machine, which a flood from other threads
+ * cannot use. May be called from any thread.
+ */
+final class UrgentCommandInboxReserve {
+
+  static final int REQUESTS_PER_THREAD = 64;
+  /** Bounds a flood that has a new thread for each request. */
+  private static final int THREADS_PER_MACHINE = 64;
+
+  /** By state machine, the number of requests of each thread. The inner maps do not change. */
+  private final Map<String, AtomicReference<Map<Thread, Integer>>> taken = new HashMap<>();
+  private final Machines machines;
+
+  UrgentCommandInboxReserve(Machines machines) {
+    this.machines = machines;
+    machines.names().stream().filter(name -> !isService(machines.named(name)))
+      .forEach(name -> taken.put(name, new AtomicReference<>(Map.of())));
+  }
+
+  private static boolean isService(StateMachine machine) {
+    return machine instanceof HandlerReplayingStateMachine || machine instanceof LeaderExecutedStateMachine;
+  }
+
+  /** False for a service, which has no urgent commands. */
+  boolean mayBeUsedBy(String machine) {
+    return taken.containsKey(machine);
+  }
+
+  /** Takes room for a command of the current thread, and returns the task that frees it; empty if there is none. */
+  Optional<Runnable> take(String machine, Buffer command) {
+    AtomicReference<Map<Thread, Integer>> shares = taken.get(machine);
+    if (shares == null || !RequestLimits.mayBeUrgent(command.length())) {
+      return Optional.empty();
+    }
+    boolean knowsUrgency = machines.named(machine) instanceof ThreadSafeIsUrgentMarker;
+    if (knowsUrgency && !machines.named(machine).isUrgent(command)) {
+      return Optional.empty();
+    }
+    int limit = knowsUrgency ? FixedLimits.URGENT_REQUESTS : REQUESTS_PER_THREAD;
+    Thread caller = Thread.currentThread();
+    Predicate<Map<Thread, Integer>> hasRoom = counts -> counts.containsKey(caller)
+      ? counts.getOrDefault(caller, 0) < limit : counts.size() < THREADS_PER_MACHINE;
+    return hasRoom.test(shares.getAndUpdate(counts -> hasRoom.test(counts) ? plus(counts, caller, 1) : counts))
+      ? Optional.of(() -> shares.updateAndGet(counts -> plus(counts, caller, -1))) : Optional.empty();
+  }
+
+  private static Map<Thread, Integer> plus(Map<Thread, Integer> counts, Thread caller, int requests) {
+    Map<Thread, Integer> changed = new HashMap<>(counts);
+    changed.merge(caller, requests, Integer::sum);
+    changed.remove(caller, 0);
+    return changed;
+  }
+}

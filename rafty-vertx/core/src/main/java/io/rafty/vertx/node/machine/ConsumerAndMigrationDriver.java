@@ -1,0 +1,131 @@
+package io.rafty.vertx.node.machine;
+
+import io.rafty.vertx.conditions.HealthConditionKind;
+import io.rafty.vertx.conditions.HealthConditions;
+import io.rafty.vertx.node.NodeContext;
+import io.rafty.vertx.node.commands.CommandRouter;
+import io.rafty.vertx.node.events.Instrumentation;
+import io.rafty.vertx.protocol.RaftCore;
+import io.rafty.vertx.session.Envelope;
+import io.rafty.vertx.transaction.LeaderExecutedStateMachine;
+import io.rafty.vertx.transaction.PendingConsumerAndMigrationWork;
+import io.vertx.core.buffer.Buffer;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** Drives the consumers and migrations of one service while this server leads, and reports on them. */
+public final class ConsumerAndMigrationDriver {
+
+  /** How often to check whether a failed migration may be retried. */
+  private static final long MIGRATION_POLL_MILLIS = 1000;
+
+  private final NodeContext context;
+  private final RaftCore core;
+  private final CommandRouter commands;
+  private final HealthConditions conditions;
+  private final Instrumentation instrumentation;
+  private final String name;
+  private final LeaderExecutedStateMachine machine;
+  private final Map<String, EventConsumerDispatcher> consumers = new TreeMap<>();
+  private PendingConsumerAndMigrationWork reported = PendingConsumerAndMigrationWork.NONE;
+  private boolean entryUnderway;
+  private boolean pollPending;
+
+  /** Creates the tasks of the state machine with that name. */
+  public ConsumerAndMigrationDriver(NodeContext context, RaftCore core, CommandRouter commands,
+                                    HealthConditions conditions, Instrumentation instrumentation, String name) {
+    this.context = context;
+    this.core = core;
+    this.commands = commands;
+    this.conditions = conditions;
+    this.instrumentation = instrumentation;
+    this.name = name;
+    this.machine = Objects.requireNonNull(context.machines().transactional().get(name));
+  }
+
+  private boolean leads() {
+    return core.isLeader() && context.machine().commandCheck().hasOpened(core.term())
+      && core.appliedState().failedAt() == 0;
+  }
+
+  /** Called after entries were applied, at each tick, and when a task has ended. */
+  void look() {
+    PendingConsumerAndMigrationWork work = machine.backgroundWork(commands.timeForQueries());
+    if (work.equals(PendingConsumerAndMigrationWork.NONE) && reported.equals(PendingConsumerAndMigrationWork.NONE)) {
+      return;
+    }
+    boolean leads = leads();
+    for (PendingConsumerAndMigrationWork.ConsumerState removed : reported.consumers()) {
+      if (work.consumers().stream().noneMatch(each -> each.name().equals(removed.name()))) {
+        instrumentation.consumerLag(name, removed.name(), 0);
+        report(HealthConditionKind.CONSUMER_BEHIND, subject(removed), "");
+      }
+    }
+    reported = work;
+    for (PendingConsumerAndMigrationWork.ConsumerState consumer : work.consumers()) {
+      EventConsumerDispatcher calls = consumers.computeIfAbsent(consumer.name(), this::newDispatcher);
+      calls.look(leads, consumer);
+      instrumentation.consumerLag(name, consumer.name(), consumer.lag());
+      report(HealthConditionKind.CONSUMER_BEHIND, subject(consumer), leads ? calls.trouble(consumer) : "");
+    }
+    report(work.migration().filter(any -> leads));
+    if (leads && work.needsEntry() && !entryUnderway) {
+      sendEntry();
+    }
+  }
+
+  private EventConsumerDispatcher newDispatcher(String consumer) {
+    // numbers repeat in a restored backup, which has another cluster id
+    return new EventConsumerDispatcher(context, machine, consumer,
+      () -> core.clusterId() + ":" + (name.isEmpty() ? "" : name + ":") + consumer + ":", this::leads, this::look);
+  }
+
+  private String subject(PendingConsumerAndMigrationWork.ConsumerState consumer) {
+    return name.isEmpty() ? consumer.name() : name + "/" + consumer.name();
+  }
+
+  private void report(Optional<PendingConsumerAndMigrationWork.MigrationState> migration) {
+    String what = migration.map(state -> "the migration to version " + state.version()).orElse("");
+    Optional<String> failure = migration.flatMap(PendingConsumerAndMigrationWork.MigrationState::failure);
+    report(HealthConditionKind.MIGRATING, name, migration.isEmpty() || failure.isPresent() ? ""
+      : what + " is running, and requests for its collections are rejected until it ends");
+    report(HealthConditionKind.MIGRATION_FAILED, name,
+      failure.map(why -> "a step of " + what + " has failed, and was rolled"
+      + " back (" + why + "). Requests for its collections are rejected: deploy a corrected migration, which resumes at"
+      + " that step. The exception is in this server's log output").orElse(""));
+    if (failure.isPresent() && !pollPending) {
+      pollPending = true;
+      context.after(MIGRATION_POLL_MILLIS, () -> {
+        pollPending = false;
+        look();
+      });
+    }
+  }
+
+  private void report(HealthConditionKind kind, String subject, String detail) {
+    if (!conditions.detail(kind, subject).equals(detail)) {
+      conditions.set(kind, subject, detail);
+      context.wake();
+    }
+  }
+
+  /** One entry at a time, so that commands get their turn between the steps of a migration. */
+  private void sendEntry() {
+    entryUnderway = true;
+    Runnable ended = () -> {
+      entryUnderway = false;
+      look();
+    };
+    commands.perform(context.now(), new Envelope.Writer(name)
+      .plain(Buffer.buffer(PendingConsumerAndMigrationWork.NO_COMMAND)),
+      (answer, failure) -> {
+        if (failure == null) {
+          context.later(ended);
+        } else {
+          context.after(context.options().getHeartbeatInterval(), ended);
+        }
+      });
+  }
+}

@@ -1,0 +1,132 @@
+package io.rafty.vertx.node.machine;
+
+import io.rafty.vertx.node.Env;
+import io.rafty.vertx.node.NodeContext;
+import io.rafty.vertx.safecalls.ExceptionSafeCalls;
+import io.rafty.vertx.transaction.LeaderExecutedStateMachine;
+import io.rafty.vertx.transaction.PendingConsumerAndMigrationWork;
+import io.rafty.vertx.transaction.UnreadableEventException;
+import io.vertx.core.Promise;
+import java.util.Optional;
+import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+
+/** Passes events to one consumer on the leader, one call at a time. Retries each event until the call succeeds. */
+final class EventConsumerDispatcher {
+
+  private static final long CALL_TIMEOUT_MILLIS = 60_000;
+  private static final long FIRST_RETRY_DELAY_MILLIS = 100;
+  private static final long MAX_RETRY_DELAY_MILLIS = 30_000;
+  /** A consumer must fail for this long before a condition is reported. */
+  private static final long REPORT_AFTER_MILLIS = 10_000;
+  /** After calls have occupied the thread for this long, the dispatcher yields to network I/O. */
+  private static final long MAX_BUSY_MILLIS = 5;
+
+  private final NodeContext context;
+  private final LeaderExecutedStateMachine machine;
+  private final String name;
+  private final Supplier<String> keyPrefix;
+  private final BooleanSupplier leads;
+  private final Runnable ended;
+  /** True from the decision to call until the next call may begin. */
+  private boolean busy;
+  private long busyMillis;
+  private long event;
+  private long firstCallAt;
+  private long retryDelay = FIRST_RETRY_DELAY_MILLIS;
+  private Optional<Throwable> failure = Optional.empty();
+
+  EventConsumerDispatcher(NodeContext context, LeaderExecutedStateMachine machine, String name,
+                          Supplier<String> keyPrefix, BooleanSupplier leads, Runnable ended) {
+    this.context = context;
+    this.machine = machine;
+    this.name = name;
+    this.keyPrefix = keyPrefix;
+    this.leads = leads;
+    this.ended = ended;
+  }
+
+  /** Starts the next call, if possible. Application code never runs within a turn of the node. */
+  void look(boolean leading, PendingConsumerAndMigrationWork.ConsumerState state) {
+    if (busy) {
+      return;
+    }
+    long next = leading ? state.next() : 0;
+    if (next != event) {
+      event = next;
+      firstCallAt = context.now();
+      retryDelay = FIRST_RETRY_DELAY_MILLIS;
+      failure = Optional.empty();
+    }
+    if (event > 0) {
+      busy = true;
+      if (busyMillis < MAX_BUSY_MILLIS) {
+        context.later(this::call);
+      } else {
+        busyMillis = 0;
+        context.after(1, this::call);
+      }
+    }
+  }
+
+  private void call() {
+    if (!leads.getAsBoolean()) {
+      release();
+      return;
+    }
+    long began = context.now();
+    Promise<Void> outcome = Promise.promise();
+    ExceptionSafeCalls.call(() -> machine.consume(name, event, keyPrefix.get() + event).mapEmpty())
+      .onComplete(done -> outcome.tryComplete(), outcome::tryFail);
+    busyMillis += context.now() - began;
+    Env.Timer timeout = outcome.future().isComplete() ? () -> { } : context.after(CALL_TIMEOUT_MILLIS, () ->
+      outcome.tryFail(new TimeoutException("its Future has not completed within " + CALL_TIMEOUT_MILLIS + " ms")));
+    context.back(outcome.future(), (done, cause) -> {
+      timeout.cancel();
+      if (cause == null) {
+        machine.consumed(name, event);
+        release();
+      } else {
+        failed(cause);
+      }
+    });
+  }
+
+  private void failed(Throwable cause) {
+    if (failure.isEmpty() || retryDelay == MAX_RETRY_DELAY_MILLIS) {
+      context.lines().trouble("the consumer '" + name + "' has failed at event " + event + ", and will be retried",
+        cause);
+    }
+    failure = Optional.of(cause);
+    context.after(retryDelay, this::release);
+    retryDelay = Math.min(MAX_RETRY_DELAY_MILLIS, 2 * retryDelay);
+  }
+
+  private void release() {
+    busy = false;
+    ended.run();
+  }
+
+  /** The detail of the consumer's condition, or empty. It omits figures that would change with each event. */
+  String trouble(PendingConsumerAndMigrationWork.ConsumerState state) {
+    String backlog = switch (state.backlog()) {
+      case SMALL -> "";
+      case HALF_FULL -> ". Its pending events use half of their memory limit. At the limit, commands that emit events"
+        + " are rejected";
+      case FULL -> ". Its pending events have reached their memory limit, so commands that emit events are rejected";
+    };
+    if (!state.defined()) {
+      return state.lag() == 0 ? "" : "events are waiting for the consumer '" + name + "', which this version lacks:"
+        + " deploy a version that has it. Only if the consumer is permanently retired, discard its events with"
+        + " ServiceNode.removeConsumer" + backlog;
+    } else if (event > 0 && failure.orElse(null) instanceof UnreadableEventException unreadable) {
+      return "the consumer '" + name + "' cannot get event " + event + ", because " + unreadable.getMessage() + backlog;
+    } else if (event > 0 && context.now() - firstCallAt >= REPORT_AFTER_MILLIS) {
+      return "the consumer '" + name + "' " + failure.map(cause -> "keeps failing at event " + event + " ("
+        + cause.getClass().getName() + ")").orElse("has not finished event " + event) + ": check the system that it"
+        + " calls, and the log of this server" + backlog;
+    }
+    return backlog.isEmpty() ? "" : "the consumer '" + name + "' is too slow: check the system that it calls" + backlog;
+  }
+}

@@ -1,0 +1,89 @@
+package io.rafty.vertx.node.machine;
+
+import io.rafty.vertx.ChunkSource;
+import io.rafty.vertx.RaftOptions;
+import io.rafty.vertx.StateMachine;
+import io.rafty.vertx.StateMachines;
+import io.rafty.vertx.node.Env;
+import io.rafty.vertx.node.LogLines;
+import io.rafty.vertx.session.SessionMachine;
+import io.rafty.vertx.session.StateMachineReuseDetector;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.RejectedExecutionException;
+
+/** Manages a node's state machines from start to stop: detects an instance that is used twice, and closes them all. */
+public final class StateMachineLifecycle {
+
+  private final StateMachines given;
+  private final SessionMachine sessions;
+  private final LogLines lines;
+  private final List<StateMachine> inUse = new ArrayList<>();
+
+  public StateMachineLifecycle(StateMachines machines, RaftOptions options, Env env, LogLines lines) {
+    this.given = machines;
+    this.lines = lines;
+    this.sessions = options.isWitness() ? SessionMachine.ofWitness(given, new Stateless())
+      : SessionMachine.of(given, task -> onContext(env, task)).compared(options.isCompareReplicas())
+        .inHeap(env.heap());
+  }
+
+  private static void onContext(Env env, Runnable task) {
+    if (env.inContext()) {
+      task.run();
+      return;
+    }
+    try {
+      env.execute(task);
+    } catch (RejectedExecutionException closed) {
+      // Vert.x is closed, but a database must be closed, too
+      task.run();
+    }
+  }
+
+  /** The state machines as the node must call them. A witness ignores all commands, and has no state. */
+  public SessionMachine sessions() {
+    return sessions;
+  }
+
+  /**
+   * Called when the node has started. Reuse causes only a warning, because a stateless instance may be shared.
+   *
+   * @param replays whether the log will be applied from its beginning, to states that were not restored
+   */
+  public void started(boolean replays) {
+    for (StateMachine machine : given.byName().values()) {
+      StateMachineReuseDetector.Use before = StateMachineReuseDetector.begin(machine);
+      inUse.add(machine);
+      if (before == StateMachineReuseDetector.Use.NOW || (before == StateMachineReuseDetector.Use.EARLIER && replays)) {
+        lines.advise("this instance of " + machine.getClass().getName() + (before == StateMachineReuseDetector.Use.NOW
+          ? " is in use by another node, or under another name" : " was used by an earlier node")
+          + ", so it gets commands twice: create a new instance for each node");
+      }
+    }
+  }
+
+  /** Closes the state machines when the node stops. Never fails. */
+  public Future<Void> close() {
+    inUse.forEach(StateMachineReuseDetector::end);
+    inUse.clear();
+    return Future.join(sessions.machines().close().stream().map(closing -> closing
+      .onFailure(cause -> lines.trouble("close() of the state machine has failed", cause))).toList())
+      .<Void>mapEmpty().otherwiseEmpty();
+  }
+
+  private static final class Stateless implements StateMachine {
+
+    @Override
+    public Future<Buffer> apply(long index, Buffer command) {
+      return Future.succeededFuture(Buffer.buffer());
+    }
+
+    @Override
+    public Future<Void> restore(long index, ChunkSource chunks) {
+      return Future.succeededFuture();
+    }
+  }
+}

@@ -1,0 +1,122 @@
+package io.rafty.vertx.node.machine;
+
+import io.rafty.vertx.Member;
+import io.rafty.vertx.node.NodeContext;
+import io.rafty.vertx.node.events.Inspection;
+import io.rafty.vertx.protocol.RaftCore;
+import io.rafty.vertx.safecalls.ExceptionSafeCalls;
+import io.rafty.vertx.session.Machines;
+import io.vertx.core.Future;
+import io.vertx.core.json.JsonObject;
+import java.util.List;
+
+/**
+ * Detects when all members run a new version of a state machine, and records that version in the log. The leader polls
+ * the members only while its own version is above the recorded version: during an upgrade, and when a cluster is new.
+ *
+ * <p>An unresponsive member may run old code, so it blocks a new version. A cluster without commands ignores such a
+ * member. Otherwise its first commands would run at version 0, and lose their new fields when the member returns.
+ */
+final class StateMachineUpgradeDetector {
+
+  private final NodeContext context;
+  private final RaftCore core;
+  private final Machines machines;
+  private final Inspection inspection;
+  /** The state machines that have a version on this server. */
+  private final List<String> names;
+  private boolean asking;
+  private long askedTerm;
+  private long next;
+  /** The last term in which a survey has ended, and the entry with its result. */
+  private long surveyedTerm;
+  private long notedAt;
+
+  StateMachineUpgradeDetector(NodeContext context, RaftCore core, Inspection inspection) {
+    this.context = context;
+    this.core = core;
+    this.machines = context.machines();
+    this.inspection = inspection;
+    this.names = machines.names().stream().filter(name -> machines.version(name) > 0).toList();
+  }
+
+  private boolean isAhead() {
+    for (int i = 0; i < names.size(); i++) {
+      if (machines.version(names.get(i)) > machines.reached(names.get(i))) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private boolean awaitsRecord() {
+    return surveyedTerm == core.term() && core.lastApplied() < notedAt;
+  }
+
+  /** True while the first commands of a cluster should wait for the first survey, or they would run at version 0. */
+  boolean isStarting() {
+    return isAhead() && (surveyedTerm != core.term() || awaitsRecord()) && !machines.haveChanged()
+      && core.appliedState().failedAt() == 0;
+  }
+
+  /** When {@link #tick} must be called next. */
+  long deadline() {
+    if (!isAhead() || asking || !core.isLeader() || awaitsRecord() || core.appliedState().failedAt() > 0) {
+      return Long.MAX_VALUE;
+    }
+    return askedTerm == core.term() ? next : context.now();
+  }
+
+  void tick(long now) {
+    if (deadline() <= context.now()) {
+      List<Member> members = replicas();
+      List<Future<JsonObject>> reports = members.stream()
+        .filter(member -> !member.id().equals(context.options().getNodeId()))
+        .map(member -> inspection.of(member, core.clusterId())).toList();
+      long term = core.term();
+      asking = true;
+      askedTerm = term;
+      next = now + context.options().getMaxElectionTimeout();
+      context.back(Future.join(reports), (all, silent) -> onReports(term, members, reports));
+    }
+  }
+
+  private List<Member> replicas() {
+    return core.state().configuration().everybody().stream().filter(member -> !member.role().witnesses()).toList();
+  }
+
+  private void onReports(long term, List<Member> asked, List<Future<JsonObject>> reports) {
+    asking = false;
+    context.wake();
+    boolean ignoresSilent = !machines.haveChanged();
+    if (!core.isLeader() || core.term() != term || !asked.equals(replicas()) || ExceptionSafeCalls.run(core::admit)
+      .isPresent()
+      || (ignoresSilent && reports.stream().anyMatch(Future::failed) && core.appliedState().hasCommandsToApply())) {
+      // undecided, so the first commands keep waiting
+      next = context.now() + context.options().getHeartbeatInterval();
+      return;
+    }
+    surveyedTerm = term;
+    notedAt = 0;
+    JsonObject reached = new JsonObject();
+    for (String name : names) {
+      // the first configuration lists a witness as an ordinary voter
+      int lowest = reports.stream()
+        .filter(report -> report.succeeded() ? !report.result().containsKey("witness") : !ignoresSilent)
+        .mapToInt(report -> report.succeeded() ? version(report.result(), name) : 0)
+        .reduce(machines.version(name), Math::min);
+      if (lowest > machines.reached(name)) {
+        reached.put(name, lowest);
+      }
+    }
+    if (!reached.isEmpty()) {
+      notedAt = core.note(context.now(), context.machine().commandCheck().versionsReachedData(reached));
+    }
+  }
+
+  /** A release that does not report reached versions would ignore the record, and omit it from its snapshots. */
+  static int version(JsonObject report, String name) {
+    return report.containsKey("reachedVersions") && report.getValue("machineVersions") instanceof JsonObject all
+      && all.getValue(name) instanceof Integer version ? version : 0;
+  }
+}

@@ -1,0 +1,97 @@
+package io.rafty.vertx.node.repair;
+
+import io.rafty.vertx.Configuration;
+import io.rafty.vertx.Member;
+import io.rafty.vertx.NodeState;
+import io.rafty.vertx.node.NodeContext;
+import io.rafty.vertx.node.snapshots.SnapshotCoordinator;
+import io.rafty.vertx.protocol.RaftCore;
+import io.vertx.core.Future;
+import io.vertx.core.json.JsonObject;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Handles a {@link ManualRepairRequestSender} on the server that is to be repaired. Everything that can fail or take
+ * long happens before the node stops: getting the leader's permit, taking a snapshot, and reserving disk space. So a
+ * rejected request does not take a voter out of service.
+ */
+final class ManualRepairHandler {
+
+  private final NodeContext context;
+  private final RaftCore core;
+  private final SnapshotCoordinator snapshots;
+  private final QuarantineApprover permitIssuer;
+  private final StartupRepair start;
+  private final String self;
+  /** The snapshot for the current request, followed by the reservation of disk space. */
+  private Optional<Future<Void>> preparation = Optional.empty();
+  private long requestedAt;
+
+  ManualRepairHandler(NodeContext context, RaftCore core, SnapshotCoordinator snapshots,
+                      QuarantineApprover permitIssuer, StartupRepair start) {
+    this.context = context;
+    this.core = core;
+    this.snapshots = snapshots;
+    this.permitIssuer = permitIssuer;
+    this.start = start;
+    this.self = "server '" + context.options().getNodeId() + "'";
+  }
+
+  Future<QuarantineDecision> answer(JsonObject order) {
+    NodeState state = core.state();
+    Optional<Member> own = state.configuration().member(state.id())
+      .filter(member -> member.serverId().toString().equals(order.getValue(ManualRepairRequestSender.INCARNATION)));
+    Optional<Member> leader = state.leaderId().flatMap(state.configuration()::member);
+    if (own.isEmpty()) {
+      return Future.succeededFuture(QuarantineDecision.never(self + " has rejoined, or is another server: check 'rafty"
+        + " members'"));
+    } else if (start.folder().isEmpty()) {
+      return Future.succeededFuture(byHand("it uses a custom log or snapshot store"));
+    } else if (leader.isEmpty()) {
+      return Future.succeededFuture(QuarantineDecision.later(self + " knows no leader"));
+    }
+    long asked = context.now();
+    var request = new QuarantineDecision.Request(state.id(), "", !context.options().isWitness(), true);
+    Future<QuarantineDecision> permit = core.isLeader() ? permitIssuer.answer(request)
+      : start.ask(leader.get(), core.clusterId(), request);
+    return context.step(() -> permit.otherwise(QuarantineDecision.UNCONFIRMED)).map(answer -> {
+      // a new leader does not know of this permit, and the caller's wait is limited
+      boolean current = core.state().term() == state.term()
+        && context.now() - asked <= context.options().getMaxElectionTimeout() / 2;
+      return !answer.isGranted() ? answer : current ? prepareAndRestart(state.configuration())
+        : QuarantineDecision.later("the leader has changed, or is responding slowly");
+    });
+  }
+
+  private QuarantineDecision prepareAndRestart(Configuration members) {
+    if (preparation.filter(Future::isComplete).isPresent() && context.now() - requestedAt > context.callTimeout()) {
+      preparation = Optional.empty();
+    }
+    requestedAt = context.now();
+    // a failed state machine cannot take a snapshot while its node runs
+    boolean copies = !context.options().isWitness() && core.appliedState().failedAt() == 0;
+    DataFolderRepairOperations folder = start.folder().orElseThrow();
+    Future<Void> ready = preparation.orElseGet(() -> (copies
+      ? snapshots.request().compose(reader -> reader.close().map(reader.size())) : Future.succeededFuture(0L))
+      .compose(folder::requireRoom).compose(enough -> folder.reserveRoom()));
+    preparation = Optional.of(ready).filter(attempt -> !attempt.failed());
+    if (ready.failed()) {
+      return byHand(String.valueOf(ready.cause().getMessage()));
+    } else if (!ready.isComplete()) {
+      return QuarantineDecision.busy(self
+        + " is taking a snapshot of its state. If this persists, see its note in 'rafty"
+        + " status'");
+    } else if (core.isLeader()) {
+      return new QuarantineDecision(QuarantineDecision.Verdict.LEADS, self + " is still the leader");
+    }
+    start.restartForRepair(new ApprovedRepair(new RepairReason(RepairReason.Cause.OPERATOR,
+      "an operator has asked for it", core.clusterId(), List.of(), true), members, copies));
+    return QuarantineDecision.GRANTED;
+  }
+
+  private QuarantineDecision byHand(String why) {
+    return QuarantineDecision.never(self + " cannot quarantine its data: " + why + ". To repair it by hand, "
+      + StartupRepair.BY_HAND);
+  }
+}

@@ -1,0 +1,263 @@
+package io.rafty.vertx.node.snapshots;
+
+import io.rafty.vertx.NodeFailedException;
+import io.rafty.vertx.NodeVitals.SnapshotTransfer;
+import io.rafty.vertx.RejectedException;
+import io.rafty.vertx.message.InstallSnapshot;
+import io.rafty.vertx.message.InstallSnapshotResponse;
+import io.rafty.vertx.node.NodeContext;
+import io.rafty.vertx.node.NodeLoopParticipant;
+import io.rafty.vertx.node.PendingReplies;
+import io.rafty.vertx.node.events.NodeEventPublisher;
+import io.rafty.vertx.node.peers.Peers;
+import io.rafty.vertx.protocol.RaftCore;
+import io.rafty.vertx.protocol.raft.AppliedState;
+import io.rafty.vertx.protocol.raft.Ready;
+import io.rafty.vertx.safecalls.ExceptionSafeCalls;
+import io.rafty.vertx.spi.SnapshotMeta;
+import io.rafty.vertx.spi.SnapshotStore;
+import io.vertx.core.Future;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.function.LongConsumer;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** What a running node does with snapshots: it takes, sends and receives them, and compacts the log afterwards. */
+public final class SnapshotCoordinator implements NodeLoopParticipant {
+
+  private static final int MAX_SILENCE_TIMEOUTS = 10;
+
+  private final NodeContext context;
+  private final RaftCore core;
+  private final PendingReplies replies;
+  private final NodeEventPublisher events;
+  private final Compaction compaction;
+  private final SnapshotTaker taker;
+  private final SnapshotSender sender;
+  private final SnapshotReceiver receiver;
+  private long appliedBytes;
+  /** The last entry in the newest snapshot that is whole: see {@link SnapshotTaker}. */
+  private long wholeAt;
+  /** The last entry in the newest snapshot if that is damaged; otherwise 0. */
+  private long damagedAt;
+  private Supplier<Future<Void>> afterRestore = Future::succeededFuture;
+  private BiConsumer<SnapshotMeta, Throwable> unreadable = (meta, cause) -> { };
+
+  public SnapshotCoordinator(NodeContext context, RaftCore core, PendingReplies replies, Peers peers,
+                             NodeEventPublisher events, Optional<SnapshotMeta> newest) {
+    this.context = context;
+    this.core = core;
+    this.replies = replies;
+    this.events = events;
+    SnapshotStoreLock writers = new SnapshotStoreLock();
+    this.taker = new SnapshotTaker(context, core, writers, this);
+    this.sender = new SnapshotSender(context, core, peers, taker, this);
+    this.receiver = new SnapshotReceiver(context, core, writers, this);
+    this.compaction = new Compaction(context, core, newest, sender, () -> appliedBytes);
+    if (compaction.keepsAllEntries()) {
+      events.snapshotsNotDurable();
+    }
+    if (newest.isPresent()) {
+      wholeAt = context.machine().restoredWhole() ? newest.get().lastIncludedIndex() : 0;
+      taker.stored(context.machine().restoredBytes(), context.machine().restoredWhole());
+    }
+    recall(core.appliedState(), context.machines().furthest(), newest.isPresent() && wholeAt == 0);
+  }
+
+  /**
+   * Tells the protocol which entries this server's disk proves to be committed. A whole snapshot needs the log to be
+   * applied as far as the databases are, and beyond any entry that they have skipped. Waiting for the next commit could
+   * take forever, because that commit may depend on the follower that needs the snapshot.
+   */
+  private void recall(AppliedState state, long furthest, boolean needsWhole) {
+    boolean notes = context.machines().syncs() && taker.isAble();
+    state.skipped().notesFirst(notes);
+    // an on-disk state that cannot record skips is assumed to have applied all skip decisions in its log
+    state.skipped().startedWith(furthest, index -> context.machine().notedSkip(index).isPresent()
+      || (!notes && index < furthest));
+    for (long index : core.state().configuration().skipped()) {
+      context.machine().notedSkip(index).ifPresent(state::wasCommitted);
+    }
+    if (needsWhole) {
+      state.wasCommitted(furthest);
+    }
+  }
+
+  /** A snapshot of this server's own state is durable. */
+  void taken(SnapshotMeta meta) {
+    damagedAt = 0;
+    if (meta.lastIncludedIndex() != compaction.newest()) {
+      compaction.after(meta);
+    }
+    if (taker.whole()) {
+      wholeAt = meta.lastIncludedIndex();
+      sender.copy(core.snapshots().witnesses(meta), appliedBytes);
+    } else if (wholeAt == meta.lastIncludedIndex()) {
+      wholeAt = 0;
+    }
+    context.wake();
+    events.snapshotStored(meta.lastIncludedIndex(), false);
+  }
+
+  /** A leader's snapshot is durable. */
+  void received(SnapshotMeta meta) {
+    damagedAt = 0;
+    compaction.received(meta);
+    wholeAt = meta.lastIncludedIndex();
+    events.snapshotStored(meta.lastIncludedIndex(), true);
+  }
+
+  /**
+   * A snapshot was given up. A full or failing disk does not stop the node, because the log still has everything that
+   * the snapshot would contain. Any other failure of the store does.
+   */
+  void storeFailed(String what, Throwable cause) {
+    if (!SnapshotStore.mayWorkLater(cause)) {
+      throw new NodeFailedException(what + ": " + cause.getMessage(), cause);
+    }
+    warn(what, String.valueOf(cause.getMessage()));
+  }
+
+  /** A snapshot was given up, and the next one may work. */
+  void warn(String what, String why) {
+    events.snapshotsFail(what + ", so the log keeps growing: " + why);
+  }
+
+  /** Why this server rejects the snapshot that it needs to catch up; empty if it no longer gets one. */
+  void rejecting(String why) {
+    events.snapshotsFail(why.isEmpty() ? "" : "this server needs the leader's snapshot to catch up, but " + why);
+  }
+
+  /** Whether the snapshot up to an entry contains all states, and is not known to be damaged. */
+  boolean isWhole(long index) {
+    return (index != damagedAt || index == 0) && !context.machines().haveOutgrown(index)
+      && (index == wholeAt || (!context.machines().syncs() && context.machine().restoredWhole()));
+  }
+
+  /** Sets the handler for a snapshot that cannot be read for a follower. */
+  public void onUnreadable(BiConsumer<SnapshotMeta, Throwable> owner) {
+    unreadable = owner;
+  }
+
+  void unreadable(SnapshotMeta meta, Throwable cause) {
+    unreadable.accept(meta, cause);
+  }
+
+  /** Marks a snapshot as damaged. If it is the newest, the next request gets a new snapshot. */
+  public void damaged(SnapshotMeta meta) {
+    damagedAt = meta.lastIncludedIndex() == compaction.newest() ? meta.lastIncludedIndex() : damagedAt;
+  }
+
+  /** False if this server is known to take no snapshots. */
+  public boolean isAble() {
+    return taker.isAble();
+  }
+
+  /** Whether there is a snapshot, of whatever kind. */
+  public boolean exist() {
+    return compaction.newest() > 0;
+  }
+
+  /** Sets what must be durable after a leader's snapshot is restored, before anything more is applied. */
+  public void afterRestore(Supplier<Future<Void>> work) {
+    afterRestore = work;
+  }
+
+  /** Whether the newest snapshot is known to be damaged. */
+  public boolean isDamaged() {
+    return damagedAt > 0;
+  }
+
+  /** Removes all entries that a snapshot covers, even those that a follower needs. */
+  public void compactTo(SnapshotMeta meta) {
+    compaction.compactTo(Math.min(meta.lastIncludedIndex(), core.lastApplied()));
+    context.wake();
+  }
+
+  /**
+   * Called between two commands, with the number of bytes applied so far.
+   *
+   * @return completes when the next command may be applied
+   */
+  public Future<?> takeIfDue(long bytes) {
+    appliedBytes = bytes;
+    boolean possible = core.snapshots().possible() || (taker.isNoteDue() && core.snapshots().possibleHere());
+    if (possible && core.lastApplied() > compaction.newest()) {
+      taker.consider(appliedBytes, false);
+    } else if (possible && core.lastApplied() == compaction.newest()
+      && (taker.isNoteDue() || (requested() && !isWhole(compaction.newest())))) {
+      taker.consider(appliedBytes, true);
+    } else if (core.lastApplied() <= compaction.newest() && isWhole(compaction.newest())) {
+      taker.giveNewest();
+    }
+    return taker.captured();
+  }
+
+  /** Requests a snapshot that contains everything applied before this call. It begins between two commands. */
+  public Future<SnapshotStore.Reader> request() {
+    return taker.request();
+  }
+
+  private boolean requested() {
+    return taker.requested();
+  }
+
+  /** True if a snapshot should begin although no command is applied. */
+  public boolean isDue() {
+    return requested() || taker.isNoteDue() || taker.isIntervalOver(appliedBytes);
+  }
+
+  /** The state machine has failed, so no such snapshot can be taken. */
+  public void failRequests(Throwable cause) {
+    taker.failRequests(cause);
+  }
+
+  /** A chunk of a leader's snapshot has arrived. */
+  public Future<InstallSnapshotResponse> receive(InstallSnapshot piece) {
+    return replies.snapshot(call -> receiver.receive(call, piece));
+  }
+
+  @Override
+  public void turn(Ready ready) {
+    for (int i = 0; i < ready.installs().size(); i++) {
+      sender.install(ready.installs().get(i));
+    }
+  }
+
+  @Override
+  public void abandon(String why) {
+    failRequests(new RejectedException(RejectedException.Reason.STOPPED, why));
+    ExceptionSafeCalls.run(taker::close);
+  }
+
+  /** Snapshots that this server is sending or receiving. */
+  public List<SnapshotTransfer> transfers() {
+    return Stream.concat(sender.transfers(), receiver.transfer().stream()).toList();
+  }
+
+  @Override
+  public void tick(long now) {
+    receiver.giveUpAfter(now, MAX_SILENCE_TIMEOUTS * context.options().getMaxElectionTimeout());
+  }
+
+  /** A leader's snapshot has replaced the log, durably. */
+  public void replacedLog(SnapshotMeta meta) {
+    compaction.replaced(meta);
+  }
+
+  /** Restores the state machine from the newest snapshot; {@code done} gets the last entry in that state. */
+  public void restore(LongConsumer done) {
+    Restore.run(context, index -> {
+      taker.stored(context.machine().restoredBytes(), true);
+      context.demand("recording the stage of a repair", afterRestore, noted -> {
+        done.accept(index);
+        context.wake();
+      }, "the restored state could not be made durable");
+    }, cause -> {
+      throw cause instanceof NodeFailedException failure ? failure
+        : new NodeFailedException(String.valueOf(cause.getMessage()), cause);
+    });
+  }
+}

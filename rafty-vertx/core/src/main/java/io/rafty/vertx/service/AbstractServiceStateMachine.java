@@ -1,0 +1,216 @@
+package io.rafty.vertx.service;
+
+import com.fasterxml.jackson.core.JsonParser;
+import io.rafty.vertx.Alarm;
+import io.rafty.vertx.ChangePage;
+import io.rafty.vertx.Codec;
+import io.rafty.vertx.CommandFailedException;
+import io.rafty.vertx.Printable;
+import io.rafty.vertx.StateMachine;
+import io.rafty.vertx.safecalls.ExceptionSafeCalls;
+import io.rafty.vertx.service.json.InvalidInputException;
+import io.rafty.vertx.service.json.Json;
+import io.rafty.vertx.service.json.JsonPrefixChecksum;
+import io.rafty.vertx.service.json.StrictRequestValidator;
+import io.rafty.vertx.service.json.TypeSerializer;
+import io.rafty.vertx.service.json.TypeSerializers;
+import io.rafty.vertx.service.json.UnknownJsonNameException;
+import io.rafty.vertx.transaction.AllFieldsQueryMarker;
+import io.rafty.vertx.transaction.PendingConsumerAndMigrationWork;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import java.io.IOException;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Supplier;
+
+/**
+ * The logic shared by {@code Service.create} and {@code Service.of}: versions, command validation, queries, alarms and
+ * events.
+ */
+abstract sealed class AbstractServiceStateMachine<S, E> implements StateMachine
+    permits ReplayingServiceStateMachine, TransactionalServiceStateMachine {
+
+  /** As a command, only advances the time. As a query, returns the number of the last event. */
+  static final Buffer NOTHING = Buffer.buffer(PendingConsumerAndMigrationWork.NO_COMMAND);
+
+  static final TypeSerializer LEDGER = TypeSerializers.withoutVersions(ReplicatedServiceMetadata.class);
+
+  /** The digest covers this much of the state's JSON. Commands wait while it is computed, for about a millisecond. */
+  private static final int DIGEST_BYTES = 128 << 10;
+  private static final int MAX_SHOWN_CHARS = 200;
+
+  final Service<S, E> service;
+  /** The codec for commands in the version that all members have reached. */
+  final Codec<Command<?>> logged;
+  ReplicatedServiceMetadata ledger = new ReplicatedServiceMetadata();
+
+  AbstractServiceStateMachine(Service<S, E> service) {
+    this.service = service;
+    this.logged = Codec.of(service.commands()::encode, this::decode);
+  }
+
+  /** The application's state. */
+  abstract Object state();
+
+  abstract TypeSerializer stateShape();
+
+  /** Decodes a command that a leader has accepted, or a handler has scheduled. */
+  final Command<?> decode(Buffer bytes) {
+    return (Command<?>) Objects.requireNonNull(Json.decode(service.commandShape(), bytes,
+      new TypeSerializer.Rules(ledger.version(), TypeSerializer.Use.REQUEST)));
+  }
+
+  /** Decodes a new command with all checks. */
+  Object decodeNew(Buffer bytes) {
+    return Json.decodeInput(service.commandShape(), bytes, ledger.version(), TypeSerializer.View.STORED,
+      StrictRequestValidator.ofCommand(service.isTransactional()));
+  }
+
+  /** True while timers that were blocked by a migration must wait. */
+  boolean isMigrating() {
+    return false;
+  }
+
+  /** Runs the handler of a request. */
+  Buffer guarded(Supplier<Buffer> handler) {
+    return handler.get();
+  }
+
+  /** Old clients expect status 422 from {@code Service.of} for requests that earlier releases could not read either. */
+  private CommandFailedException refusal(Exception failure) {
+    String why = "the command cannot be read: " + failure.getMessage();
+    if (failure instanceof InvalidInputException invalid && (invalid.kind() == InvalidInputException.Kind.UNSAFE
+      || invalid.kind() == InvalidInputException.Kind.TOO_LARGE)) {
+      return new CommandFailedException(invalid.status(), "", why);
+    }
+    return service.isTransactional() ? new CommandFailedException(400, "", why) : new CommandFailedException(why);
+  }
+
+  @Override
+  public String application() {
+    return service.name();
+  }
+
+  @Override
+  public int machineVersion() {
+    return service.version();
+  }
+
+  void requireVersion(int version) {
+    if (version > service.version()) {
+      throw new IllegalStateException("all members have reached version " + version + " of '" + service.name()
+        + "', but this server has version " + service.version() + ": upgrade this server");
+    }
+  }
+
+  @Override
+  public boolean borrowsCommands() {
+    return true;
+  }
+
+  @Override
+  public Optional<Codec<?>> commandCodec() {
+    return Optional.of(new Admission());
+  }
+
+  @Override
+  public Optional<Alarm> nextAlarm() {
+    return ledger.nextDue(isMigrating()).map(due -> new Alarm(due, NOTHING));
+  }
+
+  @Override
+  public Future<ChangePage> changesAfter(long number) {
+    return Future.succeededFuture(ledger.after(number));
+  }
+
+  @Override
+  public Future<Buffer> query(Buffer query) {
+    return query(ledger.time(), query);
+  }
+
+  @Override
+  public Future<Buffer> query(long clusterMillis, Buffer bytes) {
+    if (NOTHING.equals(bytes)) {
+      return Future.succeededFuture(Buffer.buffer(Long.toString(ledger.lastChange())));
+    }
+    return ExceptionSafeCalls.call(() -> {
+      Query<?> query = decodeQuery(bytes);
+      Moment now = new Moment(Math.max(clusterMillis, ledger.time()), ledger.version(), ledger.lastChange());
+      TypeSerializer.View view = AllFieldsQueryMarker.asksForAllFields(bytes) ? TypeSerializer.View.STORED
+        : TypeSerializer.View.REDACTED;
+      Object state = state();
+      return Future.succeededFuture(guarded(() -> service.answer(state, query, now, view)));
+    });
+  }
+
+  private Query<?> decodeQuery(Buffer bytes) {
+    try {
+      return (Query<?>) Json.decodeInput(service.queryShape(), bytes, Integer.MAX_VALUE, TypeSerializer.View.STORED,
+        StrictRequestValidator.ofQuery(service.isTransactional()));
+    } catch (Exception e) {
+      throw e instanceof CommandFailedException own && service.isTransactional() ? own
+        : e instanceof UnknownJsonNameException ? new CommandFailedException(Service.UNKNOWN_COMMAND,
+          "the command cannot be read: " + e.getMessage()) : refusal(e);
+    }
+  }
+
+  /** The results of scheduled commands are left out, since another version may produce different results. */
+  @Override
+  public Future<OptionalLong> stateDigest() {
+    return ExceptionSafeCalls.call(() ->
+      Future.succeededFuture(OptionalLong.of(ledger.digest(ledger.version() == service.version())
+      + JsonPrefixChecksum.of(stateShape(), state(), rules(ledger), DIGEST_BYTES))));
+  }
+
+  static TypeSerializer.Rules rules(ReplicatedServiceMetadata of) {
+    return new TypeSerializer.Rules(of.version(), TypeSerializer.Use.STATE);
+  }
+
+  /** Reads the first value of a snapshot. */
+  ReplicatedServiceMetadata readLedger(JsonParser in) throws IOException {
+    ReplicatedServiceMetadata read =
+      (ReplicatedServiceMetadata) Objects.requireNonNull(Json.next(in, LEDGER, TypeSerializer.Rules.LENIENT));
+    if (read.format() < ReplicatedServiceMetadata.REPLAYING_FORMAT
+        || read.format() > ReplicatedServiceMetadata.NEWEST_FORMAT) {
+      throw new IllegalStateException("the snapshot of '" + service.name() + "' has format " + read.format()
+        + ", but this release reads " + ReplicatedServiceMetadata.REPLAYING_FORMAT + " to "
+        + ReplicatedServiceMetadata.NEWEST_FORMAT
+        + ": upgrade rafty-vertx on this server");
+    }
+    requireVersion(read.version());
+    return read;
+  }
+
+  static String shown(String text) {
+    return Printable.of(text.substring(0, Math.min(text.length(), MAX_SHOWN_CHARS)));
+  }
+
+  /** Validates a command on the leader, before it is logged. An accepted command means the same in later versions. */
+  private final class Admission implements Codec<Object> {
+
+    @Override
+    public Buffer encode(Object command) {
+      return logged.encode((Command<?>) command);
+    }
+
+    @Override
+    public Object decode(Buffer bytes) {
+      return NOTHING.equals(bytes) ? bytes : decodeNew(bytes);
+    }
+
+    @Override
+    public Object command(Buffer bytes) {
+      try {
+        return decode(bytes);
+      } catch (UnknownJsonNameException e) {
+        throw new CommandFailedException(Service.UNKNOWN_COMMAND, String.valueOf(e.getMessage()));
+      } catch (CommandFailedException own) {
+        throw own;
+      } catch (Exception e) {
+        throw refusal(e);
+      }
+    }
+  }
+}

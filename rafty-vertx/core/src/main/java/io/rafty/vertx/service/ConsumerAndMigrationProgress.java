@@ -1,0 +1,58 @@
+package io.rafty.vertx.service;
+
+import io.rafty.vertx.service.json.Json;
+import io.rafty.vertx.service.json.TypeSerializer;
+import io.rafty.vertx.service.json.TypeSerializers;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+
+/**
+ * The progress of a service's consumers and migrations. It is stored in each snapshot, so its field names are part of
+ * the snapshot format.
+ *
+ * @param consumers the number of the last event that each consumer has handled
+ * @param migrated the versions whose migrations have finished
+ */
+record ConsumerAndMigrationProgress(Map<String, Long> consumers, Set<Integer> migrated, Optional<Migration> running) {
+
+  static final ConsumerAndMigrationProgress NONE =
+    new ConsumerAndMigrationProgress(Map.of(), Set.of(), Optional.empty());
+  static final TypeSerializer SHAPE = TypeSerializers.withoutVersions(ConsumerAndMigrationProgress.class);
+
+  /**
+   * A migration in progress.
+   *
+   * @param source the path of the collection whose elements it visits
+   * @param after the key or index of the last visited element, as JSON
+   * @param locked the paths of its collections
+   */
+  record Migration(int version, String source, String after, Set<String> locked) {
+
+    static final TypeSerializer SHAPE = TypeSerializers.withoutVersions(Migration.class);
+  }
+
+  ConsumerAndMigrationProgress withConsumers(Consumer<Map<String, Long>> change) {
+    Map<String, Long> changed = new TreeMap<>(consumers);
+    change.accept(changed);
+    return new ConsumerAndMigrationProgress(changed, migrated, running);
+  }
+
+  ConsumerAndMigrationProgress withRunning(Migration migration) {
+    return new ConsumerAndMigrationProgress(consumers, migrated, Optional.of(migration));
+  }
+
+  ConsumerAndMigrationProgress withFinished(int version) {
+    Set<Integer> more = new TreeSet<>(migrated);
+    more.add(version);
+    return new ConsumerAndMigrationProgress(consumers, more, Optional.empty());
+  }
+
+  /** Identical on every JVM. It is 0 without any position, so that the digest of {@code Service.of} is unchanged. */
+  long digest() {
+    return equals(NONE) ? 0 : Json.encode(SHAPE, this, TypeSerializer.Rules.LENIENT).toString().hashCode();
+  }
+}

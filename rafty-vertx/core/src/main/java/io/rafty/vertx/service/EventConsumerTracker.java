@@ -1,0 +1,171 @@
+package io.rafty.vertx.service;
+
+import io.rafty.vertx.CommandFailedException;
+import io.rafty.vertx.service.json.Json;
+import io.rafty.vertx.service.json.TypeSerializer;
+import io.rafty.vertx.service.json.UnknownJsonNameException;
+import io.rafty.vertx.transaction.PendingConsumerAndMigrationWork;
+import io.rafty.vertx.transaction.UnreadableEventException;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Pattern;
+
+/** Tracks a service's consumers on one server: which event each gets next, and whether their backlog is full. */
+final class EventConsumerTracker<E> {
+
+  private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_-]{1,40}");
+  /** Cannot clash with an application's command, since no class has this name. */
+  private static final String REMOVAL = "{\"rafty.removeConsumer\":\"";
+  private static final int BACKLOG_PER_KEPT_BYTE = 8;
+  /**
+   * The maximum number of events that a consumer handles beyond its replicated position. A new leader redelivers them.
+   */
+  private static final int MAX_UNSTORED_EVENTS = 1000;
+
+  /** The built-in command that removes a consumer's position. */
+  record Removal(String consumer) implements Command<Boolean> {
+
+    Buffer encode() {
+      return Buffer.buffer(REMOVAL + requireName(consumer) + "\"}");
+    }
+
+    /** Empty for any other command. */
+    static Optional<Removal> decode(Buffer bytes) {
+      int end = bytes.length() - "\"}".length();
+      if (end <= REMOVAL.length() || bytes.getByte(2) != 'r' || !bytes.getString(0, REMOVAL.length()).equals(REMOVAL)) {
+        return Optional.empty();
+      }
+      return Optional.of(new Removal(requireName(bytes.getString(REMOVAL.length(), end))));
+    }
+  }
+
+  private final Service<?, E> service;
+  private final long maxBacklogBytes;
+  /** The last event that each consumer has handled on this server. It remains valid across leader changes. */
+  private final Map<String, Long> handled = new HashMap<>();
+  /** For each consumer, completes when its last call has returned its Future. */
+  private final Map<String, Future<?>> invocations = new HashMap<>();
+  private final Map<String, Future<?>> latestCalls = new HashMap<>();
+  /** The commands whose rejection has made a consumer fail. A call may end on any thread. */
+  private final Set<Class<?>> neededCommands = ConcurrentHashMap.newKeySet();
+
+  EventConsumerTracker(Service<?, E> service) {
+    this.service = service;
+    this.maxBacklogBytes = Math.min(service.keptBytes(), Long.MAX_VALUE / BACKLOG_PER_KEPT_BYTE)
+      * BACKLOG_PER_KEPT_BYTE;
+  }
+
+  static String requireName(String name) {
+    if (!NAME.matcher(name).matches()) {
+      throw new IllegalArgumentException("a consumer cannot be named '" + AbstractServiceStateMachine.shown(name)
+        + "': use"
+        + " 1 to 40 letters, digits, hyphens and underscores");
+    }
+    return name;
+  }
+
+  /** True if events must be retained for at least one consumer. */
+  boolean exist(ReplicatedServiceMetadata ledger) {
+    return !service.consumers().isEmpty() || !ledger.positions().consumers().isEmpty();
+  }
+
+  /** The effects that must precede an event, so that no consumer defined in this code misses the event. */
+  List<ServiceMetadataChange> registrations(ReplicatedServiceMetadata ledger) {
+    return service.consumers().keySet().stream().filter(name -> !ledger.positions().consumers().containsKey(name))
+      .<ServiceMetadataChange>map(ServiceMetadataChange.AddConsumer::new).toList();
+  }
+
+  /**
+   * Whether the backlog is too full for the events of a command, counting {@code evaluatedBytes} of events that are not
+   * applied yet. A command that a running consumer needs gets twice the limit, since the consumer could otherwise never
+   * finish its event and shrink the backlog.
+   */
+  boolean rejects(Command<?> command, ReplicatedServiceMetadata ledger, long evaluatedBytes) {
+    long bytes = ledger.backlogBytes() + evaluatedBytes;
+    return bytes >= maxBacklogBytes && (bytes / 2 >= maxBacklogBytes || !neededCommands.contains(command.getClass())
+      || latestCalls.values().stream().allMatch(Future::isComplete));
+  }
+
+  /** The effects that replicate the progress of the consumers on this server. */
+  List<ServiceMetadataChange> progress(ReplicatedServiceMetadata ledger) {
+    return ledger.positions().consumers().entrySet().stream()
+      .filter(stored -> handled.getOrDefault(stored.getKey(), 0L) > stored.getValue())
+      .<ServiceMetadataChange>map(stored ->
+        new ServiceMetadataChange.Consumed(stored.getKey(), handled.getOrDefault(stored.getKey(), 0L))).toList();
+  }
+
+  /** Throws if the leader's code still defines the consumer, which would then miss events. */
+  ServiceMetadataChange remove(String name) {
+    if (service.consumers().containsKey(name)) {
+      throw new CommandFailedException(409, "", "the leader still has the consumer '" + name + "': first deploy a"
+        + " version without it");
+    }
+    return new ServiceMetadataChange.RemoveConsumer(name);
+  }
+
+  List<PendingConsumerAndMigrationWork.ConsumerState> states(ReplicatedServiceMetadata ledger) {
+    List<PendingConsumerAndMigrationWork.ConsumerState> states = new ArrayList<>();
+    ledger.positions().consumers().forEach((name, stored) -> {
+      boolean defined = service.consumers().containsKey(name);
+      long next = Math.max(stored, handled.getOrDefault(name, 0L)) + 1;
+      boolean ready = defined && next <= Math.min(ledger.lastChange(), stored + MAX_UNSTORED_EVENTS);
+      long bytes = stored == ledger.consumedByAll() ? ledger.backlogBytes() : 0;
+      states.add(new PendingConsumerAndMigrationWork.ConsumerState(name, defined, ledger.lastChange() - stored, ready
+        ? next : 0,
+        bytes >= maxBacklogBytes ? PendingConsumerAndMigrationWork.Backlog.FULL
+          : bytes >= maxBacklogBytes / 2 ? PendingConsumerAndMigrationWork.Backlog.HALF_FULL
+          : PendingConsumerAndMigrationWork.Backlog.SMALL));
+    });
+    return states;
+  }
+
+  /** Calls the consumer on a worker thread. On an event loop, a blocking consumer would stall each leader in turn. */
+  Future<?> call(String name, String event, String idempotencyKey) {
+    if (!invocations.getOrDefault(name, Future.succeededFuture()).isComplete()) {
+      return Future.failedFuture(new IllegalStateException("the consumer's previous call has not returned yet"));
+    }
+    E decoded = decode(event);
+    Callable<Future<?>> invoke = () -> Objects.requireNonNull(Objects.requireNonNull(service.consumers().get(name))
+      .handle(decoded, idempotencyKey), "it has returned null, not a Future");
+    Context context = Vertx.currentContext();
+    Future<Future<?>> returned = context != null ? context.executeBlocking(invoke, false) : invokeHere(invoke);
+    invocations.put(name, returned);
+    Future<?> call = returned.compose(Future::mapEmpty);
+    latestCalls.put(name, call);
+    return call.andThen(end -> OverloadRejectionCause.in(end.cause()).ifPresent(neededCommands::add));
+  }
+
+  private static Future<Future<?>> invokeHere(Callable<Future<?>> invoke) {
+    try {
+      return Future.succeededFuture(invoke.call());
+    } catch (Exception e) {
+      return Future.failedFuture(e);
+    }
+  }
+
+  /** Throws instead of dropping an unknown field, since the consumer would not get the event a second time. */
+  @SuppressWarnings("unchecked") // the shape is that of E
+  private E decode(String event) {
+    try {
+      return (E) Objects.requireNonNull(Json.decode(service.eventOutput().shape(), Buffer.buffer(event),
+        new TypeSerializer.Rules(Integer.MAX_VALUE, TypeSerializer.Use.STATE)));
+    } catch (UnknownJsonNameException e) {
+      throw new UnreadableEventException(String.valueOf(e.getMessage()));
+    }
+  }
+
+  void handled(String name, long number) {
+    handled.put(name, number);
+  }
+}

@@ -1,0 +1,91 @@
+package io.rafty.vertx.service;
+
+import io.rafty.vertx.ChangesLostException;
+import io.rafty.vertx.CommandFailedException;
+import io.rafty.vertx.Printable;
+import io.rafty.vertx.RaftException;
+import io.rafty.vertx.RejectedException;
+import io.rafty.vertx.UnknownOutcomeException;
+import io.rafty.vertx.http.Bodies;
+import io.rafty.vertx.http.MalformedMessageException;
+import io.rafty.vertx.http.Statuses;
+import io.rafty.vertx.node.Env;
+import io.rafty.vertx.service.json.InvalidInputException;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.ext.web.RoutingContext;
+import io.vertx.ext.web.handler.HttpException;
+import java.util.Optional;
+
+/** Writes the responses of an application's routes, whose callers may be untrusted. */
+final class HttpResponseWriter {
+
+  private static final Buffer NULL = Buffer.buffer("null");
+  private static final String FAILED = "the server has failed, and nothing was changed";
+
+  private HttpResponseWriter() {
+  }
+
+  /** Responds with a result. Without {@code withStatuses}, as for {@code Service.of}, a missing result is JSON null. */
+  static void respond(RoutingContext context, Future<Buffer> stored, ResultOrEventType output, boolean withStatuses) {
+    stored.map(output::forHttp).onComplete(json -> {
+      if (withStatuses && output.isVoid()) {
+        Bodies.answerNoContent(context);
+      } else if (withStatuses && json.equals(NULL)) {
+        Statuses.fail(context, new HttpException(404, "not found"));
+      } else {
+        Bodies.answerJson(context, json);
+      }
+    }, failure -> fail(context, failure));
+  }
+
+  /** Keeps the status and the error codes, but hides any reason that is meant for operators. */
+  static void fail(RoutingContext context, Throwable failure) {
+    Optional<Throwable> replacement = replacement(failure);
+    if (replacement.isPresent()) {
+      log(context, failure);
+    }
+    Statuses.fail(context, replacement.orElse(failure));
+  }
+
+  /** Logs a reason that is hidden from the caller. Library failures are routine, or already logged by the node. */
+  static void log(RoutingContext context, Throwable failure) {
+    boolean routine = failure instanceof RaftException || failure instanceof InvalidInputException;
+    Env.of(context.vertx()).log(routine ? Env.Level.DEBUG : Env.Level.WARNING, "the request " + Printable.of(
+      context.request().method() + " " + context.request().path()) + " has failed", Optional.of(failure));
+  }
+
+  private static Optional<Throwable> replacement(Throwable failure) {
+    if (failure instanceof CommandFailedException refusal) {
+      return switch (refusal.code()) {
+        case CommandFailedException.HANDLER_FAILED -> Optional.of(new CommandFailedException(refusal.code(), FAILED));
+        case Service.UNKNOWN_COMMAND -> Optional.of(new CommandFailedException(refusal.code(), "the request uses a"
+          + " feature that is not available yet, and nothing was changed"));
+        default -> Optional.empty();
+      };
+    } else if (failure instanceof RejectedException rejected) {
+      return reason(rejected).map(why -> new RejectedException(rejected.reason(), why, rejected.leaderId()));
+    } else if (failure instanceof InvalidInputException invalid) {
+      return Optional.of(invalid.status() == 400 ? new MalformedMessageException(invalid.forCallers())
+        : new HttpException(invalid.status(), invalid.forCallers()));
+    } else if (failure instanceof MalformedMessageException || failure instanceof HttpException
+      || failure instanceof ChangesLostException || failure instanceof Statuses.HttpFailure) {
+      return Optional.empty();
+    } else if (failure instanceof RaftException) {
+      return Optional.of(new UnknownOutcomeException("the request may have taken effect. It is safe to retry only with"
+        + " the same Idempotency-Key"));
+    }
+    String why = "the server has failed";
+    return Optional.of(failure instanceof UnsupportedOperationException ? new UnsupportedOperationException(why)
+      : new IllegalStateException(why));
+  }
+
+  private static Optional<String> reason(RejectedException rejected) {
+    return switch (rejected.reason()) {
+      case KEY_REUSED, KEY_EXPIRED -> Optional.empty();
+      case TOO_LARGE -> Optional.of("the request is too large");
+      default -> Optional.of(Statuses.of(rejected) == 503 ? "the service is unavailable, and nothing was changed:"
+        + " retry later" : FAILED);
+    };
+  }
+}

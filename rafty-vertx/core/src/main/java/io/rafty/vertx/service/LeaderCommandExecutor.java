@@ -1,0 +1,254 @@
+package io.rafty.vertx.service;
+
+import io.rafty.vertx.CommandFailedException;
+import io.rafty.vertx.RejectedException;
+import io.rafty.vertx.service.json.UnknownJsonNameException;
+import io.rafty.vertx.service.state.StateStore;
+import io.rafty.vertx.service.state.UnstorableException;
+import io.rafty.vertx.transaction.CommandHandlerOutcome;
+import io.vertx.core.buffer.Buffer;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * Runs command handlers on the leader, and turns their changes into the writes of log entries. Each evaluation is
+ * applied tentatively ("on trial"), so that the next evaluation sees it, until {@link #discard} undoes them all.
+ */
+final class LeaderCommandExecutor<S, E> {
+
+  private static final Buffer NO_RESULT = Buffer.buffer();
+
+  /** Distinct from {@link RejectedException}, which is treated as a bug if a handler throws it. */
+  private static final class RetryLater extends RuntimeException {
+
+    private RetryLater(String why) {
+      super(why, null, false, false);
+    }
+  }
+
+  private final Service<S, E> service;
+  private final StateStore store;
+  private final ReplicatedServiceMetadata ledger;
+  private final EventConsumerTracker<E> consumers;
+  private final StateMigrationRunner<S, E> migrations;
+  /** Undoes the evaluations' changes to the ledger, in reverse order. */
+  private final Deque<Runnable> ledgerUndo = new ArrayDeque<>();
+  /** The size of the events that the evaluations have emitted, if consumers will need them. */
+  private long eventBytes;
+
+  LeaderCommandExecutor(Service<S, E> service, StateStore store, ReplicatedServiceMetadata ledger,
+                        EventConsumerTracker<E> consumers, StateMigrationRunner<S, E> migrations) {
+    this.service = service;
+    this.store = store;
+    this.ledger = ledger;
+    this.consumers = consumers;
+    this.migrations = migrations;
+  }
+
+  /** Called before each evaluation. */
+  void advance(long clusterMillis) {
+    if (ledgerUndo.isEmpty()) {
+      long lastId = ledger.lastId();
+      long time = ledger.time();
+      ledgerUndo.push(() -> ledger.reset(lastId, time));
+    }
+    ledger.advance(clusterMillis);
+  }
+
+  /** Evaluates a command. For a scheduled command, {@code timer} is its key. */
+  CommandHandlerOutcome command(Supplier<Command<?>> decoder, Optional<String> timer, int maxBytes) {
+    int mark = store.mark();
+    long lastId = ledger.lastId();
+    String name = "a command";
+    try {
+      Command<?> command = decoder.get();
+      name = command.getClass().getSimpleName();
+      return command instanceof EventConsumerTracker.Removal removal ? remove(removal.consumer())
+        : run(command, timer, maxBytes);
+    } catch (Throwable thrown) {
+      undo(mark, lastId);
+      if (thrown instanceof RetryLater) {
+        timer.ifPresent(ledger::postpone);
+        return CommandHandlerOutcome.rejected(new RejectedException(RejectedException.Reason.OVERLOADED,
+          String.valueOf(thrown.getMessage())));
+      }
+      return failed(name, timer, thrown);
+    }
+  }
+
+  private void undo(int mark, long lastId) {
+    store.undo(mark);
+    ledger.reset(lastId, ledger.time());
+  }
+
+  private CommandHandlerOutcome remove(String consumer) {
+    return new CommandHandlerOutcome(Buffer.buffer(Boolean.toString(ledger.positions().consumers()
+      .containsKey(consumer))),
+      Optional.empty(), writesOf(List.of(consumers.remove(consumer))), Optional.empty());
+  }
+
+  private CommandHandlerOutcome run(Command<?> command, Optional<String> timer, int maxBytes) {
+    int mark = store.mark();
+    long lastId = ledger.lastId();
+    Step<E> step = new Step<>(service, ledger, timer.isPresent());
+    timer.ifPresent(step::cancel);
+    Object state = store.state();
+    Buffer result;
+    try {
+      result = store.handle(() -> withMigrationLocks(() -> service.apply(state, command, step), RetryLater::new));
+    } finally {
+      step.end();
+    }
+    List<ServiceMetadataChange> effects = step.effects();
+    // a rejected timer would be lost
+    if (timer.isEmpty() && keepsEvents(effects) && consumers.rejects(command, ledger, eventBytes)) {
+      throw new RetryLater(
+        "the backlog of events that consumers have not handled has reached its memory limit: retry later. The leader's"
+        + " condition consumer-behind shows which consumer is behind");
+    }
+    Buffer logged = timer.isPresent() ? NO_RESULT : result;
+    // encoding copies a collection that the handler has stored in a second place
+    byte[] writes = withMigrationLocks(() -> encode(mark, lastId, effects, maxBytes - logged.length()),
+      RetryLater::new);
+    return new CommandHandlerOutcome(logged, Optional.empty(), applyOnTrial(mark, writes), Optional.empty());
+  }
+
+  /** Runs a handler, and throws a rejection if it uses a collection that is being migrated. */
+  private <T> T withMigrationLocks(Supplier<T> handler, Function<String, RuntimeException> rejection) {
+    int version = migrations.current(ledger);
+    return version == 0 ? handler.get() : store.locks().without(migrations.locked(store, ledger), handler,
+      () -> rejection.apply("the request uses data that is being migrated to version " + version + ": retry later"));
+  }
+
+  /** Runs a query. Rejects it if it uses a collection that a later migration fills, since the result would be wrong. */
+  Buffer query(Supplier<Buffer> handler) {
+    Function<String, RuntimeException> rejection =
+      why -> new RejectedException(RejectedException.Reason.OVERLOADED, why);
+    Set<String> unfilled = ledger.version() < service.version() ? migrations.unfilled(store, ledger) : Set.of();
+    if (unfilled.isEmpty() || migrations.current(ledger) > 0) {
+      return withMigrationLocks(handler, rejection);
+    }
+    return store.locks().without(unfilled, handler, () -> rejection.apply("the query uses data that a migration fills"
+      + " once all members are upgraded: retry later"));
+  }
+
+  private boolean keepsEvents(List<ServiceMetadataChange> effects) {
+    return consumers.exist(ledger) && effects.stream().anyMatch(ServiceMetadataChange.Emit.class::isInstance);
+  }
+
+  /** Encodes the writes since a mark. */
+  private byte[] encode(int mark, long lastId, List<ServiceMetadataChange> effects, int maxBytes) {
+    return EncodedWrites.encode(store, mark, AbstractServiceStateMachine.rules(ledger),
+      ledger.lastId() == lastId ? 0 : ledger.lastId(), !keepsEvents(effects) ? effects
+        : Stream.concat(consumers.registrations(ledger).stream(), effects.stream()).toList(), maxBytes);
+  }
+
+  /** Replaces the writes since a mark by their decoded form, which is what every server will apply. */
+  private byte[] applyOnTrial(int mark, byte[] writes) {
+    store.undo(mark);
+    List<ServiceMetadataChange> decoded = EncodedWrites.apply(writes, store, ledger);
+    store.endTrial(mark);
+    decoded.forEach(this::tryEffect);
+    return writes;
+  }
+
+  private byte[] writesOf(List<ServiceMetadataChange> effects) {
+    return applyOnTrial(store.mark(), encode(store.mark(), ledger.lastId(), effects, Integer.MAX_VALUE));
+  }
+
+  /** Handlers cannot see events or consumers, so only timers and migrations are changed on trial. */
+  private void tryEffect(ServiceMetadataChange effect) {
+    if (effect instanceof ServiceMetadataChange.Emit emit) {
+      eventBytes += consumers.exist(ledger) ? ReplicatedServiceMetadata.weight(emit.event()) : 0;
+    } else if (effect instanceof ServiceMetadataChange.Migrating || effect instanceof ServiceMetadataChange.Migrated) {
+      ConsumerAndMigrationProgress before = ledger.positions();
+      ledgerUndo.push(() -> ledger.positions(before, service.keptBytes()));
+      effect.applyTo(ledger, service.keptBytes());
+    } else if (effect instanceof ServiceMetadataChange.Schedule || effect instanceof ServiceMetadataChange.Cancel) {
+      String key = effect instanceof ServiceMetadataChange.Schedule schedule
+        ? schedule.key() : ((ServiceMetadataChange.Cancel) effect)
+        .key();
+      Optional<ReplicatedServiceMetadata.Timer> old = ledger.timer(key);
+      ledgerUndo.push(() -> old.ifPresentOrElse(timer -> ledger.schedule(key, timer.due(), timer.command()),
+        () -> ledger.cancel(key)));
+      effect.applyTo(ledger, service.keptBytes());
+    }
+  }
+
+  /** A timer is removed even if its command fails, or it would be due forever. */
+  private CommandHandlerOutcome failed(String name, Optional<String> timer, Throwable thrown) {
+    byte[] writes = writesOf(timer.<ServiceMetadataChange>map(ServiceMetadataChange.Cancel::new).stream().toList());
+    if (thrown instanceof CommandFailedException refusal) {
+      return new CommandHandlerOutcome(NO_RESULT, Optional.of(refusal), writes, Optional.empty());
+    }
+    if (thrown instanceof UnknownJsonNameException tooNew && timer.isEmpty()) {
+      return new CommandHandlerOutcome(NO_RESULT, Optional.of(new CommandFailedException(Service.UNKNOWN_COMMAND,
+        String.valueOf(tooNew.getMessage()))), writes, Optional.empty());
+    }
+    // hide the exception's message: it may contain sensitive data, and the caller may be untrusted
+    String why = thrown instanceof UnstorableException ? thrown.getMessage() : "the leader has logged the exception";
+    String origin = timer.map(key -> ", scheduled as '" + AbstractServiceStateMachine.shown(key) + "',").orElse("");
+    return new CommandHandlerOutcome(NO_RESULT,
+      Optional.of(new CommandFailedException(CommandFailedException.HANDLER_FAILED,
+      "the handler of " + name + " has failed, and nothing was changed: " + why)), writes,
+      Optional.of(new CommandHandlerOutcome.Bug(name + origin, thrown, timer.isPresent())));
+  }
+
+  /** Evaluates the entry without a command: the positions of the consumers, and the next step of a migration. */
+  CommandHandlerOutcome background(int maxBytes, BooleanSupplier hasTime) {
+    List<ServiceMetadataChange> progress = consumers.progress(ledger);
+    Optional<CommandHandlerOutcome.Bug> bug = Optional.empty();
+    // if a failed step has used up the time, the next entry retries with a smaller step
+    for (boolean first = true; migrations.isStepDue(ledger, ledger.time()) && (first || hasTime.getAsBoolean());
+         first = false) {
+      int mark = store.mark();
+      long lastId = ledger.lastId();
+      try {
+        return new CommandHandlerOutcome(NO_RESULT, Optional.empty(), migrate(progress, maxBytes, hasTime),
+          Optional.empty());
+      } catch (Throwable thrown) {
+        undo(mark, lastId);
+        if (!migrations.shrinkStep()) {
+          String what = "the migration to version " + migrations.current(ledger);
+          bug = Optional.of(new CommandHandlerOutcome.Bug(what, thrown, false));
+          migrations.failed(ledger, thrown);
+        }
+      }
+    }
+    return new CommandHandlerOutcome(NO_RESULT, Optional.empty(), writesOf(progress), bug);
+  }
+
+  private byte[] migrate(List<ServiceMetadataChange> progress, int maxBytes, BooleanSupplier hasTime) {
+    int mark = store.mark();
+    long lastId = ledger.lastId();
+    Step<E> step = new Step<>(service, ledger, true);
+    List<ServiceMetadataChange> effects = new ArrayList<>(progress);
+    try {
+      effects.add(store.handle(() -> migrations.step(store, ledger, step, hasTime)));
+    } finally {
+      step.end();
+    }
+    // exempt from the backlog limit, since a consumer may be waiting for the collections that the migration locks
+    effects.addAll(step.effects());
+    byte[] writes = applyOnTrial(mark, encode(mark, lastId, effects, maxBytes));
+    migrations.succeeded(writes.length, maxBytes);
+    return writes;
+  }
+
+  /** Undoes all evaluations. */
+  void discard() {
+    store.undo(0);
+    eventBytes = 0;
+    while (!ledgerUndo.isEmpty()) {
+      ledgerUndo.pop().run();
+    }
+  }
+}

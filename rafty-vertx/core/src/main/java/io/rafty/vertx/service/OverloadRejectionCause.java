@@ -1,0 +1,39 @@
+package io.rafty.vertx.service;
+
+import io.rafty.vertx.RejectedException;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Attached as the cause of an overload rejection, so that {@link EventConsumerTracker} can tell which command a
+ * consumer needs.
+ */
+final class OverloadRejectionCause extends RuntimeException {
+
+  /** Causes may form a cycle. */
+  private static final int MAX_CAUSES = 16;
+
+  private final Class<?> type;
+
+  private OverloadRejectionCause(Class<?> type) {
+    super(type.getSimpleName(), null, false, false);
+    this.type = type;
+  }
+
+  /** Returns the failure of a command, with this cause attached if it is an overload rejection. */
+  static Throwable mark(Throwable failure, Command<?> command) {
+    // a copy, since several requests may share a rejection
+    return failure instanceof RejectedException rejected && rejected.reason() == RejectedException.Reason.OVERLOADED
+      ? new RejectedException(rejected.reason(), String.valueOf(rejected.getMessage()), rejected.leaderId())
+        .initCause(new OverloadRejectionCause(command.getClass())) : failure;
+  }
+
+  /** The class of the command whose rejection has caused a failure. */
+  static Optional<Class<?>> in(@Nullable Throwable failure) {
+    return Stream.iterate(failure, Objects::nonNull, Throwable::getCause).limit(MAX_CAUSES)
+      .filter(OverloadRejectionCause.class::isInstance).<Class<?>>map(cause -> ((OverloadRejectionCause) cause).type)
+      .findFirst();
+  }
+}

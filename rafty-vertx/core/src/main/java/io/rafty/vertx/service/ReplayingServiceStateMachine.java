@@ -1,0 +1,215 @@
+package io.rafty.vertx.service;
+
+import com.fasterxml.jackson.core.JsonParser;
+import io.rafty.vertx.ChunkSource;
+import io.rafty.vertx.CommandFailedException;
+import io.rafty.vertx.safecalls.ExceptionSafeCalls;
+import io.rafty.vertx.safecalls.ScheduledTaskFailure;
+import io.rafty.vertx.service.json.Json;
+import io.rafty.vertx.service.json.RoundTripCopy;
+import io.rafty.vertx.service.json.TypeSerializer;
+import io.rafty.vertx.transaction.HandlerReplayingStateMachine;
+import io.rafty.vertx.transaction.WrongStateMachineKindException;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
+import io.vertx.core.WorkerExecutor;
+import io.vertx.core.buffer.Buffer;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/** The state machine of a {@code Service.of} service, in which every server runs every handler. */
+final class ReplayingServiceStateMachine<S, E> extends AbstractServiceStateMachine<S, E>
+    implements HandlerReplayingStateMachine {
+
+  /** The maximum number of scheduled commands in one event loop task, so that the event loop is not blocked. */
+  private static final int MAX_DUE_COMMANDS_PER_TURN = 1000;
+  private static final String WORKERS = "rafty-service";
+
+  /** The two values of a snapshot. */
+  private record Image(ReplicatedServiceMetadata ledger, Object state) {
+  }
+
+  private Object state;
+
+  ReplayingServiceStateMachine(Service<S, E> service) {
+    super(service);
+    this.state = service.newState();
+  }
+
+  @Override
+  Object state() {
+    return state;
+  }
+
+  @Override
+  TypeSerializer stateShape() {
+    return service.stateShape();
+  }
+
+  @Override
+  public void versionReached(int version) {
+    requireVersion(version);
+    if (version > ledger.version() && service.stateVersion() > ledger.version()) {
+      emptyNewFields();
+    }
+    ledger.version(version);
+  }
+
+  /**
+   * Resets the fields that are newer than the cluster's version. Their content may differ between servers, because it
+   * depends on when a server was upgraded, and on the snapshot from which it started.
+   */
+  private void emptyNewFields() {
+    RoundTripCopy copy = RoundTripCopy.in(ledger.version());
+    Object emptied = Objects.requireNonNull(copy.of(service.stateShape(), state));
+    if (copy.hasEmptied()) {
+      copy.requireFaithful();
+      state = emptied;
+    }
+  }
+
+  @Override
+  public Future<Buffer> apply(long index, Buffer command) {
+    return apply(index, ledger.time(), command);
+  }
+
+  @Override
+  public Future<Buffer> apply(long index, long clusterMillis, Buffer bytes) {
+    Optional<Command<?>> command = NOTHING.equals(bytes) ? Optional.empty() : Optional.of(logged.command(bytes));
+    ledger.advance(clusterMillis);
+    applyDue();
+    if (command.isEmpty()) {
+      // if more is due, the next alarm follows
+      return Future.succeededFuture(Buffer.buffer());
+    }
+    Optional<Context> context = Optional.ofNullable(Vertx.currentContext());
+    while (context.isEmpty() && ledger.dueKey(false).isPresent()) {
+      applyDue();
+    }
+    if (ledger.dueKey(false).isEmpty()) {
+      return Future.succeededFuture(run(command.get(), false));
+    }
+    return Future.future(result -> catchUp(context.orElseThrow().owner(), command.get(), result));
+  }
+
+  /**
+   * Applies all due scheduled commands before the command, which must not see expired data. A timer lets the event loop
+   * read from the network between the batches.
+   */
+  private void catchUp(Vertx vertx, Command<?> command, Promise<Buffer> result) {
+    vertx.timer(1).onComplete(later -> ExceptionSafeCalls.run(() -> {
+      applyDue();
+      if (ledger.dueKey(false).isPresent()) {
+        catchUp(vertx, command, result);
+      } else {
+        result.complete(run(command, false));
+      }
+    }).ifPresent(result::tryFail), result::tryFail);
+  }
+
+  private void applyDue() {
+    for (int i = 0; i < MAX_DUE_COMMANDS_PER_TURN && ledger.dueKey(false).isPresent(); i++) {
+      String key = ledger.dueKey(false).orElseThrow();
+      String json = ledger.cancel(key).orElseThrow().command();
+      ExceptionSafeCalls.run(() -> run(logged.decode(Buffer.buffer(json)), true)).ifPresent(thrown -> {
+        if (thrown instanceof OutOfMemoryError error) {
+          throw error;
+        }
+        // a rejection is ignored: no caller is waiting, and it is the same on every server
+        if (!(thrown instanceof CommandFailedException)) {
+          throw new ScheduledTaskFailure("the command that was scheduled as '" + shown(key) + "', " + shown(json)
+            + ", has failed: " + thrown, thrown);
+        }
+      });
+    }
+  }
+
+  private Buffer run(Command<?> command, boolean scheduled) {
+    Step<E> step = new Step<>(service, ledger, scheduled);
+    Buffer result = service.apply(state, command, step);
+    step.effects().forEach(effect -> effect.applyTo(ledger, service.keptBytes()));
+    return result;
+  }
+
+  /**
+   * Commands wait only while the collections are copied, and continue while the copy is written. The copy shares its
+   * records with the state.
+   */
+  @Override
+  public Future<Optional<ChunkSource>> snapshot() {
+    Optional<Context> context = Optional.ofNullable(Vertx.currentContext());
+    return onWorker(context, this::copy).map(image -> {
+      Future<Deque<Buffer>> written = onWorker(context, () -> Json.chunks(out -> {
+        LEDGER.write(out, image.ledger(), TypeSerializer.Rules.LENIENT);
+        service.stateShape().write(out, image.state(), rules(image.ledger()));
+      }));
+      return Optional.of(() -> written.map(chunks -> Optional.ofNullable(chunks.poll())));
+    });
+  }
+
+  @Override
+  public boolean mayBeUnsavable() {
+    RoundTripCopy sample = RoundTripCopy.sample(ledger.version());
+    return ExceptionSafeCalls.run(() -> {
+      sample.of(service.stateShape(), state);
+      sample.requireFaithful();
+    }).isPresent();
+  }
+
+  @Override
+  public List<String> warnings() {
+    return service.warnings();
+  }
+
+  private Image copy() {
+    RoundTripCopy copy = RoundTripCopy.in(ledger.version());
+    Image image = new Image((ReplicatedServiceMetadata) Objects.requireNonNull(copy.of(LEDGER, ledger)),
+      Objects.requireNonNull(copy.of(service.stateShape(), state)));
+    copy.requireFaithful();
+    ledger.copyEventsTo(image.ledger());
+    return image;
+  }
+
+  @Override
+  public Future<Void> restore(long index, ChunkSource chunks) {
+    Optional<Context> context = Optional.ofNullable(Vertx.currentContext());
+    List<byte[]> all = new ArrayList<>();
+    return chunks.forEach(chunk -> all.add(chunk.getBytes()))
+      .compose(read -> {
+        // the heap may not have room for both states
+        state = service.newState();
+        return onWorker(context, () -> (Image) Objects.requireNonNull(Json.read(all, this::image)));
+      }).map(image -> {
+        ledger = image.ledger();
+        state = image.state();
+        return image;
+      }).mapEmpty();
+  }
+
+  private Image image(JsonParser in) throws IOException {
+    ReplicatedServiceMetadata read = readLedger(in);
+    if (read.format() != ReplicatedServiceMetadata.REPLAYING_FORMAT) {
+      throw new WrongStateMachineKindException(service.name(), false);
+    }
+    return new Image(read.restored(), Objects.requireNonNull(Json.next(in, service.stateShape(), rules(read))));
+  }
+
+  /** Runs work on a worker thread, or directly in a simulation, which has no context and no event loop. */
+  private static <T> Future<T> onWorker(Optional<Context> context, Supplier<T> work) {
+    if (context.isEmpty()) {
+      return ExceptionSafeCalls.call(() -> Future.succeededFuture(work.get()));
+    }
+    // use a separate pool: in the default pool of Vert.x, all commands would wait behind the application's tasks
+    return Future.future(done -> context.get().runOnContext(now -> ExceptionSafeCalls.call(() -> {
+      WorkerExecutor workers = context.get().owner().createSharedWorkerExecutor(WORKERS);
+      return workers.executeBlocking(work::get, false).andThen(over -> workers.close());
+    }).onComplete(done)));
+  }
+}

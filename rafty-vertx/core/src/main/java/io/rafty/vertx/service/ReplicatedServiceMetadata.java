@@ -1,0 +1,279 @@
+package io.rafty.vertx.service;
+
+import io.rafty.vertx.ChangePage;
+import io.rafty.vertx.service.state.PointInTimeMapReader;
+import io.vertx.core.buffer.Buffer;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * What a service replicates beside the application's state: the version, the scheduled commands, the latest events,
+ * and the positions of consumers and migrations. It is the first value of each snapshot, so the names of its fields are
+ * a format.
+ */
+final class ReplicatedServiceMetadata {
+
+  static final int REPLAYING_FORMAT = 1;
+  /** The first format of {@link Service#create}, in which the timers and events follow the ledger. */
+  static final int FORMAT_WITHOUT_POSITIONS = 2;
+  /** The same with {@link ConsumerAndMigrationProgress}. */
+  static final int NEWEST_FORMAT = 3;
+
+  /** About what an event takes in the heap besides its text. */
+  private static final long EVENT_OVERHEAD_BYTES = 100;
+  private static final int PAGE_BYTES = 64 << 10;
+
+  record Timer(long due, String command) {
+  }
+
+  private record Due(long at, String key) {
+
+    private static final Comparator<Due> ORDER = Comparator.comparingLong(Due::at).thenComparing(Due::key);
+
+    private long hash() {
+      return mix(mix(0, at), key.hashCode());
+    }
+  }
+
+  private int format = REPLAYING_FORMAT;
+  private int version;
+  private long time;
+  private long lastId;
+  private long lastChange;
+  /** Of all events since the version was reached. Those that are kept depend on a setting. */
+  private long changeHash;
+  // not final, because a restore sets them by reflection
+  private NavigableMap<String, Timer> timers = new TreeMap<>();
+  /** The events in a snapshot of {@link #REPLAYING_FORMAT}. Empty in a ledger that is in use. */
+  private NavigableMap<Long, String> changes = new TreeMap<>();
+  /** The latest events; the last has the number {@link #lastChange}. */
+  private final transient RetainedEventBuffer events = new RetainedEventBuffer();
+  private final transient NavigableSet<Due> order = new TreeSet<>(Due.ORDER);
+  /** The timers that have met a migration on this server. They are not in {@link #order}. */
+  private final transient NavigableSet<Due> postponed = new TreeSet<>(Due.ORDER);
+  private transient ConsumerAndMigrationProgress positions = ConsumerAndMigrationProgress.NONE;
+  /** The weight of the events that some consumer has not handled. */
+  private transient long backlogBytes;
+  private transient long changeBytes;
+  private transient long timerHash;
+  private transient Optional<Frozen> frozen = Optional.empty();
+
+  /** The ledger as it was when a snapshot began; {@code numbers} has neither timers nor events. */
+  record Frozen(ReplicatedServiceMetadata numbers, PointInTimeMapReader<String, Timer> timers,
+                RetainedEventBuffer events) {
+  }
+
+  /** Begins a snapshot. Only the references to the events are copied. */
+  Frozen freeze() {
+    ReplicatedServiceMetadata numbers = new ReplicatedServiceMetadata();
+    numbers.format = NEWEST_FORMAT;
+    numbers.version = version;
+    numbers.time = time;
+    numbers.lastId = lastId;
+    numbers.lastChange = lastChange;
+    numbers.changeHash = changeHash;
+    numbers.positions = positions;
+    frozen = Optional.of(new Frozen(numbers, new PointInTimeMapReader<>(timers), events.copy()));
+    return frozen.get();
+  }
+
+  /** That snapshot has ended. */
+  void release(Frozen ended) {
+    frozen = frozen.filter(current -> !current.equals(ended));
+  }
+
+  /** Puts the events into the copy of this ledger for a snapshot of {@link #REPLAYING_FORMAT}. */
+  void copyEventsTo(ReplicatedServiceMetadata copy) {
+    for (int i = 0; i < events.size(); i++) {
+      copy.changes.put(firstKept() + i, events.get(i));
+    }
+  }
+
+  /** Adds the next event of a snapshot. Its events are consecutive, and end with the latest event. */
+  void load(String event) {
+    events.add(event);
+    changeBytes += weight(event);
+  }
+
+  /** Builds what a snapshot lacks. */
+  ReplicatedServiceMetadata restored() {
+    timers.forEach((key, timer) -> order.add(new Due(timer.due(), key)));
+    timerHash = order.stream().mapToLong(Due::hash).sum();
+    changes.values().forEach(this::load);
+    changes.clear();
+    return this;
+  }
+
+  int format() {
+    return format;
+  }
+
+  int version() {
+    return version;
+  }
+
+  void version(int reached) {
+    // the versions before may have written the same event differently
+    changeHash = reached == version ? changeHash : 0;
+    version = reached;
+  }
+
+  long newId() {
+    return ++lastId;
+  }
+
+  long lastId() {
+    return lastId;
+  }
+
+  /** Sets the last id and the time, from an entry or back to what they were before an evaluation. */
+  void reset(long id, long clusterMillis) {
+    lastId = id;
+    time = clusterMillis;
+  }
+
+  /** A hash of the ids, timers and events; of the events' texts only if they are comparable. */
+  long digest(boolean withTexts) {
+    return mix(mix(mix(mix(0, lastId), lastChange), timerHash), withTexts ? changeHash : 0) + positions.digest();
+  }
+
+  private static long mix(long hash, long value) {
+    long mixed = (hash + value + 1) * 0x9E3779B97F4A7C15L;
+    return mixed ^ (mixed >>> 32);
+  }
+
+  long time() {
+    return time;
+  }
+
+  void advance(long clusterMillis) {
+    time = Math.max(time, clusterMillis);
+  }
+
+  void schedule(String key, long due, String command) {
+    cancel(key);
+    timers.put(key, new Timer(due, command));
+    order.add(new Due(due, key));
+    timerHash += new Due(due, key).hash();
+  }
+
+  Optional<Timer> cancel(String key) {
+    if (frozen.isPresent()) {
+      frozen.get().timers.beforeWrite(timers, key);
+    }
+    Optional<Timer> timer = Optional.ofNullable(timers.remove(key));
+    timer.map(known -> new Due(known.due(), key)).ifPresent(due -> {
+      order.remove(due);
+      postponed.remove(due);
+      timerHash -= due.hash();
+    });
+    return timer;
+  }
+
+  Optional<Timer> timer(String key) {
+    return Optional.ofNullable(timers.get(key));
+  }
+
+  /** Lets a timer wait for the end of a migration. */
+  void postpone(String key) {
+    Due due = new Due(timer(key).orElseThrow().due(), key);
+    order.remove(due);
+    postponed.add(due);
+  }
+
+  private Optional<Due> earliest(boolean migrating) {
+    if (migrating || postponed.isEmpty()) {
+      return order.isEmpty() ? Optional.empty() : Optional.of(order.first());
+    }
+    return Optional.of(order.isEmpty() || Due.ORDER.compare(postponed.first(), order.first()) < 0 ? postponed.first()
+      : order.first());
+  }
+
+  /** The time of the earliest timer that need not wait. */
+  Optional<Long> nextDue(boolean migrating) {
+    return earliest(migrating).map(Due::at);
+  }
+
+  /** The key of that timer, if it is due. */
+  Optional<String> dueKey(boolean migrating) {
+    return earliest(migrating).filter(due -> due.at <= time).map(Due::key);
+  }
+
+  ConsumerAndMigrationProgress positions() {
+    return positions;
+  }
+
+  /** Sets the positions, and drops the old events that no consumer needs any more. */
+  void positions(ConsumerAndMigrationProgress next, long keptBytes) {
+    long before = consumedByAll();
+    positions = next;
+    long after = consumedByAll();
+    long last = Math.min(lastChange, Math.max(before, after));
+    for (long number = Math.max(firstKept(), Math.min(before, after) + 1); number <= last; number++) {
+      backlogBytes += after < before ? weight(event(number)) : -weight(event(number));
+    }
+    if (after > before) {
+      dropOldEvents(keptBytes);
+    }
+  }
+
+  long consumedByAll() {
+    return positions.consumers().isEmpty() ? lastChange : Collections.min(positions.consumers().values());
+  }
+
+  long backlogBytes() {
+    return backlogBytes;
+  }
+
+  /** An event that is kept. */
+  String event(long number) {
+    return events.get(Math.toIntExact(number - firstKept()));
+  }
+
+  private long firstKept() {
+    return lastChange - events.size() + 1;
+  }
+
+  long lastChange() {
+    return lastChange;
+  }
+
+  void emit(String event, long keptBytes) {
+    lastChange++;
+    events.add(event);
+    changeHash = mix(changeHash, event.hashCode());
+    changeBytes += weight(event);
+    backlogBytes += positions.consumers().isEmpty() ? 0 : weight(event);
+    dropOldEvents(keptBytes);
+  }
+
+  /** The latest event is kept whatever its size. */
+  private void dropOldEvents(long keptBytes) {
+    long consumed = consumedByAll();
+    while (changeBytes > keptBytes && events.size() > 1 && firstKept() <= consumed) {
+      changeBytes -= weight(events.removeOldest());
+    }
+  }
+
+  static long weight(String event) {
+    return EVENT_OVERHEAD_BYTES + event.length();
+  }
+
+  ChangePage after(long number) {
+    long first = Math.max(firstKept(), Math.min(number, lastChange) + 1);
+    List<Buffer> page = new ArrayList<>();
+    for (long bytes = 0; first + page.size() <= lastChange && bytes < PAGE_BYTES; ) {
+      String event = event(first + page.size());
+      bytes += weight(event);
+      page.add(Buffer.buffer(event));
+    }
+    return new ChangePage(first, page, lastChange);
+  }
+}

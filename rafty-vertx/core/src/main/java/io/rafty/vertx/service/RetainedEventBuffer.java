@@ -1,0 +1,61 @@
+package io.rafty.vertx.service;
+
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** The texts of the events that a service keeps, the oldest first. Unlike an {@code ArrayDeque}, it has an index. */
+final class RetainedEventBuffer {
+  private static final int MIN_CAPACITY = 16;
+
+  private @Nullable String[] events = new String[MIN_CAPACITY];
+  private int head;
+  private int size;
+
+  int size() {
+    return size;
+  }
+
+  String get(int index) {
+    return Objects.requireNonNull(events[place(Objects.checkIndex(index, size))]);
+  }
+
+  void add(String event) {
+    if (size == events.length) {
+      resize(2 * size);
+    }
+    events[place(size++)] = event;
+  }
+
+  String removeOldest() {
+    String oldest = get(0);
+    events[head] = null;
+    head = place(1);
+    size--;
+    if (events.length > MIN_CAPACITY && size < events.length / 4) {
+      resize(events.length / 2);
+    }
+    return oldest;
+  }
+
+  /** A copy, which shares the texts. */
+  RetainedEventBuffer copy() {
+    RetainedEventBuffer copy = new RetainedEventBuffer();
+    copy.events = events.clone();
+    copy.head = head;
+    copy.size = size;
+    return copy;
+  }
+
+  private int place(int index) {
+    return (head + index) & (events.length - 1);
+  }
+
+  private void resize(int capacity) {
+    @Nullable String[] resized = new String[capacity];
+    int beforeEnd = Math.min(size, events.length - head);
+    System.arraycopy(events, head, resized, 0, beforeEnd);
+    System.arraycopy(events, 0, resized, beforeEnd, size - beforeEnd);
+    events = resized;
+    head = 0;
+  }
+}

@@ -1,0 +1,169 @@
+package io.rafty.vertx.service;
+
+import com.fasterxml.jackson.core.JsonParser;
+import io.rafty.vertx.service.json.Json;
+import io.rafty.vertx.service.json.TypeSerializer;
+import io.vertx.core.buffer.Buffer;
+import java.io.IOException;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+
+/**
+ * A change that a successful transaction makes to the {@link ReplicatedServiceMetadata}. It is logged as a JSON array
+ * that begins with the name of the effect.
+ */
+sealed interface ServiceMetadataChange {
+
+  void applyTo(ReplicatedServiceMetadata ledger, long keptBytes);
+
+  /** The name, followed by the arguments. */
+  List<Object> operation();
+
+  /** Reads the arguments that follow a name; empty if that is not the name of an effect. */
+  static Optional<ServiceMetadataChange> read(String name, JsonParser in) throws IOException {
+    return Optional.ofNullable(switch (name) {
+      case Emit.NAME -> new Emit(EncodedWrites.text(in));
+      case Schedule.NAME -> new Schedule(EncodedWrites.text(in), in.nextLongValue(0), EncodedWrites.text(in));
+      case Cancel.NAME -> new Cancel(EncodedWrites.text(in));
+      case AddConsumer.NAME -> new AddConsumer(EncodedWrites.text(in));
+      case Consumed.NAME -> new Consumed(EncodedWrites.text(in), in.nextLongValue(0));
+      case RemoveConsumer.NAME -> new RemoveConsumer(EncodedWrites.text(in));
+      case Migrating.NAME -> new Migrating((ConsumerAndMigrationProgress.Migration) Objects.requireNonNull(
+        Json.decode(ConsumerAndMigrationProgress.Migration.SHAPE, Buffer.buffer(EncodedWrites.text(in)),
+          TypeSerializer.Rules.LENIENT)));
+      case Migrated.NAME -> new Migrated(in.nextIntValue(0));
+      default -> null;
+    });
+  }
+
+  /** Adds an event, which is JSON. */
+  record Emit(String event) implements ServiceMetadataChange {
+
+    private static final String NAME = "emit";
+
+    @Override
+    public void applyTo(ReplicatedServiceMetadata ledger, long keptBytes) {
+      ledger.emit(event, keptBytes);
+    }
+
+    @Override
+    public List<Object> operation() {
+      return List.of(NAME, event);
+    }
+  }
+
+  /** Sets a timer for a command, which is JSON. */
+  record Schedule(String key, long due, String command) implements ServiceMetadataChange {
+
+    private static final String NAME = "schedule";
+
+    @Override
+    public void applyTo(ReplicatedServiceMetadata ledger, long keptBytes) {
+      ledger.schedule(key, due, command);
+    }
+
+    @Override
+    public List<Object> operation() {
+      return List.of(NAME, key, due, command);
+    }
+  }
+
+  /** Removes a timer. */
+  record Cancel(String key) implements ServiceMetadataChange {
+
+    private static final String NAME = "cancel";
+
+    @Override
+    public void applyTo(ReplicatedServiceMetadata ledger, long keptBytes) {
+      ledger.cancel(key);
+    }
+
+    @Override
+    public List<Object> operation() {
+      return List.of(NAME, key);
+    }
+  }
+
+  /** Registers a consumer, starting at the next event, unless it already has a position. */
+  record AddConsumer(String name) implements ServiceMetadataChange {
+
+    private static final String NAME = "addConsumer";
+
+    @Override
+    public void applyTo(ReplicatedServiceMetadata ledger, long keptBytes) {
+      ledger.positions(ledger.positions().withConsumers(all -> all.putIfAbsent(name, ledger.lastChange())), keptBytes);
+    }
+
+    @Override
+    public List<Object> operation() {
+      return List.of(NAME, name);
+    }
+  }
+
+  /** A consumer has handled all events up to a number. */
+  record Consumed(String name, long number) implements ServiceMetadataChange {
+
+    private static final String NAME = "consumed";
+
+    @Override
+    public void applyTo(ReplicatedServiceMetadata ledger, long keptBytes) {
+      ledger.positions(ledger.positions()
+        .withConsumers(all -> all.computeIfPresent(name, (key, before) -> Math.max(before, number))), keptBytes);
+    }
+
+    @Override
+    public List<Object> operation() {
+      return List.of(NAME, name, number);
+    }
+  }
+
+  /** Discards the position of a consumer. */
+  record RemoveConsumer(String name) implements ServiceMetadataChange {
+
+    private static final String NAME = "removeConsumer";
+
+    @Override
+    public void applyTo(ReplicatedServiceMetadata ledger, long keptBytes) {
+      ledger.positions(ledger.positions().withConsumers(all -> all.remove(name)), keptBytes);
+    }
+
+    @Override
+    public List<Object> operation() {
+      return List.of(NAME, name);
+    }
+  }
+
+  /** Records the progress of a migration. */
+  record Migrating(ConsumerAndMigrationProgress.Migration migration) implements ServiceMetadataChange {
+
+    private static final String NAME = "migrating";
+
+    @Override
+    public void applyTo(ReplicatedServiceMetadata ledger, long keptBytes) {
+      ledger.positions(ledger.positions().withRunning(migration), keptBytes);
+    }
+
+    @Override
+    public List<Object> operation() {
+      return List.of(NAME, Json.encode(ConsumerAndMigrationProgress.Migration.SHAPE, migration,
+        TypeSerializer.Rules.LENIENT).toString());
+    }
+  }
+
+  /** The migration of a version has finished. */
+  record Migrated(int version) implements ServiceMetadataChange {
+
+    private static final String NAME = "migrated";
+
+    @Override
+    public void applyTo(ReplicatedServiceMetadata ledger, long keptBytes) {
+      ledger.positions(ledger.positions().withFinished(version), keptBytes);
+    }
+
+    @Override
+    public List<Object> operation() {
+      return List.of(NAME, version);
+    }
+  }
+}

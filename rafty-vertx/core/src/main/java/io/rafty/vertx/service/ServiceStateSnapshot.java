@@ -1,0 +1,117 @@
+package io.rafty.vertx.service;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import io.rafty.vertx.ChunkSource;
+import io.rafty.vertx.safecalls.ExceptionSafeCalls;
+import io.rafty.vertx.service.json.Json;
+import io.rafty.vertx.service.json.TypeSerializer;
+import io.rafty.vertx.service.state.SnapshotWriter;
+import io.rafty.vertx.service.state.StateStore;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import java.io.IOException;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+
+/**
+ * The snapshot of a {@link Service#create} service. It consists of six JSON values: the counters of the
+ * {@link ReplicatedServiceMetadata}, the id of the next collection, the timers, the events, the
+ * {@link ConsumerAndMigrationProgress}, and the state. The arrays of timers and events begin with 0.
+ */
+final class ServiceStateSnapshot implements ChunkSource {
+
+  private final ReplicatedServiceMetadata ledger;
+  private final ReplicatedServiceMetadata.Frozen frozen;
+  private final SnapshotWriter writer;
+
+  private ServiceStateSnapshot(ReplicatedServiceMetadata ledger, StateStore store) {
+    this.ledger = ledger;
+    this.frozen = ledger.freeze();
+    this.writer = store.beginSnapshot();
+  }
+
+  /** Begins a snapshot in constant time. Its chunks are written when they are read, on the node's thread. */
+  static ChunkSource begin(ReplicatedServiceMetadata ledger, StateStore store) {
+    ServiceStateSnapshot snapshot = new ServiceStateSnapshot(ledger, store);
+    snapshot.writer.begin(out -> {
+      AbstractServiceStateMachine.LEDGER.write(out, snapshot.frozen.numbers(), TypeSerializer.Rules.LENIENT);
+      out.writeNumber(store.nextId());
+      snapshot.writeArray(out, snapshot::writeTimer);
+      snapshot.writeArray(out, snapshot::writeEvent);
+      ConsumerAndMigrationProgress.SHAPE.write(out, snapshot.frozen.numbers().positions(),
+        TypeSerializer.Rules.LENIENT);
+      store.writeState(out, AbstractServiceStateMachine.rules(ledger));
+    });
+    return snapshot;
+  }
+
+  private void writeArray(JsonGenerator out, SnapshotWriter.Elements elements) throws IOException {
+    out.writeStartArray();
+    out.writeNumber(0);
+    writer.write(out, elements);
+    out.writeEndArray();
+  }
+
+  private boolean writeTimer(JsonGenerator out) throws IOException {
+    Map.Entry<String, ReplicatedServiceMetadata.Timer> timer = frozen.timers().next();
+    if (timer != null) {
+      out.writeString(timer.getKey());
+      out.writeNumber(timer.getValue().due());
+      out.writeString(timer.getValue().command());
+    }
+    return timer != null;
+  }
+
+  private boolean writeEvent(JsonGenerator out) throws IOException {
+    RetainedEventBuffer events = frozen.events();
+    if (events.size() == 0) {
+      return false;
+    }
+    out.writeNumber(frozen.numbers().lastChange() - events.size() + 1);
+    out.writeString(events.removeOldest());
+    return true;
+  }
+
+  @Override
+  public Future<Optional<Buffer>> next() {
+    return ExceptionSafeCalls.call(() -> Future.succeededFuture(writer.next()));
+  }
+
+  @Override
+  public void close() {
+    writer.close();
+    ledger.release(frozen);
+  }
+
+  /** Reads the values that follow the ledger, in any snapshot format. */
+  static void read(JsonParser in, ReplicatedServiceMetadata ledger, StateStore store) throws IOException {
+    long nextCollection = 0;
+    if (ledger.format() == ReplicatedServiceMetadata.REPLAYING_FORMAT) {
+      ledger.restored();
+    } else {
+      nextCollection = in.nextLongValue(0);
+      beginArray(in);
+      while (in.nextToken() != JsonToken.END_ARRAY) {
+        ledger.schedule(in.getText(), in.nextLongValue(0), in.nextTextValue());
+      }
+      beginArray(in);
+      while (in.nextToken() != JsonToken.END_ARRAY) {
+        ledger.load(in.nextTextValue());
+      }
+    }
+    if (ledger.format() > ReplicatedServiceMetadata.FORMAT_WITHOUT_POSITIONS) {
+      ledger.positions((ConsumerAndMigrationProgress) Objects.requireNonNull(Json.next(in,
+        ConsumerAndMigrationProgress.SHAPE, TypeSerializer.Rules.LENIENT)), Long.MAX_VALUE);
+    }
+    store.restore(in, nextCollection, AbstractServiceStateMachine.rules(ledger));
+  }
+
+  private static void beginArray(JsonParser in) throws IOException {
+    in.nextToken();
+    TypeSerializer.expect(in, JsonToken.START_ARRAY, "an array");
+    in.nextToken();
+  }
+}

@@ -1,0 +1,53 @@
+package io.rafty.vertx.service;
+
+import io.rafty.vertx.service.json.SerializationSettings;
+import io.rafty.vertx.service.json.TypeSerializers;
+import io.rafty.vertx.service.state.StateStore;
+import java.lang.reflect.AnnotatedElement;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/** Provides a service's annotations and codecs to {@link TypeSerializers}. */
+record ServiceTypeMetadata(boolean isReplaying, List<ValueCodec> codecs) implements SerializationSettings {
+
+  ServiceTypeMetadata {
+    Set<Class<?>> types = new HashSet<>();
+    for (ValueCodec codec : codecs) {
+      if (!types.add(codec.type())) {
+        throw new IllegalArgumentException(codec.type().getName() + " has two codecs: remove one");
+      }
+    }
+  }
+
+  /** For commands, results and events, and for the state of {@code Service.of}. */
+  TypeSerializers newShapes() {
+    return new TypeSerializers(this, isReplaying ? TypeSerializers.Extension.NONE : CellSerializer.EXTENSION);
+  }
+
+  /** Throws an {@link IllegalArgumentException} if changes of that state could not be replicated. */
+  StateStore newStore(Class<?> state) {
+    return new StateStore(state, StoredSingleValue.TYPE, extension -> new TypeSerializers(this, extension));
+  }
+
+  @Override
+  public int since(AnnotatedElement element) {
+    return Optional.ofNullable(element.getAnnotation(Since.class)).map(Since::value).orElse(0);
+  }
+
+  @Override
+  public Optional<String> storedName(AnnotatedElement element) {
+    return Optional.ofNullable(element.getAnnotation(StoredAs.class)).map(StoredAs::value);
+  }
+
+  @Override
+  public List<String> removedFields(Class<?> type) {
+    return type.isAnnotationPresent(Removed.class) ? List.of(type.getAnnotation(Removed.class).value()) : List.of();
+  }
+
+  @Override
+  public Optional<TextForm> textForm(Class<?> type) {
+    return codecs.stream().filter(codec -> codec.type() == type).map(ValueCodec::form).findFirst();
+  }
+}

@@ -1,0 +1,158 @@
+package io.rafty.vertx.service;
+
+import io.rafty.vertx.service.state.CollectionTraversal;
+import io.rafty.vertx.service.state.StateStore;
+import io.rafty.vertx.service.state.UnstorableException;
+import io.rafty.vertx.transaction.PendingConsumerAndMigrationWork;
+import java.util.Collection;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * Runs a service's migrations on one server: selects the next migration, locks its collections, and executes its steps.
+ */
+final class StateMigrationRunner<S, E> {
+
+  private static final int FIRST_STEP_ELEMENTS = 128;
+  private static final int MAX_STEP_ELEMENTS = 2048;
+  /** A step grows while its writes take less than this fraction of an entry. */
+  private static final int SMALL_STEPS_PER_ENTRY = 8;
+  private static final long RETRY_DELAY_MILLIS = 10_000;
+
+  /** A migration as declared by the application. */
+  record Definition<S, E>(int version, Function<S, ? extends Collection<?>> source,
+                          Service.Migrator<S, Object, E> function) {
+
+    @SuppressWarnings("unchecked") // the elements are those of the source
+    static <S, T, E> Definition<S, E> of(int version, Function<S, Collection<T>> source,
+      Service.Migrator<S, T, E> function) {
+      return new Definition<>(version, Objects.requireNonNull(source, "source"),
+        (Service.Migrator<S, Object, E>) Objects.requireNonNull(function, "migrate"));
+    }
+
+    CollectionTraversal traverse(StateStore store, Service<S, E> service) {
+      return new CollectionTraversal(store, source.apply(service.cast(store.state())));
+    }
+  }
+
+  private record Failure(Optional<ConsumerAndMigrationProgress.Migration> at, int version, String why, long retryAt) {
+  }
+
+  private final Service<S, E> service;
+  private Optional<Failure> failure = Optional.empty();
+  private int stepElements = FIRST_STEP_ELEMENTS;
+
+  StateMigrationRunner(Service<S, E> service) {
+    this.service = service;
+  }
+
+  private Stream<Definition<S, E>> unfinished(ReplicatedServiceMetadata ledger) {
+    return service.migrations().values().stream()
+      .filter(each -> each.version <= ledger.version() && !ledger.positions().migrated().contains(each.version));
+  }
+
+  /** The version whose migration is running or is next; 0 if there is none. */
+  int current(ReplicatedServiceMetadata ledger) {
+    if (ledger.positions().running().isPresent()) {
+      return ledger.positions().running().get().version();
+    }
+    return service.migrations().isEmpty() ? 0 : unfinished(ledger).findFirst().map(Definition::version).orElse(0);
+  }
+
+  /** A failure is cleared once any leader has made progress. */
+  private Optional<Failure> failure(ReplicatedServiceMetadata ledger) {
+    return failure.filter(last -> last.version == current(ledger) && last.at.equals(ledger.positions().running()));
+  }
+
+  boolean isStepDue(ReplicatedServiceMetadata ledger, long clusterMillis) {
+    return current(ledger) > 0 && failure(ledger).filter(last -> clusterMillis < last.retryAt).isEmpty();
+  }
+
+  /** The first step precedes all commands, which could otherwise fill an empty source. */
+  boolean isFirstStepDue(ReplicatedServiceMetadata ledger, long clusterMillis) {
+    return ledger.positions().running().isEmpty() && isStepDue(ledger, clusterMillis);
+  }
+
+  Optional<PendingConsumerAndMigrationWork.MigrationState> state(ReplicatedServiceMetadata ledger) {
+    int version = current(ledger);
+    return version == 0 ? Optional.empty()
+      : Optional.of(new PendingConsumerAndMigrationWork.MigrationState(version, failure(ledger).map(Failure::why)));
+  }
+
+  /** The paths of the collections that requests must not use. A new cluster has nothing to migrate, and locks none. */
+  Set<String> locked(StateStore store, ReplicatedServiceMetadata ledger) {
+    Set<String> paths = new TreeSet<>();
+    ledger.positions().running().ifPresent(running -> paths.addAll(running.locked()));
+    boolean hasWork = !paths.isEmpty();
+    for (Definition<S, E> migration : unfinished(ledger).toList()) {
+      CollectionTraversal elements = migration.traverse(store, service);
+      hasWork |= elements.hasNext();
+      paths.add(elements.path());
+      paths.addAll(store.locks().newIn(migration.version));
+    }
+    return hasWork ? paths : Set.of();
+  }
+
+  /** The paths of the collections that a migration will fill once its version is reached. */
+  Set<String> unfilled(StateStore store, ReplicatedServiceMetadata ledger) {
+    Set<String> paths = new TreeSet<>();
+    service.migrations().keySet().stream().filter(version -> version > ledger.version())
+      .forEach(version -> paths.addAll(store.locks().newIn(version)));
+    return paths;
+  }
+
+  /** Passes the next elements to the function, within a handler, and returns the effect that stores the position. */
+  @SuppressWarnings("NullAway") // the application's collection may contain null
+  ServiceMetadataChange step(StateStore store, ReplicatedServiceMetadata ledger, Step<E> step,
+                             BooleanSupplier hasTime) {
+    int version = current(ledger);
+    Optional<ConsumerAndMigrationProgress.Migration> running = ledger.positions().running();
+    Definition<S, E> migration = service.migrations().get(version);
+    CollectionTraversal elements = migration == null ? null : migration.traverse(store, service);
+    if (elements == null || running.filter(begun -> !begun.source().equals(elements.path())).isPresent()) {
+      throw new UnstorableException("a migration of '" + running.orElseThrow().source() + "' is in progress, but this"
+        + " code has no such migration: deploy a version that finishes it");
+    }
+    running.ifPresent(begun -> elements.resumeAfter(begun.after()));
+    int mark = store.mark();
+    S state = service.cast(store.state());
+    for (int visited = 0; elements.hasNext(); visited++) {
+      if (visited == stepElements || (visited > 0 && !hasTime.getAsBoolean())) {
+        Set<String> locked = new TreeSet<>(running.map(ConsumerAndMigrationProgress.Migration::locked)
+          .orElse(Set.of()));
+        locked.add(elements.path());
+        locked.addAll(store.locks().newIn(version));
+        locked.addAll(store.locks().writtenSince(mark));
+        return new ServiceMetadataChange.Migrating(new ConsumerAndMigrationProgress.Migration(version, elements.path(),
+          elements.position(), locked));
+      }
+      elements.visitNext(element -> migration.function.migrate(state, element, step));
+    }
+    return new ServiceMetadataChange.Migrated(version);
+  }
+
+  void succeeded(int writtenBytes, int maxBytes) {
+    if (writtenBytes < maxBytes / SMALL_STEPS_PER_ENTRY) {
+      stepElements = Math.min(MAX_STEP_ELEMENTS, 2 * stepElements);
+    }
+  }
+
+  /** Reduces the step size, in case a failed step was too large. Returns false if the step had only one element. */
+  boolean shrinkStep() {
+    boolean shrinks = stepElements > 1;
+    stepElements = Math.max(1, stepElements / SMALL_STEPS_PER_ENTRY);
+    return shrinks;
+  }
+
+  /** An exception's message may contain application data, so only the library's own messages are kept. */
+  void failed(ReplicatedServiceMetadata ledger, Throwable cause) {
+    String why = cause instanceof UnstorableException ? String.valueOf(cause.getMessage()) : cause.getClass().getName();
+    failure =
+      Optional.of(new Failure(ledger.positions().running(), current(ledger), why, ledger.time() + RETRY_DELAY_MILLIS));
+  }
+}

@@ -1,0 +1,384 @@
+package io.rafty.vertx.service.json;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/** The serializer of a record, a Kotlin class, or a class with fields and a constructor without arguments. */
+public final class ObjectSerializer implements TypeSerializer {
+
+  /** A field of the class. */
+  public static final class Part {
+
+    private final String label;
+    private final ClassLayout.Property property;
+    private final JsonNames names;
+    private final TypeSerializer shape;
+    private final int since;
+
+    Part(String label, ClassLayout.Property property, JsonNames names, TypeSerializer shape, int since) {
+      this.label = label;
+      this.property = property;
+      this.names = names;
+      this.shape = shape;
+      this.since = since;
+    }
+
+    /** The class and the field, for messages. */
+    public String label() {
+      return label;
+    }
+
+    public String storedName() {
+      return names.stored();
+    }
+
+    public TypeSerializer shape() {
+      return shape;
+    }
+
+    /** The version in which the field was added. */
+    public int since() {
+      return since;
+    }
+
+    /** The value of the field in an instance. */
+    public @Nullable Object get(Object owner) {
+      try {
+        return property.field().get(owner);
+      } catch (IllegalAccessException e) {
+        throw new IllegalStateException(e);
+      }
+    }
+
+    /** True if a request may omit the field. */
+    private boolean isOptional() {
+      return since > 0 || property.nullable() || property.hasDefault() || shape instanceof OptionalSerializer;
+    }
+  }
+
+  private final ClassLayout layout;
+  private final List<Part> parts = new ArrayList<>();
+  private final JsonNames.Index<Integer> indexes = new JsonNames.Index<>();
+  private final List<String> removed;
+  private final TypeSerializers.Extension extension;
+  private final boolean setsFields;
+  private boolean mutable = true;
+  private int newest;
+
+  /** The fields are added later by {@link #complete}, because they may refer to this type. */
+  ObjectSerializer(ClassLayout layout, List<String> removed, TypeSerializers.Extension extension) {
+    this.layout = layout;
+    this.removed = removed;
+    this.extension = extension;
+    this.setsFields = layout.setsFields();
+  }
+
+  void complete(List<Part> all) {
+    for (Part part : all) {
+      indexes.add(part.names, parts.size()).ifPresent(other -> {
+        throw new IllegalArgumentException(parts.get(other).label + " and " + part.label + " have the same name in"
+          + " JSON: change the annotation");
+      });
+      parts.add(part);
+    }
+    mutable = !layout.isImmutable() || all.stream().anyMatch(part -> part.shape.isMutable());
+    newest = all.stream().mapToInt(part -> Math.max(part.since, part.shape.newest())).max().orElse(0);
+  }
+
+  public List<Part> parts() {
+    return Collections.unmodifiableList(parts);
+  }
+
+  boolean hasRemovedFields() {
+    return !removed.isEmpty();
+  }
+
+  @Override
+  public void writeValue(JsonGenerator out, Object value, Rules rules) throws IOException {
+    out.writeStartObject();
+    requireDepth(out.getOutputContext().getNestingDepth(), rules);
+    for (Part part : parts) {
+      Object field = part.get(value);
+      // omit unused new fields, so that the bytes of a command match its idempotency key on a server of any version
+      boolean unused = rules.strict() && part.since > 0 && isSame(field, valueIfMissing(part, value));
+      if (part.since > rules.version() || unused || (part.names.hidden() && rules.view() != View.STORED)) {
+        continue;
+      }
+      out.writeFieldName(part.names.in(rules));
+      if (field == null && part.property.nullable()) {
+        out.writeNull();
+      } else {
+        part.shape.write(out, field, rules);
+      }
+    }
+    out.writeEndObject();
+  }
+
+  @Override
+  public Object readValue(JsonParser in, Rules rules) throws IOException {
+    TypeSerializer.expect(in, JsonToken.START_OBJECT, "an object");
+    requireDepth(in.getParsingContext().getNestingDepth(), rules);
+    @Nullable Object[] values = new Object[parts.size()];
+    boolean[] given = new boolean[parts.size()];
+    int count = 0;
+    while (in.nextToken() != JsonToken.END_OBJECT) {
+      String name = in.currentName();
+      Integer index = indexes.find(name, rules);
+      in.nextToken();
+      if (index == null || parts.get(index).since > rules.version()) {
+        skipUnknown(in, name, index == null ? 0 : parts.get(index).since, rules);
+      } else if (isReadOnly(parts.get(index), rules)) {
+        in.skipChildren();
+      } else {
+        if (given[index]) {
+          StrictRequestValidator.duplicate(in, rules);
+        } else {
+          count++;
+        }
+        values[index] = read(parts.get(index), in, rules);
+        given[index] = true;
+      }
+    }
+    if (count < values.length) {
+      fillMissing(values, given, in, rules);
+    }
+    return create(values);
+  }
+
+  private static boolean isReadOnly(Part part, Rules rules) {
+    return part.names.readOnly() && rules.view() == View.HTTP;
+  }
+
+  private static @Nullable Object read(Part part, JsonParser in, Rules rules) throws IOException {
+    if (in.currentToken() != JsonToken.VALUE_NULL) {
+      return part.shape.read(in, rules);
+    } else if (part.property.nullable()) {
+      return null;
+    }
+    Object empty = rules.requiresFields() && part.since > 0 ? part.shape.empty() : null;
+    return empty != null ? empty : part.shape.read(in, rules);
+  }
+
+  private static void requireDepth(int depth, Rules rules) {
+    if (rules.strict() && depth > StrictRequestValidator.MAX_RECORD_DEPTH) {
+      throw StrictRequestValidator.tooDeep(StrictRequestValidator.MAX_RECORD_DEPTH);
+    }
+  }
+
+  /**
+   * Skips an unknown field if that is safe. Dropping a value from a command or the state would lose acknowledged data,
+   * perhaps only on some servers.
+   */
+  private void skipUnknown(JsonParser in, String name, int since, Rules rules) throws IOException {
+    if (rules.use() != Use.OUTPUT && in.currentToken() != JsonToken.VALUE_NULL && !removed.contains(name)) {
+      if (rules.view() == View.HTTP) {
+        throw TypeSerializer.wrong(in, "left out: there is no such field");
+      }
+      throw new UnknownJsonNameException(layout.type().getSimpleName() + "." + name, since, rules.version(), "check the"
+        + " name, and run a version that has this field: a new field without @Since is stored at once, and cannot be"
+        + " rolled back. If it was renamed, give its old name in @StoredAs. Only to discard its values, name it in"
+        + " @Removed");
+    }
+    extension.skipRemoved(in);
+  }
+
+  private void fillMissing(@Nullable Object[] values, boolean[] given, JsonParser in, Rules rules) {
+    Object fresh = setsFields ? layout.construct() : null;
+    boolean hasDefaults = false;
+    for (int i = 0; i < values.length; i++) {
+      Part part = parts.get(i);
+      if (given[i]) {
+        continue;
+      } else if (rules.input() != null) {
+        rules.input().fill(part.storedName());
+      }
+      if (rules.requiresFields() && !part.isOptional() && !isReadOnly(part, rules)) {
+        throw StrictRequestValidator.missing(in, part.names.in(rules));
+      }
+      hasDefaults |= part.property.hasDefault();
+      given[i] = !part.property.hasDefault();
+      values[i] = given[i] ? initial(part, fresh) : null;
+      if (given[i] && values[i] == null && rules.strict() && !part.property.nullable()) {
+        throw isReadOnly(part, rules) ? new InvalidInputException(InvalidInputException.Kind.MISSING, part.label
+          + " cannot be set by a body, and has no empty value", "declare it as an Optional")
+          : StrictRequestValidator.missing(in, part.names.in(rules));
+      }
+    }
+    Object withDefaults = hasDefaults ? layout.constructWithDefaults(values, given) : null;
+    for (int i = 0; withDefaults != null && i < values.length; i++) {
+      values[i] = given[i] ? values[i] : storable(parts.get(i), parts.get(i).get(withDefaults));
+    }
+  }
+
+  /** Copies the initial value, so that it has the same collection types and order as after a restore. */
+  private static @Nullable Object initial(Part part, @Nullable Object fresh) {
+    Object initial = fresh == null ? null : RoundTripCopy.ofInitial(part.label, part.shape, part.get(fresh));
+    return initial != null || part.property.nullable() ? initial : part.shape.empty();
+  }
+
+  /** The default value of a Kotlin property, with the library's own collection in place of an empty collection. */
+  private static @Nullable Object storable(Part part, @Nullable Object value) {
+    Object empty = part.shape.empty();
+    if (value == null || isSame(value, empty)) {
+      return value == null ? null : empty;
+    }
+    part.shape.forEachContainer(value, (shape, container) -> {
+      throw new IllegalArgumentException("the default value of " + part.label + " cannot be replicated: collections"
+        + " and cells of the state begin empty, so fill it in a command");
+    });
+    return value;
+  }
+
+  /** The value that a field of this instance would get if it were missing in the JSON. */
+  private @Nullable Object valueIfMissing(Part part, Object owner) {
+    if (!part.property.hasDefault()) {
+      return initial(part, setsFields ? layout.construct() : null);
+    }
+    boolean[] given = new boolean[parts.size()];
+    Arrays.fill(given, true);
+    given[parts.indexOf(part)] = false;
+    return storable(part, part.get(layout.constructWithDefaults(valuesOf(owner), given)));
+  }
+
+  private @Nullable Object[] valuesOf(Object owner) {
+    @Nullable Object[] values = new Object[parts.size()];
+    Arrays.setAll(values, i -> parts.get(i).get(owner));
+    return values;
+  }
+
+  /** Queues and arrays have no {@code equals}. */
+  private static boolean isSame(@Nullable Object value, @Nullable Object blank) {
+    return Objects.deepEquals(value, blank) || (value instanceof Collection<?> some && some.isEmpty()
+      && blank instanceof Collection<?> none && none.isEmpty());
+  }
+
+  @Override
+  public boolean isMutable() {
+    return mutable;
+  }
+
+  @Override
+  public int newest() {
+    return newest;
+  }
+
+  @Override
+  public List<TypeSerializer> children() {
+    return parts.stream().map(Part::shape).toList();
+  }
+
+  @Override
+  public boolean differsInHttp() {
+    return parts.stream().anyMatch(part -> part.names.differInHttp());
+  }
+
+  @Override
+  public int compare(Object one, Object other) {
+    int order = 0;
+    for (int i = 0; order == 0 && i < parts.size(); i++) {
+      Part part = parts.get(i);
+      order = part.shape.compareNullable(part.get(one), part.get(other));
+    }
+    return order;
+  }
+
+  @Override
+  public Object copyValue(Object value, RoundTripCopy copy) {
+    String outer = copy.at("");
+    @Nullable Object[] values = new Object[parts.size()];
+    for (int i = 0; i < values.length; i++) {
+      Part part = parts.get(i);
+      copy.at(part.label);
+      if (part.since <= copy.version()) {
+        values[i] = copy.of(part.shape, part.get(value));
+      } else {
+        values[i] = valueIfMissing(part, value);
+        if (!isSame(part.get(value), values[i])) {
+          copy.noteEmptied();
+        }
+      }
+    }
+    copy.at(outer);
+    Object created = create(values);
+    // compare after construction, because a record's constructor may replace a collection
+    for (Part part : parts) {
+      if (part.since <= copy.version() && part.shape.isMutable()) {
+        copy.at(part.label);
+        copy.compare(part.get(value), part.get(created));
+      }
+    }
+    copy.at(outer);
+    return created;
+  }
+
+  @Override
+  public void forEachContainer(Object value, BiConsumer<TypeSerializer, Object> action) {
+    for (int i = 0; mutable && i < parts.size(); i++) {
+      Part part = parts.get(i);
+      Object field = part.shape.isMutable() ? part.get(value) : null;
+      if (field != null) {
+        part.shape.forEachContainer(field, action);
+      }
+    }
+  }
+
+  @Override
+  public Object isolate(Object value) {
+    if (!mutable) {
+      return value;
+    }
+    @Nullable Object[] values = valuesOf(value);
+    boolean copied = false;
+    for (int i = 0; i < values.length; i++) {
+      Object field = values[i];
+      values[i] = field == null ? null : parts.get(i).shape.isolate(field);
+      copied |= values[i] != field;
+    }
+    return copied ? create(values) : value;
+  }
+
+  @Override
+  public Object reconstruct(Object value) {
+    if (!mutable) {
+      return value;
+    }
+    @Nullable Object[] values = new Object[parts.size()];
+    for (int i = 0; i < values.length; i++) {
+      Object field = parts.get(i).get(value);
+      values[i] = field == null ? null : parts.get(i).shape.reconstruct(field);
+    }
+    Object created = create(values);
+    for (int i = 0; i < values.length; i++) {
+      Object kept = parts.get(i).get(created);
+      if (!Objects.equals(values[i], kept) && parts.get(i).shape.compareNullable(values[i], kept) != 0) {
+        throw new IllegalArgumentException("a restore would change " + parts.get(i).label);
+      }
+    }
+    return created;
+  }
+
+  private Object create(@Nullable Object[] values) {
+    if (!setsFields) {
+      return layout.construct(values);
+    }
+    Object created = layout.construct();
+    try {
+      for (int i = 0; i < values.length; i++) {
+        parts.get(i).property.field().set(created, values[i]);
+      }
+      return created;
+    } catch (IllegalAccessException e) {
+      throw new IllegalStateException(e);
+    }
+  }
+}

@@ -1,0 +1,128 @@
+package io.rafty.vertx.service.json;
+
+import com.fasterxml.jackson.core.JsonLocation;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonStreamContext;
+import com.fasterxml.jackson.core.exc.StreamConstraintsException;
+import java.io.IOException;
+import java.math.BigDecimal;
+import java.math.BigInteger;
+
+/**
+ * Validates one new request. These checks are strictly tighter than normal decoding, so every server can read what the
+ * leader has accepted, and entries of earlier releases still replay.
+ */
+public final class StrictRequestValidator {
+
+  /** Far less than Jackson allows, so that a command's values can still be nested within a snapshot. */
+  static final int MAX_RECORD_DEPTH = 100;
+  /** Leaves room for the collections of the deepest record. */
+  static final int MAX_DEPTH = 128;
+
+  /** Arithmetic needs time and memory for each digit, including the zeros that an exponent implies. */
+  private static final int MAX_DIGITS = 1000;
+  /** A sign, a point, leading zeros and an exponent. */
+  private static final int MAX_NUMBER_CHARS = MAX_DIGITS + 20;
+  /** Omitted fields take memory too, once they are filled with defaults. This limits the size of their JSON. */
+  private static final int MAX_FILLED_BYTES = 1 << 20;
+  private static final int FIELD_OVERHEAD_BYTES = 5;
+  private static final int MAX_PATH_CHARS = 200;
+
+  private final boolean requiresFields;
+  private final boolean requiresFinite;
+  private long filledBytes;
+
+  private StrictRequestValidator(boolean requiresFields, boolean requiresFinite) {
+    this.requiresFields = requiresFields;
+    this.requiresFinite = requiresFinite;
+  }
+
+  /** The checks of a command. Unless {@code requiresFields}, a missing or null field gets its empty value. */
+  public static StrictRequestValidator ofCommand(boolean requiresFields) {
+    return new StrictRequestValidator(requiresFields, true);
+  }
+
+  /** The checks of a query, which may use infinity as the bound of a range. */
+  public static StrictRequestValidator ofQuery(boolean requiresFields) {
+    return new StrictRequestValidator(requiresFields, false);
+  }
+
+  boolean requiresFields() {
+    return requiresFields;
+  }
+
+  /** The JSON pointer of a position, in quotes. */
+  static String path(JsonStreamContext position) {
+    return quoted(position.pathAsPointer().toString());
+  }
+
+  private static String quoted(String path) {
+    return path.isEmpty() ? "the value" : "'" + path.substring(0, Math.min(path.length(), MAX_PATH_CHARS)) + "'";
+  }
+
+  /** Called at the end of an object that lacks a required field. */
+  static InvalidInputException missing(JsonParser in, String field) {
+    return new InvalidInputException(InvalidInputException.Kind.MISSING,
+      quoted(in.getParsingContext().pathAsPointer() + "/" + field) + " is missing");
+  }
+
+  static InvalidInputException tooDeep(int limit) {
+    return new InvalidInputException(InvalidInputException.Kind.TOO_LARGE, "the value is nested more than " + limit
+      + " levels deep");
+  }
+
+  /** Rejects a duplicate field or key in a new request. */
+  static void duplicate(JsonParser in, TypeSerializer.Rules rules) {
+    if (rules.input() != null) {
+      throw unsafe(in, "is given twice");
+    }
+  }
+
+  private static InvalidInputException unsafe(JsonParser in, String fault) {
+    return new InvalidInputException(InvalidInputException.Kind.UNSAFE, path(in.getParsingContext()) + " " + fault);
+  }
+
+  /** Counts an omitted field against the limit. */
+  void fill(String field) {
+    filledBytes += field.length() + FIELD_OVERHEAD_BYTES;
+    if (filledBytes > MAX_FILLED_BYTES) {
+      throw new InvalidInputException(InvalidInputException.Kind.TOO_LARGE, "the fields that the request leaves out"
+        + " would take more than " + MAX_FILLED_BYTES + " bytes: send fewer objects");
+    }
+  }
+
+  /** Called before a number of any size is parsed, which takes quadratic time. */
+  void requireShort(JsonParser in, String number) {
+    if (number.length() > MAX_NUMBER_CHARS) {
+      throw beyondLimits(in);
+    }
+  }
+
+  /** Rejects a number that could slip through a range check, such as NaN, or stall arithmetic. Other values pass. */
+  void requireSafe(JsonParser in, Object value) {
+    if ((value instanceof Double || value instanceof Float) && requiresFinite
+      && !Double.isFinite(((Number) value).doubleValue())) {
+      throw unsafe(in, "must be a finite number");
+    }
+    Object number = value instanceof BigInteger whole ? new BigDecimal(whole) : value;
+    if (number instanceof BigDecimal decimal
+      && (decimal.precision() > MAX_DIGITS || Math.abs((long) decimal.scale()) > MAX_DIGITS)) {
+      throw beyondLimits(in);
+    }
+  }
+
+  static InvalidInputException beyondLimits(JsonParser in) {
+    return unsafe(in, "must have at most " + MAX_DIGITS + " digits, and an exponent from -" + MAX_DIGITS + " to "
+      + MAX_DIGITS);
+  }
+
+  /** Replaces Jackson's messages, which recommend options that no caller can set. */
+  static InvalidInputException notJson(JsonParser in, IOException failure) {
+    if (failure instanceof StreamConstraintsException) {
+      return in.getParsingContext().getNestingDepth() > MAX_DEPTH ? tooDeep(MAX_DEPTH) : beyondLimits(in);
+    }
+    JsonLocation at = in.currentLocation();
+    return new InvalidInputException(InvalidInputException.Kind.MALFORMED, path(in.getParsingContext())
+      + " is not valid JSON, near line " + at.getLineNr() + " and column " + at.getColumnNr());
+  }
+}

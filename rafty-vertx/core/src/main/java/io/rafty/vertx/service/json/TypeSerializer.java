@@ -1,0 +1,186 @@
+package io.rafty.vertx.service.json;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** Describes how the values of one declared type are written, read and copied. Equal values have equal bytes. */
+public interface TypeSerializer {
+
+  /** What a value is used for. */
+  enum Use {
+    /** A command or query, in which null and unknown fields are rejected. */
+    REQUEST,
+    /** The state, in which unknown fields are rejected. */
+    STATE,
+    /** A result or an event, whose reader may be older than its writer. */
+    OUTPUT
+  }
+
+  /** Which fields and names the reader or writer of a value sees. */
+  enum View {
+    /** All fields, under their stored names. */
+    STORED,
+    /** Like {@link #STORED}, but without the fields that are hidden from responses. */
+    REDACTED,
+    /** A request body or a response of the application's routes. */
+    HTTP
+  }
+
+  /**
+   * The rules for reading or writing one value.
+   *
+   * @param version types and fields that are newer than this are treated as unknown, as on an older server
+   * @param input the additional checks of a new request; null for a value that has already been accepted
+   */
+  record Rules(int version, Use use, View view, @Nullable StrictRequestValidator input) {
+
+    public static final Rules LENIENT = new Rules(Integer.MAX_VALUE, Use.OUTPUT);
+    public static final Rules STRICT = new Rules(Integer.MAX_VALUE, Use.REQUEST);
+
+    /** The rules for stored values. */
+    public Rules(int version, Use use) {
+      this(version, use, View.STORED, null);
+    }
+
+    /** These rules for another view. */
+    public Rules in(View other) {
+      return new Rules(version, use, other, input);
+    }
+
+    boolean strict() {
+      return use == Use.REQUEST;
+    }
+
+    boolean requiresFields() {
+      return input != null && input.requiresFields();
+    }
+  }
+
+  void writeValue(JsonGenerator out, Object value, Rules rules) throws IOException;
+
+  /** Reads from the current token, which is not null, to the last token of the value. */
+  @Nullable Object readValue(JsonParser in, Rules rules) throws IOException;
+
+  /** The value of a missing field of this type; null if the type has no empty value. */
+  default @Nullable Object empty() {
+    return null;
+  }
+
+  /** False if no part of a value can change. */
+  default boolean isMutable() {
+    return true;
+  }
+
+  /** False if a {@link RoundTripCopy} can share the value: no part of it can change, or is newer than the copy. */
+  default boolean needsCopy(RoundTripCopy copy) {
+    return isMutable() || newest() > copy.version();
+  }
+
+  /** For an immutable value, the highest version that added one of its fields. */
+  default int newest() {
+    return 0;
+  }
+
+  /** Returns a copy that shares no mutable part with the value. */
+  Object copyValue(Object value, RoundTripCopy copy);
+
+  /** Passes each collection or cell in a value, with its serializer, unless another collection contains it. */
+  default void forEachContainer(Object value, BiConsumer<TypeSerializer, Object> action) {
+  }
+
+  /** Recreates the records of a value around the same collections. Throws if a constructor rejects them. */
+  default Object reconstruct(Object value) {
+    return value;
+  }
+
+  /** The order of keys that are not {@code Comparable}. It depends only on what is stored. */
+  int compare(Object one, Object other);
+
+  /** Like {@link #compare}, with null first. */
+  default int compareNullable(@Nullable Object one, @Nullable Object other) {
+    return one == null || other == null ? Boolean.compare(one != null, other != null) : compare(one, other);
+  }
+
+  /** The serializers of its fields, elements or subtypes. */
+  default List<TypeSerializer> children() {
+    return List.of();
+  }
+
+  /**
+   * True if this serializer or a serializer within it matches. Must not be called before the serializers are complete.
+   */
+  default boolean contains(Predicate<TypeSerializer> wanted) {
+    Set<TypeSerializer> seen = Collections.newSetFromMap(new IdentityHashMap<>());
+    Deque<TypeSerializer> open = new ArrayDeque<>(List.of(this));
+    while (!open.isEmpty()) {
+      TypeSerializer next = open.pop();
+      if (wanted.test(next)) {
+        return true;
+      }
+      next.children().stream().filter(seen::add).forEach(open::push);
+    }
+    return false;
+  }
+
+  /** True for a value that can change unnoticed, such as an array of bytes. */
+  default boolean isMutableValue() {
+    return false;
+  }
+
+  /**
+   * Returns the value with each {@linkplain #isMutableValue mutable value} copied; the argument itself if it has none.
+   */
+  default Object isolate(Object value) {
+    return value;
+  }
+
+  /** True if this serializer itself has other names or fields in {@link View#HTTP}. */
+  default boolean differsInHttp() {
+    return false;
+  }
+
+  default void write(JsonGenerator out, @Nullable Object value, Rules rules) throws IOException {
+    if (value != null) {
+      writeValue(out, value, rules);
+    } else if (rules.strict()) {
+      throw new InvalidInputException(InvalidInputException.Kind.MISSING,
+        StrictRequestValidator.path(out.getOutputContext())
+        + " is null", "give it a value, or declare it as an Optional");
+    } else {
+      out.writeNull();
+    }
+  }
+
+  default @Nullable Object read(JsonParser in, Rules rules) throws IOException {
+    if (in.currentToken() != JsonToken.VALUE_NULL) {
+      return readValue(in, rules);
+    }
+    Object instead = rules.strict() && !rules.requiresFields() ? empty() : null;
+    if (instead == null && rules.strict()) {
+      throw wrong(in, "a value, not null");
+    }
+    return instead;
+  }
+
+  static void expect(JsonParser in, JsonToken token, String what) {
+    if (in.currentToken() != token) {
+      throw wrong(in, what);
+    }
+  }
+
+  static IllegalArgumentException wrong(JsonParser in, String expected) {
+    return new InvalidInputException(InvalidInputException.Kind.MALFORMED,
+      StrictRequestValidator.path(in.getParsingContext()) + " must be " + expected);
+  }
+}

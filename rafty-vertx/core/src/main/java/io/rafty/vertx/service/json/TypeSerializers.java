@@ -1,0 +1,268 @@
+package io.rafty.vertx.service.json;
+
+import com.fasterxml.jackson.core.JsonParser;
+import java.io.IOException;
+import java.lang.reflect.AnnotatedElement;
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
+import java.lang.reflect.ParameterizedType;
+import java.lang.reflect.Type;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/**
+ * Finds the serializers of declared types. A type that cannot be stored is rejected here, before any command needs it.
+ */
+public final class TypeSerializers {
+
+  /** Adds support for generic types, or changes how they are stored. */
+  public interface Extension {
+
+    Extension NONE = (type, field, shapes) -> Optional.empty();
+
+    /** The serializer for a type of that field; empty for the usual serializer. */
+    Optional<TypeSerializer> shapeOf(ParameterizedType type, String field, TypeSerializers shapes);
+
+    /** Called for a class whose fields can be assigned. Throws an {@link IllegalArgumentException} to reject it. */
+    default void checkMutable(Class<?> type, String field) {
+    }
+
+    /** Skips the value of a field that this version has removed. */
+    default void skipRemoved(JsonParser in) throws IOException {
+      in.skipChildren();
+    }
+  }
+
+  private static final List<Class<?>> LISTS = List.of(List.class, ArrayList.class);
+  private static final List<Class<?>> QUEUES = List.of(Deque.class, ArrayDeque.class);
+  private static final List<Class<?>> SETS = List.of(Set.class, SortedSet.class, NavigableSet.class, TreeSet.class);
+  private static final List<Class<?>> MAPS = List.of(Map.class, SortedMap.class, NavigableMap.class, TreeMap.class);
+  /** Ends the search in a generic record that contains itself with ever larger arguments. */
+  private static final int MAX_TYPE_DEPTH = 12;
+
+  private final SerializationSettings settings;
+  private final Extension extension;
+  private final JacksonAnnotations jackson;
+  private final Map<Type, TypeSerializer> known = new HashMap<>();
+  private final Set<String> warnings = new LinkedHashSet<>();
+  /** Checks that need complete serializers, and so are deferred until the outermost type has been examined. */
+  private final List<Runnable> pendingChecks = new ArrayList<>();
+  private int openTypes;
+  private int newest;
+  /** The field whose type is being examined. */
+  private String currentField = "the state";
+  private boolean inKotlinClass;
+
+  /** Creates an instance with an empty cache of serializers. */
+  public TypeSerializers(SerializationSettings settings, Extension extension) {
+    this.settings = settings;
+    this.extension = extension;
+    this.jackson = new JacksonAnnotations(settings.isReplaying(), this::rejectOrWarn);
+  }
+
+  /** The serializer of a class of the library, which has no annotations. */
+  public static TypeSerializer withoutVersions(Class<?> type) {
+    return new TypeSerializers(new SerializationSettings() { }, Extension.NONE).of(type);
+  }
+
+  /** True if the library has a built-in format for the class, which a codec must not replace. */
+  public static boolean isBuiltIn(Class<?> type) {
+    return ScalarSerializer.of(type).isPresent() || VertxJsonSerializer.of(type, false).isPresent()
+      || type == Optional.class
+      || Stream.of(LISTS, QUEUES, SETS, MAPS).anyMatch(types -> types.contains(type));
+  }
+
+  /** Only warns for {@code Service.of}, since programs written for earlier releases must still start. */
+  private void rejectOrWarn(String fault) {
+    if (!settings.isReplaying()) {
+      throw new IllegalArgumentException(fault);
+    }
+    warnings.add(fault);
+  }
+
+  /** The problems in the types examined so far that {@code Service.create} would have rejected. */
+  public Set<String> warnings() {
+    return warnings;
+  }
+
+  /** The highest {@code Since} version in the types examined so far. */
+  public int newest() {
+    return newest;
+  }
+
+  /** True while the field of a Kotlin class is being examined. */
+  public boolean isInKotlinClass() {
+    return inKotlinClass;
+  }
+
+  private int since(AnnotatedElement element) {
+    int since = settings.since(element);
+    newest = Math.max(newest, since);
+    return since;
+  }
+
+  /** The class itself or, for a sealed type, all that implement it. */
+  public static List<Class<?>> kinds(Class<?> type) {
+    List<Class<?>> subclasses = ClassLayout.subclasses(type);
+    return subclasses.isEmpty() ? List.of(type)
+      : subclasses.stream().flatMap(each -> kinds(each).stream()).distinct().toList();
+  }
+
+  PolymorphicSerializer.Kind kind(Type type) {
+    Class<?> raw = Generics.raw(type);
+    JsonNames names = new JsonNames(settings.storedName(raw).orElse(raw.getSimpleName()), raw.getSimpleName(),
+      List.of(), false, false);
+    return new PolymorphicSerializer.Kind(raw, names, of(type), since(raw));
+  }
+
+  /** The type argument with which a class implements a generic interface. */
+  public static Type argument(Class<?> type, Class<?> generic) {
+    return Generics.argumentsFor(type, generic).stream().findFirst().orElseThrow(() -> new IllegalArgumentException(
+      type.getName() + " does not declare its result type: make it implement " + generic.getSimpleName() + "<Void>, for"
+        + " example"));
+  }
+
+  /** Throws an {@link IllegalArgumentException} if the type cannot be stored. */
+  public TypeSerializer of(Type type) {
+    openTypes++;
+    TypeSerializer shape = examine(type);
+    if (--openTypes == 0) {
+      pendingChecks.forEach(Runnable::run);
+      pendingChecks.clear();
+    }
+    return shape;
+  }
+
+  private TypeSerializer examine(Type type) {
+    Class<?> raw = Generics.raw(type);
+    Optional<TypeSerializer> simple = Optional.ofNullable(known.get(type)).or(() -> ScalarSerializer.of(raw))
+      .or(() -> VertxJsonSerializer.of(raw, settings.isReplaying()))
+      .or(() -> settings.textForm(raw).map(form -> ScalarSerializer.custom(raw, form.format(), form.parser())));
+    if (simple.isPresent()) {
+      return simple.get();
+    } else if (Generics.depth(type) > MAX_TYPE_DEPTH) {
+      throw new IllegalArgumentException(currentField + " has type arguments that are nested more than "
+        + MAX_TYPE_DEPTH + " levels deep: use a record for a part of it");
+    } else if (type instanceof ParameterizedType generic) {
+      Optional<TypeSerializer> special = extension.shapeOf(generic, currentField, this);
+      if (special.isPresent() || raw.getClassLoader() == null) {
+        return special.orElseGet(() -> container(generic));
+      }
+    }
+    return raw.isEnum() ? constants(raw) : ClassLayout.subclasses(raw).isEmpty() ? composite(type) : choice(type);
+  }
+
+  /** The serializer of an {@code Optional} or a collection, without the extension. */
+  public TypeSerializer container(ParameterizedType type) {
+    Type raw = type.getRawType();
+    Type first = type.getActualTypeArguments()[0];
+    if (raw.equals(Optional.class)) {
+      return new OptionalSerializer(of(first));
+    } else if (LISTS.contains(raw) || QUEUES.contains(raw)) {
+      return new ListSerializer(of(first), LISTS.contains(raw) ? ArrayList::new : ArrayDeque::new);
+    } else if (!SETS.contains(raw) && !MAPS.contains(raw)) {
+      throw unsupportedType(type);
+    }
+    TypeSerializer key = of(first);
+    return SETS.contains(raw) ? new SetSerializer(key, order(first, key), raw != Set.class, settings.isReplaying())
+      : new MapSerializer(key, of(type.getActualTypeArguments()[1]), order(first, key), raw != Map.class,
+        settings.isReplaying());
+  }
+
+  /** The order of a map or set whose keys have that type and serializer. */
+  public KeyOrder order(Type type, TypeSerializer key) {
+    KeyOrder order = new KeyOrder(Generics.raw(type), key);
+    String field = currentField;
+    pendingChecks.add(() -> {
+      if (order.comparator() != null
+        && key.contains(shape -> shape instanceof ObjectSerializer fields && fields.hasRemovedFields())) {
+        throw new IllegalArgumentException("the keys of " + field + " have a @Removed field, so different keys could"
+          + " become equal: keep the field, or migrate the entries to a new collection with another type of keys");
+      }
+    });
+    return order;
+  }
+
+  private TypeSerializer constants(Class<?> type) {
+    jackson.check(type, List.of());
+    Map<String, Field> fields = new HashMap<>();
+    Stream.of(type.getFields()).forEach(field -> fields.put(field.getName(), field));
+    return new EnumSerializer(type, Stream.of(type.getEnumConstants()).map(constant -> {
+      Field field = Objects.requireNonNull(fields.get(((Enum<?>) constant).name()));
+      return new EnumSerializer.Constant(constant, jackson.names(field, storedName(field), List.of()), since(field));
+    }).toList());
+  }
+
+  private String storedName(Field field) {
+    return settings.storedName(field).orElse(field.getName());
+  }
+
+  private TypeSerializer choice(Type type) {
+    PolymorphicSerializer choice = new PolymorphicSerializer();
+    known.put(type, choice);
+    kinds(Generics.raw(type)).forEach(each -> choice.add(kind(Generics.subtype(each, type))));
+    return choice;
+  }
+
+  private TypeSerializer composite(Type type) {
+    Class<?> raw = Generics.raw(type);
+    ClassLayout layout = ClassLayout.of(raw, settings.isReplaying()).orElseThrow(() -> unsupportedType(type));
+    if (!layout.isImmutable()) {
+      extension.checkMutable(raw, currentField);
+    }
+    jackson.check(raw, layout.properties().stream().map(ClassLayout.Property::field).toList());
+    ObjectSerializer composite = new ObjectSerializer(layout, settings.removedFields(raw), extension);
+    known.put(type, composite);
+    // only constructor parameters have the same order on all JVMs
+    composite.complete(layout.properties().stream()
+      .sorted(Comparator.comparing(property -> layout.setsFields() ? storedName(property.field()) : ""))
+      .map(property -> part(type, layout, property)).toList());
+    return composite;
+  }
+
+  private ObjectSerializer.Part part(Type owner, ClassLayout layout, ClassLayout.Property property) {
+    Field field = property.field();
+    String label = layout.type().getSimpleName() + "." + field.getName();
+    if (layout.setsFields() && Modifier.isFinal(field.getModifiers()) && !settings.isReplaying()) {
+      throw new IllegalArgumentException(label + " is final, and newer JDKs forbid setting it by reflection: make "
+        + layout.type().getName() + " a record, or remove the modifier");
+    }
+    String outerField = currentField;
+    boolean outerKotlin = inKotlinClass;
+    currentField = label;
+    inKotlinClass = ClassLayout.isKotlin(layout.type());
+    TypeSerializer shape = of(Generics.resolve(field.getGenericType(), owner));
+    currentField = outerField;
+    inKotlinClass = outerKotlin;
+    int since = since(field);
+    if (since > 0 && !property.nullable() && !property.hasDefault() && shape.empty() == null) {
+      throw new IllegalArgumentException("the new field '" + field.getName() + "' of " + layout.type().getName()
+        + " has no value in older data: declare it as an Optional");
+    }
+    return new ObjectSerializer.Part(label, property,
+      jackson.names(field, storedName(field), layout.parameterAnnotations(property)), shape, since);
+  }
+
+  private IllegalArgumentException unsupportedType(Type type) {
+    return new IllegalArgumentException(type.getTypeName() + " cannot be stored" + (openTypes > 1 ? " in "
+      + currentField : "") + ": use a record, a Kotlin data class, an enum, a sealed interface, a primitive, String,"
+      + " BigDecimal, BigInteger, UUID, URI, a value of java.time, byte[], Buffer, JsonObject, JsonArray, Optional,"
+      + " List, Deque, Set or Map. For any other class, pass a ValueCodec to Service.create");
+  }
+}

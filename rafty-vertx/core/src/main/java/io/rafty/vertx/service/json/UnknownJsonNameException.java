@@ -1,0 +1,19 @@
+package io.rafty.vertx.service.json;
+
+/** The JSON names a command, subtype, constant or field that this version lacks, or that not all members have yet. */
+public final class UnknownJsonNameException extends IllegalArgumentException {
+
+  private static final int MAX_SHOWN_CHARS = 100;
+
+  UnknownJsonNameException(String name, int since, int version) {
+    this(name, since, version, "check the name, and upgrade all servers. If it was renamed, give its old name in"
+      + " @StoredAs");
+  }
+
+  UnknownJsonNameException(String name, int since, int version, String ifUnknown) {
+    super("'" + name.substring(0, Math.min(name.length(), MAX_SHOWN_CHARS))
+      + (since == 0 ? "' is unknown to this server: "
+      + ifUnknown : "' needs version " + since + " on all members, which have reached " + version
+      + ": upgrade all servers"));
+  }
+}

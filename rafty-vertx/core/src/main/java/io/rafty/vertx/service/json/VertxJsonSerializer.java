@@ -1,0 +1,168 @@
+package io.rafty.vertx.service.json;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.core.io.NumberOutput;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.math.BigDecimal;
+import java.nio.charset.StandardCharsets;
+import java.util.Optional;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A {@code JsonObject} or a {@code JsonArray}. In the state it is stored as a string, because each array there
+ * represents a collection with an id.
+ *
+ * @param sortsOutput true if replicas compare their results, so that the order of a {@code HashMap} must not affect the
+ *     output
+ */
+record VertxJsonSerializer(boolean isArray, boolean sortsOutput) implements TypeSerializer {
+
+  /** Leaves room for the records around it, wherever a handler puts it. */
+  private static final int MAX_DEPTH = 200;
+
+  static Optional<TypeSerializer> of(Class<?> type, boolean sortsOutput) {
+    return type == JsonObject.class || type == JsonArray.class
+      ? Optional.of(new VertxJsonSerializer(type == JsonArray.class, sortsOutput)) : Optional.empty();
+  }
+
+  @Override
+  public void writeValue(JsonGenerator out, Object value, Rules rules) throws IOException {
+    if (rules.use() == Use.STATE) {
+      out.writeString(text(value, false));
+    } else {
+      writeNode(out, value, sortsOutput && rules.use() == Use.OUTPUT, 1);
+    }
+  }
+
+  private static String text(Object value, boolean sorted) {
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    Json.write(bytes, out -> writeNode(out, value, sorted, 1));
+    return bytes.toString(StandardCharsets.UTF_8);
+  }
+
+  /** The getters of Vert.x turn maps, lists, instants, bytes and enums into their JSON representation. */
+  private static void writeNode(JsonGenerator out, @Nullable Object node, boolean sorted, int depth)
+    throws IOException {
+    if (depth > MAX_DEPTH) {
+      throw StrictRequestValidator.tooDeep(MAX_DEPTH);
+    } else if (node instanceof JsonObject object) {
+      out.writeStartObject();
+      for (String name : sorted ? new TreeSet<>(object.fieldNames()) : object.fieldNames()) {
+        out.writeFieldName(MapSerializer.escaped(name));
+        writeNode(out, object.getValue(name), sorted, depth + 1);
+      }
+      out.writeEndObject();
+    } else if (node instanceof JsonArray array) {
+      out.writeStartArray();
+      for (int i = 0; i < array.size(); i++) {
+        writeNode(out, array.getValue(i), sorted, depth + 1);
+      }
+      out.writeEndArray();
+    } else if (node == null) {
+      out.writeNull();
+    } else if (node instanceof CharSequence) {
+      out.writeString(node.toString());
+    } else if (node instanceof Boolean truth) {
+      out.writeBoolean(truth);
+    } else {
+      out.writeNumber(number(node));
+    }
+  }
+
+  private static String number(Object node) {
+    String text = ScalarSerializer.of(node.getClass()).filter(any -> node instanceof Number)
+      .orElseThrow(() -> new IllegalArgumentException("a JsonObject or JsonArray contains a "
+        + node.getClass().getName() + ": convert it to JSON first")).text(node, Rules.LENIENT);
+    // a parser would reject both
+    if (((node instanceof Double || node instanceof Float) && !Double.isFinite(((Number) node).doubleValue()))
+      || text.length() > StreamReadConstraints.DEFAULT_MAX_NUM_LEN) {
+      throw new InvalidInputException(InvalidInputException.Kind.UNSAFE, "a JsonObject or JsonArray contains a number"
+        + " that is not finite, or has more than " + StreamReadConstraints.DEFAULT_MAX_NUM_LEN + " characters");
+    }
+    return text;
+  }
+
+  @Override
+  public @Nullable Object readValue(JsonParser in, Rules rules) throws IOException {
+    if (rules.use() == Use.STATE) {
+      TypeSerializer.expect(in, JsonToken.VALUE_STRING, "a text");
+      return Json.decode(this, Buffer.buffer(in.getText()), Rules.LENIENT);
+    }
+    TypeSerializer.expect(in, isArray ? JsonToken.START_ARRAY : JsonToken.START_OBJECT, isArray
+      ? "an array" : "an object");
+    return readNode(in, rules);
+  }
+
+  private static @Nullable Object readNode(JsonParser in, Rules rules) throws IOException {
+    if (in.currentToken() == JsonToken.START_OBJECT) {
+      JsonObject object = new JsonObject();
+      while (in.nextToken() != JsonToken.END_OBJECT) {
+        String name = MapSerializer.unescaped(in.currentName());
+        if (object.containsKey(name)) {
+          StrictRequestValidator.duplicate(in, rules);
+        }
+        in.nextToken();
+        object.put(name, readNode(in, rules));
+      }
+      return object;
+    } else if (in.currentToken() == JsonToken.START_ARRAY) {
+      JsonArray array = new JsonArray();
+      while (in.nextToken() != JsonToken.END_ARRAY) {
+        array.add(readNode(in, rules));
+      }
+      return array;
+    } else if (in.currentToken().isNumeric()) {
+      return readNumber(in, rules);
+    }
+    return in.currentToken() == JsonToken.VALUE_NULL ? null
+      : in.currentToken().isBoolean() ? (Object) in.getBooleanValue() : in.getText();
+  }
+
+  /** A fraction is a {@code Double}, as in Vert.x, unless that would lose digits. */
+  private static Number readNumber(JsonParser in, Rules rules) throws IOException {
+    if (in.currentToken() == JsonToken.VALUE_NUMBER_INT) {
+      return in.getNumberValue();
+    }
+    BigDecimal exact = (BigDecimal) ScalarSerializer.of(BigDecimal.class).orElseThrow().parse(in.getText(), in, rules);
+    double rounded = Double.parseDouble(in.getText());
+    if (Double.isFinite(rounded)) {
+      return new BigDecimal(NumberOutput.toString(rounded, true)).compareTo(exact) == 0 ? (Number) rounded : exact;
+    } else if (rules.input() != null) {
+      rules.input().requireSafe(in, rounded);
+    }
+    return exact;
+  }
+
+  @Override
+  public Object empty() {
+    return isArray ? new JsonArray() : new JsonObject();
+  }
+
+  @Override
+  public int compare(Object one, Object other) {
+    return text(one, true).compareTo(text(other, true));
+  }
+
+  @Override
+  public boolean isMutableValue() {
+    return true;
+  }
+
+  @Override
+  public Object isolate(Object value) {
+    return isArray ? ((JsonArray) value).copy() : ((JsonObject) value).copy();
+  }
+
+  @Override
+  public Object copyValue(Object value, RoundTripCopy copy) {
+    return isolate(value);
+  }
+}

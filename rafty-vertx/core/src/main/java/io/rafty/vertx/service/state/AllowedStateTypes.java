@@ -1,0 +1,92 @@
+package io.rafty.vertx.service.state;
+
+import com.fasterxml.jackson.core.JsonParser;
+import io.rafty.vertx.service.json.ObjectSerializer;
+import io.rafty.vertx.service.json.TypeSerializer;
+import io.rafty.vertx.service.json.TypeSerializers;
+import io.vertx.core.json.JsonObject;
+import java.io.IOException;
+import java.lang.reflect.ParameterizedType;
+import java.lang.reflect.Type;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import org.jspecify.annotations.Nullable;
+
+/** The types that a state may have: records, and the collections that can record their writes. */
+record AllowedStateTypes(StateStore store) implements TypeSerializers.Extension {
+
+  private static final Map<Type, StateCollectionSerializer.Kind> KINDS =
+    Map.of(Map.class, StateCollectionSerializer.Kind.MAP,
+    SortedMap.class, StateCollectionSerializer.Kind.MAP, NavigableMap.class, StateCollectionSerializer.Kind.MAP,
+    Set.class, StateCollectionSerializer.Kind.SET, SortedSet.class, StateCollectionSerializer.Kind.SET,
+    NavigableSet.class, StateCollectionSerializer.Kind.SET, List.class, StateCollectionSerializer.Kind.LIST,
+    Deque.class, StateCollectionSerializer.Kind.DEQUE);
+
+  @Override
+  public Optional<TypeSerializer> shapeOf(ParameterizedType type, String field, TypeSerializers shapes) {
+    StateCollectionSerializer.Kind kind = kindOf(type.getRawType());
+    if (kind == null && (type.getRawType().equals(Optional.class)
+      || ((Class<?>) type.getRawType()).getClassLoader() != null)) {
+      return Optional.empty();
+    }
+    if (kind == null) {
+      throw new IllegalArgumentException(field + " is declared as " + type.getRawType().getTypeName() + ", whose"
+        + " changes cannot be replicated: declare it as Map, NavigableMap, Set, NavigableSet, List, Deque or Cell");
+    }
+    List<Type> arguments = List.of(type.getActualTypeArguments());
+    List<TypeSerializer> parts = arguments.stream().map(shapes::of).toList();
+    return Optional.of(new StateCollectionSerializer(store, kind, field, arguments, parts,
+      kind == StateCollectionSerializer.Kind.CELL ? parts.get(0) : shapes.container(type), shapes));
+  }
+
+  @Override
+  public void checkMutable(Class<?> type, String field) {
+    throw new IllegalArgumentException(field + " has the class " + type.getName() + ", whose fields can change"
+      + " unnoticed: make it a record, or use only val in Kotlin, and use Cell for a field that commands replace");
+  }
+
+  @Override
+  public void skipRemoved(JsonParser in) throws IOException {
+    if (store.isConverting()) {
+      in.skipChildren();
+    } else {
+      store.removedFields().skip(in);
+    }
+  }
+
+  /** The serializer of the cell that contains the state. */
+  StateCollectionSerializer rootShape(Class<?> state, TypeSerializers shapes) {
+    TypeSerializer shape = shapes.of(state);
+    return new StateCollectionSerializer(store, StateCollectionSerializer.Kind.CELL, state.getSimpleName(),
+      List.of(state), List.of(shape), shape, shapes);
+  }
+
+  /** The JSON of a new state. Nothing can replace the state itself, so each of its fields must be able to change. */
+  static JsonObject initialJson(String name, TypeSerializer state) {
+    if (!(state instanceof ObjectSerializer fields) || fields.parts().isEmpty()) {
+      throw new IllegalArgumentException("no command could change " + name + ": use a record of collections and cells");
+    }
+    JsonObject records = new JsonObject();
+    for (ObjectSerializer.Part field : fields.parts()) {
+      if (field.shape() instanceof ObjectSerializer nested
+        && nested.parts().stream().anyMatch(part -> part.shape() instanceof StateCollectionSerializer)) {
+        records.put(field.storedName(), initialJson(field.label(), nested));
+      } else if (!(field.shape() instanceof StateCollectionSerializer)) {
+        throw new IllegalArgumentException("no command could change " + field.label() + ": declare it as a Cell, such"
+          + " as Cell<Long>");
+      }
+    }
+    return records;
+  }
+
+  private StateCollectionSerializer.@Nullable Kind kindOf(Type type) {
+    return type.equals(store.cells().declared()) ? StateCollectionSerializer.Kind.CELL : KINDS.get(type);
+  }
+}

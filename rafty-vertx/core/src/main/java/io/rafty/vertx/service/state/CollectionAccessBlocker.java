@@ -1,0 +1,99 @@
+package io.rafty.vertx.service.state;
+
+import io.rafty.vertx.service.json.ObjectSerializer;
+import io.rafty.vertx.service.json.TypeSerializer;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Prevents a handler from using certain top-level collections of the state, including everything that they contain. The
+ * collections are identified by paths of stored field names, which are stable across renames.
+ */
+public final class CollectionAccessBlocker {
+
+  private record Outermost(String path, int since, StoredCollection collection) {
+  }
+
+  /** A handler may catch this exception, so {@link #without} also checks a flag afterwards. */
+  private static final class LockedException extends RuntimeException {
+
+    private LockedException() {
+      super("the collection is being migrated", null, false, false);
+    }
+  }
+
+  private final StateStore store;
+  private boolean touched;
+
+  CollectionAccessBlocker(StateStore store) {
+    this.store = store;
+  }
+
+  private List<Outermost> outermost() {
+    List<Outermost> all = new ArrayList<>();
+    collect("", 0, store.stateShape(), store.state(), all);
+    return all;
+  }
+
+  private static void collect(String path, int since, TypeSerializer shape, @Nullable Object value,
+                              List<Outermost> all) {
+    if (value instanceof StoredCollection.View view) {
+      all.add(new Outermost(path, since, Objects.requireNonNull(view.whole())));
+    } else if (value != null && shape instanceof ObjectSerializer fields) {
+      fields.parts().forEach(part -> collect((path.isEmpty() ? "" : path + ".") + part.storedName(),
+        Math.max(since, part.since()), part.shape(), part.get(value), all));
+    }
+  }
+
+  /** Empty unless the collection is among the outermost collections. */
+  Optional<String> pathOf(@Nullable StoredCollection collection) {
+    return outermost().stream().filter(each -> each.collection == collection).map(Outermost::path).findFirst();
+  }
+
+  /** The paths of the collections that are new in a version. */
+  public List<String> newIn(int version) {
+    return outermost().stream().filter(each -> each.since == version).map(Outermost::path).toList();
+  }
+
+  /** The paths of the collections that the running handler has changed since a mark, at any depth. */
+  public List<String> writtenSince(int mark) {
+    Set<StoredCollection> written = new HashSet<>();
+    for (CollectionChange write : store.writesSince(mark)) {
+      for (StoredCollection each = write.target(); each != null && written.add(each); ) {
+        each = each.owner;
+      }
+    }
+    return outermost().stream().filter(each -> written.contains(each.collection)).map(Outermost::path).toList();
+  }
+
+  /** Runs a handler. If that uses a collection with one of these paths, this throws {@code rejection} instead. */
+  public <T> T without(Set<String> paths, Supplier<T> handler, Supplier<? extends RuntimeException> rejection) {
+    List<Outermost> locked = outermost().stream().filter(each -> paths.contains(each.path)).toList();
+    locked.forEach(each -> each.collection.locked = true);
+    touched = false;
+    try {
+      T result = handler.get();
+      if (!touched) {
+        return result;
+      }
+    } catch (Throwable thrown) {
+      if (!touched) {
+        throw thrown;
+      }
+    } finally {
+      locked.forEach(each -> each.collection.locked = false);
+    }
+    throw rejection.get();
+  }
+
+  RuntimeException touched() {
+    touched = true;
+    return new LockedException();
+  }
+}

@@ -1,0 +1,40 @@
+package io.rafty.vertx.service.state;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One change of a collection.
+ *
+ * @param key the key in a map or set; the index in a sequence, or the {@code BitSet} of several
+ * @param old the data needed to undo the change: the previous value or {@link #ABSENT}, or all previous content
+ */
+record CollectionChange(Operation operation, StoredCollection target, Object key, @Nullable Object value,
+                        @Nullable Object old)
+  implements Runnable {
+
+  /** The previous value of a key that was not in its map. */
+  static final Object ABSENT = new Object();
+
+  /** The kinds of changes, with their names in the log. */
+  enum Operation {
+    PUT("put"), REMOVE("remove"), SET("set"), INSERT("insert"), DELETE("delete"), DELETE_ALL("deleteAll"),
+    CLEAR("clear");
+
+    final String text;
+
+    Operation(String text) {
+      this.text = text;
+    }
+  }
+
+  /** Undoes the change. */
+  @Override
+  public void run() {
+    target.undo(this);
+  }
+
+  /** Where the value is in its collection: see {@link StoredCollection#slot}. */
+  Object slotOf(Object element) {
+    return target instanceof StoredMap ? key : element;
+  }
+}

@@ -1,0 +1,39 @@
+package io.rafty.vertx.service.state;
+
+import java.util.function.Supplier;
+
+/**
+ * A cell of the state, as handlers see it. Its subclass adds the public interface, which this package cannot depend on.
+ */
+@SuppressWarnings("NullAway") // a cell may contain null
+public abstract class SingleValueView implements Supplier<Object>, StoredCollection.View {
+
+  /** The interface with which cells are declared, and how to create that subclass. */
+  public record Type(Class<?> declared, Supplier<SingleValueView> factory) {
+
+    SingleValueView viewOf(StoredListOrQueue content) {
+      SingleValueView view = factory.get();
+      view.stored = content;
+      return view;
+    }
+  }
+
+  private StoredListOrQueue stored;
+
+  @Override
+  public final StoredCollection whole() {
+    return stored;
+  }
+
+  @Override
+  public final Object get() {
+    stored.requireUnlocked();
+    return stored.shape.isolatedElement(stored.get(0));
+  }
+
+  /** Replaces the value. */
+  public final void set(Object value) {
+    stored.requireWritable();
+    stored.set(0, stored.shape.isolatedElement(value));
+  }
+}

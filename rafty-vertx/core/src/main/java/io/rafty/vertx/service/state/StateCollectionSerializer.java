@@ -1,0 +1,344 @@
+package io.rafty.vertx.service.state;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import io.rafty.vertx.service.json.Json;
+import io.rafty.vertx.service.json.KeyOrder;
+import io.rafty.vertx.service.json.RoundTripCopy;
+import io.rafty.vertx.service.json.TypeSerializer;
+import io.rafty.vertx.service.json.TypeSerializers;
+import java.io.IOException;
+import java.lang.reflect.Type;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The type of one collection or cell in the state. It is stored as an array: its id, then its elements, or its
+ * alternating keys and values. A number instead of the array is the id of a collection that an entry moves.
+ */
+final class StateCollectionSerializer implements TypeSerializer {
+
+  /** The interfaces that a field may be declared with. */
+  enum Kind { MAP, SET, LIST, DEQUE, CELL }
+
+  private static final Pattern IMMUTABLE = Pattern.compile("java\\.util\\.(ImmutableCollections\\$|Collections\\$"
+    + "(Unmodifiable|Empty|Singleton)).*|com\\.google\\.common\\.collect\\.\\w*Immutable.*");
+
+  private final StateStore store;
+  private final Kind kind;
+  private final String field;
+  private final List<Type> arguments;
+  /** The keys of a map, or the elements of a set. */
+  private final TypeSerializer key;
+  private final TypeSerializer element;
+  /** The serializer of the same type in the format of {@code Service.of}. */
+  private final TypeSerializer plain;
+  /** Null unless it is a map or a set. */
+  private final @Nullable KeyOrder order;
+  /** True if declared in a Kotlin class. Kotlin's default maps and sets keep insertion order. */
+  private final boolean ofKotlin;
+  /**
+   * Whether its keys or elements contain a mutable value; null until the first use, when all serializers are complete.
+   */
+  private @Nullable Boolean copiesValues;
+  /** Whether the enclosing record's constructor kept its argument last time. It affects only what a leader logs. */
+  private boolean keptByConstructor;
+
+  /** Creates the serializer; {@code parts} are the serializers of the type arguments. */
+  StateCollectionSerializer(StateStore store, Kind kind, String field, List<Type> arguments, List<TypeSerializer> parts,
+                            TypeSerializer plain,
+    TypeSerializers shapes) {
+    this.store = store;
+    this.kind = kind;
+    this.field = field;
+    this.arguments = arguments;
+    this.key = parts.get(0);
+    this.element = parts.get(parts.size() - 1);
+    this.plain = plain;
+    this.order = kind == Kind.MAP || kind == Kind.SET ? shapes.order(arguments.get(0), key) : null;
+    this.ofKotlin = shapes.isInKotlinClass();
+  }
+
+  StateStore store() {
+    return store;
+  }
+
+  Kind kind() {
+    return kind;
+  }
+
+  String field() {
+    return field;
+  }
+
+  TypeSerializer key() {
+    return key;
+  }
+
+  TypeSerializer element() {
+    return element;
+  }
+
+  TypeSerializer plain() {
+    return plain;
+  }
+
+  /** The order of a map or set. */
+  KeyOrder order() {
+    return Objects.requireNonNull(order);
+  }
+
+  NavigableMap<Object, @Nullable Object> newTree() {
+    return new TreeMap<>(order().comparator());
+  }
+
+  boolean isOfKotlin() {
+    return ofKotlin;
+  }
+
+  boolean copiesValues() {
+    if (copiesValues == null) {
+      copiesValues = contains(TypeSerializer::isMutableValue);
+    }
+    return copiesValues;
+  }
+
+  /** Copies an element as needed when it passes between the state and a handler, so that no mutable value is shared. */
+  @Nullable Object isolatedElement(@Nullable Object value) {
+    return value == null || !copiesValues() ? value : element.isolate(value);
+  }
+
+  @Nullable Object isolatedKey(@Nullable Object value) {
+    return value == null || !copiesValues() ? value : key.isolate(value);
+  }
+
+  /** A view copies its elements itself, but an immutable collection that a constructor has created does not. */
+  @Override
+  public Object isolate(Object value) {
+    if (!copiesValues() || value instanceof StoredCollection.View || !isImmutable(value)) {
+      return value;
+    } else if (kind == Kind.LIST) {
+      return ((List<?>) value).stream().<@Nullable Object>map(this::isolatedElement).toList();
+    }
+    NavigableMap<Object, @Nullable Object> tree = newTree();
+    if (kind == Kind.SET) {
+      ((Set<?>) value).forEach(each -> tree.put(key.isolate(each), true));
+      return Collections.unmodifiableNavigableSet(tree.navigableKeySet());
+    }
+    ((Map<?, ?>) value).forEach((name, each) -> tree.put(key.isolate(name), isolatedElement(each)));
+    return Collections.unmodifiableNavigableMap(tree);
+  }
+
+  @Override
+  public int compare(Object one, Object other) {
+    return kind == Kind.CELL ? plain.compareNullable(((Supplier<?>) one).get(), ((Supplier<?>) other).get())
+      : plain.compare(one, other);
+  }
+
+  @Override
+  public List<TypeSerializer> children() {
+    return List.of(key, element);
+  }
+
+  /** True if the elements may contain collections that can change. Those in an element of a set cannot. */
+  boolean isNesting() {
+    return kind != Kind.SET && element.isMutable();
+  }
+
+  /** The collection behind a value of this type; null if the value is any other object. */
+  @Nullable StoredCollection stored(Object value) {
+    StoredCollection stored = value instanceof StoredCollection.View view ? view.whole() : null;
+    return stored != null && stored.shape.store == store && stored.shape.fits(this) ? stored : null;
+  }
+
+  /** True if a constructor may have made this value, so that a snapshot could not store its id. */
+  boolean mayBeConstructorCopy(Object value) {
+    return !keptByConstructor && isImmutable(value);
+  }
+
+  private static boolean isImmutable(Object collection) {
+    return IMMUTABLE.matcher(collection.getClass().getName()).matches();
+  }
+
+  private boolean fits(StateCollectionSerializer other) {
+    return this == other || (kind == other.kind && arguments.equals(other.arguments));
+  }
+
+  Object view(StoredCollection stored) {
+    return switch (kind) {
+      case MAP -> new MapView((StoredMap) stored);
+      case SET -> new SetView(new MapView((StoredMap) stored), true);
+      case LIST -> new ListView((StoredListOrQueue) stored);
+      case DEQUE -> new DequeView((StoredListOrQueue) stored);
+      case CELL -> store.cells().viewOf((StoredListOrQueue) stored);
+    };
+  }
+
+  /** Creates a collection with the content of a new JDK collection, or with the value of a cell. */
+  @SuppressWarnings("unchecked") // plain has created it
+  StoredCollection create(long id, @Nullable Object content) {
+    if (kind == Kind.CELL) {
+      return new StoredListOrQueue(this, id, Collections.singleton(content));
+    } else if (kind == Kind.MAP) {
+      return new StoredMap(this, id, (NavigableMap<Object, @Nullable Object>) Objects.requireNonNull(content));
+    }
+    Collection<?> elements = (Collection<?>) Objects.requireNonNull(content);
+    if (kind == Kind.SET) {
+      NavigableMap<Object, @Nullable Object> keys = newTree();
+      elements.forEach(each -> keys.put(each, true));
+      return new StoredMap(this, id, keys);
+    }
+    return new StoredListOrQueue(this, id, elements);
+  }
+
+  @Override
+  public Object empty() {
+    return view(create(StoredCollection.NO_ID, plain.empty()));
+  }
+
+  @Override
+  public void writeValue(JsonGenerator out, Object value, Rules rules) throws IOException {
+    try {
+      store.writer().write(out, this, value, rules);
+    } catch (RuntimeException e) {
+      throw UnstorableException.naming(field, e);
+    }
+  }
+
+  /** Writes the value as {@code Service.of} does. */
+  void writePlain(JsonGenerator out, Object value, Rules rules) throws IOException {
+    plain.write(out, kind == Kind.CELL ? ((Supplier<?>) value).get() : value, rules);
+  }
+
+  /** Writes all content of any object of this type at once. */
+  void writeContent(JsonGenerator out, long id, Object value, Rules rules) throws IOException {
+    out.writeStartArray();
+    out.writeNumber(id);
+    if (kind == Kind.MAP) {
+      for (Map.Entry<?, ?> entry : ((Map<?, ?>) value).entrySet()) {
+        writeEntry(out, entry.getKey(), entry.getValue(), rules);
+      }
+    } else if (kind == Kind.SET) {
+      for (Object each : (Collection<?>) value) {
+        writeEntry(out, each, null, rules);
+      }
+    } else {
+      for (Object each : elementsOf(value)) {
+        element.write(out, each, rules);
+      }
+    }
+    out.writeEndArray();
+  }
+
+  void writeEntry(JsonGenerator out, Object keyOfEntry, @Nullable Object value, Rules rules) throws IOException {
+    store.writer().writeKey(out, key, Objects.requireNonNull(keyOfEntry, "a key is null"), rules);
+    if (kind == Kind.MAP) {
+      element.write(out, value, rules);
+    }
+  }
+
+  private Collection<?> elementsOf(Object value) {
+    return switch (kind) {
+      case MAP -> ((Map<?, ?>) value).values();
+      case CELL -> Collections.singleton(((Supplier<?>) value).get());
+      default -> (Collection<?>) value;
+    };
+  }
+
+  @Override
+  public @Nullable Object read(JsonParser in, Rules rules) throws IOException {
+    return kind == Kind.CELL && store.isConverting() ? readValue(in, rules) : TypeSerializer.super.read(in, rules);
+  }
+
+  @Override
+  public Object readValue(JsonParser in, Rules rules) throws IOException {
+    if (store.isConverting()) {
+      Object content = plain.read(in, rules);
+      return view(store.loaded(create(store.newId(), content)));
+    }
+    if (in.currentToken() == JsonToken.VALUE_NUMBER_INT) {
+      StoredCollection moved = store.require(in.getLongValue());
+      if (!moved.shape.fits(this)) {
+        throw new IllegalArgumentException(moved.shape.field + " has another type than " + field);
+      }
+      return view(moved);
+    }
+    TypeSerializer.expect(in, JsonToken.START_ARRAY, "an array");
+    in.nextToken();
+    return view(store.loaded(readContent(in, in.getLongValue(), rules)));
+  }
+
+  private StoredCollection readContent(JsonParser in, long id, Rules rules) throws IOException {
+    if (kind == Kind.MAP || kind == Kind.SET) {
+      NavigableMap<Object, @Nullable Object> entries = newTree();
+      while (in.nextToken() != JsonToken.END_ARRAY) {
+        entries.put(Objects.requireNonNull(key.read(in, rules)), kind == Kind.SET ? StoredMap.PRESENT
+          : Json.next(in, element, rules));
+      }
+      return new StoredMap(this, id, entries);
+    }
+    List<@Nullable Object> elements = new ArrayList<>();
+    while (in.nextToken() != JsonToken.END_ARRAY) {
+      Object each = element.read(in, rules);
+      elements.add(kind == Kind.DEQUE ? Objects.requireNonNull(each, "a queue contains null") : each);
+    }
+    return new StoredListOrQueue(this, id, elements);
+  }
+
+  @Override
+  public void forEachContainer(Object value, BiConsumer<TypeSerializer, Object> action) {
+    action.accept(this, value);
+  }
+
+  /**
+   * Passes each stored collection in an element of this collection, unless another stored collection contains it.
+   *
+   * @param decoded true if the library has created the element: only a constructor can have added other collections
+   */
+  void forEachNested(Object value, boolean decoded, Consumer<StoredCollection> action) {
+    element.forEachContainer(value, (shape, container) -> {
+      StateCollectionSerializer nested = (StateCollectionSerializer) shape;
+      StoredCollection stored = nested.stored(container);
+      nested.keptByConstructor = decoded ? stored != null : nested.keptByConstructor;
+      if (stored != null && (decoded || stored.isLive())) {
+        action.accept(stored);
+        return;
+      }
+      if (decoded && !isImmutable(container)) {
+        throw new UnstorableException("the constructor of the record replaces " + nested.field + " by a "
+          + container.getClass().getName() + ", whose changes could not be replicated: keep the argument, or wrap it"
+          + " with a method such as Collections.unmodifiableList");
+      }
+      if (nested.isNesting()) {
+        nested.elementsOf(container).stream().filter(Objects::nonNull)
+          .forEach(each -> nested.forEachNested(each, decoded, action));
+      }
+    });
+  }
+
+  @Override
+  public Object reconstruct(Object value) {
+    if (isNesting() && stored(value) == null) {
+      elementsOf(value).stream().filter(Objects::nonNull).forEach(element::reconstruct);
+    }
+    return value;
+  }
+
+  @Override
+  public Object copyValue(Object value, RoundTripCopy copy) {
+    throw new UnsupportedOperationException("a snapshot does not copy " + field);
+  }
+}

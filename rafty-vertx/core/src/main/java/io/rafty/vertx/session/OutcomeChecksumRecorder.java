@@ -1,0 +1,60 @@
+package io.rafty.vertx.session;
+
+import io.rafty.vertx.divergence.CommandOutcomeChecksum;
+import java.util.Optional;
+
+/**
+ * Records the outcomes of commands in the running checksum. Responses to duplicates are not included, because servers
+ * forget them at different times.
+ */
+final class OutcomeChecksumRecorder {
+
+  private final CommandOutcomeChecksum checksum = new CommandOutcomeChecksum();
+  private boolean compared;
+
+  void compare(boolean on, long versions) {
+    checksum.ofVersions(versions);
+    compared = on;
+  }
+
+  Optional<CommandOutcomeChecksum> checksum() {
+    return compared ? Optional.of(checksum) : Optional.empty();
+  }
+
+  void record(StateMachineProgress slot, long index, Answer answer, boolean unreadable) {
+    if (answer.kind() == Answer.Kind.RESULT) {
+      slot.gaveResult(index);
+      if (compared) {
+        checksum.result(index, answer.bytes());
+      }
+    } else if (unreadable) {
+      checksum.unreadable(index);
+    } else {
+      checksum.recordRefusal(index);
+    }
+  }
+
+  /** Records a result of which only the hash was kept. */
+  void result(StateMachineProgress slot, long index, long hash) {
+    slot.gaveResult(index);
+    if (compared) {
+      checksum.result(index, hash);
+    }
+  }
+
+  /** Records a command that the state machine had applied before the node started. */
+  void unknown(StateMachineProgress slot, long index) {
+    slot.hadApplied(index);
+    checksum.unknown(index);
+  }
+
+  void note(SnapshotAttributes attributes) {
+    if (compared) {
+      attributes.putChecksum(checksum.save(), checksum.versions());
+    }
+  }
+
+  void restored(SnapshotAttributes attributes) {
+    checksum.restore(attributes.index(), attributes.checksum(checksum.versions()));
+  }
+}

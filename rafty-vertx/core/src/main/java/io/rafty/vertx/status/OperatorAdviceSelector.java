@@ -1,0 +1,75 @@
+package io.rafty.vertx.status;
+
+import io.rafty.vertx.conditions.HealthConditionKind;
+import io.rafty.vertx.quorum.Quorum;
+import java.util.Comparator;
+import java.util.Optional;
+
+/** Chooses the advice for a server. It must be safe to follow, so it depends on what the other servers can do. */
+record OperatorAdviceSelector(Survey survey) {
+
+  OperatorAdvice advise(String id) {
+    if ((survey.down(id) || survey.empty(id)) && !survey.canChangeMembers() && survey.anyForeign()) {
+      return OperatorAdvice.LEAVE_AS_IT_IS;
+    }
+    if ((survey.down(id) || survey.empty(id)) && !survey.canChangeMembers() && survey.neverJoined(id)) {
+      return OperatorAdvice.START_INITIAL_MEMBERS;
+    }
+    if (survey.showsDamage(id)) {
+      return survey.leader().isPresent()
+        && Quorum.of(survey.configuration(), other -> survey.stores(other) && !survey.fragile(other))
+        ? OperatorAdvice.REPAIR_IF_DAMAGE_LASTS : OperatorAdvice.KEEP_DAMAGED_DATA;
+    }
+    return switch (survey.condition(id)) {
+      case WELL, STANDBY, JOINING, LEAVING, LEADERLESS -> forFindings(id);
+      case REMOVED -> OperatorAdvice.STOP_REMOVED;
+      case BEHIND -> survey.setBack(id) ? OperatorAdvice.AWAIT_LOST_ENTRIES : OperatorAdvice.AWAIT_CATCH_UP;
+      case CUT_OFF -> OperatorAdvice.CHECK_LINK_TO_LEADER;
+      case UNREACHABLE -> OperatorAdvice.CHECK_REACHABILITY;
+      case SILENT -> OperatorAdvice.CHECK_SILENT;
+      case EMPTY -> ifMembersCanChange(OperatorAdvice.AWAIT_JOIN, OperatorAdvice.RESTART_WITH_DATA);
+      case DOWN -> ifMembersCanChange(survey.configuration().isVoter(id) ? OperatorAdvice.START_OR_REPLACE
+        : OperatorAdvice.START_OR_REMOVE, OperatorAdvice.START_WITH_DATA);
+      case DISK_LOW -> OperatorAdvice.FREE_SPACE;
+      case DISK_FULL -> OperatorAdvice.FREE_SPACE_AND_RESTART;
+      case DISK_STALLED -> survey.folderLost(id)
+        ? ifMembersCanChange(OperatorAdvice.RETURN_FOLDER_OR_REJOIN, OperatorAdvice.RETURN_FOLDER)
+        : ifMembersCanChange(OperatorAdvice.CHECK_DISK_OR_REPLACE, OperatorAdvice.CHECK_DISK);
+      case SNAPSHOTS_FAILING -> OperatorAdvice.CHECK_SNAPSHOT_FOLDER;
+      case DIVERGED -> survey.hasAgreeingMajority() ? OperatorAdvice.REPAIR_DIVERGED : OperatorAdvice.CHOOSE_STATE;
+      case MACHINE_FAILED -> forFailedMachine(survey.report(id).orElseThrow());
+      case FOREIGN -> ifMembersCanChange(OperatorAdvice.ASK_FOREIGN_SERVER, OperatorAdvice.CHOOSE_CLUSTER);
+    };
+  }
+
+  private OperatorAdvice ifMembersCanChange(OperatorAdvice withQuorum, OperatorAdvice withoutQuorum) {
+    return survey.canChangeMembers() ? withQuorum : withoutQuorum;
+  }
+
+  private OperatorAdvice forFailedMachine(Report report) {
+    if (report.needsNewDisk()) {
+      return survey.leader().filter(leader -> leader.failedAt() == 0).isPresent() ? OperatorAdvice.REPAIR_FAILED
+        : OperatorAdvice.KEEP_FAILED_DATA;
+    }
+    return report.needsUpgrade() ? OperatorAdvice.UPGRADE : OperatorAdvice.DEPLOY_FIX;
+  }
+
+  /** A condition needs no dedicated advice, because its detail says what to do. */
+  private OperatorAdvice forFindings(String id) {
+    return mostUrgent(id).map(finding -> finding.is(HealthConditionKind.CERTIFICATE_EXPIRED)
+      ? OperatorAdvice.RENEW_EXPIRED_CERTIFICATE
+      : finding.is(HealthConditionKind.CERTIFICATE_EXPIRING) ? OperatorAdvice.RENEW_CERTIFICATE
+      : finding.is(HealthConditionKind.KEYS_FAILING) ? OperatorAdvice.FIX_KEYS
+      : finding.is(HealthConditionKind.TRANSPORT_FAULTY) ? OperatorAdvice.FIX_TRANSPORT
+      : finding.is(HealthConditionKind.SNAPSHOTS_NOT_DURABLE) ? OperatorAdvice.USE_DURABLE_SNAPSHOTS
+      : finding.is(HealthConditionKind.REPAIRED_REPEATEDLY)
+      ? OperatorAdvice.FIND_CAUSE_OF_REPAIRS : OperatorAdvice.SEE_FINDING)
+      .orElse(OperatorAdvice.NONE);
+  }
+
+  /** The first of the findings with the highest impact, if any needs attention. */
+  Optional<ServerHealthFinding> mostUrgent(String id) {
+    return survey.findings(id).stream().filter(ServerHealthFinding::needsAttention)
+      .min(Comparator.comparing(finding -> !finding.reducesFaultTolerance()));
+  }
+}

@@ -1,0 +1,40 @@
+package io.rafty.vertx.transaction;
+
+import io.rafty.vertx.CommandFailedException;
+import io.rafty.vertx.RejectedException;
+import io.vertx.core.buffer.Buffer;
+import java.util.Optional;
+
+/**
+ * The outcome of running a command handler.
+ *
+ * @param result the result for the caller; empty if there is a refusal
+ * @param refusal the failure that the caller gets instead of a result, which is logged like a result
+ * @param bug the unexpected exception that the handler threw, if any
+ * @param rejection why the command must not enter the log now. A scheduled command is postponed
+ */
+@SuppressWarnings("ArrayRecordComponent") // it is never compared, and its writes are only copied into an entry
+public record CommandHandlerOutcome(Buffer result, Optional<CommandFailedException> refusal, byte[] writes,
+                                    Optional<Bug> bug, Optional<RejectedException> rejection) {
+
+  /** Creates an outcome that will be logged. */
+  public CommandHandlerOutcome(Buffer result, Optional<CommandFailedException> refusal, byte[] writes,
+                               Optional<Bug> bug) {
+    this(result, refusal, writes, bug, Optional.empty());
+  }
+
+  /** Creates a rejection. Nothing is logged, so a retry with the same idempotency key runs the handler again. */
+  public static CommandHandlerOutcome rejected(RejectedException why) {
+    return new CommandHandlerOutcome(Buffer.buffer(), Optional.empty(), new byte[0], Optional.empty(),
+      Optional.of(why));
+  }
+
+  /**
+   * An unexpected exception from a handler.
+   *
+   * @param command the name of the command's class, and the key of its timer if it was scheduled
+   * @param ofTimer true if the command was scheduled, and its timer is now lost
+   */
+  public record Bug(String command, Throwable cause, boolean ofTimer) {
+  }
+}

@@ -1,0 +1,51 @@
+package io.rafty.vertx.transaction;
+
+import io.rafty.vertx.StateMachine;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+
+/**
+ * A state machine whose handlers run only on the leader. The log carries their outcomes and writes instead of the
+ * commands, and the state changes only when those are applied. All methods are called on the node's thread.
+ */
+public interface LeaderExecutedStateMachine extends StateMachine {
+
+  /** A node calls this first. If the call never arrives, the state machine has been wrapped, and fails when used. */
+  void attach();
+
+  /** Whether a scheduled command or the first step of a migration is due at that time, after the evaluations so far. */
+  boolean hasDueTimer(long clusterMillis);
+
+  /**
+   * Runs the handler of a command on the applied state and the writes of the evaluations so far. Throws only if the
+   * state can no longer be trusted.
+   *
+   * @param command empty for the work that {@link #hasDueTimer} has announced
+   * @param maxBytes the limit for the result and the writes together
+   * @param hasTime returns false once a migration step should end
+   */
+  CommandHandlerOutcome evaluate(long clusterMillis, Optional<Buffer> command, int maxBytes, BooleanSupplier hasTime);
+
+  /** Undoes all evaluations. Called before the end of the event loop task that made them. */
+  void discardEvaluations();
+
+  /** Applies the writes of a committed entry. Throws an {@link IllegalArgumentException} if they cannot be read. */
+  void applyWrites(long clusterMillis, byte[] writes);
+
+  /** The state of its consumers and migrations. Not called during a batch of evaluations. */
+  PendingConsumerAndMigrationWork backgroundWork(long clusterMillis);
+
+  /** Passes an event to a consumer. The Future may complete on any thread. */
+  Future<?> consume(String consumer, long number, String idempotencyKey);
+
+  /** Records that the consumer has handled that event. A later entry replicates its position. */
+  void consumed(String consumer, long number);
+
+  /** Sets whether {@link #restore} converts a snapshot of {@code Service.of}, instead of rejecting it. */
+  void allowConversion(boolean allowed);
+
+  /** Whether the last {@link #restore} has converted a snapshot. */
+  boolean hasConverted();
+}

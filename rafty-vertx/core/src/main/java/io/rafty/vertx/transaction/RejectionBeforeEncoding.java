@@ -1,0 +1,11 @@
+package io.rafty.vertx.transaction;
+
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import java.util.Optional;
+
+/** Lets a typed API reject a command before it spends time on encoding it. May be called from any thread. */
+public interface RejectionBeforeEncoding {
+  /** The failed request, if the node has no room for any command of this state machine; otherwise empty. */
+  Optional<Future<Buffer>> rejectIfFull();
+}

@@ -1,0 +1,91 @@
+package io.rafty.vertx.eventloop;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
+import io.vertx.core.internal.ContextInternal;
+import io.vertx.core.net.NetServer;
+import java.io.IOException;
+import java.net.Socket;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+class LargeDataWorkThrottleTest {
+  private final Vertx vertx = Vertx.vertx();
+  private final Context context = vertx.getOrCreateContext();
+  private final List<String> order = new CopyOnWriteArrayList<>();
+  private final Promise<Void> done = Promise.promise();
+
+  @AfterEach
+  void close() {
+    vertx.close().await();
+  }
+
+  @Test
+  void largeItemsTakeOnePassEachAndSmallItemsDoNotWait() {
+    context.runOnContext(start -> {
+      LargeDataWorkThrottle.run(LargeDataWorkThrottle.BYTES_PER_PASS, () -> order.add("large 1"));
+      LargeDataWorkThrottle.run(LargeDataWorkThrottle.BYTES_PER_PASS, () -> order.add("large 2"));
+      LargeDataWorkThrottle.run(LargeDataWorkThrottle.BYTES_PER_PASS, done::complete);
+      LargeDataWorkThrottle.run(100, () -> order.add("small"));
+      context.runOnContext(later -> order.add("task"));
+    });
+    done.future().await();
+    assertEquals(List.of("large 1", "small", "task", "large 2"), order);
+  }
+
+  @Test
+  void aWaitingItemRunsOnItsOwnContextEvenIfAnEarlierItemThrows() {
+    context.exceptionHandler(thrown -> order.add(thrown.getMessage()));
+    Context request = ((ContextInternal) context).duplicate();
+    context.runOnContext(start -> {
+      LargeDataWorkThrottle.run(LargeDataWorkThrottle.BYTES_PER_PASS, () -> {
+        throw new IllegalStateException("thrown");
+      });
+      request.runOnContext(hop -> LargeDataWorkThrottle.run(LargeDataWorkThrottle.BYTES_PER_PASS, () -> {
+        order.add("own context: " + request.equals(Vertx.currentContext()));
+        done.complete();
+      }));
+    });
+    done.future().await();
+    assertEquals(List.of("thrown", "own context: true"), order);
+  }
+
+  @Test
+  void aSocketIsReadBeforeTheTaskThatWaitsForTheNetwork() throws IOException {
+    Promise<Void> connected = Promise.promise();
+    NetServer server = Future.<NetServer>future(listening -> context.runOnContext(start -> vertx.createNetServer()
+      .connectHandler(socket -> socket.handler(bytes -> {
+        order.add(bytes.toString());
+        connected.tryComplete();
+      })).listen(0, "127.0.0.1").onComplete(listening))).await();
+    try (Socket socket = new Socket("127.0.0.1", server.actualPort())) {
+      socket.setTcpNoDelay(true);
+      socket.getOutputStream().write('a');
+      connected.future().await();
+      context.runOnContext(busy -> {
+        write(socket).onFailure(done::fail);
+        LargeDataWorkThrottle.afterNetwork(context, () -> {
+          order.add("after");
+          done.complete();
+        });
+      });
+      done.future().await();
+    }
+    assertEquals(List.of("a", "b", "after"), order);
+  }
+
+  private static Future<Void> write(Socket socket) {
+    try {
+      socket.getOutputStream().write('b');
+      return Future.succeededFuture();
+    } catch (IOException e) {
+      return Future.failedFuture(e);
+    }
+  }
+}

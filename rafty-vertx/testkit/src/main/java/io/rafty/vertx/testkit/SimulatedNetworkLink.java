@@ -1,0 +1,27 @@
+package io.rafty.vertx.testkit;
+
+import io.rafty.vertx.http.WireCodec;
+import io.rafty.vertx.sim.Network;
+import io.rafty.vertx.sim.PeerRequestType;
+import io.rafty.vertx.sim.SimEnv;
+import io.rafty.vertx.sim.UniformPeerRequestAdapter;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.buffer.Buffer;
+
+/** The way from one process to another server, over the simulated network. */
+record SimulatedNetworkLink(Network network, String from, SimEnv caller, SimulatedServer to)
+    implements UniformPeerRequestAdapter {
+
+  @Override
+  public <Q, A> Future<A> call(PeerRequestType<Q, A> kind, Q request) {
+    Promise<A> response = Promise.promise();
+    Buffer bytes = WireCodec.encode(kind.asking(), request);
+    network.sendOnce(from, to.id(), () -> {
+      Future<A> answer = to.running() ? kind.ask(to.node().endpoint(), bytes)
+        : Future.failedFuture("connection refused by " + to.id());
+      answer.onComplete(end -> network.sendOnce(to.id(), from, () -> caller.execute(() -> response.handle(end))));
+    });
+    return response.future();
+  }
+}

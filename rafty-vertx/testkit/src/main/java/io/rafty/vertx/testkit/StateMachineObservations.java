@@ -1,0 +1,40 @@
+package io.rafty.vertx.testkit;
+
+import java.util.Arrays;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The externally observable state of a state machine.
+ *
+ * @param version the state machine's version: digests and snapshots of different versions are not compared
+ * @param views responses by description, most informative first: queries, then the digest or the snapshot
+ */
+record StateMachineObservations(int version, Map<String, StateMachineResponse> views) {
+
+  static final String DIGEST = "stateDigest()";
+  static final String SNAPSHOT = "the bytes of the snapshot";
+
+  /** Describes the first view that differs, as a phrase that can follow "differ in". */
+  Optional<String> difference(String who, StateMachineObservations other, String whoElse) {
+    for (Map.Entry<String, StateMachineResponse> view : views.entrySet()) {
+      if (version != other.version && (view.getKey().equals(DIGEST) || view.getKey().equals(SNAPSHOT))) {
+        continue;
+      }
+      StateMachineResponse ours = view.getValue();
+      StateMachineResponse theirs =
+        other.views.getOrDefault(view.getKey(), StateMachineResponse.refusal("there is none"));
+      // equal hash maps write their entries in different orders, which is harmless
+      if (!ours.equals(theirs) && !(view.getKey().equals(SNAPSHOT) && Arrays.equals(sorted(ours), sorted(theirs)))) {
+        return Optional.of(view.getKey() + ours.beside(who, theirs, whoElse));
+      }
+    }
+    return Optional.empty();
+  }
+
+  private static byte[] sorted(StateMachineResponse response) {
+    byte[] bytes = response.bytes().getBytes();
+    Arrays.sort(bytes);
+    return bytes;
+  }
+}
