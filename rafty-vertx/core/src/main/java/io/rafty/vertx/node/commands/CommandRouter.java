@@ -197,12 +197,22 @@ public final class CommandRouter implements NodeLoopParticipant, RequestTable.Pe
     }
   }
 
+  /** A former leader may hold more commands than a follower may forward. Their senders retry the rest. */
+  private void forwardAll(List<CommandBatcher.Command> commands) {
+    int forwarded = Math.min(commands.size(), ForwardingWindow.capacity(options));
+    commands.subList(0, forwarded).forEach(command -> forward(command.envelope(), command.hops(), command.handler()));
+    if (forwarded < commands.size()) {
+      RejectedException rejection = new RejectedException(Reason.NO_LEADER, "server '" + options.getNodeId()
+        + "' is no longer the leader: retry a little later");
+      commands.subList(forwarded, commands.size()).forEach(command -> command.handler().fail(rejection));
+    }
+  }
+
   /** Puts the gathered commands into the log, unless they are rejected or this server leads no more. */
   private void release(long now) {
     List<CommandBatcher.Command> commands = batcher.release(open());
     if (!core.isLeader()) {
-      Stream.concat(queue.removeAll().stream(), commands.stream())
-        .forEach(command -> forward(command.envelope(), command.hops(), command.handler()));
+      forwardAll(Stream.concat(queue.removeAll().stream(), commands.stream()).toList());
       return;
     }
     batch.begin(now, timeForEntries(now), commands.size());
@@ -258,6 +268,11 @@ public final class CommandRouter implements NodeLoopParticipant, RequestTable.Pe
   @Override
   public boolean isLeader() {
     return core.isLeader();
+  }
+
+  @Override
+  public boolean isUrgent(Envelope command) {
+    return machine.isUrgent(command);
   }
 
   @Override

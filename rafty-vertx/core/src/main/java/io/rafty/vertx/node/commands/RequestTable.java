@@ -63,6 +63,9 @@ public final class RequestTable {
     /** Whether this server is the leader: no answer can then be lost on its way. */
     boolean isLeader();
 
+    /** Whether the state machine wants this command to be accepted even during overload. */
+    boolean isUrgent(Envelope command);
+
     /** The last entry that this server has applied. */
     long lastApplied();
 
@@ -80,6 +83,9 @@ public final class RequestTable {
   }
 
   private static final int SMALLEST = 16;
+  private static final long NONE_HELD = Long.MAX_VALUE;
+  /** So many held commands are sent in one pass of the event loop. */
+  private static final int HELD_COMMANDS_PER_PASS = 1024;
   private static final Buffer EMPTY = Buffer.buffer();
   private static final Completable<Buffer> NOBODY = (result, failure) -> { };
 
@@ -99,6 +105,10 @@ public final class RequestTable {
   /** Saves a digest for each command. An entry lasts as long as the client's exchange, which holds the name. */
   private final Map<String, SessionId> clients = new WeakHashMap<>();
   private boolean armed;
+  private final ForwardingWindow window;
+  /** No command before this place is held for the window. */
+  private long firstHeld = NONE_HELD;
+  private boolean sendsHeldSoon;
 
   /**
    * Creates an empty table.
@@ -113,6 +123,7 @@ public final class RequestTable {
     this.options = context.options();
     this.limits = limits;
     this.performer = performer;
+    this.window = new ForwardingWindow(options);
   }
 
   /** A request of an operator. */
@@ -192,7 +203,72 @@ public final class RequestTable {
     return (int) (place & (open.length - 1));
   }
 
+  /** Sends a request, or holds a command in its order until the window has room. */
   private void attempt(long now, PendingRequest request) {
+    if (request.kind != Kind.COMMAND || request.inWindow || (firstHeld == NONE_HELD && hasRoom())) {
+      send(now, request);
+      return;
+    }
+    request.heldForWindow = true;
+    firstHeld = Math.min(firstHeld, request.place);
+    sendHeldSoon();
+  }
+
+  private boolean hasRoom() {
+    return !window.isFull() || performer.isLeader();
+  }
+
+  private void leaveWindow(PendingRequest request) {
+    if (request.inWindow) {
+      request.inWindow = false;
+      window.leave(env, request.place);
+      sendHeldSoon();
+    }
+  }
+
+  private void sendHeldSoon() {
+    if (firstHeld != NONE_HELD && !sendsHeldSoon && hasRoom()) {
+      sendsHeldSoon = true;
+      context.afterNetwork(() -> {
+        sendHeld(env.now());
+        sendsHeldSoon = false;
+        sendHeldSoon();
+      });
+    }
+  }
+
+  private void sendHeld(long now) {
+    for (int left = HELD_COMMANDS_PER_PASS; left > 0 && hasRoom(); ) {
+      firstHeld = Math.max(firstHeld, lowest);
+      if (firstHeld >= next) {
+        firstHeld = NONE_HELD;
+        return;
+      }
+      PendingRequest each = open[at(firstHeld++)];
+      if (each == null || !each.heldForWindow || each.awaitsLocalResult) {
+        continue;
+      }
+      left--;
+      each.heldForWindow = false;
+      if (!window.isTooLate(now, each.deadline) || performer.isUrgent(each.envelope())) {
+        send(now, each);
+        if (each.inWindow) {
+          window.time(now, each.place);
+        }
+      } else if (each.allRejected()) {
+        each.end(window.rejection());
+      } else {
+        // an earlier attempt may still get its response
+        each.retryAt = Long.MAX_VALUE;
+      }
+    }
+  }
+
+  private void send(long now, PendingRequest request) {
+    if (request.kind == Kind.COMMAND && !request.inWindow && !performer.isLeader()) {
+      request.inWindow = true;
+      window.enter();
+    }
     // A leader has the command in its log. To repeat it would only be more work for a server that is slow already.
     long silentUntil = performer.isLeader() ? Long.MAX_VALUE
       : now + 2 * (request.attempts + 1) * options.getMaxElectionTimeout();
@@ -222,6 +298,7 @@ public final class RequestTable {
     if (request.kind != Kind.READ_INDEX) {
       limits.leave(request.body);
     }
+    leaveWindow(request);
     open[at(request.place)] = null;
     while (lowest < next && open[at(lowest)] == null) {
       lowest++;
@@ -352,6 +429,8 @@ public final class RequestTable {
 
   /** There is a new leader: sends again at once what the old leader may have left unanswered. */
   void leaderFound() {
+    window.forgetResponseTime();
+    open().forEach(this::leaveWindow);
     retry(env.now(), Long.MAX_VALUE);
   }
 
@@ -381,6 +460,8 @@ public final class RequestTable {
     private int attempts;
     private int rejected;
     private boolean awaitsLocalResult;
+    private boolean inWindow;
+    private boolean heldForWindow;
     private Optional<Answer> localResult = Optional.empty();
 
     /**
@@ -452,6 +533,7 @@ public final class RequestTable {
      */
     @Override
     public void complete(Answer answer, Throwable failure) {
+      leaveWindow(this);
       if (failure == null) {
         answered(this, answer);
       } else {
@@ -527,7 +609,8 @@ public final class RequestTable {
     /** Ends the request with what is known about its outcome. */
     void giveUp() {
       end(latest.filter(failure -> allRejected() || !(failure instanceof RejectedException)).orElseGet(() ->
-        new UnknownOutcomeException("no response before the timeout; the command may still be applied")));
+        attempts == 0 ? window.rejection()
+          : new UnknownOutcomeException("no response before the timeout; the command may still be applied")));
     }
   }
 }

@@ -2,10 +2,13 @@ package io.rafty.vertx.node.commands;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.RaftOptions;
+import io.rafty.vertx.RejectedException;
+import io.rafty.vertx.RejectedException.Reason;
 import io.rafty.vertx.StateMachines;
 import io.rafty.vertx.UnknownOutcomeException;
 import io.rafty.vertx.message.CommandRequest.Kind;
@@ -25,10 +28,13 @@ import io.vertx.core.buffer.Buffer;
 import java.lang.ref.WeakReference;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** A server numbers its commands, and a simulated log applies them. */
@@ -51,6 +57,7 @@ class RequestTableTest implements Env {
   private boolean leading;
   private boolean upToDate;
   private final List<Envelope> sent = new ArrayList<>();
+  private final Deque<Runnable> responses = new ArrayDeque<>();
   private Completable<Answer> handler = (result, failure) -> { };
 
   private final class Leader implements RequestTable.Performer {
@@ -66,6 +73,8 @@ class RequestTableTest implements Env {
       Buffer answer = machine.apply(++index, envelope).result();
       if (!losing) {
         outcome.succeed(Answer.read(answer));
+      } else {
+        responses.add(() -> outcome.succeed(Answer.read(answer)));
       }
     }
 
@@ -77,6 +86,11 @@ class RequestTableTest implements Env {
     @Override
     public boolean isLeader() {
       return leading;
+    }
+
+    @Override
+    public boolean isUrgent(Envelope command) {
+      return command.command().toString().equals("urgent");
     }
 
     @Override
@@ -176,13 +190,79 @@ class RequestTableTest implements Env {
     assertTrue(request.succeeded());
   }
 
+  @Test
+  void aFloodOnAFollowerKeepsASlowLeaderBusyWithCommandsThatStillHaveACaller() {
+    int perStep = 400;
+    int steps = 200;
+    List<Future<Buffer>> requests = new ArrayList<>();
+    for (int step = 0; step < steps; step++) {
+      for (int i = 0; i < 3 * perStep; i++) {
+        requests.add(lost(Integer.toString(requests.size())));
+      }
+      losing = true;
+      runTimers();
+      pass(options.getHeartbeatInterval());
+      for (int i = 0; i < perStep; i++) {
+        responses.remove().run();
+      }
+    }
+    assertEquals(steps * perStep, requests.stream().filter(Future::succeeded).count());
+    Set<String> all = Set.copyOf(applied);
+    for (int i = 0; i < requests.size(); i++) {
+      if (requests.get(i).failed()) {
+        assertEquals(Reason.OVERLOADED, assertInstanceOf(RejectedException.class, requests.get(i).cause()).reason());
+        assertFalse(all.contains(Integer.toString(i)), "a rejected command was applied");
+      }
+    }
+    assertEquals(applied.stream().sorted(Comparator.comparing(Integer::valueOf)).toList(), applied);
+  }
+
+  @Test
+  void aNewLeaderGetsAllHeldCommandsInTheirOrderThoughTheOldLeaderNeverResponds() {
+    List<String> commands =
+      IntStream.range(0, 3 * ForwardingWindow.capacity(options)).mapToObj(Integer::toString).toList();
+    List<Future<Buffer>> requests = commands.stream().map(this::lost).toList();
+    assertEquals(ForwardingWindow.capacity(options), sent.size());
+    table.leaderFound();
+    for (int pass = 0; pass < 100; pass++) {
+      runTimers();
+    }
+    assertTrue(requests.stream().allMatch(Future::succeeded));
+    assertEquals(commands, applied);
+  }
+
+  @Test
+  void anUrgentCommandIsForwardedHoweverLongItWasHeld() {
+    IntStream.range(0, ForwardingWindow.capacity(options)).forEach(i -> lost("x"));
+    Future<Buffer> ordinary = request("ordinary");
+    Future<Buffer> urgent = request("urgent");
+    pass(options.getRequestTimeout() - options.getHeartbeatInterval());
+    responses.remove().run();
+    runTimers();
+    assertEquals(Reason.OVERLOADED, assertInstanceOf(RejectedException.class, ordinary.cause()).reason());
+    assertEquals("urgent", urgent.result().toString());
+  }
+
+  @Test
+  void aCommandThatWasHeldUntilItsTimeoutIsRejected() {
+    IntStream.range(0, ForwardingWindow.capacity(options)).forEach(i -> lost("x"));
+    Future<Buffer> held = request("held");
+    pass(options.getRequestTimeout() + options.getHeartbeatInterval());
+    assertEquals(Reason.OVERLOADED, assertInstanceOf(RejectedException.class, held.cause()).reason());
+    assertFalse(applied.contains("held"));
+  }
+
+  private void runTimers() {
+    List<Runnable> due = List.copyOf(timers);
+    timers.clear();
+    due.forEach(Runnable::run);
+  }
+
   /** Lets time pass in steps of a heartbeat, and loses all answers. */
   private void pass(long millis) {
     losing = true;
     for (long end = now + millis; now < end; now += options.getHeartbeatInterval()) {
-      List<Runnable> due = List.copyOf(timers);
-      timers.clear();
-      due.forEach(Runnable::run);
+      runTimers();
     }
     losing = false;
   }

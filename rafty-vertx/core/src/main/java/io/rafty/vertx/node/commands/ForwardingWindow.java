@@ -1,0 +1,74 @@
+package io.rafty.vertx.node.commands;
+
+import io.rafty.vertx.RaftOptions;
+import io.rafty.vertx.RejectedException;
+import io.rafty.vertx.node.Env;
+
+/**
+ * Limits the commands that a follower has forwarded without a response. Further commands wait on the follower, which
+ * can still reject them. Without this limit, the queue to a busy leader grows until every command times out in it, and
+ * the leader works only for callers that have given up.
+ */
+final class ForwardingWindow {
+
+  private static final int MIN_COMMANDS = 1024;
+  private static final int PENDING_REQUESTS_DIVISOR = 16;
+  private static final long NONE = -1;
+
+  private final int capacity;
+  private final long timeoutMillis;
+  private int forwarded;
+  /** The number of the command whose response is being timed. */
+  private long timed = NONE;
+  private long timedSince;
+  private long responseMillis;
+
+  ForwardingWindow(RaftOptions options) {
+    this.capacity = capacity(options);
+    this.timeoutMillis = options.getRequestTimeout();
+  }
+
+  static int capacity(RaftOptions options) {
+    return Math.max(MIN_COMMANDS, options.getMaxPendingRequests() / PENDING_REQUESTS_DIVISOR);
+  }
+
+  boolean isFull() {
+    return forwarded >= capacity;
+  }
+
+  void enter() {
+    forwarded++;
+  }
+
+  /** Times the response to a command that has just entered, unless another command is being timed. */
+  void time(long now, long number) {
+    if (timed == NONE) {
+      timed = number;
+      timedSince = now;
+    }
+  }
+
+  void leave(Env env, long number) {
+    forwarded--;
+    if (number == timed) {
+      timed = NONE;
+      responseMillis = env.now() - timedSince;
+    }
+  }
+
+  /** The earlier response times say nothing about a new leader. */
+  void forgetResponseTime() {
+    timed = NONE;
+    responseMillis = 0;
+  }
+
+  /** True if a command that is forwarded now would probably get its response after its deadline. */
+  boolean isTooLate(long now, long deadline) {
+    return deadline - now < Math.min(timeoutMillis / 2, timeoutMillis / 10 + 2 * responseMillis);
+  }
+
+  RejectedException rejection() {
+    return new RejectedException(RejectedException.Reason.OVERLOADED, "the leader is overloaded: the command has waited"
+      + " too long behind " + capacity + " forwarded commands. Retry a little later");
+  }
+}
