@@ -202,8 +202,8 @@ public final class Service<S, E> {
   public static <S, E> Service<S, E> of(String name, Class<S> state, Class<E> events) {
     Service<S, E> service = empty(name, state, events, new ServiceTypeMetadata(true, List.of()));
     if (state.isInterface() || !service.stateShape().isMutable()) {
-      throw new IllegalArgumentException("no command could change a state of " + state.getName() + ": use a record with"
-        + " collections, or a final class with fields");
+      throw new IllegalArgumentException("the state type " + state.getName() + " is immutable or an interface, so"
+        + " commands cannot change it: use a record with collections, or a final class with fields");
     }
     // rejects an initial value that cannot be stored
     service.newState();

@@ -252,7 +252,7 @@ class ServiceTest {
 
   @Test
   void aTypeThatCannotBeStoredIsRefusedAtOnce() {
-    Map.of(Hashed.class, "HashMap", Open.class, "java.lang.Object cannot", Fixed.class, "no command could change",
+    Map.of(Hashed.class, "HashMap", Open.class, "java.lang.Object cannot", Fixed.class, "is immutable",
       NoDefault.class, "Optional").forEach((type, words) -> {
         String message = assertThrows(IllegalArgumentException.class, () -> Service.of("x", type)).getMessage();
         assertTrue(message.contains(words), message);

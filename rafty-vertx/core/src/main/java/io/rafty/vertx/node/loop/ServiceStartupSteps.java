@@ -64,8 +64,9 @@ final class ServiceStartupSteps {
     }
     SnapshotMeta meta = snapshot.get();
     return context.step(() -> context.machine().snapshot(meta.lastIncludedIndex(), true)).compose(taken -> {
-      ChunkSource chunks = taken.orElseThrow(() -> new IllegalStateException("the backup of Service.of cannot be"
-        + " converted, because another state machine of this server takes no snapshots"));
+      ChunkSource chunks = taken.orElseThrow(() -> new IllegalStateException("the backup was written by Service.of, and"
+        + " converting it for Service.create needs a new snapshot, but another state machine of this server takes no"
+        + " snapshots: implement snapshot() in that state machine, and start the server again"));
       return context.step(() -> context.store().replace(meta))
         .compose(writer -> Future.<Void>future(done -> copy(chunks, writer, done))
           .recover(cause -> context.step(writer::abort).transform(aborted -> Future.failedFuture(cause))))

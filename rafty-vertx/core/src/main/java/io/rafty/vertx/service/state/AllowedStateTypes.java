@@ -71,7 +71,8 @@ record AllowedStateTypes(StateStore store) implements TypeSerializers.Extension 
   /** The JSON of a new state. Nothing can replace the state itself, so each of its fields must be able to change. */
   static JsonObject initialJson(String name, TypeSerializer state) {
     if (!(state instanceof ObjectSerializer fields) || fields.parts().isEmpty()) {
-      throw new IllegalArgumentException("no command could change " + name + ": use a record of collections and cells");
+      throw new IllegalArgumentException("the state type " + name + " has no field that commands can change: use a"
+        + " record of collections and cells");
     }
     JsonObject records = new JsonObject();
     for (ObjectSerializer.Part field : fields.parts()) {
@@ -79,8 +80,8 @@ record AllowedStateTypes(StateStore store) implements TypeSerializers.Extension 
         && nested.parts().stream().anyMatch(part -> part.shape() instanceof StateCollectionSerializer)) {
         records.put(field.storedName(), initialJson(field.label(), nested));
       } else if (!(field.shape() instanceof StateCollectionSerializer)) {
-        throw new IllegalArgumentException("no command could change " + field.label() + ": declare it as a Cell, such"
-          + " as Cell<Long>");
+        throw new IllegalArgumentException("commands cannot change the state field " + field.label() + ", because its"
+          + " value cannot be replaced: declare it as a Cell, such as Cell<Long>");
       }
     }
     return records;

@@ -81,8 +81,9 @@ public final class StateStore {
       TypeSerializer.Rules.LENIENT));
     stateShape.forEachContainer(state(), (shape, value) -> {
       if (((StateCollectionSerializer) shape).stored(value) == null) {
-        throw new IllegalArgumentException("no command could change " + ((StateCollectionSerializer) shape).field()
-          + ", because the constructor replaces it: keep the argument");
+        throw new IllegalArgumentException("the record's constructor replaces the state field "
+          + ((StateCollectionSerializer) shape).field() + " with another object, whose changes would not be stored:"
+          + " assign the constructor's argument without copying it");
       }
     });
   }
