@@ -5,7 +5,7 @@ import io.rafty.vertx.conditions.DiskFullException;
 import io.rafty.vertx.input.internal.MistypedFolderPathDetector;
 import io.rafty.vertx.log.files.DescriptorReserve;
 import io.rafty.vertx.log.files.FolderLock;
-import io.rafty.vertx.log.files.NonAsciiDigitFileNames;
+import io.rafty.vertx.log.files.NonAsciiDigitFileRenamer;
 import io.rafty.vertx.log.files.PrivateFiles;
 import io.rafty.vertx.log.segments.LegacyFormatDetector;
 import io.rafty.vertx.spi.DiskUsage;
@@ -97,7 +97,7 @@ public class FolderDisk implements Disk {
     }
     lock = Optional.of(FolderLock.take(folder));
     LegacyFormatDetector.refuseAbandoned(folder);
-    NonAsciiDigitFileNames.rename(folder);
+    NonAsciiDigitFileRenamer.rename(folder);
   }
 
   @Override

@@ -39,7 +39,7 @@ final class StateMachineInstances implements AutoCloseable {
 
   boolean hasFiles() {
     try {
-      return !StateMachineFolders.isEmpty(folder);
+      return !StateMachineFolderOperations.isEmpty(folder);
     } catch (IOException e) {
       throw new UncheckedIOException("the test kit cannot read " + folder, e);
     }
@@ -58,8 +58,8 @@ final class StateMachineInstances implements AutoCloseable {
   /** Copies the folder as a crash would leave it now. */
   void keepImage() {
     try {
-      StateMachineFolders.delete(image());
-      StateMachineFolders.copy(folder, image());
+      StateMachineFolderOperations.delete(image());
+      StateMachineFolderOperations.copy(folder, image());
     } catch (IOException e) {
       throw new UncheckedIOException("the test kit cannot copy " + folder, e);
     }
@@ -69,7 +69,7 @@ final class StateMachineInstances implements AutoCloseable {
   void crashToImage() {
     try {
       close();
-      StateMachineFolders.delete(folder);
+      StateMachineFolderOperations.delete(folder);
       Files.move(image(), folder);
     } catch (IOException e) {
       throw new UncheckedIOException("the test kit cannot keep " + folder + " as it was at the crash", e);

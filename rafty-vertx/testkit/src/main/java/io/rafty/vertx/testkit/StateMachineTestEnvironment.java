@@ -146,7 +146,7 @@ final class StateMachineTestEnvironment implements AutoCloseable {
       closed.await();
     }
     try {
-      StateMachineFolders.delete(folders);
+      StateMachineFolderOperations.delete(folders);
     } catch (IOException e) {
       throw new UncheckedIOException("the test kit cannot delete " + folders + ": is a database still open?", e);
     }

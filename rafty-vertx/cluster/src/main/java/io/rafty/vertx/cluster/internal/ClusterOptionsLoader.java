@@ -43,7 +43,7 @@ public final class ClusterOptionsLoader {
 
   /** Keyed by option name, with dots between nesting levels. */
   private final Map<String, Setting> settings = new LinkedHashMap<>();
-  private final List<EmptyEnvironmentSetting> empty = new ArrayList<>();
+  private final List<EmptySettingWarning> empty = new ArrayList<>();
   private final List<String> allNames;
 
   public ClusterOptionsLoader(Map<String, String> environment, Properties properties) {
@@ -54,12 +54,12 @@ public final class ClusterOptionsLoader {
     allNames = Stream.concat(variables.names("").stream(), given.names("").stream()).toList();
     // an empty setting conflicts only with the sources that it would override
     variables.emptyNames(VARIABLE).stream().filter(name -> !settings.containsKey(optionOf(name)))
-      .forEach(name -> empty.add(new EmptyEnvironmentSetting(name, optionOf(name), Optional.empty())));
+      .forEach(name -> empty.add(new EmptySettingWarning(name, optionOf(name), Optional.empty())));
     for (String name : given.emptyNames(PROPERTY)) {
       String option = name.substring(PROPERTY.length());
       Optional<Setting> used = Optional.ofNullable(settings.get(option));
       if (used.isEmpty() || used.get().settingsOfSource() == variables) {
-        empty.add(new EmptyEnvironmentSetting(name, option, used.map(Setting::source)));
+        empty.add(new EmptySettingWarning(name, option, used.map(Setting::source)));
       }
     }
   }

@@ -41,8 +41,8 @@ public final class MistypedFolderPathDetector {
       String name = String.valueOf(path.getFileName());
       if (WrittenText.isGarbled(name)) {
         return Optional.of(WrittenText.notInLocale(option + " '" + written + "'"));
-      } else if (InvisibleCharacters.isIn(name)) {
-        return Optional.of(InvisibleCharacters.refusal("in " + option + " '" + Printable.of(written.toString())
+      } else if (InvisibleCharacterDetector.isIn(name)) {
+        return Optional.of(InvisibleCharacterDetector.refusal("in " + option + " '" + Printable.of(written.toString())
           + "', the name", name));
       } else if (isForAShell(name, path.getParent() == null)) {
         return Optional.of(option + " '" + written + "' has '" + name + "', which only a shell would replace: write the"

@@ -7,7 +7,7 @@ import io.rafty.vertx.NodeFailedException;
 import io.rafty.vertx.conditions.HealthConditionKind;
 import io.rafty.vertx.conditions.HealthConditions;
 import io.rafty.vertx.input.WrittenText;
-import io.rafty.vertx.input.internal.InvisibleCharacters;
+import io.rafty.vertx.input.internal.InvisibleCharacterDetector;
 import io.rafty.vertx.input.internal.MistypedFolderPathDetector;
 import io.rafty.vertx.input.internal.SnapshotLogConsistencyCheck;
 import io.rafty.vertx.node.Env;
@@ -139,8 +139,8 @@ final class NodeStartup {
    */
   private Optional<Throwable> mistakeInId() {
     String id = context.options().getNodeId();
-    if (InvisibleCharacters.isIn(id)) {
-      return Optional.of(new IllegalArgumentException(InvisibleCharacters.refusal("the nodeId", id)));
+    if (InvisibleCharacterDetector.isIn(id)) {
+      return Optional.of(new IllegalArgumentException(InvisibleCharacterDetector.refusal("the nodeId", id)));
     }
     if (MistypedFolderPathDetector.isForAShell(id, true)) {
       return Optional.of(new IllegalArgumentException("the nodeId '" + id + "' has quotes or a variable, which only a"

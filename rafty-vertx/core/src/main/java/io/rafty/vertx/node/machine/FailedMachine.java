@@ -6,7 +6,7 @@ import io.rafty.vertx.node.machine.StateMachineFailureRecords.Failure;
 import io.rafty.vertx.protocol.RaftCore;
 import io.rafty.vertx.protocol.raft.AppliedState;
 import io.rafty.vertx.protocol.raft.AppliedState.Cure;
-import io.rafty.vertx.protocol.raft.SkippedEntries;
+import io.rafty.vertx.protocol.raft.SkippedEntryTracker;
 import io.rafty.vertx.safecalls.ScheduledTaskFailure;
 import io.rafty.vertx.session.ServerVersionTooOldException;
 import io.rafty.vertx.transaction.WrongStateMachineKindException;
@@ -65,7 +65,7 @@ final class FailedMachine {
    * a record was decided by a release that lets a database pass over the entry without a note.
    */
   void recall(Runnable then) {
-    SkippedEntries skipped = state.skipped();
+    SkippedEntryTracker skipped = state.skipped();
     List<Long> unnoted = skipped.storedWithoutNote().stream().filter(index -> !state.snapshotCovers(index)).toList();
     recalling = true;
     records.within(unnoted.stream().min(Long::compare).orElse(0L) + 1,

@@ -30,7 +30,7 @@ public final class AppliedState {
   }
 
   private final Replica replica;
-  private final SkippedEntries skipped;
+  private final SkippedEntryTracker skipped;
   private long restoredTo;
   private long restoreBegan;
   private long lastApplied;
@@ -50,7 +50,7 @@ public final class AppliedState {
 
   AppliedState(Replica replica, Optional<SnapshotMeta> snapshot, long lastApplied) {
     this.replica = replica;
-    this.skipped = new SkippedEntries(replica);
+    this.skipped = new SkippedEntryTracker(replica);
     this.lastApplied = lastApplied;
     snapshot.ifPresent(this::restored);
   }
@@ -182,7 +182,7 @@ public final class AppliedState {
     return skipped.areListedAt(lastApplied);
   }
 
-  public SkippedEntries skipped() {
+  public SkippedEntryTracker skipped() {
     return skipped;
   }
 

@@ -2,7 +2,7 @@ package io.rafty.vertx.tool.backup;
 
 import io.rafty.vertx.http.PeerAddress;
 import io.rafty.vertx.input.Settings;
-import io.rafty.vertx.input.internal.InvisibleCharacters;
+import io.rafty.vertx.input.internal.InvisibleCharacterDetector;
 import io.rafty.vertx.log.SnapshotScan;
 import io.rafty.vertx.tool.folder.BackupFile;
 import io.rafty.vertx.tool.remote.Cluster;
@@ -62,8 +62,8 @@ public final class BackupCommand implements Callable<Integer> {
       throw new ToolException(ExitCode.USAGE, ONE_FILE
         + (arguments.size() > 2 ? "" : ": '" + name + "' is a server. For a file of that name, begin it with ./"));
     }
-    if (InvisibleCharacters.isIn(name)) {
-      throw new ToolException(ExitCode.USAGE, InvisibleCharacters.refusal("the file's name", name));
+    if (InvisibleCharacterDetector.isIn(name)) {
+      throw new ToolException(ExitCode.USAGE, InvisibleCharacterDetector.refusal("the file's name", name));
     }
     boolean piped = file.equals(Spool.PIPE);
     if (piped && context.terminal()) {

@@ -15,7 +15,7 @@ import io.rafty.vertx.spi.SnapshotStore;
 import io.rafty.vertx.tool.folder.AuditLog;
 import io.rafty.vertx.tool.folder.BackupFile;
 import io.rafty.vertx.tool.folder.DataFolder;
-import io.rafty.vertx.tool.folder.FileOwnership;
+import io.rafty.vertx.tool.folder.FileOwnershipTransfer;
 import io.rafty.vertx.tool.migration.MigrationFileOperations;
 import io.rafty.vertx.tool.terminal.ExitCode;
 import io.rafty.vertx.tool.terminal.ToolContext;
@@ -51,7 +51,7 @@ public final class ClusterRestore {
     SnapshotMeta backup = BackupFile.check(context, file, progress).meta();
     mustBeEmpty(folder.log(), folder.snapshots());
     mustBeEmpty(folder.snapshots(), folder.snapshots());
-    FileOwnership ownership = FileOwnership.ofNewServer(folder);
+    FileOwnershipTransfer ownership = FileOwnershipTransfer.ofNewServer(folder);
     String clusterId = context.newClusterId(backup.configuration().clusterId());
     SnapshotMeta meta = of(backup, clusterId, first);
     Disk disk = FolderDisk.of(folder.log());

@@ -3,7 +3,7 @@ package io.rafty.vertx.tool.backup;
 import io.rafty.vertx.Member;
 import io.rafty.vertx.MemberRole;
 import io.rafty.vertx.http.PeerAddress;
-import io.rafty.vertx.input.internal.InvisibleCharacters;
+import io.rafty.vertx.input.internal.InvisibleCharacterDetector;
 import io.rafty.vertx.tool.folder.AuditLog;
 import io.rafty.vertx.tool.folder.DataFolder;
 import io.rafty.vertx.tool.terminal.ExitCode;
@@ -88,8 +88,8 @@ public final class RestoreCommand implements Callable<Integer> {
     try {
       PeerAddress.parse(address);
       address = address.replaceFirst("/+$", "");
-      if (InvisibleCharacters.isIn(id)) {
-        throw new IllegalArgumentException(InvisibleCharacters.refusal("the id", id));
+      if (InvisibleCharacterDetector.isIn(id)) {
+        throw new IllegalArgumentException(InvisibleCharacterDetector.refusal("the id", id));
       }
       return new Member(id, address, MemberRole.VOTER).in(context.newIncarnation());
     } catch (IllegalArgumentException e) {

@@ -1,7 +1,7 @@
 package io.rafty.vertx.tool.folder;
 
-import io.rafty.vertx.input.internal.JsonSyntax;
-import io.rafty.vertx.session.LoggedCommand;
+import io.rafty.vertx.input.internal.JsonSyntaxCheck;
+import io.rafty.vertx.session.CommandEntryForDisplay;
 import io.rafty.vertx.spi.EntryType;
 import io.rafty.vertx.spi.LogEntry;
 import io.vertx.core.buffer.Buffer;
@@ -33,8 +33,8 @@ final class LogEntryFormatter {
     Map<String, String> fields = new LinkedHashMap<>();
     fields.put("term", Long.toString(entry.term()));
     fields.put("type", Json.encode(entry.type().name()));
-    Optional<LoggedCommand> command = entry.type() == EntryType.COMMAND ? LoggedCommand.of(entry.data())
-      : Optional.empty();
+    Optional<CommandEntryForDisplay> command = entry.type() == EntryType.COMMAND
+      ? CommandEntryForDisplay.of(entry.data()) : Optional.empty();
     if (command.isPresent()) {
       fields.put("clusterMillis", Long.toString(command.get().time()));
       if (!command.get().machine().isEmpty()) {
@@ -51,7 +51,7 @@ final class LogEntryFormatter {
     String text = bytes.toString();
     if (!Buffer.buffer(text).equals(bytes)) {
       fields.put(name + "Base64", Json.encode(Base64.getEncoder().encodeToString(bytes.getBytes())));
-    } else if (JsonSyntax.isValid(text)) {
+    } else if (JsonSyntaxCheck.isValid(text)) {
       // in JSON, these characters can only be white space
       fields.put(name, text.replaceAll("[\\t\\n\\r]", " "));
     } else {

@@ -8,7 +8,7 @@ import io.rafty.vertx.log.FolderReport;
 import io.rafty.vertx.quorum.Quorum;
 import io.rafty.vertx.tool.folder.AuditLog;
 import io.rafty.vertx.tool.folder.DataFolder;
-import io.rafty.vertx.tool.folder.FileOwnership;
+import io.rafty.vertx.tool.folder.FileOwnershipTransfer;
 import io.rafty.vertx.tool.remote.Credentials;
 import io.rafty.vertx.tool.terminal.ExitCode;
 import io.rafty.vertx.tool.terminal.Format;
@@ -137,7 +137,7 @@ public final class RecoverCommand implements Callable<Integer> {
   }
 
   private static void change(DataFolder folder, Runnable writing) throws IOException {
-    FileOwnership ownership = FileOwnership.ofServer(folder);
+    FileOwnershipTransfer ownership = FileOwnershipTransfer.ofServer(folder);
     try {
       writing.run();
     } finally {

@@ -146,7 +146,7 @@ public final class StateAccess {
   }
 
   public Future<SharedReply> command(Command command) {
-    return WritesAfterRejectedWrite.isWrite(command) ? retries.write(command) : send(command);
+    return WriteRetryOrderCheck.isWrite(command) ? retries.write(command) : send(command);
   }
 
   private Future<SharedReply> send(Command command) {

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
  * on-disk state first records in a snapshot that it will skip the entry. Without that record, the database is assumed
  * to contain the entry.
  */
-public final class SkippedEntries {
+public final class SkippedEntryTracker {
 
   private final Replica replica;
   /** The skipped entries that this server has left out, or will leave out when it reaches them. */
@@ -26,7 +26,7 @@ public final class SkippedEntries {
   private long stored;
   private boolean notesFirst;
 
-  SkippedEntries(Replica replica) {
+  SkippedEntryTracker(Replica replica) {
     this.replica = replica;
   }
 

@@ -6,22 +6,23 @@ import io.rafty.vertx.protocol.members.MemberManager;
 import java.util.Optional;
 
 /**
- * The only voter of a cluster that was created by a restore or a recovery. That may have been a mistake, so the server
- * stops serving if it finds a related cluster with a quorum. Once other servers have joined it, it is part of a quorum
- * itself, and only an operator can choose between the clusters.
+ * Decides whether the only voter of a restored or recovered cluster must stop serving. The restore or recovery may have
+ * been a mistake, so the server stops if it finds a related cluster with a quorum. Once other servers have joined it,
+ * it is part of a quorum itself, and only an operator can choose between the clusters.
  *
- * @param untouched true if it has never led, and so has acknowledged nothing
+ * @param untouched true if the server has never led, and so has acknowledged nothing
  */
-record RestoredClusterSoleVoter(String clusterId, String address, Stage stage, boolean untouched) {
+record RestoredClusterConflictCheck(String clusterId, String address, Stage stage, boolean untouched) {
 
   /** The progress of a server's startup. If several servers were restored, the most advanced one keeps serving. */
   enum Stage { STARTING, LISTENING, LEADING }
 
   /** Empty for any other server. The only voter votes for itself before it leads. */
-  static Optional<RestoredClusterSoleVoter> of(String id, String address, Configuration own, Stage stage,
-                                               boolean hasVoted) {
+  static Optional<RestoredClusterConflictCheck> of(String id, String address, Configuration own, Stage stage,
+                                                   boolean hasVoted) {
     return ClusterLineage.isRestored(own.clusterId()) && isAlone(own) && own.isVoter(id)
-      ? Optional.of(new RestoredClusterSoleVoter(own.clusterId(), address, stage, !hasVoted && own.removed().isEmpty()))
+      ? Optional.of(new RestoredClusterConflictCheck(own.clusterId(), address, stage,
+        !hasVoted && own.removed().isEmpty()))
       : Optional.empty();
   }
 

@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /** The writes that have taken effect, or may have, after a rejected write. A retry must not overtake them. */
-final class WritesAfterRejectedWrite {
+final class WriteRetryOrderCheck {
   /** The key of a map, or a counter with an empty key. Maps and counters have different prefixes in their names. */
   private record Target(String name, String key) {
   }

@@ -14,14 +14,14 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** File operations on the real folders of the state machines under test. */
-final class StateMachineFolders {
+final class StateMachineFolderOperations {
 
   private static final int MAX_ATTEMPTS = 1000;
 
   private record Listed(Path path, boolean folder, boolean plain, long size, FileTime changed) {
   }
 
-  private StateMachineFolders() {
+  private StateMachineFolderOperations() {
   }
 
   /** Makes a consistent copy of a folder, retrying if a database changes it in the background. */

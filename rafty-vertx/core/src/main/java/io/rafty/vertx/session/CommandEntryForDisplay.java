@@ -14,15 +14,16 @@ import java.util.Optional;
  * @param machine empty for the unnamed state machine
  * @param parts the command or, for a transaction, its writes and its result or refusal
  */
-public record LoggedCommand(long time, String machine, Map<String, Buffer> parts) {
+public record CommandEntryForDisplay(long time, String machine, Map<String, Buffer> parts) {
 
   /** Empty if this release cannot read the data. */
-  public static Optional<LoggedCommand> of(Buffer data) {
+  public static Optional<CommandEntryForDisplay> of(Buffer data) {
     EnvelopeHead head = new EnvelopeHead().of(data);
     if (!head.valid()) {
       return Optional.empty();
     } else if (!head.isTransaction(data)) {
-      return Optional.of(new LoggedCommand(head.time(), head.machine(data), Map.of("command", head.command(data))));
+      return Optional.of(new CommandEntryForDisplay(head.time(), head.machine(data),
+        Map.of("command", head.command(data))));
     }
     return ExceptionSafeCalls.value(() -> {
       TransactionEntry entry = TransactionEntry.read(ArrayBackedBuffer.of(data), head.commandStart(), head.end(),
@@ -33,7 +34,7 @@ public record LoggedCommand(long time, String machine, Map<String, Buffer> parts
         .ifPresent(answer -> parts.put("result", answer.result()));
       entry.answer().filter(answer -> answer.kind() == Answer.Kind.FAILED)
         .ifPresent(answer -> parts.put("refusal", Buffer.buffer(String.valueOf(answer.failure().getMessage()))));
-      return Optional.of(new LoggedCommand(head.time(),
+      return Optional.of(new CommandEntryForDisplay(head.time(),
         head.machine(data).substring(TransactionEntry.PREFIX.length()), parts));
     }, Optional.empty());
   }

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The names of files do not depend on the locale, and files that were named in local digits open. */
 @Tag("full")
-class NonAsciiDigitFileNamesTest {
+class NonAsciiDigitFileRenamerTest {
 
   /** The digits in UTF-8, for a URI: that names a file by its bytes, whatever the locale of this test is. */
   private static final String ARABIC = "%D9%A$0";

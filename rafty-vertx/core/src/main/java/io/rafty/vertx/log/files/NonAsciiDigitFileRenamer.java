@@ -15,12 +15,12 @@ import java.util.stream.Stream;
  * Segments and snapshots whose names have the digits of another script. Releases af37554 and 2da5714d write such names
  * under an Arabic or Persian locale, for example.
  */
-public final class NonAsciiDigitFileNames {
+public final class NonAsciiDigitFileRenamer {
 
   private static final Pattern NAME = Pattern.compile("\\p{Nd}{19}(\\.log|-\\p{Nd}{19}\\.snapshot(\\.part)?)");
   private static final String SUPERSEDED = ".superseded";
 
-  private NonAsciiDigitFileNames() {
+  private NonAsciiDigitFileRenamer() {
   }
 
   /**
@@ -34,7 +34,7 @@ public final class NonAsciiDigitFileNames {
           .filter(file -> NAME.matcher(name(file)).matches()).toList();
       }
     });
-    String suffix = local.stream().anyMatch(NonAsciiDigitFileNames::taken) ? SUPERSEDED : "";
+    String suffix = local.stream().anyMatch(NonAsciiDigitFileRenamer::taken) ? SUPERSEDED : "";
     Map<String, Path> found = new TreeMap<>();
     local.forEach(file -> found.put(inAscii(file) + suffix, file));
     return found;

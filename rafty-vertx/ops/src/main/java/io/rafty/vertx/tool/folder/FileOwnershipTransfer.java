@@ -22,7 +22,7 @@ import java.util.stream.Stream;
  * Transfers the files that a command writes to the server's user. The files are private, so a server could not
  * otherwise read what root has written for it.
  */
-public final class FileOwnership {
+public final class FileOwnershipTransfer {
 
   /** The files that the library writes. Any other file in the folder is left alone. */
   private static final Pattern WRITTEN = Pattern.compile(
@@ -34,7 +34,7 @@ public final class FileOwnership {
   private final Optional<PosixFileAttributes> wanted;
   private final boolean shared;
 
-  private FileOwnership(DataFolder folder, List<Path> newFolders, Path like) throws IOException {
+  private FileOwnershipTransfer(DataFolder folder, List<Path> newFolders, Path like) throws IOException {
     this.folder = folder;
     this.newFolders = newFolders;
     this.wanted = Files.getFileAttributeView(like, PosixFileAttributeView.class) == null ? Optional.empty()
@@ -49,10 +49,10 @@ public final class FileOwnership {
    *
    * @throws ToolException if the current user cannot transfer files to that owner
    */
-  public static FileOwnership ofServer(DataFolder folder) throws IOException {
+  public static FileOwnershipTransfer ofServer(DataFolder folder) throws IOException {
     Path like = Stream.of("hard-state", "hard-state-copy").map(folder.log()::resolve).filter(Files::exists).findFirst()
       .orElse(folder.log());
-    FileOwnership ownership = new FileOwnership(folder, List.of(), like);
+    FileOwnershipTransfer ownership = new FileOwnershipTransfer(folder, List.of(), like);
     Path trial = Files.createTempFile(folder.log(), "owner", ".part");
     try {
       if (!ownership.give(trial)) {
@@ -66,11 +66,11 @@ public final class FileOwnership {
   }
 
   /** For a new server. Its user is taken to be the owner of its folder, or of the nearest one that exists. */
-  public static FileOwnership ofNewServer(DataFolder folder) throws IOException {
+  public static FileOwnershipTransfer ofNewServer(DataFolder folder) throws IOException {
     List<Path> missing = missing(folder.log());
     Path like = missing.isEmpty() ? folder.log() : missing.get(missing.size() - 1).resolve("..").normalize();
     missing.addAll(missing(folder.snapshots()));
-    return new FileOwnership(folder, missing, like);
+    return new FileOwnershipTransfer(folder, missing, like);
   }
 
   private static List<Path> missing(Path folder) {

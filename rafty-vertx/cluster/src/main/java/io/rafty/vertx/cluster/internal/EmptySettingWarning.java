@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param option the name of its option, with dots between the levels
  * @param variable for an empty property, the variable that sets the same option
  */
-record EmptyEnvironmentSetting(String source, String option, Optional<String> variable) {
+record EmptySettingWarning(String source, String option, Optional<String> variable) {
 
   /** Returns the warning, or empty if neither the variable nor the file gives the option a value. */
   Optional<String> warning(String file, JsonObject contents, JsonObject defaults) {

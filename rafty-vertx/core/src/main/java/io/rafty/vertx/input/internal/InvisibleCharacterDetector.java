@@ -4,9 +4,9 @@ import io.rafty.vertx.Printable;
 import io.rafty.vertx.input.WrittenText;
 
 /** Detects invisible characters, which make a name look like the intended name although it differs. */
-public final class InvisibleCharacters {
+public final class InvisibleCharacterDetector {
 
-  private InvisibleCharacters() {
+  private InvisibleCharacterDetector() {
   }
 
   /** True if the text starts or ends with a space, or has an invisible character, such as a line break. */

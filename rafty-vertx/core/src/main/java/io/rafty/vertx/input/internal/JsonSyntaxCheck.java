@@ -5,11 +5,11 @@ import com.fasterxml.jackson.core.JsonParser;
 import java.io.IOException;
 
 /** Recognizes JSON without converting its numbers, which may be of any size. */
-public final class JsonSyntax {
+public final class JsonSyntaxCheck {
 
   private static final JsonFactory STRICT = new JsonFactory();
 
-  private JsonSyntax() {
+  private JsonSyntaxCheck() {
   }
 
   /** True if the text is exactly one JSON value. */
