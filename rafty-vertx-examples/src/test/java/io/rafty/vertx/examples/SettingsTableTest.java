@@ -182,7 +182,7 @@ class SettingsTableTest {
 
   @Test
   void yamlThatIsNoTableOfOptionsIsRefused() {
-    Map.of("- port: 1", "file 'a.yaml' has no options", "8081: port", "unknown option '8081'",
+    Map.of("- port: 1", "file 'a.yaml' is not a mapping", "8081: port", "unknown option '8081'",
       "security: {1: a}", "unknown option 'security.1'").forEach((text, why) ->
       assertTrue(assertThrows(IllegalArgumentException.class, () -> yaml(text)).getMessage().contains(why), text));
   }

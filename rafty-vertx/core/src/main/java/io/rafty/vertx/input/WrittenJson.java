@@ -41,8 +41,8 @@ public final class WrittenJson {
     String text = WrittenText.ofFile(name, content);
     try (JsonParser parser = STRICT.createParser(text)) {
       if (parser.nextToken() != JsonToken.START_OBJECT) {
-        throw new IllegalArgumentException("file '" + name + "' " + (text.isBlank() ? "is empty" : "has no object")
-          + ": write the options between { and }");
+        throw new IllegalArgumentException("file '" + name + "' "
+          + (text.isBlank() ? "is empty" : "is not a JSON object") + ": write the options between { and }");
       }
       while (!parser.getParsingContext().inRoot()) {
         if (parser.nextToken() == JsonToken.VALUE_NUMBER_FLOAT && parser.getText().matches("\\d{1,3}\\.000")) {
@@ -73,7 +73,8 @@ public final class WrittenJson {
    */
   public static JsonObject ofParsed(String name, @Nullable Object parsed) {
     if (!(withAmbiguousPoints(Objects.requireNonNullElse(parsed, Map.of())) instanceof JsonObject json)) {
-      throw new IllegalArgumentException("file '" + name + "' has no options: write each as a name with its value");
+      throw new IllegalArgumentException("file '" + name + "' is not a mapping of option names to values: write each"
+        + " option as 'name: value' at the top level of the file, not in a list");
     }
     return json;
   }

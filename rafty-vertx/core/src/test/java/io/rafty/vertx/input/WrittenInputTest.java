@@ -69,7 +69,7 @@ class WrittenInputTest {
     {"port": 1} {"port": 2}          | after its object has ended
     {"a": {"timeout": 5.000}}        | 5.000 in line 1
     {"a": [1, {                      | has a mistake in line 1
-    []                               | has no object
+    []                               | is not a JSON object
     ' '                              | is empty
     """)
   void aMistakeInJsonIsNamed(String text, String cause) {

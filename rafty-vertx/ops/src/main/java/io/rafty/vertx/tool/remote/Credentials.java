@@ -94,7 +94,7 @@ public final class Credentials {
     secret.ifPresent(file -> sent.put("Authorization", "Bearer " + parse("--secret-file",
       () -> WrittenText.ofFile(file.toString(), read(file).getBytes())).strip().lines().findFirst()
       .map(String::strip).filter(line -> line.matches("[!-~]+")).orElseThrow(() -> new ToolException(ExitCode.NO_INPUT,
-        file + " has no secret: its first line must be printable ASCII without spaces"))));
+        file + " does not start with a valid secret: its first line must be printable ASCII without spaces"))));
     for (String header : headers) {
       Matcher parts = HEADER.matcher(header.strip());
       if (!parts.matches()) {
