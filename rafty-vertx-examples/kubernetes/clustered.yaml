@@ -58,7 +58,7 @@ spec:
         - name: greetings
           image: rafty-vertx-example:0.1.0-SNAPSHOT
           # without a shell, so that java itself gets SIGTERM
-          command: [java, "-XX:MaxRAMPercentage=50", "-XX:+ExitOnOutOfMemoryError",
+          command: [java, "-XX:MaxRAMPercentage=50", "-XX:+ExitOnOutOfMemoryError", "-XX:FreqInlineSize=50",
             "-Drafty.cluster.config=/config/rafty-cluster.json", "-cp", "/app/lib/*",
             io.rafty.vertx.examples.cluster.ClusteredApplication]
           env:
