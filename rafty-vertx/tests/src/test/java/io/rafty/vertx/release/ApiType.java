@@ -38,9 +38,9 @@ final class ApiType {
   private static final Pattern INTERNAL = Pattern.compile(
     "io\\.rafty\\.vertx\\.(?!node\\.Env(?![\\w.]))"
       + "(protocol|node|conditions|session|divergence|entries|folders|guard|server|options|quorum|sim|groups"
-      + "|round|transaction"
+      + "|round|eventloop|safecalls|transaction"
       + "|log\\.(files|segments|snapshots|journal)|shared\\.(format|state|access|maps|locks|services)"
-      + "|http\\.(names|wire|exchange|link|events)|tool\\.(terminal|remote|folder|backup|recovery|migration)"
+      + "|http\\.(names|dns|wire|exchange|link|events)|tool\\.(terminal|remote|folder|backup|recovery|migration)"
       + "|service\\.(json|state)|cluster\\.provider|(\\w+\\.)*internal)\\.");
 
   /** Only the name of this type is promised. */
