@@ -38,7 +38,7 @@ final class AutoAdvancingClockEnv extends SimEnv {
     if (crashed) {
       return Future.failedFuture(ended());
     }
-    if (simulation.consumerRequests().offer(() -> execute(task))) {
+    if (simulation.consumerCalls().offer(() -> execute(task))) {
       return result;
     }
     return simulation.complete(() -> super.execute(task, result));

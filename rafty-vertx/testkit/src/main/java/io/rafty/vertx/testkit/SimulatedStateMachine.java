@@ -226,7 +226,7 @@ sealed class SimulatedStateMachine implements StateMachine permits SimulatedBatc
 
   Future<Void> callConsumer(String name, Function<StateMachine, Future<?>> call) {
     openCalls++;
-    return simulation.consumerRequests().call(machine, env, "the consumer '" + name + "'", call)
+    return simulation.consumerCalls().call(machine, env, "the consumer '" + name + "'", call)
       .andThen(end -> openCalls--);
   }
 

@@ -33,7 +33,7 @@ final class Simulation implements AutoCloseable {
   private final Network network;
   private final FailureReport report;
   private final CommandHistory history = new CommandHistory();
-  private final EventConsumerClusterClient consumerRequests = new EventConsumerClusterClient(this);
+  private final EventConsumerCallRunner consumerCalls = new EventConsumerCallRunner(this);
   private final List<SimulatedServer> servers = new ArrayList<>();
   private final Set<String> isolated = new TreeSet<>();
   private final AtomicReference<@Nullable Thread> stepping = new AtomicReference<>();
@@ -74,8 +74,8 @@ final class Simulation implements AutoCloseable {
     return history;
   }
 
-  EventConsumerClusterClient consumerRequests() {
-    return consumerRequests;
+  EventConsumerCallRunner consumerCalls() {
+    return consumerCalls;
   }
 
   List<SimulatedServer> servers() {

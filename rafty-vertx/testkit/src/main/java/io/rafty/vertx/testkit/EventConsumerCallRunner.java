@@ -10,10 +10,11 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Function;
 
 /**
- * Lets consumers send requests to their cluster. Simulated time is paused during a call, so the simulation resumes at
- * the consumer's first request. It then polls every millisecond for further requests and for the end of the call.
+ * Calls the application's event consumers, and passes the requests that they send to their cluster to the simulation.
+ * Simulated time is paused during a call, so the simulation resumes at the consumer's first request. It then polls
+ * every millisecond for further requests and for the end of the call.
  */
-final class EventConsumerClusterClient {
+final class EventConsumerCallRunner {
 
   private static final int POLL_MICROS = 1000;
 
@@ -22,7 +23,7 @@ final class EventConsumerClusterClient {
   /** For each pending call, completes when the call has ended or has sent a request. */
   private final Queue<Promise<Void>> open = new ConcurrentLinkedQueue<>();
 
-  EventConsumerClusterClient(Simulation simulation) {
+  EventConsumerCallRunner(Simulation simulation) {
     this.simulation = simulation;
   }
 
