@@ -1,6 +1,10 @@
 package io.rafty.vertx;
 
-/** @deprecated does nothing: {@link SecurityOptions} reads and writes its JSON itself */
+/**
+ * An empty class that remains only for compatibility with earlier releases.
+ *
+ * @deprecated {@link SecurityOptions} reads and writes its JSON itself
+ */
 @Deprecated
 public class SecurityOptionsConverter {
 

@@ -1,6 +1,10 @@
 package io.rafty.vertx.client;
 
-/** @deprecated unused: {@link RaftClientOptions} reads and writes its JSON itself */
+/**
+ * An empty class that remains only for compatibility with earlier releases.
+ *
+ * @deprecated {@link RaftClientOptions} reads and writes its JSON itself
+ */
 @Deprecated
 public class RaftClientOptionsConverter {
 

@@ -1,6 +1,10 @@
 package io.rafty.vertx.cluster;
 
-/** @deprecated unused: {@link RaftClusterOptions} reads and writes its JSON itself */
+/**
+ * An empty class that remains only for compatibility with earlier releases.
+ *
+ * @deprecated {@link RaftClusterOptions} reads and writes its JSON itself
+ */
 @Deprecated
 public class RaftClusterOptionsConverter {
 

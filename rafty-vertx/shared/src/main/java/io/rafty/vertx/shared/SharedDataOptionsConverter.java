@@ -1,6 +1,10 @@
 package io.rafty.vertx.shared;
 
-/** @deprecated unused: {@link SharedDataOptions} reads and writes its JSON itself */
+/**
+ * An empty class that remains only for compatibility with earlier releases.
+ *
+ * @deprecated {@link SharedDataOptions} reads and writes its JSON itself
+ */
 @Deprecated
 public class SharedDataOptionsConverter {
 
