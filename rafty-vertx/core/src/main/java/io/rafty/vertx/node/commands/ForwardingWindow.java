@@ -17,15 +17,18 @@ final class ForwardingWindow {
 
   private final int capacity;
   private final long timeoutMillis;
+  private final long shortQueueMillis;
   private int forwarded;
   /** The number of the command whose response is being timed. */
   private long timed = NONE;
   private long timedSince;
   private long responseMillis;
+  private long overloadedAt = Long.MIN_VALUE / 2;
 
   ForwardingWindow(RaftOptions options) {
     this.capacity = capacity(options);
     this.timeoutMillis = options.getRequestTimeout();
+    this.shortQueueMillis = OverloadGuard.shortQueueMillis(options);
   }
 
   static int capacity(RaftOptions options) {
@@ -64,11 +67,28 @@ final class ForwardingWindow {
 
   /** True if a command that is forwarded now would probably get its response after its deadline. */
   boolean isTooLate(long now, long deadline) {
-    return deadline - now < Math.min(timeoutMillis / 2, timeoutMillis / 10 + 2 * responseMillis);
+    return deadline - now < marginMillis();
+  }
+
+  private long marginMillis() {
+    return Math.min(timeoutMillis / 2, timeoutMillis / 10 + 2 * responseMillis);
+  }
+
+  /**
+   * True if a new command would wait too long behind so many commands. As in {@link OverloadGuard}, a burst may use
+   * nearly the whole timeout, but the queue is kept short during sustained overload.
+   */
+  boolean isQueueTooLong(long now, long ahead, long oldestWaitedMillis) {
+    return oldestWaitedMillis > shortQueueMillis && (now - overloadedAt < OverloadGuard.CALM_MILLIS
+      || ahead * responseMillis / capacity > timeoutMillis - marginMillis());
+  }
+
+  void rejectedNewCommand(long now) {
+    overloadedAt = now;
   }
 
   RejectedException rejection() {
-    return new RejectedException(RejectedException.Reason.OVERLOADED, "the leader is overloaded: the command has waited"
+    return new RejectedException(RejectedException.Reason.OVERLOADED, "the leader is overloaded: the command would wait"
       + " too long behind " + capacity + " forwarded commands. Retry a little later");
   }
 }

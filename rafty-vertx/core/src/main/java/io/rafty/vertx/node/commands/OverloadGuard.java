@@ -27,7 +27,7 @@ final class OverloadGuard {
   private static final long MIN_BACKLOG_MILLIS = 50;
   private static final long SHORT_QUEUE_MILLIS = 500;
   /** An overload is over when nothing was rejected for so long. */
-  private static final long CALM_MILLIS = 1000;
+  static final long CALM_MILLIS = 1000;
 
   private final String nodeId;
   private final ApplyStopwatch stopwatch;
@@ -58,7 +58,12 @@ final class OverloadGuard {
     this.urgent = urgent;
     this.nodeId = options.getNodeId();
     this.timeout = options.getRequestTimeout();
-    this.shortQueue = Math.min(SHORT_QUEUE_MILLIS, timeout / TIMEOUT_MARGIN_DIVISOR);
+    this.shortQueue = shortQueueMillis(options);
+  }
+
+  /** How long commands may wait in a queue during sustained overload. */
+  static long shortQueueMillis(RaftOptions options) {
+    return Math.min(SHORT_QUEUE_MILLIS, options.getRequestTimeout() / TIMEOUT_MARGIN_DIVISOR);
   }
 
   /** True if the state machine needs more commands than the entries that are not applied yet. */

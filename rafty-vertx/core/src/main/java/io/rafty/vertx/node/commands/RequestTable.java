@@ -209,9 +209,22 @@ public final class RequestTable {
       send(now, request);
       return;
     }
+    if (request.attempts == 0 && !request.heldForWindow && wouldWaitTooLong(now, request)) {
+      window.rejectedNewCommand(now);
+      request.end(window.rejection());
+      return;
+    }
     request.heldForWindow = true;
     firstHeld = Math.min(firstHeld, request.place);
     sendHeldSoon();
+  }
+
+  private boolean wouldWaitTooLong(long now, PendingRequest request) {
+    long place = Math.max(firstHeld, lowest);
+    PendingRequest oldest = place < request.place ? open[at(place)] : null;
+    return oldest != null
+      && window.isQueueTooLong(now, request.place - place, now - oldest.deadline + options.getRequestTimeout())
+      && !performer.isUrgent(request.envelope());
   }
 
   private boolean hasRoom() {
@@ -250,16 +263,13 @@ public final class RequestTable {
       }
       left--;
       each.heldForWindow = false;
-      if (!window.isTooLate(now, each.deadline) || performer.isUrgent(each.envelope())) {
-        send(now, each);
-        if (each.inWindow) {
-          window.time(now, each.place);
-        }
-      } else if (each.allRejected()) {
+      if (each.allRejected() && window.isTooLate(now, each.deadline) && !performer.isUrgent(each.envelope())) {
         each.end(window.rejection());
-      } else {
-        // an earlier attempt may still get its response
-        each.retryAt = Long.MAX_VALUE;
+        continue;
+      }
+      send(now, each);
+      if (each.inWindow) {
+        window.time(now, each.place);
       }
     }
   }
@@ -533,7 +543,10 @@ public final class RequestTable {
      */
     @Override
     public void complete(Answer answer, Throwable failure) {
-      leaveWindow(this);
+      // a command that may have been lost keeps its room, so that later commands do not overtake its retry
+      if (failure == null || failure instanceof RejectedException) {
+        leaveWindow(this);
+      }
       if (failure == null) {
         answered(this, answer);
       } else {

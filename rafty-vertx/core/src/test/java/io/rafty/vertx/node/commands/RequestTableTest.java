@@ -195,9 +195,14 @@ class RequestTableTest implements Env {
     int perStep = 400;
     int steps = 200;
     List<Future<Buffer>> requests = new ArrayList<>();
+    Future<Long> urgentMillis = Future.failedFuture("not sent");
     for (int step = 0; step < steps; step++) {
       for (int i = 0; i < 3 * perStep; i++) {
         requests.add(lost(Integer.toString(requests.size())));
+      }
+      if (step == steps / 2) {
+        long sentAt = now;
+        urgentMillis = lost("urgent").map(result -> now - sentAt);
       }
       losing = true;
       runTimers();
@@ -206,7 +211,9 @@ class RequestTableTest implements Env {
         responses.remove().run();
       }
     }
-    assertEquals(steps * perStep, requests.stream().filter(Future::succeeded).count());
+    assertEquals(steps * perStep - 1, requests.stream().filter(Future::succeeded).count());
+    assertTrue(urgentMillis.result() < options.getRequestTimeout() / 2, "the queue stays long: " + urgentMillis);
+    applied.remove("urgent");
     Set<String> all = Set.copyOf(applied);
     for (int i = 0; i < requests.size(); i++) {
       if (requests.get(i).failed()) {
@@ -229,6 +236,19 @@ class RequestTableTest implements Env {
     }
     assertTrue(requests.stream().allMatch(Future::succeeded));
     assertEquals(commands, applied);
+  }
+
+  @Test
+  void heldCommandsDoNotOvertakeTheRetryOfALostCommand() {
+    IntStream.range(0, ForwardingWindow.capacity(options)).forEach(i -> lost("x"));
+    Future<Buffer> held = request("held");
+    handler.fail(new UnknownOutcomeException("the connection has failed"));
+    runTimers();
+    assertFalse(held.isComplete());
+    now += options.getHeartbeatInterval();
+    runTimers();
+    runTimers();
+    assertTrue(held.succeeded());
   }
 
   @Test
