@@ -30,6 +30,15 @@ public final class Printable {
     return shown.toString();
   }
 
+  /** The beginning of the text, with at most so many characters after the invisible characters are escaped. */
+  public static String prefix(String text, int maxChars) {
+    int end = Math.min(text.length(), maxChars);
+    while (of(text.substring(0, end)).length() > maxChars) {
+      end /= 2;
+    }
+    return of(text.substring(0, end));
+  }
+
   private static boolean isSeen(int letter) {
     return switch (Character.getType(letter)) {
       case Character.CONTROL, Character.FORMAT, Character.LINE_SEPARATOR, Character.PARAGRAPH_SEPARATOR,

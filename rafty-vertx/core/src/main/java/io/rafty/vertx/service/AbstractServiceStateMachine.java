@@ -184,7 +184,7 @@ abstract sealed class AbstractServiceStateMachine<S, E> implements StateMachine
   }
 
   static String shown(String text) {
-    return Printable.of(text.substring(0, Math.min(text.length(), MAX_SHOWN_CHARS)));
+    return Printable.prefix(text, MAX_SHOWN_CHARS);
   }
 
   /** Validates a command on the leader, before it is logged. An accepted command means the same in later versions. */

@@ -122,6 +122,14 @@ class InputTest {
   }
 
   @Test
+  void anUnknownNameOfInvisibleCharactersGetsAShortErrorWithItsAdvice() {
+    for (StateMachine machine : List.of(created, replaying)) {
+      String verdict = verdict(machine, Buffer.buffer("{\"" + "\\u0001".repeat(1000) + "\":{}}"));
+      assertTrue(verdict.length() < 300 && verdict.endsWith("@StoredAs"), verdict);
+    }
+  }
+
+  @Test
   @Tag("full")
   void noInputExhaustsASmallHeapOrFailsInAnotherWay() throws IOException, InterruptedException {
     Process fuzzer = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-Xmx96m",

@@ -72,7 +72,7 @@ final class Layers {
       + "com.fasterxml.jackson.core.*"),
     new Row(".service.state.*", JDK + VERTX + ".service.json.* .CommandFailedException "
       + "com.fasterxml.jackson.core.."),
-    new Row(".service.json.*", JDK + VERTX + "com.fasterxml.jackson.core.."),
+    new Row(".service.json.*", JDK + VERTX + ".Printable com.fasterxml.jackson.core.."),
     new Row(".groups.*", BASE + ".node.(Env|LogLines) .node.loop.LocalNode .log.* .http.GroupName "
       + ".protocol.raft.DerivedProtocolTimeout"),
     new Row(".kv.*", BASE + WEB + HEADERS + ".http.*"),

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonLocation;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonStreamContext;
 import com.fasterxml.jackson.core.exc.StreamConstraintsException;
+import io.rafty.vertx.Printable;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.math.BigInteger;
@@ -57,7 +58,7 @@ public final class StrictRequestValidator {
   }
 
   private static String quoted(String path) {
-    return path.isEmpty() ? "the value" : "'" + path.substring(0, Math.min(path.length(), MAX_PATH_CHARS)) + "'";
+    return path.isEmpty() ? "the value" : "'" + Printable.prefix(path, MAX_PATH_CHARS) + "'";
   }
 
   /** Called at the end of an object that lacks a required field. */

@@ -1,5 +1,7 @@
 package io.rafty.vertx.service.json;
 
+import io.rafty.vertx.Printable;
+
 /** The JSON names a command, subtype, constant or field that this version lacks, or that not all members have yet. */
 public final class UnknownJsonNameException extends IllegalArgumentException {
 
@@ -11,7 +13,7 @@ public final class UnknownJsonNameException extends IllegalArgumentException {
   }
 
   UnknownJsonNameException(String name, int since, int version, String ifUnknown) {
-    super("'" + name.substring(0, Math.min(name.length(), MAX_SHOWN_CHARS))
+    super("'" + Printable.prefix(name, MAX_SHOWN_CHARS)
       + (since == 0 ? "' is unknown to this server: "
       + ifUnknown : "' needs version " + since + " on all members, which have reached " + version
       + ": upgrade all servers"));
