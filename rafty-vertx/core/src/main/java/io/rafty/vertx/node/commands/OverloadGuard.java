@@ -21,6 +21,8 @@ final class OverloadGuard {
 
   /** This part of the timeout is left for the other queue. */
   private static final int TIMEOUT_MARGIN_DIVISOR = 10;
+  /** This part of the timeout is left for queued commands that are slower than the measured commands. */
+  private static final int ESTIMATE_MARGIN_DIVISOR = 3;
   /** The state machine must not run dry, however slow it is. */
   private static final int MIN_BACKLOG_ENTRIES = 2;
   /** The work that the log should have for the state machine, besides the work that lasts for two commits. */
@@ -91,6 +93,11 @@ final class OverloadGuard {
     return timeout - timeout / TIMEOUT_MARGIN_DIVISOR;
   }
 
+  /** Less than a command may wait, because it would expire in the queue whenever the estimate is a little too low. */
+  private long maxEstimatedWaitMillis() {
+    return timeout - timeout / ESTIMATE_MARGIN_DIVISOR;
+  }
+
   /**
    * Rejects a new command that would wait too long, unless it is urgent.
    *
@@ -101,7 +108,7 @@ final class OverloadGuard {
     lastQueuedAt = now;
     long wait = stopwatch.waitBehind(ahead);
     boolean tooLong = isMachineOverloaded(now) ? Math.max(wait, oldestWaited) > shortQueue
-      : oldestWaited > shortQueue && wait > maxQueueMillis();
+      : oldestWaited > shortQueue && wait > maxEstimatedWaitMillis();
     if (tooLong && !urgent.test(command)) {
       machineFullAt = now;
       throw new RejectedException(RejectedException.Reason.OVERLOADED, "the state machine is overloaded: " + ahead
