@@ -22,6 +22,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -44,6 +45,8 @@ final class Fleet {
   final LocksAndCounters data = new LocksAndCounters(this);
   final Voters voters = new Voters(this);
   final Operator operator = new Operator(this);
+  /** Called in the middle of a node's task, whenever the task reads the clock. */
+  Consumer<SimNode> beforeClockRead = node -> { };
 
   /** The live nodes by address, the oldest first. */
   private final Map<String, SimNode> nodes = new LinkedHashMap<>();

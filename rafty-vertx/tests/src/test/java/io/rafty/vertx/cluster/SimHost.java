@@ -55,8 +55,15 @@ final class SimHost implements Host {
     this.fleet = fleet;
     this.owner = owner;
     this.clockError = random.nextLong(1000);
-    this.env = new SimEnv(fleet.world, random, new SimClock(fleet.world, random.nextDouble(0.99, 1.01)),
-      afterTask);
+    this.env = new SimEnv(fleet.world, random, new SimClock(fleet.world, random.nextDouble(0.99, 1.01)), afterTask) {
+      @Override
+      public long now() {
+        if (inContext() && !paused()) {
+          fleet.beforeClockRead.accept(owner);
+        }
+        return super.now();
+      }
+    };
   }
 
   @Override

@@ -134,6 +134,16 @@ final class SimNode implements View.Observer {
     }
   }
 
+  /** Lets all other nodes run while the current task of this node is paused. */
+  void freezeWithinTask(long millis) {
+    long end = fleet.world.micros() + millis * 1000 - 1;
+    freeze(millis);
+    boolean eventsLeft = true;
+    while (eventsLeft) {
+      eventsLeft = fleet.world.step(end);
+    }
+  }
+
   boolean awakeSince(long time) {
     return thawsAt < time;
   }

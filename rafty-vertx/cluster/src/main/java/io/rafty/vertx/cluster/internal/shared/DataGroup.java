@@ -209,8 +209,9 @@ public final class DataGroup implements Group.Owner<SharedStateMachine> {
   /** The shared data for one operation. Callers are served in order. */
   public Future<RaftSharedData> current() {
     wanted = true;
-    if (waiting.isEmpty() && usable().isPresent()) {
-      return Future.succeededFuture(usable().get());
+    Optional<RaftSharedData> data = waiting.isEmpty() ? usable() : Optional.empty();
+    if (data.isPresent()) {
+      return Future.succeededFuture(data.get());
     }
     // A replica that hears its leader is only behind, and refusing a burst would take the time it needs to catch up.
     boolean cutOff = !group.hasMajority() && (directory.get().isEmpty() || isInUse() && plan.open() && group.replica()
@@ -237,6 +238,7 @@ public final class DataGroup implements Group.Owner<SharedStateMachine> {
     return access.map(SharedDataSession::locksBarredFor).orElse(0L);
   }
 
+  /** Depends on the clock, so two calls in a row can have different results. */
   private Optional<RaftSharedData> usable() {
     return access.filter(open -> state() == State.SERVING).map(SharedDataSession::data);
   }
@@ -310,8 +312,12 @@ public final class DataGroup implements Group.Owner<SharedStateMachine> {
     directory.get().ifPresent(this::follow);
     updateAccess();
     startsUntil = startsUntil > host.env().now() && usable().isPresent() ? host.env().now() : startsUntil;
-    while (!waiting.isEmpty() && usable().isPresent()) {
-      waiting.remove().promise.complete(usable().get());
+    while (!waiting.isEmpty()) {
+      Optional<RaftSharedData> data = usable();
+      if (data.isEmpty()) {
+        break;
+      }
+      waiting.remove().promise.complete(data.get());
     }
     failWaiting(caller -> state() == State.SET_ASIDE);
   }
