@@ -6,10 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.Depth;
+import io.rafty.vertx.NodeState;
 import io.rafty.vertx.Simulated;
 import io.rafty.vertx.cluster.ClusterException.Reason;
 import io.rafty.vertx.cluster.internal.directory.Directory;
 import io.rafty.vertx.cluster.internal.shared.DataGroup;
+import io.rafty.vertx.sim.PeerRequestType;
 import io.vertx.core.Future;
 import io.vertx.core.shareddata.Counter;
 import java.util.ArrayList;
@@ -176,7 +178,8 @@ class DataGroupTest {
   @Test
   void theNodeThatUsesDataFirstMayDieAtAnyMomentAndReturnWithItsFolder() {
     eachSeed(() -> {
-      fleet.options.setDataFolder("data");
+      // Until the data has been served once, a call waits for as long as the join timeout.
+      fleet.options.setDataFolder("data").setJoinTimeout(30_000);
       SimNode first = fleet.any(start(3));
       pass(1);
       first.run(first.manager::sharedData);
@@ -306,6 +309,41 @@ class DataGroupTest {
       pass(4);
       counts(2, returning);
     });
+  }
+
+  /** Under overload, a follower's reads are slow, and it may miss some heartbeats. */
+  @Test
+  void aCallWaitsThroughAnElectionOfASlowCluster() {
+    eachSeed(() -> {
+      SimNode follower = dataFollowerOfThree();
+      fleet.lostDataRequests = PeerRequestType.COMMAND::equals;
+      pass(1);
+      fleet.lostDataRequests = kind -> true;
+      fleet.await(Guarantee.IN_TIME, Fleet.NODE_TIMEOUT,
+        () -> follower.host.state(DataGroup.NAME).flatMap(NodeState::leaderId));
+      fleet.after(Fleet.NODE_TIMEOUT / 10, () -> fleet.lostDataRequests = kind -> false);
+      counts(2, follower);
+    });
+  }
+
+  @Test
+  void aCallFailsImmediatelyOnceTheDataHasHadNoQuorumForANodeTimeout() {
+    eachSeed(() -> {
+      SimNode follower = dataFollowerOfThree();
+      fleet.lostDataRequests = kind -> true;
+      pass(1);
+      long calledAt = fleet.now();
+      refuses("cannot reach a quorum", follower);
+      assertEquals(calledAt, fleet.now());
+    });
+  }
+
+  private SimNode dataFollowerOfThree() {
+    List<SimNode> three = start(3);
+    counts(1, three.get(0));
+    pass(1);
+    SimNode leader = fleet.leader(DataGroup.NAME).orElseThrow();
+    return three.stream().filter(node -> node != leader).findFirst().orElseThrow();
   }
 
   @Test

@@ -6,6 +6,7 @@ import io.rafty.vertx.cluster.internal.shared.DataGroup;
 import io.rafty.vertx.sim.Coverage;
 import io.rafty.vertx.sim.Network;
 import io.rafty.vertx.sim.Network.Weather;
+import io.rafty.vertx.sim.PeerRequestType;
 import io.rafty.vertx.sim.Violation;
 import io.rafty.vertx.sim.World;
 import io.vertx.core.Future;
@@ -24,6 +25,7 @@ import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
@@ -47,6 +49,8 @@ final class Fleet {
   final Operator operator = new Operator(this);
   /** Called in the middle of a node's task, whenever the task reads the clock. */
   Consumer<SimNode> beforeClockRead = node -> { };
+  /** The requests of the shared data's Raft group that are lost, while the directory's group works. */
+  Predicate<PeerRequestType<?, ?>> lostDataRequests = kind -> false;
 
   /** The live nodes by address, the oldest first. */
   private final Map<String, SimNode> nodes = new LinkedHashMap<>();

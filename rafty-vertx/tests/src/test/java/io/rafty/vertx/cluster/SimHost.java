@@ -212,6 +212,9 @@ final class SimHost implements Host {
 
     @Override
     public <Q, A> Future<A> call(PeerRequestType<Q, A> kind, Q request) {
+      if (group.equals(DataGroup.NAME) && fleet.lostDataRequests.test(kind)) {
+        return Promise.<A>promise().future();
+      }
       return SimHost.this.call(address, there -> Optional.ofNullable(there.host.served.get(group))
         .map(node -> kind.method().apply(node.endpoint(), request))
         .orElseGet(() -> Future.failedFuture("no group '" + group + "' at " + address)));

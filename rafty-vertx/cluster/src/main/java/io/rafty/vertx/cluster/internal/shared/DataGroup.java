@@ -100,6 +100,8 @@ public final class DataGroup implements Group.Owner<SharedStateMachine> {
   private long startsUntil;
   private long plannedAt;
   private int nodesAtPlan;
+  /** Counted in ticks, so that a pause of this process does not count. */
+  private long ticksWithoutLeader;
   /** This node founds the group if the plan has this mark, and only once. */
   private String mark;
   private Future<?> proposal = Future.succeededFuture();
@@ -213,10 +215,7 @@ public final class DataGroup implements Group.Owner<SharedStateMachine> {
     if (data.isPresent()) {
       return Future.succeededFuture(data.get());
     }
-    // A replica that hears its leader is only behind, and refusing a burst would take the time it needs to catch up.
-    boolean cutOff = !group.hasMajority() && (directory.get().isEmpty() || isInUse() && plan.open() && group.replica()
-      .filter(own -> own.hadMajorityLately() || own.node().state().leaderId().isPresent()).isEmpty());
-    if (closed || cutOff || state() == State.SET_ASIDE) {
+    if (closed || isCutOff() || state() == State.SET_ASIDE) {
       return Future.failedFuture(unavailable());
     }
     if (waiting.size() >= MOST_WAITING) {
@@ -231,6 +230,20 @@ public final class DataGroup implements Group.Owner<SharedStateMachine> {
     waiting.add(caller);
     changed();
     return caller.promise.future();
+  }
+
+  /**
+   * True if calls should fail instead of waiting. A replica that hears its leader is only behind, and an overloaded
+   * replica may miss heartbeats, so the leader must have been unknown for as long as two elections take.
+   */
+  private boolean isCutOff() {
+    boolean leaderless = !knowsLeader() && ticksWithoutLeader * self.timing().tick() > 2 * self.timing().answer();
+    return !group.hasMajority() && (directory.get().isEmpty()
+      || leaderless && isInUse() && plan.open() && group.replica().filter(Replica::hadMajorityLately).isEmpty());
+  }
+
+  private boolean knowsLeader() {
+    return group.replica().flatMap(own -> own.node().state().leaderId()).isPresent();
   }
 
   /** For how many more milliseconds no lock may be granted. */
@@ -290,6 +303,7 @@ public final class DataGroup implements Group.Owner<SharedStateMachine> {
   public void tick() {
     // No plan can be opened during an outage, so that time does not count.
     plannedAt = directory.get().isEmpty() ? host.env().now() : plannedAt;
+    ticksWithoutLeader = knowsLeader() ? 0 : ticksWithoutLeader + 1;
     access.ifPresent(SharedDataSession::tick);
     changed();
     // A node without a replica may bring data, which should be in service before the first write to this.
@@ -428,8 +442,7 @@ public final class DataGroup implements Group.Owner<SharedStateMachine> {
 
   /** True if the founder seems to have died. It has acknowledged nothing in this cluster. */
   private boolean stalled() {
-    return !plan.open() && host.env().now() - plannedAt > self.options().getNodeTimeout() * 3 / 2
-      && group.replica().flatMap(own -> own.node().state().leaderId()).isEmpty();
+    return !plan.open() && host.env().now() - plannedAt > self.options().getNodeTimeout() * 3 / 2 && !knowsLeader();
   }
 
   private boolean isSafe(Replica<SharedStateMachine> own, Replica<Directory> nodes) {
