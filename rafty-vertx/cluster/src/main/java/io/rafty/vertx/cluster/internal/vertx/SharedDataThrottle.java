@@ -23,6 +23,12 @@ final class SharedDataThrottle {
   /** The maximum number of open calls on maps and counters, and the approximate maximum of their total bytes. */
   static final int MAX_OPEN_CALLS = 2_048;
   static final int MAX_OPEN_BYTES = 2 << 20;
+  /**
+   * The limit on open calls starts here. A call that succeeds within {@link #FAST_CALL_MILLIS} raises the limit by one,
+   * and a slower call lowers it. Only open calls can time out, so a slow cluster must have few of them.
+   */
+  static final int MIN_OPEN_CALLS = 256;
+  static final long FAST_CALL_MILLIS = 500;
 
   /** The heap that a call uses in addition to its key and values. */
   static final int CALL_BYTES = 512;
@@ -37,6 +43,8 @@ final class SharedDataThrottle {
   static final int SMALL_RESPONSE_BYTES = 4 << 10;
 
   private static final int CALLS_PER_TURN = 500;
+  /** On a cold JVM that is short of CPU time, a call can take a millisecond. */
+  static final long MAX_TURN_MILLIS = 10;
 
   /** How a call is treated. */
   enum Kind {
@@ -75,6 +83,7 @@ final class SharedDataThrottle {
   private final AtomicBoolean awake = new AtomicBoolean();
   private volatile boolean closed;
   private int openCalls;
+  private int openCallLimit = MIN_OPEN_CALLS;
   private long openBytes;
   private long lastSuccess = Long.MIN_VALUE;
   private boolean blocked;
@@ -123,14 +132,15 @@ final class SharedDataThrottle {
   }
 
   private void takeTurn() {
-    for (int i = 0; i < CALLS_PER_TURN; i++) {
+    long turnEnd = env.now() + MAX_TURN_MILLIS;
+    for (int i = 0; i < CALLS_PER_TURN && env.now() < turnEnd; i++) {
       Call<?> next = waiting.peek();
       if (next == null) {
         awake.set(false);
         if (waiting.isEmpty() || !awake.compareAndSet(false, true)) {
           return;
         }
-      } else if (next.kind == Kind.DATA && (openCalls >= MAX_OPEN_CALLS || openBytes >= MAX_OPEN_BYTES)) {
+      } else if (next.kind == Kind.DATA && (openCalls >= openCallLimit || openBytes >= MAX_OPEN_BYTES)) {
         blocked = true;
         return;
       } else {
@@ -146,7 +156,8 @@ final class SharedDataThrottle {
 
   private <T> void begin(Call<T> call) {
     waitingBytes.addAndGet(-call.size.whileWaiting());
-    if (call.kind != Kind.RELEASE && env.now() - Math.max(call.since, lastSuccess) > MAX_STALL_MILLIS) {
+    long begunAt = env.now();
+    if (call.kind != Kind.RELEASE && begunAt - Math.max(call.since, lastSuccess) > MAX_STALL_MILLIS) {
       call.result.fail(overloaded("this call has waited behind others for more than " + MAX_STALL_MILLIS + " ms"));
       return;
     }
@@ -161,13 +172,19 @@ final class SharedDataThrottle {
       long bytes = call.size.whileWaiting() + answer;
       openCalls++;
       openBytes += bytes;
-      outcome.onComplete(over -> ended(bytes, over.succeeded()));
+      outcome.onComplete(over -> ended(bytes, begunAt, over.succeeded()));
     }
     outcome.onComplete(call.result);
   }
 
-  private void ended(long bytes, boolean succeeded) {
-    lastSuccess = succeeded ? env.now() : lastSuccess;
+  private void ended(long bytes, long begunAt, boolean succeeded) {
+    long now = env.now();
+    lastSuccess = succeeded ? now : lastSuccess;
+    if (now - begunAt > FAST_CALL_MILLIS) {
+      openCallLimit = Math.max(MIN_OPEN_CALLS, openCallLimit - 1);
+    } else if (succeeded) {
+      openCallLimit = Math.min(MAX_OPEN_CALLS, openCallLimit + 1);
+    }
     openCalls--;
     openBytes -= bytes;
     if (blocked) {

@@ -117,14 +117,16 @@ public final class Sidecar {
    * timers, and the node would look dead; so the rest of a flood waits for a timer.
    */
   private void takeTurn() {
-    for (int i = 0; i < CALLS_PER_TURN; i++) {
+    Env env = Env.of(own);
+    long turnEnd = env.now() + SharedDataThrottle.MAX_TURN_MILLIS;
+    for (int i = 0; i < CALLS_PER_TURN && env.now() < turnEnd; i++) {
       // reports what a call throws, and goes on
       loop.dispatch(calls.remove());
       if (backlog.decrementAndGet() == 0) {
         return;
       }
     }
-    Env.of(own).schedule(1, this::takeTurn);
+    env.schedule(1, this::takeTurn);
   }
 
   /** Blocks until work on the node's thread is done. {@code Future.await} is not allowed on a worker. */

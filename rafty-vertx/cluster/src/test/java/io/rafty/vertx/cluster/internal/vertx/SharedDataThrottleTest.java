@@ -22,7 +22,14 @@ class SharedDataThrottleTest {
   private static final int ROOM_FOR_CALLS = 10_000;
 
   private final List<Runnable> whenOver = new ArrayList<>();
+  /** The time that has passed within tasks. */
+  private long cpuMillis;
   private final PassingTime time = new PassingTime() {
+    @Override
+    public long now() {
+      return super.now() + cpuMillis;
+    }
+
     @Override
     public Timer whenOver(Runnable task) {
       whenOver.add(task);
@@ -57,14 +64,49 @@ class SharedDataThrottleTest {
   @Test
   void aBurstReachesRaftInOrderAndOnlyAsFastAsItIsAnswered() {
     List<Future<Integer>> calls = burst(Kind.DATA, ROOM_FOR_CALLS, 0);
-    time.pass(0);
-    assertTrue(begun.size() < SharedDataThrottle.MAX_OPEN_CALLS, "sockets and timers have their turn");
     time.pass(100);
-    assertEquals(SharedDataThrottle.MAX_OPEN_CALLS, begun.size());
+    assertEquals(SharedDataThrottle.MIN_OPEN_CALLS, begun.size());
 
     answerAll();
 
     assertEquals(IntStream.range(0, ROOM_FOR_CALLS).boxed().toList(), calls.stream().map(Future::result).toList());
+  }
+
+  @Test
+  void theNumberOfOpenCallsFollowsTheResponseTime() {
+    burst(Kind.DATA, ROOM_FOR_CALLS, 0);
+    time.pass(10);
+    List<Integer> open = new ArrayList<>();
+    for (long millis : List.of(0L, 0L, 0L, 0L, SharedDataThrottle.FAST_CALL_MILLIS + 1, 0L)) {
+      time.pass(millis);
+      List.copyOf(begun).forEach(call -> call.tryComplete(0));
+      begun.clear();
+      time.pass(10);
+      open.add(begun.size());
+    }
+
+    assertEquals(List.of(512, 1024, 2048, 2048, 256, 512), open);
+  }
+
+  @Test
+  void socketsAndTimersRunBetweenTheCallsOfABurst() {
+    burst(Kind.LOCK, ROOM_FOR_CALLS, 0);
+    time.pass(0);
+
+    assertTrue(!begun.isEmpty() && begun.size() < ROOM_FOR_CALLS / 10, () -> begun.size() + " calls");
+  }
+
+  @Test
+  void aTurnEndsEarlyIfCallsAreSlowToStart() {
+    for (int i = 0; i < 100; i++) {
+      throttle.submit(Kind.DATA, CallSize.NONE, () -> {
+        cpuMillis++;
+        return Future.future(begun::add);
+      }, Promise.<Integer>promise());
+    }
+    time.pass(0);
+
+    assertEquals(SharedDataThrottle.MAX_TURN_MILLIS, begun.size());
   }
 
   @Test
@@ -125,7 +167,7 @@ class SharedDataThrottleTest {
 
   @Test
   void aBurstWaitsForAsLongAsTheClusterWorksThroughIt() {
-    List<Future<Integer>> calls = burst(Kind.DATA, SharedDataThrottle.MAX_OPEN_CALLS + 10, 0);
+    List<Future<Integer>> calls = burst(Kind.DATA, SharedDataThrottle.MIN_OPEN_CALLS + 10, 0);
     for (int i = 0; i < 10; i++) {
       time.pass(SharedDataThrottle.MAX_STALL_MILLIS / 2);
       begun.get(i).complete(i);
@@ -138,7 +180,7 @@ class SharedDataThrottleTest {
 
   @Test
   void aCallThatHasWaitedTooLongWhileNoneSucceedsIsRefused() {
-    List<Future<Integer>> calls = burst(Kind.DATA, SharedDataThrottle.MAX_OPEN_CALLS + 1, 0);
+    List<Future<Integer>> calls = burst(Kind.DATA, SharedDataThrottle.MIN_OPEN_CALLS + 1, 0);
     Future<Integer> release = burst(Kind.RELEASE, 1, 0).get(0);
     time.pass(SharedDataThrottle.MAX_STALL_MILLIS + 1);
 
@@ -146,14 +188,14 @@ class SharedDataThrottleTest {
     time.pass(10);
     answerAll();
 
-    assertOverloaded(calls.get(SharedDataThrottle.MAX_OPEN_CALLS));
-    assertEquals(SharedDataThrottle.MAX_OPEN_CALLS, release.result());
+    assertOverloaded(calls.get(SharedDataThrottle.MIN_OPEN_CALLS));
+    assertEquals(SharedDataThrottle.MIN_OPEN_CALLS, release.result());
   }
 
   @Test
   void waitingAndLaterCallsFailWhenTheNodeHasLeft() {
-    Future<Integer> waiting = burst(Kind.DATA, SharedDataThrottle.MAX_OPEN_CALLS + 1, 0)
-      .get(SharedDataThrottle.MAX_OPEN_CALLS);
+    Future<Integer> waiting = burst(Kind.DATA, SharedDataThrottle.MIN_OPEN_CALLS + 1, 0)
+      .get(SharedDataThrottle.MIN_OPEN_CALLS);
     time.pass(100);
 
     whenOver.forEach(Runnable::run);
