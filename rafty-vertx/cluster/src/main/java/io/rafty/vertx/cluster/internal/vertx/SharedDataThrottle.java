@@ -1,8 +1,10 @@
 package io.rafty.vertx.cluster.internal.vertx;
 
 import io.rafty.vertx.RejectedException;
+import io.rafty.vertx.cluster.ClusterException;
 import io.rafty.vertx.cluster.internal.group.ClusterManagerExceptions;
 import io.rafty.vertx.node.Env;
+import io.vertx.core.AsyncResult;
 import io.vertx.core.Completable;
 import io.vertx.core.Future;
 import java.util.Queue;
@@ -12,6 +14,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Passes the application's calls on shared data to the Raft thread in order, and only as fast as the cluster completes
@@ -24,8 +27,9 @@ final class SharedDataThrottle {
   static final int MAX_OPEN_CALLS = 2_048;
   static final int MAX_OPEN_BYTES = 2 << 20;
   /**
-   * The limit on open calls starts here. A call that succeeds within {@link #FAST_CALL_MILLIS} raises the limit by one,
-   * and a slower call lowers it. Only open calls can time out, so a slow cluster must have few of them.
+   * The limit on open calls starts here. A call that succeeds within {@link #FAST_CALL_MILLIS} while others are waiting
+   * raises the limit by one, and any other call lowers it, so each burst starts with a low limit. Only open calls can
+   * time out, so a slow cluster must have few of them.
    */
   static final int MIN_OPEN_CALLS = 256;
   static final long FAST_CALL_MILLIS = 500;
@@ -86,6 +90,8 @@ final class SharedDataThrottle {
   private int openCallLimit = MIN_OPEN_CALLS;
   private long openBytes;
   private long lastSuccess = Long.MIN_VALUE;
+  /** Why the last call failed, if the shared data was not available. */
+  private @Nullable ClusterException outage;
   private boolean blocked;
 
   /** {@code maxQueuedBytes} limits the waiting calls and, separately, the undelivered responses. */
@@ -158,7 +164,8 @@ final class SharedDataThrottle {
     waitingBytes.addAndGet(-call.size.whileWaiting());
     long begunAt = env.now();
     if (call.kind != Kind.RELEASE && begunAt - Math.max(call.since, lastSuccess) > MAX_STALL_MILLIS) {
-      call.result.fail(overloaded("this call has waited behind others for more than " + MAX_STALL_MILLIS + " ms"));
+      call.result.fail(outage != null ? outage
+        : overloaded("this call has waited behind others for more than " + MAX_STALL_MILLIS + " ms"));
       return;
     }
     long answer = call.size.answer.getAsLong();
@@ -172,19 +179,17 @@ final class SharedDataThrottle {
       long bytes = call.size.whileWaiting() + answer;
       openCalls++;
       openBytes += bytes;
-      outcome.onComplete(over -> ended(bytes, begunAt, over.succeeded()));
+      outcome.onComplete(over -> ended(bytes, begunAt, over));
     }
     outcome.onComplete(call.result);
   }
 
-  private void ended(long bytes, long begunAt, boolean succeeded) {
+  private void ended(long bytes, long begunAt, AsyncResult<?> outcome) {
     long now = env.now();
-    lastSuccess = succeeded ? now : lastSuccess;
-    if (now - begunAt > FAST_CALL_MILLIS) {
-      openCallLimit = Math.max(MIN_OPEN_CALLS, openCallLimit - 1);
-    } else if (succeeded) {
-      openCallLimit = Math.min(MAX_OPEN_CALLS, openCallLimit + 1);
-    }
+    lastSuccess = outcome.succeeded() ? now : lastSuccess;
+    outage = outcome.cause() instanceof ClusterException failure ? failure : null;
+    boolean grows = outcome.succeeded() && now - begunAt <= FAST_CALL_MILLIS && !waiting.isEmpty();
+    openCallLimit = grows ? Math.min(MAX_OPEN_CALLS, openCallLimit + 1) : Math.max(MIN_OPEN_CALLS, openCallLimit - 1);
     openCalls--;
     openBytes -= bytes;
     if (blocked) {

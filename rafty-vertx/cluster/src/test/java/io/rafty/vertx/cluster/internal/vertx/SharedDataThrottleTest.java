@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.cluster.ClusterException;
+import io.rafty.vertx.cluster.internal.group.ClusterManagerExceptions;
 import io.rafty.vertx.cluster.internal.vertx.SharedDataThrottle.CallSize;
 import io.rafty.vertx.cluster.internal.vertx.SharedDataThrottle.Kind;
 import io.rafty.vertx.node.PassingTime;
@@ -86,6 +87,37 @@ class SharedDataThrottleTest {
     }
 
     assertEquals(List.of(512, 1024, 2048, 2048, 256, 512), open);
+  }
+
+  @Test
+  void aBurstStartsWithFewOpenCallsAfterAnEarlierBurstAndAfterSingleCalls() {
+    burst(Kind.DATA, ROOM_FOR_CALLS, 0);
+    time.pass(10);
+    answerAll();
+    for (int i = 0; i < SharedDataThrottle.MAX_OPEN_CALLS; i++) {
+      begun.clear();
+      burst(Kind.DATA, 1, 0);
+      time.pass(10);
+      answerAll();
+    }
+    begun.clear();
+    burst(Kind.DATA, ROOM_FOR_CALLS, 0);
+    time.pass(100);
+
+    assertEquals(SharedDataThrottle.MIN_OPEN_CALLS, begun.size());
+  }
+
+  @Test
+  void aCallThatHasWaitedThroughAnOutageReportsTheOutage() {
+    ClusterException outage = ClusterManagerExceptions.noMajority();
+    Future<Integer> waiting = burst(Kind.DATA, SharedDataThrottle.MIN_OPEN_CALLS + 1, 0)
+      .get(SharedDataThrottle.MIN_OPEN_CALLS);
+    time.pass(SharedDataThrottle.MAX_STALL_MILLIS + 1);
+    List.copyOf(begun).forEach(open -> open.fail(outage));
+    time.pass(10);
+
+    assertEquals(outage, waiting.cause());
+    assertEquals(SharedDataThrottle.MIN_OPEN_CALLS, begun.size());
   }
 
   @Test
