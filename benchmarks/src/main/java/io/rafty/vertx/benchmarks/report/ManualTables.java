@@ -91,6 +91,7 @@ record ManualTables(Results results) {
     FigureTable table = throughputs(Contender.NAMES, Names.DURABLE)
       .row(throughput(1_024) + ", first ten seconds", firstSeconds());
     return withLatencies(table, Names.DURABLE)
+      .row("p99 latency, 1,024 callers, ms", Names.durable(1_024), Metric.P99)
       .row("CPU time per command, 1,024 callers, µs", Names.durable(1_024), Metric.CPU);
   }
 
