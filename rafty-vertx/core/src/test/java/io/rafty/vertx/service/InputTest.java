@@ -18,12 +18,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
-import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -31,6 +30,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** What the leader lets into the log. */
 @SuppressWarnings("deprecation") // Service.of is released
 class InputTest {
+
+  private static final int SEEDS_PER_PART = Depth.of(2000, 6000, 30_000);
 
   record State(List<String> all) {
   }
@@ -131,23 +132,31 @@ class InputTest {
     }
   }
 
-  @Test
+  /** The long search runs in ten parts, so that each part stays far below the time limit of a test. */
+  static IntStream firstSeeds() {
+    return IntStream.range(0, Depth.of(1, 1, 10)).map(part -> part * SEEDS_PER_PART);
+  }
+
+  @ParameterizedTest
+  @MethodSource("firstSeeds")
   @Tag("full")
-  @Timeout(value = 15, unit = TimeUnit.MINUTES) // the long search tries 300,000 inputs
-  void noInputExhaustsASmallHeapOrFailsInAnotherWay() throws IOException, InterruptedException {
+  void noInputExhaustsASmallHeapOrFailsInAnotherWay(int firstSeed) throws IOException, InterruptedException {
     Process fuzzer = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-Xmx96m",
       "-XX:+UseSerialGC", "-XX:+ExitOnOutOfMemoryError", "-cp", System.getProperty("java.class.path"),
-      InputTest.class.getName(), String.valueOf(Depth.of(2000, 6000, 300_000))).redirectErrorStream(true).start();
+      InputTest.class.getName(), String.valueOf(firstSeed), String.valueOf(SEEDS_PER_PART))
+      .redirectErrorStream(true).start();
     String output = new String(fuzzer.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     assertEquals(0, fuzzer.waitFor(), output);
   }
 
   /** Changes valid commands. What the leader accepts must be readable from the log, and writable again. */
-  public static void main(String[] count) {
+  public static void main(String[] args) {
+    int firstSeed = Integer.parseInt(args[0]);
+    int count = Integer.parseInt(args[1]);
     InputTest test = new InputTest();
     Service<State, Void> service = withHandlers(Service.create("a", State.class));
     int accepted = 0;
-    for (int seed = 0; seed < Integer.parseInt(count[0]); seed++) {
+    for (int seed = firstSeed; seed < firstSeed + count; seed++) {
       RandomGenerator random = new SplittableRandom(seed);
       Buffer valid = seed % 2 == 0 ? service.commands().encode(new Any(new RandomValues(seed).everything()))
         : order("'lines':[{" + LINE + "{'1':2.5}}],'weight':1.5,'more':{'a':[1,{}]}");
@@ -161,7 +170,7 @@ class InputTest {
         }
       }
     }
-    assertTrue(accepted > Integer.parseInt(count[0]) / 100, "only " + accepted + " inputs were accepted");
+    assertTrue(accepted > count / 100, "only " + accepted + " inputs were accepted");
   }
 
   private static String mutated(String json, RandomGenerator random) {
