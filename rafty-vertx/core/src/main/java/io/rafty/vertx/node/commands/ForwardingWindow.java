@@ -18,17 +18,23 @@ final class ForwardingWindow {
   private final int capacity;
   private final long timeoutMillis;
   private final long shortQueueMillis;
+  private final long maxResponseGapMillis;
   private int forwarded;
   /** The number of the command whose response is being timed. */
   private long timed = NONE;
   private long timedSince;
   private long responseMillis;
   private long overloadedAt = Long.MIN_VALUE / 2;
+  /** The highest number of a command that has its result, now and at the previous {@link #checkProgress}. */
+  private long lastAnswered;
+  private long lastChecked;
+  private long progressAt = Long.MIN_VALUE / 2;
 
   ForwardingWindow(RaftOptions options) {
     this.capacity = capacity(options);
     this.timeoutMillis = options.getRequestTimeout();
     this.shortQueueMillis = OverloadGuard.shortQueueMillis(options);
+    this.maxResponseGapMillis = 2L * options.getMaxElectionTimeout();
   }
 
   static int capacity(RaftOptions options) {
@@ -59,10 +65,30 @@ final class ForwardingWindow {
     }
   }
 
+  void answered(long number) {
+    lastAnswered = Math.max(lastAnswered, number);
+  }
+
+  /** Called periodically, which saves reading the clock for each response. */
+  void checkProgress(long now) {
+    progressAt = lastAnswered > lastChecked ? now : progressAt;
+    lastChecked = lastAnswered;
+  }
+
+  /**
+   * True if the leader is still responding to earlier commands, and has not responded to a later command. The command
+   * is then queued rather than lost, and sending it again would only add to the leader's work.
+   */
+  boolean isQueuedAtLeader(long now, long number) {
+    return number > lastAnswered && now - progressAt < maxResponseGapMillis;
+  }
+
   /** The earlier response times say nothing about a new leader. */
   void forgetResponseTime() {
     timed = NONE;
     responseMillis = 0;
+    lastChecked = lastAnswered;
+    progressAt = Long.MIN_VALUE / 2;
   }
 
   /** True if a command that is forwarded now would probably get its response after its deadline. */

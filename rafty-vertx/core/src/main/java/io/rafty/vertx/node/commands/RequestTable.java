@@ -284,6 +284,7 @@ public final class RequestTable {
       : now + 2 * (request.attempts + 1) * options.getMaxElectionTimeout();
     request.attempts++;
     request.retryAt = silentUntil;
+    request.awaitsResponse = true;
     if (request.kind == Kind.COMMAND) {
       performer.perform(now, request.envelope(), request);
     } else {
@@ -406,6 +407,7 @@ public final class RequestTable {
       context.after(options.getHeartbeatInterval(), () -> {
         armed = false;
         long now = env.now();
+        window.checkProgress(now);
         retry(now, now);
         if (lowest < next) {
           arm();
@@ -427,7 +429,8 @@ public final class RequestTable {
       long deadline = each.deadline + (mayRepeat ? 0 : options.getHeartbeatInterval());
       if (deadline <= now || (each.awaitsLocalResult && each.retryAt <= now && performer.hasAppliedAllCommitted())) {
         each.giveUp();
-      } else if (mayRepeat && !each.awaitsLocalResult && each.retryAt <= silence) {
+      } else if (mayRepeat && !each.awaitsLocalResult && each.retryAt <= silence
+        && !(each.awaitsResponse && window.isQueuedAtLeader(now, place))) {
         attempt(now, each);
       }
     }
@@ -470,6 +473,8 @@ public final class RequestTable {
     private int attempts;
     private int rejected;
     private boolean awaitsLocalResult;
+    /** True if no attempt has failed since the request was last sent. */
+    private boolean awaitsResponse;
     private boolean inWindow;
     private boolean heldForWindow;
     private Optional<Answer> localResult = Optional.empty();
@@ -548,6 +553,7 @@ public final class RequestTable {
         leaveWindow(this);
       }
       if (failure == null) {
+        window.answered(place);
         answered(this, answer);
       } else {
         attemptFailed(this, failure);
@@ -555,6 +561,7 @@ public final class RequestTable {
     }
 
     void failed(Throwable failure, long again) {
+      awaitsResponse = false;
       retryAt = awaitsLocalResult ? retryAt : Math.min(retryAt, again);
       if (failure instanceof RejectedException) {
         rejected++;

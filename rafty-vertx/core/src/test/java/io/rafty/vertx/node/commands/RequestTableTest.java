@@ -162,6 +162,28 @@ class RequestTableTest implements Env {
   }
 
   @Test
+  void aFollowerDoesNotRepeatCommandsWhileTheLeaderRespondsToEarlierCommands() {
+    List<Future<Buffer>> queued = IntStream.range(0, 7).mapToObj(each -> lost("queued " + each)).toList();
+    for (int i = 0; i < queued.size() - 1; i++) {
+      pass(options.getMaxElectionTimeout() / 2);
+      responses.remove().run();
+    }
+    assertEquals(queued.size(), sent.size());
+    pass(2 * options.getMaxElectionTimeout() + options.getHeartbeatInterval());
+    assertEquals(queued.size() + 1, sent.size(), "the last command is repeated when the responses stop");
+  }
+
+  @Test
+  void aFollowerRepeatsALostCommandWhileTheLeaderRespondsToLaterCommands() {
+    lost("lost");
+    for (int i = 0; i < 5; i++) {
+      request("later");
+      pass(options.getMaxElectionTimeout() / 2);
+    }
+    assertEquals(2, sent.stream().filter(each -> each.command().toString().equals("lost")).count());
+  }
+
+  @Test
   void aFollowerTakesAResultThatTheLeaderHasForgottenFromItsOwnStateMachine() {
     Answer forgotten = Answer.read(Buffer.buffer().appendByte((byte) Answer.Kind.FORGOTTEN.ordinal()));
     Future<Buffer> first = lost("first");
