@@ -18,7 +18,7 @@ import java.util.function.Supplier;
  * command also as an uncommitted entry. Each of the three is limited by the options, and by what the other groups of
  * the server hold. Beyond the limits lies one reserve, for small requests that cannot wait.
  *
- * <p>Only the methods for the inbox may be called from other threads than the node's.
+ * <p>Only {@link #refusalBeforeEncoding} and the methods for the inbox may be called from other threads.
  */
 public final class RequestLimits {
 
@@ -52,8 +52,9 @@ public final class RequestLimits {
   private final IntSupplier lingering;
   private final AtomicInteger inboxRequests = new AtomicInteger();
   private final AtomicLong inboxBytes = new AtomicLong();
-  /** A copy of {@link #open} for other threads. */
+  /** Copies of {@link #open} and {@link #bytes} for other threads. */
   private final AtomicInteger publishedOpen = new AtomicInteger();
+  private final AtomicLong publishedBytes = new AtomicLong();
   private int open;
   private int readIndexes;
   private long bytes;
@@ -87,6 +88,14 @@ public final class RequestLimits {
         + " maxPendingBytes allows " + options.getMaxPendingBytes() + ". Retry a little later"));
     }
     return shared.inbox().lacks(length) ? Optional.of(shared.inbox().refusal(leaderId.get())) : Optional.empty();
+  }
+
+  /** Why the node has no room for a command that will have about so many bytes; empty if it has. */
+  public Optional<RejectedException> refusalBeforeEncoding(long expectedBytes) {
+    long openBytes = publishedBytes.get();
+    // the estimate may be far too high, and must not cause a rejection while the node has plenty of room
+    long length = Math.min(expectedBytes, Math.min(options.getMaxCommandBytes(), options.getMaxPendingBytes() / 2));
+    return fits(openBytes, length) ? refusalAtInbox(0) : Optional.of(tooManyBytes(openBytes, expectedBytes));
   }
 
   /** Present if no request may have so many bytes. */
@@ -154,7 +163,11 @@ public final class RequestLimits {
   }
 
   private boolean hasOwnBytes(Buffer body) {
-    return bytes == 0 || bytes + body.length() <= options.getMaxPendingBytes();
+    return fits(bytes, body.length());
+  }
+
+  private boolean fits(long openBytes, long length) {
+    return openBytes == 0 || openBytes + length <= options.getMaxPendingBytes();
   }
 
   /** The reserve begins behind the largest command, if that alone exceeds the limit. */
@@ -168,15 +181,19 @@ public final class RequestLimits {
       return overloaded(open() + " requests are open; option maxPendingRequests allows "
         + options.getMaxPendingRequests() + ". Retry a little later");
     }
-    return hasOwnBytes(body) ? shared.requests().refusal(leaderId.get())
-      : overloaded("requests of " + bytes + " bytes are open, and this request has " + body.length()
-        + "; option maxPendingBytes allows " + options.getMaxPendingBytes() + ". Retry a little later");
+    return hasOwnBytes(body) ? shared.requests().refusal(leaderId.get()) : tooManyBytes(bytes, body.length());
+  }
+
+  private RejectedException tooManyBytes(long openBytes, long length) {
+    return overloaded("requests of " + openBytes + " bytes are open, and this request has " + length
+      + "; option maxPendingBytes allows " + options.getMaxPendingBytes() + ". Retry a little later");
   }
 
   /** Counts a request as open until {@link #leave} is called. */
   public void enter(Buffer body) {
     publishedOpen.lazySet(++open);
     bytes += body.length();
+    publishedBytes.lazySet(bytes);
     shared.requests().add(1, body.length());
   }
 
@@ -184,6 +201,7 @@ public final class RequestLimits {
   public void leave(Buffer body) {
     publishedOpen.lazySet(--open);
     bytes -= body.length();
+    publishedBytes.lazySet(bytes);
     shared.requests().add(-1, -body.length());
   }
 

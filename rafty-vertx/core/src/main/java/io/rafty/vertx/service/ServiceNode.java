@@ -59,7 +59,7 @@ public final class ServiceNode<E> {
 
   /** With the {@link IdempotencyKey} of an HTTP request, if it has one. */
   public <R> Future<R> request(RoutingContext context, Command<R> command) {
-    return decoded(command, IdempotencyKey.request(context, machine, service.commands().encode(command)));
+    return decoded(command, submit(context, command));
   }
 
   /** As {@link ReplicatedMachine#read}. */
@@ -78,9 +78,24 @@ public final class ServiceNode<E> {
   }
 
   private <R> Future<R> send(Command<R> command, Function<Buffer, Future<Buffer>> way) {
-    Optional<Future<Buffer>> rejected =
-      machine instanceof RejectionBeforeEncoding node ? node.rejectIfFull() : Optional.empty();
+    Optional<Future<Buffer>> rejected = rejectIfFull(0);
     return decoded(command, rejected.isPresent() ? rejected.get() : way.apply(service.commands().encode(command)));
+  }
+
+  /** A command that is made from an HTTP request is expected to be about as large as its body. */
+  private Future<Buffer> submit(RoutingContext context, Command<?> command) {
+    Optional<Future<Buffer>> rejected = rejectIfFull(context.request().bytesRead());
+    if (rejected.isEmpty()) {
+      return IdempotencyKey.request(context, machine, service.commands().encode(command));
+    }
+    if (context.request().headers().contains(IdempotencyKey.HEADER)) {
+      context.response().putHeader(IdempotencyKey.APPLIED_HEADER, Long.toString(machine.node().state().lastApplied()));
+    }
+    return rejected.get();
+  }
+
+  private Optional<Future<Buffer>> rejectIfFull(long expectedBytes) {
+    return machine instanceof RejectionBeforeEncoding node ? node.rejectIfFull(expectedBytes) : Optional.empty();
   }
 
   private <R> Future<R> decoded(Command<R> command, Future<Buffer> result) {
@@ -104,8 +119,7 @@ public final class ServiceNode<E> {
    * the command is null, such as a missing parameter, the status is 400.
    */
   public void serve(RoutingContext context, Command<?> command) {
-    respond(context, service.outputOf(command),
-      () -> IdempotencyKey.request(context, machine, service.commands().encode(command)));
+    respond(context, service.outputOf(command), () -> submit(context, command));
   }
 
   /** The same for the answer to a query, as {@link #read} gives it. */

@@ -6,6 +6,10 @@ import java.util.Optional;
 
 /** Lets a typed API reject a command before it spends time on encoding it. May be called from any thread. */
 public interface RejectionBeforeEncoding {
-  /** The failed request, if the node has no room for any command of this state machine; otherwise empty. */
-  Optional<Future<Buffer>> rejectIfFull();
+  /**
+   * The failed request, if the node has no room for the command; otherwise empty.
+   *
+   * @param expectedBytes the approximate size of the encoded command; 0 if it is unknown
+   */
+  Optional<Future<Buffer>> rejectIfFull(long expectedBytes);
 }

@@ -2,6 +2,7 @@ package io.rafty.vertx.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RejectedException;
@@ -57,6 +58,19 @@ class RequestLimitsTest {
     assertEquals(FixedLimits.RESERVED_REQUESTS, admitted(0, body -> limits.admit(Priority.READ_INDEX, body)));
     assertEquals(FixedLimits.RESERVED_REQUESTS,
       admitted(FixedLimits.OPERATION_BYTES, body -> limits.admit(Priority.OPERATOR, body)));
+  }
+
+  @Test
+  void aLargeEstimateCausesNoRejectionWhileTheNodeHasPlentyOfRoom() {
+    options.setMaxPendingBytes(6 * KIB);
+    limits.enter(Buffer.buffer(new byte[3 * KIB]));
+    assertTrue(limits.refusalBeforeEncoding(1000 * KIB).isEmpty());
+    Buffer more = Buffer.buffer(new byte[KIB]);
+    limits.enter(more);
+    assertTrue(limits.refusalBeforeEncoding(2 * KIB).isEmpty());
+    assertTrue(limits.refusalBeforeEncoding(2 * KIB + 1).isPresent());
+    limits.leave(more);
+    assertTrue(limits.refusalBeforeEncoding(2 * KIB + 1).isEmpty());
   }
 
   @Test

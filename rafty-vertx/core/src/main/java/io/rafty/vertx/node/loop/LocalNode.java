@@ -443,8 +443,8 @@ public final class LocalNode implements RaftNode, RejectionBeforeEncoding {
   }
 
   @Override
-  public Optional<Future<Buffer>> rejectIfFull() {
-    return inbox.rejectIfFull(StateMachines.UNNAMED);
+  public Optional<Future<Buffer>> rejectIfFull(long expectedBytes) {
+    return inbox.rejectIfFull(StateMachines.UNNAMED, expectedBytes);
   }
 
   @Override

@@ -115,8 +115,8 @@ final class NodeThreadInbox {
   }
 
   /** Rejects a command that is not encoded yet, if the node is full and the state machine has no urgent commands. */
-  Optional<Future<Buffer>> rejectIfFull(String machine) {
-    return limits.refusalAtInbox(0).filter(full -> !reserve.mayBeUsedBy(machine))
+  Optional<Future<Buffer>> rejectIfFull(String machine, long expectedBytes) {
+    return limits.refusalBeforeEncoding(expectedBytes).filter(full -> !reserve.mayBeUsedBy(machine))
       .map(full -> reject(RequestKind.COMMAND, full));
   }
 

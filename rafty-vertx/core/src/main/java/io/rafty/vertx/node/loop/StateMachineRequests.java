@@ -20,8 +20,8 @@ import java.util.function.Function;
 record StateMachineRequests(String name, LocalNode node, NodeThreadInbox inbox, Env env)
   implements ReplicatedMachine, RejectionBeforeEncoding {
   @Override
-  public Optional<Future<Buffer>> rejectIfFull() {
-    return inbox.rejectIfFull(name);
+  public Optional<Future<Buffer>> rejectIfFull(long expectedBytes) {
+    return inbox.rejectIfFull(name, expectedBytes);
   }
 
   @Override
