@@ -37,7 +37,7 @@ class FullServiceRoutesTest {
   record Notes(Map<String, String> all) {
   }
 
-  record Put(String text, double weight) implements Command<Void> {
+  record Put(String text, String author) implements Command<Void> {
   }
 
   private final Vertx vertx = Vertx.vertx();
@@ -53,14 +53,14 @@ class FullServiceRoutesTest {
     vertx.close().await();
   }
 
-  /** The routes submit a command that cannot be encoded, so the status 400 shows that encoding was attempted. */
+  /** The routes submit a command with a null field, so the status 400 shows that encoding was attempted. */
   @ParameterizedTest
   @ValueSource(strings = {"/serve", "/request"})
   void aCommandThatWillNotFitIsRejectedBeforeItIsEncoded(String path) {
     ServiceNode<Void> notes = start();
-    notes.request(new Put("first", 0)).await();
+    notes.request(new Put("first", "a")).await();
     stalling = true;
-    notes.request(new Put("x".repeat(MAX_PENDING_BYTES * 3 / 4), 0));
+    notes.request(new Put("x".repeat(MAX_PENDING_BYTES * 3 / 4), "a"));
     writeStalled.future().await();
 
     assertEquals(400, post(path, 10).statusCode());
@@ -77,10 +77,14 @@ class FullServiceRoutesTest {
       .routes((router, node) -> {
         ServiceNode<Void> own = service.on(node);
         router.post("/serve").handler(context -> Bodies.readText(context, MAX_PENDING_BYTES,
-          text -> own.serve(context, new Put(text, Double.NaN))));
-        router.post("/request").handler(context -> Bodies.readText(context, MAX_PENDING_BYTES,
-          text -> own.request(context, new Put(text, Double.NaN))
-            .onFailure(failure -> own.serveFailure(context, failure))));
+          text -> own.serve(context, new Put(text, null))));
+        router.post("/request").handler(context -> Bodies.readText(context, MAX_PENDING_BYTES, text -> {
+          try {
+            own.request(context, new Put(text, null)).onFailure(failure -> own.serveFailure(context, failure));
+          } catch (IllegalArgumentException nullField) {
+            context.response().setStatusCode(400).end();
+          }
+        }));
       });
     vertx.deployVerticle(server).await();
     return service.on(server.node());

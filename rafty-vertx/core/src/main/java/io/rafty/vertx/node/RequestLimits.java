@@ -80,8 +80,7 @@ public final class RequestLimits {
     int requests = inboxRequests.get() + publishedOpen.get();
     long waiting = inboxBytes.get();
     if (requests >= options.getMaxPendingRequests()) {
-      return Optional.of(overloaded(requests + " requests are open; option maxPendingRequests allows "
-        + options.getMaxPendingRequests() + ". Retry a little later"));
+      return Optional.of(tooManyRequests(requests));
     }
     if (waiting >= options.getMaxPendingBytes()) {
       return Optional.of(overloaded("requests of " + waiting + " bytes are waiting for the node's thread; option"
@@ -90,12 +89,16 @@ public final class RequestLimits {
     return shared.inbox().lacks(length) ? Optional.of(shared.inbox().refusal(leaderId.get())) : Optional.empty();
   }
 
-  /** Why the node has no room for a command that will have about so many bytes; empty if it has. */
+  /** Why the open requests leave no room for a command that will have about so many bytes; empty if they do. */
   public Optional<RejectedException> refusalBeforeEncoding(long expectedBytes) {
+    int requests = publishedOpen.get();
+    if (requests >= options.getMaxPendingRequests()) {
+      return Optional.of(tooManyRequests(requests));
+    }
     long openBytes = publishedBytes.get();
     // the estimate may be far too high, and must not cause a rejection while the node has plenty of room
     long length = Math.min(expectedBytes, Math.min(options.getMaxCommandBytes(), options.getMaxPendingBytes() / 2));
-    return fits(openBytes, length) ? refusalAtInbox(0) : Optional.of(tooManyBytes(openBytes, expectedBytes));
+    return fits(openBytes, length) ? Optional.empty() : Optional.of(tooManyBytes(openBytes, expectedBytes));
   }
 
   /** Present if no request may have so many bytes. */
@@ -178,10 +181,14 @@ public final class RequestLimits {
 
   private RejectedException refusal(Buffer body) {
     if (open() >= options.getMaxPendingRequests()) {
-      return overloaded(open() + " requests are open; option maxPendingRequests allows "
-        + options.getMaxPendingRequests() + ". Retry a little later");
+      return tooManyRequests(open());
     }
     return hasOwnBytes(body) ? shared.requests().refusal(leaderId.get()) : tooManyBytes(bytes, body.length());
+  }
+
+  private RejectedException tooManyRequests(int requests) {
+    return overloaded(requests + " requests are open; option maxPendingRequests allows "
+      + options.getMaxPendingRequests() + ". Retry a little later");
   }
 
   private RejectedException tooManyBytes(long openBytes, long length) {

@@ -26,7 +26,8 @@ import java.util.function.Supplier;
 
 /**
  * The requests to a {@link Service} on one server. May be called from any thread. A method throws an {@link
- * IllegalArgumentException} if the service lacks the command or query, or if a field of it is null.
+ * IllegalArgumentException} if the service lacks the command or query, or if a field of it is null. A server
+ * that is full rejects a command as overloaded before it checks the fields.
  *
  * @param <E> the type of the events
  */

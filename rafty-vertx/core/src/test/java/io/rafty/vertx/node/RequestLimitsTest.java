@@ -71,6 +71,9 @@ class RequestLimitsTest {
     assertTrue(limits.refusalBeforeEncoding(2 * KIB + 1).isPresent());
     limits.leave(more);
     assertTrue(limits.refusalBeforeEncoding(2 * KIB + 1).isEmpty());
+    options.setMaxPendingBytes(20 * KIB);
+    limits.enter(Buffer.buffer(new byte[13 * KIB]));
+    assertTrue(limits.refusalBeforeEncoding(1000 * KIB).isEmpty(), "the largest valid command still fits");
   }
 
   @Test

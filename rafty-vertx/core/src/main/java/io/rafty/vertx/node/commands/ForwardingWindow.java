@@ -77,10 +77,11 @@ final class ForwardingWindow {
 
   /**
    * True if the leader is still responding to earlier commands, and has not responded to a later command. The command
-   * is then queued rather than lost, and sending it again would only add to the leader's work.
+   * is then queued rather than lost, and sending it again would only add to the leader's work. When the responses
+   * stop, at most half of the command's remaining time passes before it counts as lost.
    */
-  boolean isQueuedAtLeader(long now, long number) {
-    return number > lastAnswered && now - progressAt < maxResponseGapMillis;
+  boolean isQueuedAtLeader(long now, long number, long deadline) {
+    return number > lastAnswered && now - progressAt < Math.min(maxResponseGapMillis, deadline - now);
   }
 
   /** The earlier response times say nothing about a new leader. */

@@ -430,7 +430,7 @@ public final class RequestTable {
       if (deadline <= now || (each.awaitsLocalResult && each.retryAt <= now && performer.hasAppliedAllCommitted())) {
         each.giveUp();
       } else if (mayRepeat && !each.awaitsLocalResult && each.retryAt <= silence
-        && !(each.awaitsResponse && window.isQueuedAtLeader(now, place))) {
+        && !(each.awaitsResponse && window.isQueuedAtLeader(now, place, deadline))) {
         attempt(now, each);
       }
     }

@@ -10,9 +10,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A follower sends a command again if the leader is silent, also while the command is only waiting in the leader's
- * queue. Such a copy shares the outcome of the original. In a place of its own, it would add to the overload, and could
- * be applied after the original was rejected.
+ * A follower sends a command again if the leader is silent, and the command may only be waiting in the leader's queue.
+ * Such a copy shares the outcome of the original. In a place of its own, it would add to the overload, and could be
+ * applied after the original was rejected.
  */
 final class ResentCommandDeduplicator {
   private record Original(Envelope envelope, List<Completable<Answer>> copies) {

@@ -116,7 +116,11 @@ final class NodeThreadInbox {
 
   /** Rejects a command that is not encoded yet, if the node is full and the state machine has no urgent commands. */
   Optional<Future<Buffer>> rejectIfFull(String machine, long expectedBytes) {
-    return limits.refusalBeforeEncoding(expectedBytes).filter(full -> !reserve.mayBeUsedBy(machine))
+    Optional<RejectedException> refusal = limits.refusalBeforeEncoding(expectedBytes);
+    if (refusal.isEmpty() && !env.callsAtOnce()) {
+      refusal = limits.refusalAtInbox(0);
+    }
+    return refusal.filter(full -> !reserve.mayBeUsedBy(machine))
       .map(full -> reject(RequestKind.COMMAND, full));
   }
 

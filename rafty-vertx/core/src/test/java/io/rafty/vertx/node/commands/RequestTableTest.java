@@ -169,8 +169,21 @@ class RequestTableTest implements Env {
       responses.remove().run();
     }
     assertEquals(queued.size(), sent.size());
-    pass(2 * options.getMaxElectionTimeout() + options.getHeartbeatInterval());
+    pass((options.getRequestTimeout() - now) / 2 + options.getHeartbeatInterval());
     assertEquals(queued.size() + 1, sent.size(), "the last command is repeated when the responses stop");
+    responses.removeLast().run();
+    assertTrue(queued.stream().allMatch(Future::succeeded));
+  }
+
+  @Test
+  void recentResponsesDelayNoRetryAfterAFailureOrALeaderChange() {
+    request("answered");
+    Future<Buffer> failed = lost("failed");
+    handler.fail(new UnknownOutcomeException("the connection was closed"));
+    pass(2 * options.getHeartbeatInterval());
+    assertEquals(3, sent.size());
+    table.leaderFound();
+    assertTrue(failed.succeeded());
   }
 
   @Test
