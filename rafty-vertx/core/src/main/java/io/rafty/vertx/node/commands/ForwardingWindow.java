@@ -18,7 +18,7 @@ final class ForwardingWindow {
   private final int capacity;
   private final long timeoutMillis;
   private final long shortQueueMillis;
-  private final long maxResponseGapMillis;
+  private final long minResponseGapMillis;
   private int forwarded;
   /** The number of the command whose response is being timed. */
   private long timed = NONE;
@@ -34,7 +34,7 @@ final class ForwardingWindow {
     this.capacity = capacity(options);
     this.timeoutMillis = options.getRequestTimeout();
     this.shortQueueMillis = OverloadGuard.shortQueueMillis(options);
-    this.maxResponseGapMillis = 2L * options.getMaxElectionTimeout();
+    this.minResponseGapMillis = options.getMaxElectionTimeout();
   }
 
   static int capacity(RaftOptions options) {
@@ -78,10 +78,11 @@ final class ForwardingWindow {
   /**
    * True if the leader is still responding to earlier commands, and has not responded to a later command. The command
    * is then queued rather than lost, and sending it again would only add to the leader's work. When the responses
-   * stop, at most half of the command's remaining time passes before it counts as lost.
+   * stop, the command counts as lost after half of its remaining time, limited to one to two election timeouts.
    */
   boolean isQueuedAtLeader(long now, long number, long deadline) {
-    return number > lastAnswered && now - progressAt < Math.min(maxResponseGapMillis, deadline - now);
+    long gap = Math.max(minResponseGapMillis, Math.min(2 * minResponseGapMillis, deadline - now));
+    return number > lastAnswered && now - progressAt < gap;
   }
 
   /** The earlier response times say nothing about a new leader. */
