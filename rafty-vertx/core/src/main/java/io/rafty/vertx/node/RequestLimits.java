@@ -89,7 +89,7 @@ public final class RequestLimits {
     return shared.inbox().lacks(length) ? Optional.of(shared.inbox().refusal(leaderId.get())) : Optional.empty();
   }
 
-  /** Why the open requests leave no room for a command that will have about so many bytes; empty if they do. */
+  /** The rejection for a command of about this size; empty if the open requests leave room for the command. */
   public Optional<RejectedException> refusalBeforeEncoding(long expectedBytes) {
     int requests = publishedOpen.get();
     if (requests >= options.getMaxPendingRequests()) {

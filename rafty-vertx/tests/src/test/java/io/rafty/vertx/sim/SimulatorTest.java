@@ -15,8 +15,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Runs five servers for a minute of virtual time under faults, with one seed after another: a fixed number, for
@@ -30,7 +33,8 @@ class SimulatorTest {
   private static final long SECONDS = Long.getLong("rafty.sim.seconds", 0);
 
   /** A number, not a time, so that a busy machine tests as much as an idle one. */
-  private static final long FEWEST = Depth.of(0, 22, 200);
+  private static final long FEWEST = Depth.of(0, 22, 22);
+  private static final long SEEDS_PER_PART = 30;
 
   /**
    * Seeds that together cover all required events; they run first. If a change alters their runs, the batch continues
@@ -85,6 +89,19 @@ class SimulatorTest {
     }
   }
 
+  /** The long search continues in parts, so that each part stays far below the time limit of a test. */
+  static LongStream firstSeedsOfParts() {
+    return LongStream.range(0, Depth.of(0, 0, 6)).map(part -> FROM + FEWEST - RICHEST.size() + part * SEEDS_PER_PART);
+  }
+
+  @ParameterizedTest(allowZeroInvocations = true)
+  @MethodSource("firstSeedsOfParts")
+  void noSeedOfTheLongSearchBreaksAnInvariant(long firstSeed) {
+    Batch batch = new Batch(firstSeed, SEEDS_PER_PART, () -> Plant.NONE);
+    batch.run();
+    assertNoFailures(batch);
+  }
+
   static void runSeeds(long from, long seconds) {
     Long seeds = Long.getLong("rafty.sim.seeds");
     long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
@@ -92,12 +109,7 @@ class SimulatorTest {
       : new Batch(RICHEST, from, run -> run.done() >= FEWEST && System.nanoTime() >= end
         && (run.missed(MUST_HAPPEN).isEmpty() || run.done() >= NEVER), () -> Plant.NONE);
     Coverage coverage = batch.run();
-    if (!batch.failures().isEmpty()) {
-      String reports = batch.failures().keySet().stream().limit(REPORTS)
-        .map(seed -> new SeedReport(seed, () -> Plant.NONE, Selection.ALL).write(FOLDER))
-        .collect(Collectors.joining("\n"));
-      fail(batch.failures().size() + " of " + batch.done() + " seeds failed:\n" + batch.list() + "\n\n" + reports);
-    }
+    assertNoFailures(batch);
     System.out.println("What happened in " + batch.done() + " simulated clusters:\n" + coverage);
     assertEquals(Set.of(), batch.missed(MUST_HAPPEN), "events that never happened");
     if (batch.done() >= ALL_PAIRS) {
@@ -106,6 +118,15 @@ class SimulatorTest {
     List<Long> richest = batch.richest(MUST_HAPPEN);
     if (seeds == null && !RICHEST.containsAll(richest)) {
       System.out.println("RICHEST no longer covers all events; replace it by: " + richest);
+    }
+  }
+
+  private static void assertNoFailures(Batch batch) {
+    if (!batch.failures().isEmpty()) {
+      String reports = batch.failures().keySet().stream().limit(REPORTS)
+        .map(seed -> new SeedReport(seed, () -> Plant.NONE, Selection.ALL).write(FOLDER))
+        .collect(Collectors.joining("\n"));
+      fail(batch.failures().size() + " of " + batch.done() + " seeds failed:\n" + batch.list() + "\n\n" + reports);
     }
   }
 
