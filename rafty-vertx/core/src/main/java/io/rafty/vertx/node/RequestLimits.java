@@ -48,6 +48,7 @@ public final class RequestLimits {
   private final RaftOptions options;
   private final SessionMachine machine;
   private final SharedGroupHeapBudgets.Parts shared;
+  private final GroupOverloadLimit groupOverload;
   private final Supplier<String> leaderId;
   private final IntSupplier lingering;
   private final AtomicInteger inboxRequests = new AtomicInteger();
@@ -70,12 +71,13 @@ public final class RequestLimits {
     this.options = context.options();
     this.machine = context.machine();
     this.shared = shared;
+    this.groupOverload = new GroupOverloadLimit(shared, context::now, options.getRequestTimeout());
     this.leaderId = leaderId;
     this.lingering = lingering;
   }
 
   /** Why the inbox has no room for a request of so many bytes; empty if it has. */
-  public Optional<RejectedException> refusalAtInbox(int length) {
+  public Optional<RejectedException> refusalAtInbox(int length, boolean mayBeUrgent) {
     // with the open requests, or the node's thread would spend its time rejecting what the inbox has let in
     int requests = inboxRequests.get() + publishedOpen.get();
     long waiting = inboxBytes.get();
@@ -86,6 +88,10 @@ public final class RequestLimits {
       return Optional.of(overloaded("requests of " + waiting + " bytes are waiting for the node's thread; option"
         + " maxPendingBytes allows " + options.getMaxPendingBytes() + ". Retry a little later"));
     }
+    // only the node's thread can ask the state machine whether a command is urgent
+    if (groupOverload.rejectsAtInbox(requests) && (!mayBeUrgent || requests >= FixedLimits.URGENT_REQUESTS)) {
+      return Optional.of(groupOverload.rejection(requests, leaderId.get()));
+    }
     return shared.inbox().lacks(length) ? Optional.of(shared.inbox().refusal(leaderId.get())) : Optional.empty();
   }
 
@@ -94,6 +100,9 @@ public final class RequestLimits {
     int requests = publishedOpen.get();
     if (requests >= options.getMaxPendingRequests()) {
       return Optional.of(tooManyRequests(requests));
+    }
+    if (groupOverload.rejectsOpen(requests)) {
+      return Optional.of(groupOverload.rejection(requests, leaderId.get()));
     }
     long openBytes = publishedBytes.get();
     // the estimate may be far too high, and must not cause a rejection while the node has plenty of room
@@ -162,7 +171,8 @@ public final class RequestLimits {
     if (body.length() > options.getMaxCommandBytes() + overhead) {
       throw tooLarge(body.length());
     }
-    return open() < options.getMaxPendingRequests() && hasOwnBytes(body) && !shared.requests().lacks(body.length());
+    return open() < options.getMaxPendingRequests() && hasOwnBytes(body) && !shared.requests().lacks(body.length())
+      && !groupOverload.rejectsOpen(open);
   }
 
   private boolean hasOwnBytes(Buffer body) {
@@ -183,7 +193,11 @@ public final class RequestLimits {
     if (open() >= options.getMaxPendingRequests()) {
       return tooManyRequests(open());
     }
-    return hasOwnBytes(body) ? shared.requests().refusal(leaderId.get()) : tooManyBytes(bytes, body.length());
+    if (!hasOwnBytes(body)) {
+      return tooManyBytes(bytes, body.length());
+    }
+    return groupOverload.rejectsOpen(open) ? groupOverload.rejection(open, leaderId.get())
+      : shared.requests().refusal(leaderId.get());
   }
 
   private RejectedException tooManyRequests(int requests) {
@@ -210,6 +224,16 @@ public final class RequestLimits {
     bytes -= body.length();
     publishedBytes.lazySet(bytes);
     shared.requests().add(-1, -body.length());
+  }
+
+  /** An open command has timed out, or was rejected as overloaded. */
+  public void recordOverload() {
+    groupOverload.recordOverload();
+  }
+
+  /** Requests have waited so many milliseconds for the node's thread. */
+  public void recordInboxWait(long millis) {
+    groupOverload.recordInboxWait(millis);
   }
 
   public int open() {

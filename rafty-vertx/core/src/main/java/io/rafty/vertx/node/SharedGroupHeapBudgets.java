@@ -80,6 +80,10 @@ public final class SharedGroupHeapBudgets {
         && (mine > 0 || more > RequestLimits.URGENT_BYTES);
     }
 
+    long usageOfOthers() {
+      return all.get() - own.get();
+    }
+
     /** True if the groups should release memory that they keep only as a cache. */
     public boolean isTight() {
       return all.get() > limit / 2;

@@ -613,6 +613,10 @@ public final class RequestTable {
 
     void end(Throwable failure) {
       if (!over()) {
+        if (kind == Kind.COMMAND && (failure instanceof RejectedException rejected
+          ? rejected.reason() == Reason.OVERLOADED : env.now() >= deadline)) {
+          limits.recordOverload();
+        }
         release().fail(failure);
       }
     }

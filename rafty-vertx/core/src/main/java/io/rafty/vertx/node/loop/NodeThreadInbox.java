@@ -103,7 +103,8 @@ final class NodeThreadInbox {
     int length = body.length();
     Optional<RejectedException> tooLarge = limits.refusalOfSize(length);
     Optional<RejectedException> refusal = tooLarge.isPresent() || env.callsAtOnce() ? tooLarge
-      : limits.refusalAtInbox(length);
+      : limits.refusalAtInbox(length,
+        kind == RequestKind.COMMAND && RequestLimits.mayBeUrgent(length) && reserve.mayBeUsedBy(machine));
     if (refusal.isEmpty()) {
       return request(kind, length, work.apply(Buffer.buffer(length).appendBuffer(body)));
     }
@@ -118,7 +119,7 @@ final class NodeThreadInbox {
   Optional<Future<Buffer>> rejectIfFull(String machine, long expectedBytes) {
     Optional<RejectedException> refusal = limits.refusalBeforeEncoding(expectedBytes);
     if (refusal.isEmpty() && !env.callsAtOnce()) {
-      refusal = limits.refusalAtInbox(0);
+      refusal = limits.refusalAtInbox(0, false);
     }
     return refusal.filter(full -> !reserve.mayBeUsedBy(machine))
       .map(full -> reject(RequestKind.COMMAND, full));
@@ -208,6 +209,7 @@ final class NodeThreadInbox {
   private final class Task implements Runnable {
 
     private final Thread caller = Thread.currentThread();
+    private final long createdAt = env.now();
     /** The head of the linked list of requests, or null once the task has started. */
     private final AtomicReference<@Nullable Request> newest;
     /** Used only on the caller's thread. */
@@ -245,6 +247,7 @@ final class NodeThreadInbox {
       // subtract first, so that no request is counted both in the inbox and as open
       limits.countInbox(-requests, -bytes);
       long now = env.now();
+      limits.recordInboxWait(now - createdAt);
       while (oldest != null) {
         Request request = oldest;
         oldest = request.next;
