@@ -48,6 +48,11 @@ public interface Env {
   /** True if called on the node's thread. */
   boolean inContext();
 
+  /** True if the node's thread is an event loop, which other nodes may share. */
+  default boolean isEventLoop() {
+    return false;
+  }
+
   /** True if a call from the current thread may do its work at once. */
   default boolean callsAtOnce() {
     return inContext();

@@ -82,6 +82,11 @@ final class VertxEnv implements Env {
   }
 
   @Override
+  public boolean isEventLoop() {
+    return context.isEventLoopContext();
+  }
+
+  @Override
   public void execute(Runnable task) {
     context.runOnContext(nothing -> task.run());
   }

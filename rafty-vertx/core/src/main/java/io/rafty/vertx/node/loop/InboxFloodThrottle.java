@@ -3,24 +3,24 @@ package io.rafty.vertx.node.loop;
 import io.rafty.vertx.node.Env;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the tasks of an inbox in order, and pauses during a flood of requests. An event loop may run tasks for a second
- * before it reads from the network, which is longer than an election timeout. Timers are delayed just as long, so a
- * late timer shows when to pause. Used only on the node's thread.
+ * Runs the tasks of an inbox in order, and pauses during a flood of requests until the event loop has read from the
+ * network. An event loop may otherwise run tasks for a second, which is longer than an election timeout. The inboxes of
+ * all groups on an event loop pause together, and then run their deferred tasks round-robin. Used only on the node's
+ * thread.
  */
 final class InboxFloodThrottle {
 
-  /** The maximum number of requests in one task, and the number of requests after which a timer is set. */
+  /** The maximum number of requests in one task, and the number of requests after which the time is measured. */
   static final int MAX_REQUESTS_PER_TASK = 1024;
-  private static final int MAX_TIMER_DELAY_MILLIS = 10;
+  private static final int MAX_NETWORK_DELAY_MILLIS = 10;
+  private static final ThreadLocal<SharedState> OF_EVENT_LOOP = ThreadLocal.withInitial(SharedState::new);
 
   private final Env env;
   private final Deque<Runnable> deferred = new ArrayDeque<>();
-  private int requestsSinceTimer;
-  private boolean awaitsTimer;
-  private long timerSetAt;
-  private boolean paused;
+  private @Nullable SharedState shared;
   private boolean ended;
 
   InboxFloodThrottle(Env env) {
@@ -29,8 +29,11 @@ final class InboxFloodThrottle {
 
   /** Runs a task now, or after the pause. */
   void run(Runnable task) {
-    if (paused || !deferred.isEmpty()) {
+    if (!deferred.isEmpty()) {
       deferred.add(task);
+    } else if (shared().paused && !ended) {
+      deferred.add(task);
+      shared().waiting.add(this);
     } else {
       task.run();
     }
@@ -38,30 +41,76 @@ final class InboxFloodThrottle {
 
   /** Records that a task that started at {@code now} has submitted this number of requests. */
   void begun(long now, int requests) {
-    if (awaitsTimer) {
-      paused = now - timerSetAt >= MAX_TIMER_DELAY_MILLIS;
-      return;
-    }
-    requestsSinceTimer += requests;
-    if (requestsSinceTimer >= MAX_REQUESTS_PER_TASK && !ended) {
-      requestsSinceTimer = 0;
-      awaitsTimer = true;
-      timerSetAt = now;
-      env.schedule(1, this::resume);
+    if (!ended) {
+      shared().begun(env, now, requests);
     }
   }
 
-  /** Runs all deferred tasks, because the node has stopped and its timers may be cancelled. */
+  /** Runs all deferred tasks, because the node has stopped and its event loop may stop too. */
   void end() {
     ended = true;
-    resume();
+    while (!deferred.isEmpty()) {
+      deferred.remove().run();
+    }
   }
 
-  private void resume() {
-    awaitsTimer = false;
-    paused = false;
-    while (!paused && !deferred.isEmpty()) {
-      deferred.remove().run();
+  private SharedState shared() {
+    if (shared == null) {
+      shared = env.isEventLoop() ? OF_EVENT_LOOP.get() : new SharedState();
+    }
+    return shared;
+  }
+
+  private void runOneDeferred() {
+    Runnable task = deferred.poll();
+    if (!deferred.isEmpty()) {
+      shared().waiting.add(this);
+    }
+    try {
+      if (task != null) {
+        task.run();
+      }
+    } finally {
+      shared().resuming = false;
+      shared().resumeNext();
+    }
+  }
+
+  /** The state that all inboxes on one event loop share. */
+  private static final class SharedState {
+
+    private final Deque<InboxFloodThrottle> waiting = new ArrayDeque<>();
+    private int uncheckedRequests;
+    private boolean awaitsNetwork;
+    private long awaitsNetworkSince;
+    private boolean paused;
+    private boolean resuming;
+
+    private void begun(Env env, long now, int requests) {
+      if (awaitsNetwork) {
+        paused = now - awaitsNetworkSince >= MAX_NETWORK_DELAY_MILLIS;
+        return;
+      }
+      uncheckedRequests += requests;
+      if (uncheckedRequests >= MAX_REQUESTS_PER_TASK) {
+        uncheckedRequests = 0;
+        awaitsNetwork = true;
+        awaitsNetworkSince = now;
+        env.afterNetwork(() -> {
+          awaitsNetwork = false;
+          paused = false;
+          resumeNext();
+        });
+      }
+    }
+
+    /** Each deferred task needs a task of its own, because it must run on the context of its node. */
+    private void resumeNext() {
+      if (!paused && !resuming && !waiting.isEmpty()) {
+        resuming = true;
+        InboxFloodThrottle next = waiting.remove();
+        next.env.execute(next::runOneDeferred);
+      }
     }
   }
 }
