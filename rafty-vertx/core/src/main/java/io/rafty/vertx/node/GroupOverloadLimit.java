@@ -1,6 +1,7 @@
 package io.rafty.vertx.node;
 
 import io.rafty.vertx.RejectedException;
+import io.rafty.vertx.options.FixedLimits;
 import java.util.function.LongSupplier;
 
 /**
@@ -17,6 +18,8 @@ final class GroupOverloadLimit {
   static final long MAX_BYTES_OF_OTHERS = 4 << 20;
   /** A group may always have so many requests, so that other groups cannot starve it. */
   static final int MIN_REQUESTS = 64;
+  /** The inbox accepts more, because only the node's thread can ask the state machine whether a command is urgent. */
+  static final int MIN_REQUESTS_AT_INBOX = FixedLimits.URGENT_REQUESTS;
   /** A request should not wait for the node's thread for longer than this fraction of its timeout. */
   private static final int INBOX_WAIT_DIVISOR = 10;
 
@@ -47,19 +50,23 @@ final class GroupOverloadLimit {
 
   /** True if a request must not enter the inbox of a group that has so many waiting or open requests. */
   boolean rejectsAtInbox(int requests) {
-    return requests >= MIN_REQUESTS
+    return requests >= MIN_REQUESTS_AT_INBOX
       && shared.inbox().usageOfOthers() + shared.requests().usageOfOthers() > MAX_BYTES_OF_OTHERS
       && clock.getAsLong() < inboxLimitedUntil;
   }
 
   /** The same on the node's thread. Requests in an inbox may be behind this request, and do not count. */
   boolean rejectsOpen(int open) {
-    return open >= MIN_REQUESTS && shared.requests().usageOfOthers() > MAX_BYTES_OF_OTHERS
-      && clock.getAsLong() < openLimitedUntil;
+    return open >= MIN_REQUESTS && shared.requests().usageOfOthers() > MAX_BYTES_OF_OTHERS && limitsOpen(open);
+  }
+
+  /** True if this group was overloaded recently and has too many open requests, whatever the other groups hold. */
+  boolean limitsOpen(int open) {
+    return open >= MIN_REQUESTS && clock.getAsLong() < openLimitedUntil;
   }
 
   RejectedException rejection(int requests, String leaderId) {
-    return new RejectedException(RejectedException.Reason.OVERLOADED, "the groups of this server are overloaded, and"
-      + " this group has " + requests + " open requests. Retry a little later", leaderId);
+    return new RejectedException(RejectedException.Reason.OVERLOADED, "this group is overloaded and has " + requests
+      + " requests in progress, while other groups of this server are busy too. Retry a little later", leaderId);
   }
 }

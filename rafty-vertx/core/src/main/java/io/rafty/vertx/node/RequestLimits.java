@@ -77,7 +77,7 @@ public final class RequestLimits {
   }
 
   /** Why the inbox has no room for a request of so many bytes; empty if it has. */
-  public Optional<RejectedException> refusalAtInbox(int length, boolean mayBeUrgent) {
+  public Optional<RejectedException> refusalAtInbox(int length) {
     // with the open requests, or the node's thread would spend its time rejecting what the inbox has let in
     int requests = inboxRequests.get() + publishedOpen.get();
     long waiting = inboxBytes.get();
@@ -88,8 +88,7 @@ public final class RequestLimits {
       return Optional.of(overloaded("requests of " + waiting + " bytes are waiting for the node's thread; option"
         + " maxPendingBytes allows " + options.getMaxPendingBytes() + ". Retry a little later"));
     }
-    // only the node's thread can ask the state machine whether a command is urgent
-    if (groupOverload.rejectsAtInbox(requests) && (!mayBeUrgent || requests >= FixedLimits.URGENT_REQUESTS)) {
+    if (groupOverload.rejectsAtInbox(requests)) {
       return Optional.of(groupOverload.rejection(requests, leaderId.get()));
     }
     return shared.inbox().lacks(length) ? Optional.of(shared.inbox().refusal(leaderId.get())) : Optional.empty();
@@ -196,8 +195,9 @@ public final class RequestLimits {
     if (!hasOwnBytes(body)) {
       return tooManyBytes(bytes, body.length());
     }
-    return groupOverload.rejectsOpen(open) ? groupOverload.rejection(open, leaderId.get())
-      : shared.requests().refusal(leaderId.get());
+    // other threads may have ended either limit since it was checked
+    return shared.requests().lacks(body.length()) || !groupOverload.limitsOpen(open)
+      ? shared.requests().refusal(leaderId.get()) : groupOverload.rejection(open, leaderId.get());
   }
 
   private RejectedException tooManyRequests(int requests) {

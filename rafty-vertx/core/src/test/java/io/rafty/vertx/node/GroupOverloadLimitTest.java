@@ -2,6 +2,7 @@ package io.rafty.vertx.node;
 
 import static io.rafty.vertx.node.GroupOverloadLimit.MAX_BYTES_OF_OTHERS;
 import static io.rafty.vertx.node.GroupOverloadLimit.MIN_REQUESTS;
+import static io.rafty.vertx.node.GroupOverloadLimit.MIN_REQUESTS_AT_INBOX;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -22,9 +23,9 @@ class GroupOverloadLimitTest {
   void aLongWaitInTheInboxLimitsOnlyNewRequests() {
     otherGroup.requests().add(0, MAX_BYTES_OF_OTHERS + 1);
     limit.recordInboxWait(500);
-    assertFalse(limit.rejectsAtInbox(MIN_REQUESTS));
+    assertFalse(limit.rejectsAtInbox(MIN_REQUESTS_AT_INBOX));
     limit.recordInboxWait(501);
-    assertTrue(limit.rejectsAtInbox(MIN_REQUESTS));
+    assertTrue(limit.rejectsAtInbox(MIN_REQUESTS_AT_INBOX));
     assertFalse(limit.rejectsOpen(MIN_REQUESTS));
   }
 
@@ -32,7 +33,7 @@ class GroupOverloadLimitTest {
   void theInboxDoesNotCountAgainstARequestThatHasLeftIt() {
     otherGroup.inbox().add(0, MAX_BYTES_OF_OTHERS + 1);
     limit.recordOverload();
-    assertTrue(limit.rejectsAtInbox(MIN_REQUESTS));
+    assertTrue(limit.rejectsAtInbox(MIN_REQUESTS_AT_INBOX));
     assertFalse(limit.rejectsOpen(MIN_REQUESTS));
   }
 
@@ -40,7 +41,7 @@ class GroupOverloadLimitTest {
   void otherGroupsCannotStarveAnOverloadedGroup() {
     otherGroup.requests().add(0, 10 * MAX_BYTES_OF_OTHERS);
     limit.recordOverload();
-    assertFalse(limit.rejectsAtInbox(MIN_REQUESTS - 1));
+    assertFalse(limit.rejectsAtInbox(MIN_REQUESTS_AT_INBOX - 1));
     assertFalse(limit.rejectsOpen(MIN_REQUESTS - 1));
     assertTrue(limit.rejectsOpen(MIN_REQUESTS));
   }
@@ -51,9 +52,9 @@ class GroupOverloadLimitTest {
     limit.recordOverload();
     time.pass(TIMEOUT_MILLIS - 1);
     assertTrue(limit.rejectsOpen(MIN_REQUESTS));
-    assertTrue(limit.rejectsAtInbox(MIN_REQUESTS));
+    assertTrue(limit.rejectsAtInbox(MIN_REQUESTS_AT_INBOX));
     time.pass(1);
-    assertFalse(limit.rejectsAtInbox(MIN_REQUESTS));
+    assertFalse(limit.rejectsAtInbox(MIN_REQUESTS_AT_INBOX));
     assertFalse(limit.rejectsOpen(MIN_REQUESTS));
   }
 

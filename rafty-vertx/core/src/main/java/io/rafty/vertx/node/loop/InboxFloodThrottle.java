@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Runs the tasks of an inbox in order, and pauses during a flood of requests until the event loop has read from the
  * network. An event loop may otherwise run tasks for a second, which is longer than an election timeout. The inboxes of
- * all groups on an event loop pause together, and then run their deferred tasks round-robin. Used only on the node's
+ * all groups on an event loop pause together, and then take turns with their deferred tasks. Used only on the node's
  * thread.
  */
 final class InboxFloodThrottle {
@@ -21,6 +21,7 @@ final class InboxFloodThrottle {
   private final Env env;
   private final Deque<Runnable> deferred = new ArrayDeque<>();
   private @Nullable SharedState shared;
+  private int requestsInTurn;
   private boolean ended;
 
   InboxFloodThrottle(Env env) {
@@ -41,6 +42,7 @@ final class InboxFloodThrottle {
 
   /** Records that a task that started at {@code now} has submitted this number of requests. */
   void begun(long now, int requests) {
+    requestsInTurn += requests;
     if (!ended) {
       shared().begun(env, now, requests);
     }
@@ -61,16 +63,17 @@ final class InboxFloodThrottle {
     return shared;
   }
 
-  private void runOneDeferred() {
-    Runnable task = deferred.poll();
-    if (!deferred.isEmpty()) {
-      shared().waiting.add(this);
-    }
+  /** A turn is measured in requests, or a group with many small tasks would starve beside a group with full tasks. */
+  private void runTurn() {
+    requestsInTurn = 0;
     try {
-      if (task != null) {
-        task.run();
+      for (int tasks = 0; Math.max(tasks, requestsInTurn) < MAX_REQUESTS_PER_TASK && !deferred.isEmpty(); tasks++) {
+        deferred.remove().run();
       }
     } finally {
+      if (!deferred.isEmpty()) {
+        shared().waiting.add(this);
+      }
       shared().resuming = false;
       shared().resumeNext();
     }
@@ -104,12 +107,12 @@ final class InboxFloodThrottle {
       }
     }
 
-    /** Each deferred task needs a task of its own, because it must run on the context of its node. */
+    /** Each turn is a task of its own, because it must run on the context of its node. */
     private void resumeNext() {
       if (!paused && !resuming && !waiting.isEmpty()) {
         resuming = true;
         InboxFloodThrottle next = waiting.remove();
-        next.env.execute(next::runOneDeferred);
+        next.env.execute(next::runTurn);
       }
     }
   }

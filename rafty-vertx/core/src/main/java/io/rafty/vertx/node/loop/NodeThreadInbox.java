@@ -103,8 +103,7 @@ final class NodeThreadInbox {
     int length = body.length();
     Optional<RejectedException> tooLarge = limits.refusalOfSize(length);
     Optional<RejectedException> refusal = tooLarge.isPresent() || env.callsAtOnce() ? tooLarge
-      : limits.refusalAtInbox(length,
-        kind == RequestKind.COMMAND && RequestLimits.mayBeUrgent(length) && reserve.mayBeUsedBy(machine));
+      : limits.refusalAtInbox(length);
     if (refusal.isEmpty()) {
       return request(kind, length, work.apply(Buffer.buffer(length).appendBuffer(body)));
     }
@@ -119,7 +118,7 @@ final class NodeThreadInbox {
   Optional<Future<Buffer>> rejectIfFull(String machine, long expectedBytes) {
     Optional<RejectedException> refusal = limits.refusalBeforeEncoding(expectedBytes);
     if (refusal.isEmpty() && !env.callsAtOnce()) {
-      refusal = limits.refusalAtInbox(0, false);
+      refusal = limits.refusalAtInbox(0);
     }
     return refusal.filter(full -> !reserve.mayBeUsedBy(machine))
       .map(full -> reject(RequestKind.COMMAND, full));

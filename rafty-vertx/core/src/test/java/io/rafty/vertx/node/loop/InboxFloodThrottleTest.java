@@ -98,6 +98,19 @@ class InboxFloodThrottleTest implements Env {
   }
 
   @Test
+  void aGroupWithSmallTasksGetsAsManyRequestsPerTurnAsAGroupWithFullTasks() {
+    flood(20);
+    for (int task = 0; task < 1500; task++) {
+      other.run(() -> {
+        done.add(-1);
+        other.begun(now, 1);
+      });
+    }
+    runPass();
+    assertEquals(InboxFloodThrottle.MAX_REQUESTS_PER_TASK, done.indexOf(5) - done.indexOf(4) - 1);
+  }
+
+  @Test
   void nodesOnWorkerThreadsDoNotPauseEachOther() {
     eventLoop = false;
     flood(20);

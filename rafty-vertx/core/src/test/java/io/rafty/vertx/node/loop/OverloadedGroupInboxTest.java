@@ -1,6 +1,7 @@
 package io.rafty.vertx.node.loop;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RejectedException;
@@ -12,6 +13,7 @@ import io.rafty.vertx.node.RequestLimits;
 import io.rafty.vertx.node.SharedGroupHeapBudgets;
 import io.rafty.vertx.node.events.Instrumentation;
 import io.rafty.vertx.spi.RaftMeasurements.RequestKind;
+import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
@@ -51,9 +53,12 @@ class OverloadedGroupInboxTest {
   }
 
   private static long acceptedOfBurst(NodeThreadInbox inbox, int bytes) {
-    Buffer command = Buffer.buffer(new byte[bytes]);
-    return Stream.generate(() -> inbox.requestWithCopy(RequestKind.COMMAND, "", command,
-      copy -> (loop, now, caller) -> { })).limit(BURST).filter(request -> !request.isComplete()).count();
+    return Stream.generate(() -> submit(inbox, RequestKind.COMMAND, bytes)).limit(BURST)
+      .filter(request -> !request.isComplete()).count();
+  }
+
+  private static Future<Buffer> submit(NodeThreadInbox inbox, RequestKind kind, int bytes) {
+    return inbox.requestWithCopy(kind, "", Buffer.buffer(new byte[bytes]), copy -> (loop, now, caller) -> { });
   }
 
   @Test
@@ -61,11 +66,22 @@ class OverloadedGroupInboxTest {
     NodeThreadInbox inbox = inbox();
     assertEquals(BURST, acceptedOfBurst(inbox, LARGE));
     time.pass(LAG_MILLIS);
-    assertEquals(64, acceptedOfBurst(inbox, LARGE));
+    assertEquals(1024, acceptedOfBurst(inbox, LARGE));
   }
 
   @Test
-  void moreCommandsReachTheNodesThreadIfTheyMayBeUrgent() {
+  void someHundredWritersDoNotShutOutReads() {
+    NodeThreadInbox inbox = inbox();
+    acceptedOfBurst(inbox, SMALL);
+    time.pass(LAG_MILLIS);
+    for (int writer = 0; writer < 200; writer++) {
+      submit(inbox, RequestKind.COMMAND, SMALL);
+    }
+    assertFalse(submit(inbox, RequestKind.READ, SMALL).isComplete());
+  }
+
+  @Test
+  void eachThreadKeepsItsReserveForCommandsThatMayBeUrgent() {
     NodeThreadInbox inbox = inbox();
     acceptedOfBurst(inbox, SMALL);
     time.pass(LAG_MILLIS);
