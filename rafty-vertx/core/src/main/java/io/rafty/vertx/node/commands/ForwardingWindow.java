@@ -5,25 +5,42 @@ import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.node.Env;
 
 /**
- * Limits the commands that a follower has forwarded without a response. Further commands wait on the follower, which
- * can still reject them. Without this limit, the queue to a busy leader grows until every command times out in it, and
- * the leader works only for callers that have given up.
+ * Limits the number and the bytes of the commands that a follower has forwarded without a response. Further commands
+ * wait on the follower, which can still reject them. Without this limit, the queue to a busy leader grows until every
+ * command times out in it, and the leader works only for callers that have given up.
+ *
+ * <p>The bytes are limited only while responses are slow, so that a distant follower can use its bandwidth.
  */
 final class ForwardingWindow {
 
   private static final int MIN_COMMANDS = 1024;
   private static final int PENDING_REQUESTS_DIVISOR = 16;
+  private static final long MIN_BYTES = 2 << 20;
+  private static final int PENDING_BYTES_DIVISOR = 8;
+  /** Timing reads the clock, which a few small commands must not pay for. */
+  private static final long MIN_TIMED_BYTES = MIN_BYTES / 4;
   private static final long NONE = -1;
 
   private final int capacity;
+  private final long capacityBytes;
   private final long timeoutMillis;
   private final long shortQueueMillis;
   private final long minResponseGapMillis;
+  private final RecentSmallCommands smallCommands = new RecentSmallCommands();
   private int forwarded;
+  private long forwardedBytes;
+  private long heldBytes;
   /** The number of the command whose response is being timed. */
   private long timed = NONE;
   private long timedSince;
+  private boolean timedWasHeld;
+  private long timedBehindBytes;
   private long responseMillis;
+  /** The bytes that the leader handles in the response time: those of a full window, or more before it was limited. */
+  private long responseBytes;
+  private long respondedAt;
+  /** True while responses are so slow that the bytes are limited. */
+  private boolean slow;
   private long overloadedAt = Long.MIN_VALUE / 2;
   /** The highest number of a command that has its result, now and at the previous {@link #checkProgress}. */
   private long lastAnswered;
@@ -32,6 +49,8 @@ final class ForwardingWindow {
 
   ForwardingWindow(RaftOptions options) {
     this.capacity = capacity(options);
+    this.capacityBytes = Math.max(MIN_BYTES, options.getMaxPendingBytes() / PENDING_BYTES_DIVISOR);
+    this.responseBytes = capacityBytes;
     this.timeoutMillis = options.getRequestTimeout();
     this.shortQueueMillis = OverloadGuard.shortQueueMillis(options);
     this.minResponseGapMillis = options.getMaxElectionTimeout();
@@ -42,26 +61,45 @@ final class ForwardingWindow {
   }
 
   boolean isFull() {
-    return forwarded >= capacity;
+    return forwarded >= capacity || (slow && forwardedBytes >= capacityBytes);
   }
 
-  void enter() {
+  /** A command is forwarded. {@code held} is true if the command has waited for room. */
+  void enter(long now, long number, int bytes, boolean held) {
+    if (forwarded == 0 && now - respondedAt > timeoutMillis) {
+      responseMillis = 0;
+      slow = false;
+    }
     forwarded++;
-  }
-
-  /** Times the response to a command that has just entered, unless another command is being timed. */
-  void time(long now, long number) {
-    if (timed == NONE) {
+    forwardedBytes += bytes;
+    if (timed == NONE && (held || slow || forwardedBytes >= MIN_TIMED_BYTES)) {
       timed = number;
       timedSince = now;
+      timedWasHeld = held;
+      timedBehindBytes = forwardedBytes;
     }
   }
 
-  void leave(Env env, long number) {
+  /** A command of so many bytes has begun to wait for room or, if negative, has stopped waiting. */
+  void countHeld(int bytes) {
+    heldBytes += bytes;
+  }
+
+  /** A command has left the window, with a result from the leader or without. */
+  void leave(Env env, long number, int bytes, boolean hasResult) {
     forwarded--;
+    forwardedBytes -= bytes;
     if (number == timed) {
       timed = NONE;
-      responseMillis = env.now() - timedSince;
+      respondedAt = env.now();
+      if (slow && !hasResult && respondedAt - timedSince <= Math.max(responseMillis, shortQueueMillis)) {
+        // a quick rejection does not show that the leader has become faster
+        return;
+      }
+      responseMillis = respondedAt - timedSince;
+      responseBytes = Math.max(capacityBytes, timedBehindBytes);
+      // the first command of a burst has no queue in front of it, so its quick response proves nothing
+      slow = responseMillis > shortQueueMillis || (slow && heldBytes > 0 && !timedWasHeld);
     }
   }
 
@@ -73,6 +111,7 @@ final class ForwardingWindow {
   void checkProgress(long now) {
     progressAt = lastAnswered > lastChecked ? now : progressAt;
     lastChecked = lastAnswered;
+    slow |= timed != NONE && now - timedSince > shortQueueMillis;
   }
 
   /**
@@ -89,13 +128,17 @@ final class ForwardingWindow {
   void forgetResponseTime() {
     timed = NONE;
     responseMillis = 0;
+    slow = false;
     lastChecked = lastAnswered;
     progressAt = Long.MIN_VALUE / 2;
   }
 
   /** True if a command that is forwarded now would probably get its response after its deadline. */
   boolean isTooLate(long now, long deadline) {
-    return deadline - now < marginMillis();
+    // without small commands, the leader's queue can take more than half of the timeout
+    long longQueueMillis =
+      smallCommands.exist(now) ? 0 : Math.min(responseMillis, timeoutMillis - 2 * shortQueueMillis);
+    return deadline - now < Math.max(marginMillis(), longQueueMillis + shortQueueMillis);
   }
 
   private long marginMillis() {
@@ -107,8 +150,15 @@ final class ForwardingWindow {
    * nearly the whole timeout, but the queue is kept short during sustained overload.
    */
   boolean isQueueTooLong(long now, long ahead, long oldestWaitedMillis) {
-    return oldestWaitedMillis > shortQueueMillis && (now - overloadedAt < OverloadGuard.CALM_MILLIS
-      || ahead * responseMillis / capacity > timeoutMillis - marginMillis());
+    long waitMillis =
+      Math.max(ahead * responseMillis / capacity, slow ? heldBytes * responseMillis / responseBytes : 0);
+    return oldestWaitedMillis > shortQueueMillis && smallCommands.exist(now)
+      && (now - overloadedAt < OverloadGuard.CALM_MILLIS || waitMillis > timeoutMillis - marginMillis());
+  }
+
+  /** A command of so many bytes has found the window full. */
+  void reachedQueue(long now, int bytes) {
+    smallCommands.record(now, bytes);
   }
 
   void rejectedNewCommand(long now) {
@@ -117,6 +167,6 @@ final class ForwardingWindow {
 
   RejectedException rejection() {
     return new RejectedException(RejectedException.Reason.OVERLOADED, "the leader is overloaded: the command would wait"
-      + " too long behind " + capacity + " forwarded commands. Retry a little later");
+      + " too long behind the forwarded commands. Retry a little later");
   }
 }

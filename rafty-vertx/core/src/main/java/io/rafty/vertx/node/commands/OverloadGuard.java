@@ -34,6 +34,7 @@ final class OverloadGuard {
   private final String nodeId;
   private final ApplyStopwatch stopwatch;
   private final Predicate<Envelope> urgent;
+  private final RecentSmallCommands smallCommands = new RecentSmallCommands();
   private final long timeout;
   private final long shortQueue;
   private long term;
@@ -106,14 +107,21 @@ final class OverloadGuard {
    */
   void admitToQueue(long now, long ahead, long oldestWaited, Envelope command) {
     lastQueuedAt = now;
+    smallCommands.record(now, command.length());
     long wait = stopwatch.waitBehind(ahead);
     boolean tooLong = isMachineOverloaded(now) ? Math.max(wait, oldestWaited) > shortQueue
       : oldestWaited > shortQueue && wait > maxEstimatedWaitMillis();
     if (tooLong && !urgent.test(command)) {
-      machineFullAt = now;
+      recordMachineFull(now);
       throw new RejectedException(RejectedException.Reason.OVERLOADED, "the state machine is overloaded: " + ahead
         + " commands wait to be applied, which takes about " + Math.max(wait, oldestWaited) + " ms. Retry a little"
         + " later", nodeId);
+    }
+  }
+
+  private void recordMachineFull(long at) {
+    if (smallCommands.exist(at)) {
+      machineFullAt = Math.max(machineFullAt, at);
     }
   }
 
@@ -123,7 +131,7 @@ final class OverloadGuard {
       return Optional.empty();
     }
     // the end of a single burst is no lasting overload
-    machineFullAt = Math.max(machineFullAt, lastQueuedAt);
+    recordMachineFull(lastQueuedAt);
     return Optional.of(new RejectedException(RejectedException.Reason.OVERLOADED, "the state machine is overloaded: the"
       + " command has waited " + waited + " ms for earlier commands. Retry a little later", nodeId));
   }

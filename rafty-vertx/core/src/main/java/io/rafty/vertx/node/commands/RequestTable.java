@@ -209,14 +209,22 @@ public final class RequestTable {
       send(now, request);
       return;
     }
+    window.reachedQueue(now, request.body.length());
     if (request.attempts == 0 && !request.heldForWindow && wouldWaitTooLong(now, request)) {
       window.rejectedNewCommand(now);
       request.end(window.rejection());
       return;
     }
-    request.heldForWindow = true;
+    setHeld(request, true);
     firstHeld = Math.min(firstHeld, request.place);
     sendHeldSoon();
+  }
+
+  private void setHeld(PendingRequest request, boolean held) {
+    if (request.heldForWindow != held) {
+      request.heldForWindow = held;
+      window.countHeld(held ? request.body.length() : -request.body.length());
+    }
   }
 
   private boolean wouldWaitTooLong(long now, PendingRequest request) {
@@ -231,10 +239,10 @@ public final class RequestTable {
     return !window.isFull() || performer.isLeader();
   }
 
-  private void leaveWindow(PendingRequest request) {
+  private void leaveWindow(PendingRequest request, boolean hasResult) {
     if (request.inWindow) {
       request.inWindow = false;
-      window.leave(env, request.place);
+      window.leave(env, request.place, request.body.length(), hasResult);
       sendHeldSoon();
     }
   }
@@ -262,23 +270,20 @@ public final class RequestTable {
         continue;
       }
       left--;
-      each.heldForWindow = false;
       if (each.allRejected() && window.isTooLate(now, each.deadline) && !performer.isUrgent(each.envelope())) {
         each.end(window.rejection());
         continue;
       }
       send(now, each);
-      if (each.inWindow) {
-        window.time(now, each.place);
-      }
     }
   }
 
   private void send(long now, PendingRequest request) {
     if (request.kind == Kind.COMMAND && !request.inWindow && !performer.isLeader()) {
       request.inWindow = true;
-      window.enter();
+      window.enter(now, request.place, request.body.length(), request.heldForWindow);
     }
+    setHeld(request, false);
     // A leader has the command in its log. To repeat it would only be more work for a server that is slow already.
     long silentUntil = performer.isLeader() ? Long.MAX_VALUE
       : now + 2 * (request.attempts + 1) * options.getMaxElectionTimeout();
@@ -309,7 +314,8 @@ public final class RequestTable {
     if (request.kind != Kind.READ_INDEX) {
       limits.leave(request.body);
     }
-    leaveWindow(request);
+    leaveWindow(request, false);
+    setHeld(request, false);
     open[at(request.place)] = null;
     while (lowest < next && open[at(lowest)] == null) {
       lowest++;
@@ -443,7 +449,7 @@ public final class RequestTable {
   /** There is a new leader: sends again at once what the old leader may have left unanswered. */
   void leaderFound() {
     window.forgetResponseTime();
-    open().forEach(this::leaveWindow);
+    open().forEach(each -> leaveWindow(each, false));
     retry(env.now(), Long.MAX_VALUE);
   }
 
@@ -550,7 +556,7 @@ public final class RequestTable {
     public void complete(Answer answer, Throwable failure) {
       // a command that may have been lost keeps its room, so that later commands do not overtake its retry
       if (failure == null || failure instanceof RejectedException) {
-        leaveWindow(this);
+        leaveWindow(this, failure == null);
       }
       if (failure == null) {
         window.answered(place);

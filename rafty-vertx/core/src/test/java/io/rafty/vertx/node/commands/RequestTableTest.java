@@ -259,6 +259,179 @@ class RequestTableTest implements Env {
     assertEquals(applied.stream().sorted(Comparator.comparing(Integer::valueOf)).toList(), applied);
   }
 
+  /** The leader needs less than half of the timeout for a full window. */
+  @Test
+  void aBurstOfLargeCommandsThatIsTooMuchForASlowLeaderLeavesNoOutcomeUnknown() {
+    measureResponseTime(600);
+    List<Future<Buffer>> requests = sendLarge(40);
+    for (long end = now + 2 * options.getRequestTimeout(); now < end; ) {
+      pass(3 * options.getHeartbeatInterval());
+      if (!responses.isEmpty()) {
+        responses.remove().run();
+      }
+    }
+    assertTrue(applied.size() >= 12, "the leader was idle: " + applied.size());
+    assertEquals(applied.size(), requests.stream().filter(Future::succeeded).count());
+    requests.subList(applied.size(), requests.size()).forEach(each ->
+      assertEquals(Reason.OVERLOADED, assertInstanceOf(RejectedException.class, each.cause()).reason()));
+  }
+
+  @Test
+  void aDistantFollowerForwardsAllLargeCommandsAtOnce() {
+    measureResponseTime(300);
+    sendLarge(20);
+    assertEquals(20, applied.size());
+  }
+
+  @Test
+  void aQuickResponseToAHeldCommandLiftsTheByteLimit() {
+    measureResponseTime(600);
+    sendLarge(40);
+    while (applied.size() < 40) {
+      assertTrue(now < 1500, "the bytes are still limited: " + applied.size());
+      while (!responses.isEmpty()) {
+        responses.remove().run();
+      }
+      pass(300);
+    }
+  }
+
+  @Test
+  void aQuickRejectionDoesNotLiftTheByteLimit() {
+    measureResponseTime(600);
+    sendLarge(40);
+    for (int i = 0; i < 8; i++) {
+      responses.remove().run();
+      pass(options.getHeartbeatInterval());
+      handler.fail(new RejectedException(Reason.OVERLOADED, "the leader is full"));
+      pass(options.getHeartbeatInterval());
+    }
+    assertEquals(8 + 2 * 8, sent.size());
+  }
+
+  @Test
+  void aLargeCommandIsNotForwardedIntoAQueueThatIsLongerThanItsRemainingTime() {
+    measureResponseTime(600);
+    sendLarge(8);
+    pass(1500);
+    Future<Buffer> late = sendLarge(1).get(0);
+    pass(1500);
+    Future<Buffer> inTime = sendLarge(1).get(0);
+    pass(500);
+    responses.remove().run();
+    runTimers();
+    assertEquals(Reason.OVERLOADED, assertInstanceOf(RejectedException.class, late.cause()).reason());
+    assertTrue(inTime.succeeded());
+  }
+
+  @Test
+  void aResponseBehindManyWindowsDoesNotMakeAShortQueueLookLong() {
+    sendLarge(40);
+    responses.remove().run();
+    sendLarge(1);
+    pass(700);
+    sendLarge(20);
+    pass(1200);
+    responses.removeLast().run();
+    assertFalse(lost("small").isComplete());
+  }
+
+  @Test
+  void aSlowResponseIsForgottenAfterOneTimeout() {
+    measureResponseTime(600);
+    now += options.getRequestTimeout();
+    pass(2 * options.getHeartbeatInterval());
+    sendLarge(20);
+    assertEquals(20, applied.size());
+  }
+
+  @Test
+  void theBytesAreLimitedOnceTheFirstResponseIsLate() {
+    sendLarge(8);
+    pass(700);
+    sendLarge(1);
+    assertEquals(8, applied.size());
+    table.leaderFound();
+    runTimers();
+    assertEquals(9, applied.size());
+  }
+
+  @Test
+  void theQueueIsShortenedOnlyAfterASmallCommandHasReachedIt() {
+    measureResponseTime(1000);
+    sendLarge(40);
+    pass(700);
+    assertFalse(sendLarge(1).get(0).isComplete());
+    assertFalse(lost("urgent").isComplete());
+    assertEquals(Reason.OVERLOADED, assertInstanceOf(RejectedException.class, sendLarge(1).get(0).cause()).reason());
+  }
+
+  @Test
+  void theBytesOfAnEarlierBurstDoNotCountAgainstTheNextBurst() {
+    measureResponseTime(600);
+    for (int burst = 0; burst < 8; burst++) {
+      List<Future<Buffer>> requests = new ArrayList<>(sendLarge(16));
+      pass(600);
+      requests.add(lost("small"));
+      while (!responses.isEmpty()) {
+        while (!responses.isEmpty()) {
+          responses.remove().run();
+        }
+        pass(700);
+      }
+      assertTrue(requests.stream().allMatch(Future::succeeded), "burst " + burst);
+      measureResponseTime(600);
+    }
+  }
+
+  @Test
+  void sustainedOverloadKeepsTheQueueShortWhenBytesFillTheWindow() {
+    String command = "x".repeat(16 << 10);
+    Future<Long> urgentMillis = Future.failedFuture("not sent");
+    for (int step = 0; step < 100; step++) {
+      IntStream.range(0, 150).forEach(each -> lost(command));
+      if (step == 70) {
+        long sentAt = now;
+        urgentMillis = lost("urgent").map(result -> now - sentAt);
+      }
+      losing = true;
+      runTimers();
+      pass(options.getHeartbeatInterval());
+      IntStream.range(0, 50).forEach(each -> responses.remove().run());
+      sent.clear();
+      applied.clear();
+    }
+    assertTrue(urgentMillis.succeeded() && urgentMillis.result() < options.getRequestTimeout() / 2,
+      "the queue stays long: " + urgentMillis);
+  }
+
+  @Test
+  void aCommandThatIsLargerThanTheWindowIsForwardedAndFreesItsBytes() {
+    measureResponseTime(600);
+    Future<Buffer> large = lost("x".repeat(9 << 20));
+    Future<Buffer> held = request("held");
+    assertFalse(held.isComplete());
+    pass(600);
+    responses.remove().run();
+    runTimers();
+    assertTrue(large.succeeded() && held.succeeded());
+    lost("first");
+    assertTrue(request("second").succeeded());
+  }
+
+  private List<Future<Buffer>> sendLarge(int count) {
+    String command = "x".repeat(1 << 20);
+    return IntStream.range(0, count).mapToObj(each -> lost(command)).toList();
+  }
+
+  private void measureResponseTime(long millis) {
+    sendLarge(1);
+    pass(millis);
+    responses.remove().run();
+    applied.clear();
+    sent.clear();
+  }
+
   @Test
   void aNewLeaderGetsAllHeldCommandsInTheirOrderThoughTheOldLeaderNeverResponds() {
     List<String> commands =
