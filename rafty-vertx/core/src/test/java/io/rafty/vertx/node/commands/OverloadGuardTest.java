@@ -7,32 +7,30 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.node.ApplyStopwatch;
-import io.rafty.vertx.node.Env;
+import io.rafty.vertx.node.PassingTime;
 import io.rafty.vertx.session.Envelope;
 import io.vertx.core.buffer.Buffer;
-import java.util.SplittableRandom;
-import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Which rejections make the leader keep its queue short. The state machine takes 100 ms for a command. */
-class OverloadGuardTest implements Env {
+class OverloadGuardTest {
 
   private static final Envelope SMALL = new Envelope.Writer().plain(Buffer.buffer(new byte[100]));
   private static final Envelope URGENT = new Envelope.Writer().plain(Buffer.buffer("renew"));
   private static final Envelope LARGE = new Envelope.Writer().plain(Buffer.buffer(new byte[1_000_000]));
 
+  private final PassingTime time = new PassingTime();
   private final RaftOptions options = new RaftOptions().setNodeId("a");
-  private final ApplyStopwatch stopwatch = new ApplyStopwatch(this, options, warning -> { });
+  private final ApplyStopwatch stopwatch = new ApplyStopwatch(time, options, warning -> { });
   private final OverloadGuard guard =
     new OverloadGuard(options, stopwatch, command -> command.length() == URGENT.length());
-  private long now;
 
   @BeforeEach
   void measureTheStateMachine() {
     stopwatch.begin();
     for (int applied = 1; applied <= 10; applied++) {
-      now += 100;
+      time.pass(100);
       stopwatch.reached(applied);
     }
   }
@@ -54,41 +52,16 @@ class OverloadGuardTest implements Env {
   @Test
   void largeCommandsShortenTheQueueForAMinuteAfterAnUrgentCommand() {
     admitBehind(40, URGENT);
-    now += RecentSmallCommands.MEMORY_MILLIS;
+    time.pass(RecentSmallCommands.MEMORY_MILLIS);
     assertThrows(RejectedException.class, () -> admitBehind(40, LARGE));
     assertThrows(RejectedException.class, () -> admitBehind(10, LARGE));
-    now += OverloadGuard.CALM_MILLIS / 2;
+    time.pass(OverloadGuard.CALM_MILLIS / 2);
     assertThrows(RejectedException.class, () -> admitBehind(10, LARGE));
-    now += OverloadGuard.CALM_MILLIS / 2;
+    time.pass(OverloadGuard.CALM_MILLIS / 2);
     assertDoesNotThrow(() -> admitBehind(10, LARGE));
   }
 
   private void admitBehind(int commands, Envelope command) {
-    guard.admitToQueue(now, commands, 1000, command);
-  }
-
-  @Override
-  public long now() {
-    return now;
-  }
-
-  @Override
-  public boolean inContext() {
-    return true;
-  }
-
-  @Override
-  public void execute(Runnable task) {
-    throw new AssertionError("the guard runs no tasks");
-  }
-
-  @Override
-  public Timer schedule(long delayMillis, Runnable task) {
-    throw new AssertionError("the guard sets no timers");
-  }
-
-  @Override
-  public RandomGenerator random() {
-    return new SplittableRandom(1);
+    guard.admitToQueue(time.now(), commands, 1000, command);
   }
 }
