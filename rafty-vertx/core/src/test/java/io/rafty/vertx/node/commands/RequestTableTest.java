@@ -351,9 +351,11 @@ class RequestTableTest implements Env {
     pass(700);
     sendLarge(1);
     assertEquals(8, applied.size());
+    sent.clear();
+    losing = true;
     table.leaderFound();
     runTimers();
-    assertEquals(9, applied.size());
+    assertEquals(9, sent.size(), "a new leader starts without the byte limit");
   }
 
   @Test
