@@ -37,7 +37,7 @@ class ReleasedRoutesTest {
    * @param request method and path, then any words that tell it from a similar one
    */
   private void ask(String request, String body, String... headers) {
-    Served.Answer answer = server.ask(request, body, List.of(headers));
+    Served.Answer answer = server.available(request, body, List.of(headers));
     if (answer.status() != UNSUPPORTED_TYPE) {
       answer.addTo(listing, request + (headers.length == 0 ? "" : " " + List.of(headers)));
     }

@@ -66,11 +66,15 @@ record Served(Vertx vertx, int port) implements AutoCloseable {
     }
   }
 
-  /** Repeats a request without a body while the service is unavailable, as when the machine stalls. */
   Answer available(String request) {
+    return available(request, "", List.of());
+  }
+
+  /** Repeats a request while the service is unavailable, as when the machine stalls. */
+  Answer available(String request, String body, List<String> headers) {
     AtomicReference<Answer> last = new AtomicReference<>();
     until(vertx, () -> {
-      last.set(ask(request, "", List.of()));
+      last.set(ask(request, body, headers));
       return last.get().status() != 503;
     });
     return last.get();
