@@ -40,10 +40,11 @@ import org.jspecify.annotations.Nullable;
  * @param empty    what a missing field is
  * @param expected completes "must be" for a caller
  * @param copier   null if a value cannot change
+ * @param http     the form in request bodies and responses; null if that is the stored form
  */
 record ScalarSerializer(Class<?> type, Function<String, Object> parser, Function<Object, String> format, boolean quoted,
-                        @Nullable Object empty, String expected, @Nullable UnaryOperator<Object> copier)
-                     implements StringFormSerializer {
+                        @Nullable Object empty, String expected, @Nullable UnaryOperator<Object> copier,
+                        @Nullable ScalarSerializer http) implements StringFormSerializer {
 
   /** Every number of so many digits fits its type. */
   private static final int SAFE_LONG_DIGITS = 18;
@@ -79,8 +80,8 @@ record ScalarSerializer(Class<?> type, Function<String, Object> parser, Function
     text(LocalTime.class, LocalTime::parse, null, "a time such as 09:30");
     text(LocalDateTime.class, LocalDateTime::parse, null, "a time such as 2030-01-31T09:30");
     text(OffsetTime.class, OffsetTime::parse, null, "a time such as 09:30+01:00");
-    text(OffsetDateTime.class, OffsetDateTime::parse, null, "a time such as 2030-01-31T09:30+01:00");
-    text(ZonedDateTime.class, ZonedDateTime::parse, null, "a time such as 2030-01-31T09:30+01:00[Europe/Paris]");
+    timestamp(OffsetDateTime.class, OffsetDateTime::parse, "a time such as 2030-01-31T09:30+01:00");
+    timestamp(ZonedDateTime.class, ZonedDateTime::parse, "a time such as 2030-01-31T09:30+01:00[Europe/Paris]");
     text(ZoneId.class, ZoneId::of, null, "a time zone such as Europe/Paris");
     text(ZoneOffset.class, ZoneOffset::of, null, "an offset such as +01:00");
     text(MonthDay.class, MonthDay::parse, null, "a day such as --01-31");
@@ -95,6 +96,11 @@ record ScalarSerializer(Class<?> type, Function<String, Object> parser, Function
       value -> base64(((Buffer) value).getBytes()), true, Buffer.buffer(), "Base64", value -> ((Buffer) value).copy()));
   }
 
+  ScalarSerializer(Class<?> type, Function<String, Object> parser, Function<Object, String> format, boolean quoted,
+                   @Nullable Object empty, String expected, @Nullable UnaryOperator<Object> copier) {
+    this(type, parser, format, quoted, empty, expected, copier, null);
+  }
+
   private static void whole(Class<?> primitive, Class<?> boxed, Function<String, Object> parser, long max) {
     primitive(primitive, new ScalarSerializer(boxed, parser, Object::toString, false, parser.apply("0"),
       "a whole number from " + (-max - 1) + " to " + max, null));
@@ -107,6 +113,11 @@ record ScalarSerializer(Class<?> type, Function<String, Object> parser, Function
 
   private static void text(Class<?> type, Function<String, Object> parser, @Nullable Object empty, String expected) {
     ALL.put(type, new ScalarSerializer(type, parser, Object::toString, true, empty, expected, null));
+  }
+
+  private static void timestamp(Class<?> type, Function<String, Object> parser, String expected) {
+    ALL.put(type, new ScalarSerializer(type, parser, Object::toString, true, null, expected, null)
+      .inHttp(new ScalarSerializer(type, parser, ScalarSyntax::withSeconds, true, null, expected, null)));
   }
 
   private static Boolean truth(String text) {
@@ -142,6 +153,16 @@ record ScalarSerializer(Class<?> type, Function<String, Object> parser, Function
       value -> parser.apply(format.apply(value)));
   }
 
+  /** This serializer, with another form of the same values in request bodies and responses. */
+  ScalarSerializer inHttp(ScalarSerializer form) {
+    return new ScalarSerializer(type, parser, format, quoted, empty, expected, copier, form);
+  }
+
+  @Override
+  public boolean differsInHttp() {
+    return http != null;
+  }
+
   @Override
   public @Nullable Object empty() {
     return empty == null ? null : isolate(empty);
@@ -149,13 +170,15 @@ record ScalarSerializer(Class<?> type, Function<String, Object> parser, Function
 
   @Override
   public String text(Object value, Rules rules) {
-    return format.apply(value);
+    return http != null && rules.view() == View.HTTP ? http.text(value, rules) : format.apply(value);
   }
 
   @Override
   public Object parse(String text, JsonParser in, Rules rules) {
     StrictRequestValidator input = rules.input();
-    if (input == null) {
+    if (http != null && rules.view() == View.HTTP) {
+      return http.parse(text, in, rules);
+    } else if (input == null) {
       return parser.apply(text);
     }
     if (type == BigDecimal.class || type == BigInteger.class) {
@@ -163,7 +186,7 @@ record ScalarSerializer(Class<?> type, Function<String, Object> parser, Function
     }
     Object value;
     try {
-      value = parser.apply(text);
+      value = parser.apply(ScalarSyntax.checked(type, text, in.currentToken(), rules));
     } catch (RuntimeException e) {
       throw TypeSerializer.wrong(in, expected);
     }
@@ -173,6 +196,9 @@ record ScalarSerializer(Class<?> type, Function<String, Object> parser, Function
 
   @Override
   public Object readValue(JsonParser in, Rules rules) throws IOException {
+    if (http != null && rules.view() == View.HTTP) {
+      return http.readValue(in, rules);
+    }
     // the most frequent values need neither a text nor a check
     if (type == Long.class && in.hasToken(JsonToken.VALUE_NUMBER_INT) && in.getTextLength() <= SAFE_LONG_DIGITS) {
       return in.getLongValue();
@@ -185,7 +211,9 @@ record ScalarSerializer(Class<?> type, Function<String, Object> parser, Function
 
   @Override
   public void writeValue(JsonGenerator out, Object value, Rules rules) throws IOException {
-    if (type == Long.class || type == Integer.class) {
+    if (http != null && rules.view() == View.HTTP) {
+      http.writeValue(out, value, rules);
+    } else if (type == Long.class || type == Integer.class) {
       out.writeNumber(((Number) value).longValue());
     } else if (type == String.class) {
       out.writeString((String) value);

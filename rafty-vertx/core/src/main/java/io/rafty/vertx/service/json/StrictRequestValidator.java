@@ -10,8 +10,8 @@ import java.math.BigDecimal;
 import java.math.BigInteger;
 
 /**
- * Validates one new request. These checks are strictly tighter than normal decoding, so every server can read what the
- * leader has accepted, and entries of earlier releases still replay.
+ * Validates one new request. For a request that is logged as it was sent, these checks are strictly tighter than normal
+ * decoding, so every server can read what the leader has accepted, and entries of earlier releases still replay.
  */
 public final class StrictRequestValidator {
 
@@ -30,12 +30,12 @@ public final class StrictRequestValidator {
   private static final int MAX_PATH_CHARS = 200;
 
   private final boolean requiresFields;
-  private final boolean requiresFinite;
+  private final boolean isCommand;
   private long filledBytes;
 
-  private StrictRequestValidator(boolean requiresFields, boolean requiresFinite) {
+  private StrictRequestValidator(boolean requiresFields, boolean isCommand) {
     this.requiresFields = requiresFields;
-    this.requiresFinite = requiresFinite;
+    this.isCommand = isCommand;
   }
 
   /** The checks of a command. Unless {@code requiresFields}, a missing or null field gets its empty value. */
@@ -50,6 +50,11 @@ public final class StrictRequestValidator {
 
   boolean requiresFields() {
     return requiresFields;
+  }
+
+  /** True for a command of {@code Service.of}, unless it is a request body, which is encoded again first. */
+  boolean isLoggedAsSent(TypeSerializer.View view) {
+    return isCommand && !requiresFields && view != TypeSerializer.View.HTTP;
   }
 
   /** The JSON pointer of a position, in quotes. */
@@ -101,7 +106,7 @@ public final class StrictRequestValidator {
 
   /** Rejects a number that could slip through a range check, such as NaN, or stall arithmetic. Other values pass. */
   void requireSafe(JsonParser in, Object value) {
-    if ((value instanceof Double || value instanceof Float) && requiresFinite
+    if ((value instanceof Double || value instanceof Float) && isCommand
       && !Double.isFinite(((Number) value).doubleValue())) {
       throw unsafe(in, "must be a finite number");
     }
