@@ -67,8 +67,11 @@ public final class Json {
 
   /** Throws an {@link IllegalArgumentException} unless the bytes are one value of that serializer. */
   public static @Nullable Object decode(TypeSerializer shape, Buffer bytes, TypeSerializer.Rules rules) {
+    return decode(bytes, in -> next(in, shape, rules));
+  }
+
+  static @Nullable Object decode(Buffer bytes, Reading reading) {
     byte[] document = bytes.getBytes();
-    Reading reading = in -> next(in, shape, rules);
     try {
       return ReusedParser.accepts(document) ? PARSER.read(document, reading) : read(List.of(document), reading);
     } catch (IOException notJson) {
@@ -77,7 +80,7 @@ public final class Json {
     }
   }
 
-  /** The same for a new request, which must also pass the checks. */
+  /** Decodes a new request, which must also pass the checks. */
   public static Object decodeInput(TypeSerializer shape, Buffer bytes, int version, TypeSerializer.View view,
                                    StrictRequestValidator check) {
     TypeSerializer.Rules rules = new TypeSerializer.Rules(version, TypeSerializer.Use.REQUEST, view, check);

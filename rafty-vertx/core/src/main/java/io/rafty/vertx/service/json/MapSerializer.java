@@ -34,12 +34,14 @@ record MapSerializer(TypeSerializer key, TypeSerializer element, KeyOrder order,
   private static final String VALUE = "value";
   private static final String ENTRY = "an object with a key and a value";
 
-  static String escaped(String key) {
-    return UNREADABLE.matcher(key).replaceAll(found -> ESCAPE + Integer.toHexString(found.group().charAt(0)));
+  /** The key as it is written. Request bodies and responses have no escapes other than those of JSON. */
+  static String escaped(String key, Rules rules) {
+    return rules.view() == View.HTTP ? key
+      : UNREADABLE.matcher(key).replaceAll(found -> ESCAPE + Integer.toHexString(found.group().charAt(0)));
   }
 
-  static String unescaped(String key) {
-    return key.indexOf(ESCAPE) < 0 ? key : ESCAPED.matcher(key)
+  static String unescaped(String key, Rules rules) {
+    return rules.view() == View.HTTP || key.indexOf(ESCAPE) < 0 ? key : ESCAPED.matcher(key)
       .replaceAll(found -> Matcher.quoteReplacement(Character.toString(Integer.parseInt(found.group(1), 16))));
   }
 
@@ -64,7 +66,7 @@ record MapSerializer(TypeSerializer key, TypeSerializer element, KeyOrder order,
     if (key instanceof StringFormSerializer text) {
       out.writeStartObject();
       for (Map.Entry<?, ?> each : all.entrySet()) {
-        out.writeFieldName(escaped(text.text(each.getKey(), rules)));
+        out.writeFieldName(escaped(text.text(each.getKey(), rules), rules));
         element.write(out, each.getValue(), rules);
       }
       out.writeEndObject();
@@ -88,7 +90,7 @@ record MapSerializer(TypeSerializer key, TypeSerializer element, KeyOrder order,
     if (key instanceof StringFormSerializer text) {
       TypeSerializer.expect(in, JsonToken.START_OBJECT, "an object");
       while (in.nextToken() != JsonToken.END_OBJECT) {
-        Object name = text.parse(unescaped(in.currentName()), in, rules);
+        Object name = text.parse(unescaped(in.currentName(), rules), in, rules);
         put(all, name, Json.next(in, element, rules), in, rules);
       }
     } else {

@@ -31,6 +31,10 @@ public interface TypeSerializer {
   enum View {
     /** All fields, under their stored names. */
     STORED,
+    /** Like {@link #STORED}, for the writes of a new command. A value that cannot be stored as it is gets rejected. */
+    EXACT,
+    /** Like {@link #STORED}, but with the values that a server of any release would read, since servers compare it. */
+    DIGEST,
     /** Like {@link #STORED}, but without the fields that are hidden from responses. */
     REDACTED,
     /** A request body or a response of the application's routes. */
@@ -60,6 +64,10 @@ public interface TypeSerializer {
 
     boolean strict() {
       return use == Use.REQUEST;
+    }
+
+    boolean hidesFields() {
+      return view == View.REDACTED || view == View.HTTP;
     }
 
     boolean requiresFields() {
@@ -145,7 +153,7 @@ public interface TypeSerializer {
     return value;
   }
 
-  /** True if this serializer itself has other names or fields in {@link View#HTTP}. */
+  /** True if this serializer itself has other names, fields or values in {@link View#HTTP}. */
   default boolean differsInHttp() {
     return false;
   }

@@ -4,7 +4,6 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
-import com.fasterxml.jackson.core.io.NumberOutput;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -20,50 +19,51 @@ import org.jspecify.annotations.Nullable;
  * A {@code JsonObject} or a {@code JsonArray}. In the state it is stored as a string, because each array there
  * represents a collection with an id.
  *
- * @param sortsOutput true if replicas compare their results, so that the order of a {@code HashMap} must not affect the
- *     output
+ * @param replaying true for {@code Service.of}. Its replicas compare their results, so the order of a {@code HashMap}
+ *     must not affect the output, and all releases must read a number alike
  */
-record VertxJsonSerializer(boolean isArray, boolean sortsOutput) implements TypeSerializer {
+record VertxJsonSerializer(boolean isArray, boolean replaying) implements TypeSerializer {
 
   /** Leaves room for the records around it, wherever a handler puts it. */
   private static final int MAX_DEPTH = 200;
+  private static final Rules COMPARED = new Rules(Integer.MAX_VALUE, Use.STATE).in(View.DIGEST);
 
-  static Optional<TypeSerializer> of(Class<?> type, boolean sortsOutput) {
+  static Optional<TypeSerializer> of(Class<?> type, boolean replaying) {
     return type == JsonObject.class || type == JsonArray.class
-      ? Optional.of(new VertxJsonSerializer(type == JsonArray.class, sortsOutput)) : Optional.empty();
+      ? Optional.of(new VertxJsonSerializer(type == JsonArray.class, replaying)) : Optional.empty();
   }
 
   @Override
   public void writeValue(JsonGenerator out, Object value, Rules rules) throws IOException {
     if (rules.use() == Use.STATE) {
-      out.writeString(text(value, false));
+      out.writeString(text(value, false, rules));
     } else {
-      writeNode(out, value, sortsOutput && rules.use() == Use.OUTPUT, 1);
+      writeNode(out, value, replaying && rules.use() == Use.OUTPUT, rules, 1);
     }
   }
 
-  private static String text(Object value, boolean sorted) {
+  private String text(Object value, boolean sorted, Rules rules) {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-    Json.write(bytes, out -> writeNode(out, value, sorted, 1));
+    Json.write(bytes, out -> writeNode(out, value, sorted, rules, 1));
     return bytes.toString(StandardCharsets.UTF_8);
   }
 
   /** The getters of Vert.x turn maps, lists, instants, bytes and enums into their JSON representation. */
-  private static void writeNode(JsonGenerator out, @Nullable Object node, boolean sorted, int depth)
+  private void writeNode(JsonGenerator out, @Nullable Object node, boolean sorted, Rules rules, int depth)
     throws IOException {
     if (depth > MAX_DEPTH) {
       throw StrictRequestValidator.tooDeep(MAX_DEPTH);
     } else if (node instanceof JsonObject object) {
       out.writeStartObject();
       for (String name : sorted ? new TreeSet<>(object.fieldNames()) : object.fieldNames()) {
-        out.writeFieldName(MapSerializer.escaped(name));
-        writeNode(out, object.getValue(name), sorted, depth + 1);
+        out.writeFieldName(MapSerializer.escaped(name, rules));
+        writeNode(out, object.getValue(name), sorted, rules, depth + 1);
       }
       out.writeEndObject();
     } else if (node instanceof JsonArray array) {
       out.writeStartArray();
       for (int i = 0; i < array.size(); i++) {
-        writeNode(out, array.getValue(i), sorted, depth + 1);
+        writeNode(out, array.getValue(i), sorted, rules, depth + 1);
       }
       out.writeEndArray();
     } else if (node == null) {
@@ -73,7 +73,8 @@ record VertxJsonSerializer(boolean isArray, boolean sortsOutput) implements Type
     } else if (node instanceof Boolean truth) {
       out.writeBoolean(truth);
     } else {
-      out.writeNumber(number(node));
+      String number = number(node);
+      out.writeNumber(node instanceof BigDecimal decimal && !replaying ? JsonFractions.text(decimal, rules) : number);
     }
   }
 
@@ -94,18 +95,25 @@ record VertxJsonSerializer(boolean isArray, boolean sortsOutput) implements Type
   public @Nullable Object readValue(JsonParser in, Rules rules) throws IOException {
     if (rules.use() == Use.STATE) {
       TypeSerializer.expect(in, JsonToken.VALUE_STRING, "a text");
-      return Json.decode(this, Buffer.buffer(in.getText()), Rules.LENIENT);
+      return Json.decode(Buffer.buffer(in.getText()), content -> {
+        content.nextToken();
+        return readRoot(content, rules);
+      });
     }
+    return readRoot(in, rules);
+  }
+
+  private @Nullable Object readRoot(JsonParser in, Rules rules) throws IOException {
     TypeSerializer.expect(in, isArray ? JsonToken.START_ARRAY : JsonToken.START_OBJECT, isArray
       ? "an array" : "an object");
     return readNode(in, rules);
   }
 
-  private static @Nullable Object readNode(JsonParser in, Rules rules) throws IOException {
+  private @Nullable Object readNode(JsonParser in, Rules rules) throws IOException {
     if (in.currentToken() == JsonToken.START_OBJECT) {
       JsonObject object = new JsonObject();
       while (in.nextToken() != JsonToken.END_OBJECT) {
-        String name = MapSerializer.unescaped(in.currentName());
+        String name = MapSerializer.unescaped(in.currentName(), rules);
         if (object.containsKey(name)) {
           StrictRequestValidator.duplicate(in, rules);
         }
@@ -126,19 +134,17 @@ record VertxJsonSerializer(boolean isArray, boolean sortsOutput) implements Type
       : in.currentToken().isBoolean() ? (Object) in.getBooleanValue() : in.getText();
   }
 
-  /** A fraction is a {@code Double}, as in Vert.x, unless that would lose digits. */
-  private static Number readNumber(JsonParser in, Rules rules) throws IOException {
+  private Number readNumber(JsonParser in, Rules rules) throws IOException {
     if (in.currentToken() == JsonToken.VALUE_NUMBER_INT) {
       return in.getNumberValue();
     }
     BigDecimal exact = (BigDecimal) ScalarSerializer.of(BigDecimal.class).orElseThrow().parse(in.getText(), in, rules);
     double rounded = Double.parseDouble(in.getText());
-    if (Double.isFinite(rounded)) {
-      return new BigDecimal(NumberOutput.toString(rounded, true)).compareTo(exact) == 0 ? (Number) rounded : exact;
-    } else if (rules.input() != null) {
+    if (rules.input() != null) {
       rules.input().requireSafe(in, rounded);
     }
-    return exact;
+    boolean keepsScale = !replaying && JsonFractions.isDecimal(in.getText(), exact, rules);
+    return keepsScale || !JsonFractions.fitsDouble(exact) ? exact : (Number) rounded;
   }
 
   @Override
@@ -148,7 +154,7 @@ record VertxJsonSerializer(boolean isArray, boolean sortsOutput) implements Type
 
   @Override
   public int compare(Object one, Object other) {
-    return text(one, true).compareTo(text(other, true));
+    return text(one, true, COMPARED).compareTo(text(other, true, COMPARED));
   }
 
   @Override
