@@ -37,9 +37,13 @@ final class ClassLayout {
     this.defaults = defaults;
     this.singleton = singleton;
     if (!constructor.trySetAccessible() || !properties.stream().allMatch(each -> each.field.trySetAccessible())) {
-      throw new IllegalArgumentException(type().getName() + " cannot be read: add 'opens " + type().getPackageName()
-        + " to io.rafty.vertx;' to its module");
+      throw unreadable(type());
     }
+  }
+
+  static IllegalArgumentException unreadable(Class<?> type) {
+    return new IllegalArgumentException(type.getName() + " cannot be read: add 'opens " + type.getPackageName()
+      + " to io.rafty.vertx;' to its module");
   }
 
   /**
@@ -108,11 +112,18 @@ final class ClassLayout {
   }
 
   private static void requireKotlinReflect(Class<?> type) {
+    if (!hasKotlinReflect()) {
+      throw new IllegalArgumentException(type.getName() + " is a Kotlin class: add the dependency"
+        + " org.jetbrains.kotlin:kotlin-reflect");
+    }
+  }
+
+  static boolean hasKotlinReflect() {
     try {
       Class.forName("kotlin.reflect.full.KClasses");
+      return true;
     } catch (ClassNotFoundException e) {
-      throw new IllegalArgumentException(type.getName() + " is a Kotlin class: add the dependency"
-        + " org.jetbrains.kotlin:kotlin-reflect", e);
+      return false;
     }
   }
 
@@ -167,7 +178,7 @@ final class ClassLayout {
     }
   }
 
-  private static RuntimeException unwrapped(ReflectiveOperationException failure) {
+  static RuntimeException unwrapped(ReflectiveOperationException failure) {
     Throwable thrown = Objects.requireNonNullElse(failure.getCause(), failure);
     return thrown instanceof RuntimeException own ? own : new IllegalArgumentException(thrown.toString(), thrown);
   }

@@ -3,108 +3,118 @@ package io.rafty.vertx.service.json;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
+import java.lang.reflect.Type;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Reads Jackson annotations by name, so that the library does not depend on them. They never change what is stored.
- * Unsupported annotations are reported, since ignoring one could expose a field that it was meant to hide.
+ * Applies Jackson annotations to request bodies and responses. They never change what is stored. Unsupported
+ * annotations are reported, since ignoring one could expose a field that it was meant to hide.
  *
  * @param replaying true for {@code Service.of}, whose request bodies and responses keep their existing field names
- * @param unsupported receives a message for each annotation that has no effect
+ * @param faults receives the problems that {@code Service.create} rejects
+ * @param warnings receives the problems that earlier releases have overlooked, and that expose nothing for certain
  */
-record JacksonAnnotations(boolean replaying, Consumer<String> unsupported) {
+record JacksonAnnotations(boolean replaying, Consumer<String> faults, Consumer<String> warnings) {
 
   private static final String PROPERTY = "JsonProperty";
   private static final String ALIAS = "JsonAlias";
   private static final String IGNORE = "JsonIgnore";
   private static final Set<String> HARMLESS = Set.of("JsonCreator", "JsonPropertyDescription", "JsonClassDescription");
-  private static final List<String> PACKAGES = List.of("com.fasterxml.jackson.", "tools.jackson.");
-
-  private static Stream<Annotation> ofJackson(Stream<Annotation> all) {
-    return all.filter(annotation -> PACKAGES.stream().anyMatch(annotation.annotationType().getName()::startsWith)
-      && !HARMLESS.contains(name(annotation)));
-  }
-
-  private static String name(Annotation annotation) {
-    return annotation.annotationType().getSimpleName();
-  }
-
-  private static Object attribute(Annotation annotation, String name) {
-    try {
-      return annotation.annotationType().getMethod(name).invoke(annotation);
-    } catch (ReflectiveOperationException e) {
-      throw new IllegalArgumentException("@" + name(annotation) + " cannot be read: " + e, e);
-    }
-  }
-
-  /** Jackson also finds the annotations of overridden methods. */
-  private static Stream<Class<?>> withParents(Class<?> type) {
-    return Stream.concat(Stream.of(type), Stream.concat(Stream.of(type.getInterfaces()),
-      Stream.ofNullable(type.getSuperclass())).filter(parent -> parent.getClassLoader() != null)
-      .flatMap(JacksonAnnotations::withParents));
-  }
-
-  private static Stream<Method> methods(Class<?> type) {
-    return withParents(type).flatMap(each -> Stream.of(each.getDeclaredMethods()));
-  }
-
-  private static boolean isAccessor(Method method, Field field) {
-    return method.getParameterCount() == 0 && Stream.of("", "get", "is")
-      .anyMatch(prefix -> method.getName().equalsIgnoreCase(prefix + field.getName()));
-  }
 
   /** Checks the annotations of a class, and of its methods that are not field accessors. */
   void check(Class<?> type, List<Field> fields) {
-    ofJackson(withParents(type).flatMap(each -> Stream.of(each.getDeclaredAnnotations())))
-      .forEach(annotation -> report(annotation, type.getName()));
-    methods(type).filter(method -> fields.stream().noneMatch(field -> isAccessor(method, field)))
-      .forEach(method -> ofJackson(Stream.of(method.getAnnotations())).filter(each -> !name(each).equals(IGNORE))
-        .forEach(annotation -> report(annotation, type.getName() + "." + method.getName() + "()")));
-  }
-
-  private void report(Annotation annotation, String place) {
-    unsupported.accept("@" + name(annotation) + " on " + place + " has no effect in a Service: remove it, or give"
-      + " the class a ValueCodec. Only @JsonProperty, @JsonAlias and @JsonIgnore on a field work");
-  }
-
-  /** The names of a field or an enum constant; {@code more} are the annotations of its parameter. */
-  JsonNames names(Field field, String stored, List<Annotation> more) {
-    String place = field.getDeclaringClass().getName() + "." + field.getName();
-    Stream<Annotation> ofAccessors = methods(field.getDeclaringClass())
-      .filter(method -> !field.isEnumConstant() && isAccessor(method, field))
-      .flatMap(method -> Stream.of(method.getAnnotations()));
-    String http = field.getName();
-    List<String> aliases = new ArrayList<>();
-    boolean hidden = false;
-    boolean readOnly = false;
-    for (Annotation annotation : ofJackson(Stream.of(Stream.of(field.getAnnotations()), ofAccessors, more.stream())
-      .flatMap(Function.identity())).distinct().toList()) {
-      if (name(annotation).equals(PROPERTY)) {
-        String access = attribute(annotation, "access").toString();
-        hidden |= access.equals("WRITE_ONLY");
-        readOnly |= access.equals("READ_ONLY");
-        http = attribute(annotation, "value") instanceof String given && !given.isEmpty() ? given : http;
-      } else if (name(annotation).equals(ALIAS)) {
-        aliases.addAll(List.of((String[]) attribute(annotation, "value")));
-      } else if (name(annotation).equals(IGNORE) && !field.isEnumConstant()) {
-        hidden |= attribute(annotation, "value").equals(true);
-        readOnly |= attribute(annotation, "value").equals(true);
-      } else {
-        report(annotation, place);
+    JacksonPlaces places = new JacksonPlaces(type, fields);
+    JacksonPlaces.onClass(type).forEach(annotation -> report(annotation, type.getName(), true));
+    for (Method method : places.otherMethods()) {
+      String place = type.getName() + "." + method.getName() + "()";
+      for (JacksonAnnotation annotation : JacksonAnnotation.among(method.getAnnotations())) {
+        if (!annotation.is(IGNORE)) {
+          report(annotation, place, false);
+        } else if (annotation.isOn(IGNORE) && JacksonPlaces.isSetter(method)) {
+          warnings.accept("@JsonIgnore on " + place + " hides nothing, since no field has that name: put it on the"
+            + " field that the method sets");
+        }
       }
     }
+    if (!places.otherCreators().isEmpty()) {
+      warnings.accept("a Service does not call the @JsonCreator of " + type.getName() + ": move its checks into the"
+        + " constructor that takes all fields, or give the class a ValueCodec");
+    }
+  }
+
+  private void report(JacksonAnnotation annotation, String place, boolean isOnClass) {
+    if (HARMLESS.contains(annotation.name())) {
+      return;
+    }
+    String problem = JacksonAccess.hides(annotation)
+      ? " is not supported in a Service: put @JsonIgnore on each field that it hides instead"
+      : " has no effect in a Service: remove it, or give the class a ValueCodec. Only @JsonProperty, @JsonAlias and"
+        + " @JsonIgnore on a field work";
+    (annotation.isDirect() || JacksonAccess.cannotHide(annotation, isOnClass) ? faults : warnings)
+      .accept("@" + annotation.name() + " on " + place + problem);
+  }
+
+  /** The names of an enum constant. */
+  JsonNames names(Field constant, String stored) {
+    List<JacksonAnnotation> all = JacksonAnnotation.among(constant.getAnnotations());
+    return names(constant, stored, all,
+      JacksonAccess.ofField(all.stream().filter(each -> each.is(PROPERTY)).toList(), List.of()), JacksonAccess.OPEN);
+  }
+
+  /** The names of a field, whose declared type is given. */
+  JsonNames names(ClassLayout layout, ClassLayout.Property property, String stored, Type type) {
+    Field field = property.field();
+    JacksonPlaces places = new JacksonPlaces(layout.type(),
+      layout.properties().stream().map(ClassLayout.Property::field).toList());
+    List<JacksonAnnotation> own = new ArrayList<>(places.onFieldAndGetters(field));
+    own.addAll(JacksonAnnotation.among(layout.parameterAnnotations(property).toArray(Annotation[]::new)));
+    own.addAll(places.onParameters(field));
+    List<JacksonAnnotation> onSetters = places.onSetters(field);
+    List<JacksonAnnotation> all = Stream.concat(onSetters.stream(), own.stream()).toList();
+    JacksonAccess byOthers = JacksonAccess.ofOwner(JacksonPlaces.onClass(layout.type()), places.names(field, all))
+      .and(JacksonAccess.ofType(JacksonPlaces.onClass(withoutOptional(type))))
+      .and(places.isLeftOutByCreators(field) ? JacksonAccess.READ_ONLY : JacksonAccess.OPEN);
+    return names(field, stored, all, JacksonAccess.ofField(own, onSetters), byOthers);
+  }
+
+  /** The annotations behind {@code byOthers} are not the field's own, and {@link #check} reports them. */
+  private JsonNames names(Field field, String stored, List<JacksonAnnotation> all, JacksonAccess own,
+                          JacksonAccess byOthers) {
+    JacksonAccess access = own.and(byOthers);
+    String place = field.getDeclaringClass().getName() + "." + field.getName();
+    List<String> aliases = new ArrayList<>();
+    for (JacksonAnnotation annotation : all) {
+      if (annotation.is(ALIAS)) {
+        aliases.addAll(annotation.texts("value"));
+      } else if (!annotation.is(PROPERTY) && (!annotation.is(IGNORE) || field.isEnumConstant())) {
+        report(annotation, place, false);
+      }
+    }
+    String http = all.stream().filter(JacksonAnnotation::isDirect).flatMap(JacksonAnnotation::givenName)
+      .reduce((earlier, later) -> later).orElse(field.getName());
+    all.stream().filter(each -> !each.isDirect()).flatMap(JacksonAnnotation::givenName)
+      .filter(name -> !name.equals(http)).forEach(name -> {
+        aliases.add(name);
+        warnings.accept("request bodies may call " + place + " '" + name + "', but responses call it '"
+          + (replaying ? field.getName() : http) + "'. To rename it there, put @JsonProperty directly on the field,"
+          + " or rename the field if the library is shaded");
+      });
     if (!replaying) {
-      return new JsonNames(stored, http, aliases, hidden, readOnly);
-    } else if (readOnly || !http.equals(field.getName())) {
-      unsupported.accept("with Service.of, a request body can always set " + place + ", and responses do not rename it:"
+      return new JsonNames(stored, http, aliases, access.hidden(), access.readOnly());
+    } else if (own.readOnly() || !http.equals(field.getName())) {
+      faults.accept("with Service.of, a request body can always set " + place + ", and responses do not rename it:"
         + " move to Service.create for the full effect of its Jackson annotation");
       aliases.add(http);
     }
-    return new JsonNames(stored, field.getName(), aliases, hidden, false);
+    return new JsonNames(stored, field.getName(), aliases, access.hidden(), false);
+  }
+
+  private static Class<?> withoutOptional(Type type) {
+    return Generics.raw(type) == Optional.class ? withoutOptional(Generics.arguments(type).get(0)) : Generics.raw(type);
   }
 }

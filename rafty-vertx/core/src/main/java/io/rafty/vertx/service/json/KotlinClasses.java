@@ -6,9 +6,13 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 import kotlin.jvm.JvmClassMappingKt;
+import kotlin.reflect.KClass;
 import kotlin.reflect.KFunction;
 import kotlin.reflect.KParameter;
+import kotlin.reflect.KType;
 import kotlin.reflect.full.KClasses;
 import kotlin.reflect.jvm.KCallablesJvm;
 import org.jspecify.annotations.Nullable;
@@ -22,6 +26,18 @@ final class KotlinClasses {
   static List<Class<?>> subclasses(Class<?> type) {
     return JvmClassMappingKt.getKotlinClass(type).getSealedSubclasses().stream()
       .<Class<?>>map(JvmClassMappingKt::getJavaClass).toList();
+  }
+
+  /** The class with which the property of a field is declared; empty for a type parameter. */
+  static Optional<Class<?>> declaredClass(Field field) {
+    return KClasses.getDeclaredMemberProperties(JvmClassMappingKt.getKotlinClass(field.getDeclaringClass())).stream()
+      .filter(property -> property.getName().equals(field.getName())).findFirst()
+      .flatMap(property -> classOf(property.getReturnType()));
+  }
+
+  private static Optional<Class<?>> classOf(KType type) {
+    return type.getClassifier() instanceof KClass<?> known ? Optional.of(JvmClassMappingKt.getJavaClass(known))
+      : Optional.empty();
   }
 
   /** The properties of the primary constructor; empty if that has no parameters. */
@@ -40,8 +56,10 @@ final class KotlinClasses {
     }
     List<Field> fields = properties.stream().map(ClassLayout.Property::field).toList();
     requireNoOtherFields(type, fields.stream().map(Field::getName).toList());
+    List<UnaryOperator<@Nullable Object>> boxers = IntStream.range(0, fields.size())
+      .mapToObj(i -> boxer(parameters.get(i).getType(), fields.get(i))).toList();
     ClassLayout layout = new ClassLayout(ClassLayout.constructorOf(type, fields), properties,
-      Optional.of((values, given) -> call(primary, values, given)), Optional.empty());
+      Optional.of((values, given) -> call(primary, boxers, values, given)), Optional.empty());
     KCallablesJvm.setAccessible(primary, true);
     return Optional.of(layout);
   }
@@ -57,11 +75,22 @@ final class KotlinClasses {
     }
   }
 
-  private static Object call(KFunction<?> constructor, @Nullable Object[] values, boolean[] given) {
+  /** Turns the value of a field into an argument for kotlin-reflect, which expects value classes as instances. */
+  private static UnaryOperator<@Nullable Object> boxer(KType declared, Field field) {
+    Class<?> type = classOf(declared).orElse(field.getType());
+    if (type == field.getType() || !ValueClasses.isValueClass(type)) {
+      return value -> value;
+    }
+    UnaryOperator<@Nullable Object> box = ValueClasses.boxer(type);
+    return value -> value == null && declared.isMarkedNullable() ? null : box.apply(value);
+  }
+
+  private static Object call(KFunction<?> constructor, List<UnaryOperator<@Nullable Object>> boxers,
+                             @Nullable Object[] values, boolean[] given) {
     Map<KParameter, @Nullable Object> arguments = new HashMap<>();
     for (int i = 0; i < values.length; i++) {
       if (given[i]) {
-        arguments.put(constructor.getParameters().get(i), values[i]);
+        arguments.put(constructor.getParameters().get(i), boxers.get(i).apply(values[i]));
       }
     }
     return constructor.callBy(arguments);

@@ -24,13 +24,16 @@ public final class ObjectSerializer implements TypeSerializer {
     private final JsonNames names;
     private final TypeSerializer shape;
     private final int since;
+    private final ValueClasses valueClasses;
 
-    Part(String label, ClassLayout.Property property, JsonNames names, TypeSerializer shape, int since) {
+    Part(String label, ClassLayout.Property property, JsonNames names, TypeSerializer shape, int since,
+         ValueClasses valueClasses) {
       this.label = label;
       this.property = property;
       this.names = names;
       this.shape = shape;
       this.since = since;
+      this.valueClasses = valueClasses;
     }
 
     /** The class and the field, for messages. */
@@ -40,6 +43,10 @@ public final class ObjectSerializer implements TypeSerializer {
 
     public String storedName() {
       return names.stored();
+    }
+
+    JsonNames names() {
+      return names;
     }
 
     public TypeSerializer shape() {
@@ -64,6 +71,17 @@ public final class ObjectSerializer implements TypeSerializer {
     private boolean isOptional() {
       return since > 0 || property.nullable() || property.hasDefault() || shape instanceof OptionalSerializer;
     }
+
+    /** Runs the checks of Kotlin's value classes, except on an empty value that the library has filled in. */
+    private void check(@Nullable Object value) {
+      if (value == null || valueClasses.isEmpty()) {
+        return;
+      }
+      boolean mayBeFilledIn = !property.hasDefault() && (since > 0 || names.readOnly());
+      if (!mayBeFilledIn || !isSame(value, shape.empty())) {
+        valueClasses.check(value);
+      }
+    }
   }
 
   private final ClassLayout layout;
@@ -72,6 +90,7 @@ public final class ObjectSerializer implements TypeSerializer {
   private final List<String> removed;
   private final TypeSerializers.Extension extension;
   private final boolean setsFields;
+  private final boolean isValueClass;
   private boolean mutable = true;
   private int newest;
 
@@ -81,6 +100,7 @@ public final class ObjectSerializer implements TypeSerializer {
     this.removed = removed;
     this.extension = extension;
     this.setsFields = layout.setsFields();
+    this.isValueClass = ValueClasses.isValueClass(layout.type());
   }
 
   void complete(List<Part> all) {
@@ -111,12 +131,14 @@ public final class ObjectSerializer implements TypeSerializer {
       Object field = part.get(value);
       // omit unused new fields, so that the bytes of a command match its idempotency key on a server of any version
       boolean unused = rules.strict() && part.since > 0 && isSame(field, valueIfMissing(part, value));
-      if (part.since > rules.version() || unused || (part.names.hidden() && rules.view() != View.STORED)) {
+      if (part.since > rules.version() || unused || (part.names.hidden() && rules.hidesFields())) {
         continue;
       }
       out.writeFieldName(part.names.in(rules));
       if (field == null && part.property.nullable()) {
         out.writeNull();
+      } else if (rules.use() != Use.STATE && NestedOptionals.isCleared(part.shape, field)) {
+        NestedOptionals.writeCleared(out, part.storedName(), rules);
       } else {
         part.shape.write(out, field, rules);
       }
@@ -126,6 +148,10 @@ public final class ObjectSerializer implements TypeSerializer {
 
   @Override
   public Object readValue(JsonParser in, Rules rules) throws IOException {
+    if (isValueClass && rules.view() == View.HTTP && !in.hasToken(JsonToken.START_OBJECT)
+      && !isReadOnly(parts.get(0), rules)) {
+      return createChecked(new Object[] {read(parts.get(0), in, rules)}, rules);
+    }
     TypeSerializer.expect(in, JsonToken.START_OBJECT, "an object");
     requireDepth(in.getParsingContext().getNestingDepth(), rules);
     @Nullable Object[] values = new Object[parts.size()];
@@ -135,7 +161,9 @@ public final class ObjectSerializer implements TypeSerializer {
       String name = in.currentName();
       Integer index = indexes.find(name, rules);
       in.nextToken();
-      if (index == null || parts.get(index).since > rules.version()) {
+      if (index == null && NestedOptionals.isMarker(name, in, rules)) {
+        clear(NestedOptionals.fieldOf(name), values, given, rules);
+      } else if (index == null || parts.get(index).since > rules.version()) {
         skipUnknown(in, name, index == null ? 0 : parts.get(index).since, rules);
       } else if (isReadOnly(parts.get(index), rules)) {
         in.skipChildren();
@@ -152,7 +180,24 @@ public final class ObjectSerializer implements TypeSerializer {
     if (count < values.length) {
       fillMissing(values, given, in, rules);
     }
+    return createChecked(values, rules);
+  }
+
+  private Object createChecked(@Nullable Object[] values, Rules rules) {
+    for (int i = 0; rules.input() != null && i < values.length; i++) {
+      parts.get(i).check(values[i]);
+    }
     return create(values);
+  }
+
+  /** Applies the marker that follows a cleared field. A new request must not clear a field that is unknown here. */
+  private void clear(String name, @Nullable Object[] values, boolean[] given, Rules rules) {
+    Integer index = indexes.find(name, rules);
+    if (index != null && given[index]) {
+      values[index] = NestedOptionals.canBeCleared(parts.get(index).shape) ? NestedOptionals.CLEARED : values[index];
+    } else if (rules.requiresFields() && !removed.contains(name)) {
+      throw unknownField(name, index == null ? 0 : parts.get(index).since, rules);
+    }
   }
 
   private static boolean isReadOnly(Part part, Rules rules) {
@@ -162,6 +207,8 @@ public final class ObjectSerializer implements TypeSerializer {
   private static @Nullable Object read(Part part, JsonParser in, Rules rules) throws IOException {
     if (in.currentToken() != JsonToken.VALUE_NULL) {
       return part.shape.read(in, rules);
+    } else if (rules.view() == View.HTTP && NestedOptionals.canBeCleared(part.shape)) {
+      return NestedOptionals.CLEARED;
     } else if (part.property.nullable()) {
       return null;
     }
@@ -184,12 +231,16 @@ public final class ObjectSerializer implements TypeSerializer {
       if (rules.view() == View.HTTP) {
         throw TypeSerializer.wrong(in, "left out: there is no such field");
       }
-      throw new UnknownJsonNameException(layout.type().getSimpleName() + "." + name, since, rules.version(), "check the"
-        + " name, and run a version that has this field: a new field without @Since is stored at once, and cannot be"
-        + " rolled back. If it was renamed, give its old name in @StoredAs. Only to discard its values, name it in"
-        + " @Removed");
+      throw unknownField(name, since, rules);
     }
     extension.skipRemoved(in);
+  }
+
+  private UnknownJsonNameException unknownField(String name, int since, Rules rules) {
+    return new UnknownJsonNameException(layout.type().getSimpleName() + "." + name, since, rules.version(), "check the"
+      + " name, and run a version that has this field: a new field without @Since is stored at once, and cannot be"
+      + " rolled back. If it was renamed, give its old name in @StoredAs. Only to discard its values, name it in"
+      + " @Removed");
   }
 
   private void fillMissing(@Nullable Object[] values, boolean[] given, JsonParser in, Rules rules) {
@@ -279,7 +330,7 @@ public final class ObjectSerializer implements TypeSerializer {
 
   @Override
   public boolean differsInHttp() {
-    return parts.stream().anyMatch(part -> part.names.differInHttp());
+    return parts.stream().anyMatch(part -> part.names.differInHttp() || NestedOptionals.canBeCleared(part.shape));
   }
 
   @Override

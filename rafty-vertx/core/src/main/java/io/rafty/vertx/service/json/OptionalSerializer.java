@@ -10,8 +10,13 @@ import java.util.Optional;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** An {@code Optional}, which is written as its content or as null. */
-record OptionalSerializer(TypeSerializer element) implements TypeSerializer {
+/**
+ * An {@code Optional}, which is written as its content or as null.
+ *
+ * @param field the field that contains it, for messages
+ * @param replaying true for {@code Service.of}, which has no {@link NestedOptionals}
+ */
+record OptionalSerializer(TypeSerializer element, String field, boolean replaying) implements TypeSerializer {
 
   private static @Nullable Object content(Object optional) {
     return ((Optional<?>) optional).orElse(null);
@@ -19,6 +24,11 @@ record OptionalSerializer(TypeSerializer element) implements TypeSerializer {
 
   @Override
   public void writeValue(JsonGenerator out, Object value, Rules rules) throws IOException {
+    if ((rules.strict() || rules.view() == View.EXACT) && NestedOptionals.isCleared(this, value)) {
+      throw new InvalidInputException(InvalidInputException.Kind.MALFORMED, field + " contains"
+        + " Optional.of(Optional.empty()), which would be read back as Optional.empty()", "use a single Optional there,"
+        + " or a sealed interface");
+    }
     Object content = content(value);
     if (content != null) {
       element.write(out, content, rules);

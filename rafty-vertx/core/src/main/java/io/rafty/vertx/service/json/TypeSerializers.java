@@ -73,7 +73,7 @@ public final class TypeSerializers {
   public TypeSerializers(SerializationSettings settings, Extension extension) {
     this.settings = settings;
     this.extension = extension;
-    this.jackson = new JacksonAnnotations(settings.isReplaying(), this::rejectOrWarn);
+    this.jackson = new JacksonAnnotations(settings.isReplaying(), this::rejectOrWarn, warnings::add);
   }
 
   /** The serializer of a class of the library, which has no annotations. */
@@ -96,7 +96,7 @@ public final class TypeSerializers {
     warnings.add(fault);
   }
 
-  /** The problems in the types examined so far that {@code Service.create} would have rejected. */
+  /** The problems in the types examined so far that must not keep a released program from starting. */
   public Set<String> warnings() {
     return warnings;
   }
@@ -173,7 +173,11 @@ public final class TypeSerializers {
     Type raw = type.getRawType();
     Type first = type.getActualTypeArguments()[0];
     if (raw.equals(Optional.class)) {
-      return new OptionalSerializer(of(first));
+      if (settings.isReplaying() && Generics.raw(first) == Optional.class) {
+        warnings.add("with Service.of, " + currentField + " reads Optional.of(Optional.empty()) back as"
+          + " Optional.empty(): use a sealed interface, or move to Service.create");
+      }
+      return new OptionalSerializer(of(first), currentField, settings.isReplaying());
     } else if (LISTS.contains(raw) || QUEUES.contains(raw)) {
       return new ListSerializer(of(first), LISTS.contains(raw) ? ArrayList::new : ArrayDeque::new);
     } else if (!SETS.contains(raw) && !MAPS.contains(raw)) {
@@ -205,7 +209,7 @@ public final class TypeSerializers {
     Stream.of(type.getFields()).forEach(field -> fields.put(field.getName(), field));
     return new EnumSerializer(type, Stream.of(type.getEnumConstants()).map(constant -> {
       Field field = Objects.requireNonNull(fields.get(((Enum<?>) constant).name()));
-      return new EnumSerializer.Constant(constant, jackson.names(field, storedName(field), List.of()), since(field));
+      return new EnumSerializer.Constant(constant, jackson.names(field, storedName(field)), since(field));
     }).toList());
   }
 
@@ -247,7 +251,9 @@ public final class TypeSerializers {
     boolean outerKotlin = inKotlinClass;
     currentField = label;
     inKotlinClass = ClassLayout.isKotlin(layout.type());
-    TypeSerializer shape = of(Generics.resolve(field.getGenericType(), owner));
+    Type type = Generics.resolve(field.getGenericType(), owner);
+    ValueClasses valueClasses = ValueClasses.of(field);
+    TypeSerializer shape = valueClasses.adapt(of(type));
     currentField = outerField;
     inKotlinClass = outerKotlin;
     int since = since(field);
@@ -255,8 +261,8 @@ public final class TypeSerializers {
       throw new IllegalArgumentException("the new field '" + field.getName() + "' of " + layout.type().getName()
         + " has no value in older data: declare it as an Optional");
     }
-    return new ObjectSerializer.Part(label, property,
-      jackson.names(field, storedName(field), layout.parameterAnnotations(property)), shape, since);
+    JsonNames names = jackson.names(layout, property, storedName(field), valueClasses.declaredType(type));
+    return new ObjectSerializer.Part(label, property, names, shape, since, valueClasses);
   }
 
   private IllegalArgumentException unsupportedType(Type type) {

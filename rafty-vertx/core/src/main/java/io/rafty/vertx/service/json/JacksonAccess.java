@@ -1,0 +1,97 @@
+package io.rafty.vertx.service.json;
+
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * What Jackson annotations hide of one field. Where annotations contradict each other, the one that hides wins.
+ *
+ * @param hidden   true if responses leave the field out
+ * @param readOnly true if a request body cannot set it
+ */
+record JacksonAccess(boolean hidden, boolean readOnly) {
+
+  static final JacksonAccess OPEN = new JacksonAccess(false, false);
+  static final JacksonAccess READ_ONLY = new JacksonAccess(false, true);
+
+  private static final JacksonAccess CLOSED = new JacksonAccess(true, true);
+  private static final String PROPERTY = "JsonProperty";
+  private static final String IGNORE = "JsonIgnore";
+  private static final String IGNORE_TYPE = "JsonIgnoreType";
+  private static final String IGNORE_LISTED = "JsonIgnoreProperties";
+  private static final String INCLUDE_LISTED = "JsonIncludeProperties";
+  private static final String BACK_REFERENCE = "JsonBackReference";
+  private static final Set<String> HIDING = Set.of(IGNORE_TYPE, INCLUDE_LISTED, BACK_REFERENCE);
+
+  JacksonAccess and(JacksonAccess other) {
+    return new JacksonAccess(hidden || other.hidden, readOnly || other.readOnly);
+  }
+
+  /** The effect of a field's own annotations: those of the field, its getters and parameters, and its setters. */
+  static JacksonAccess ofField(List<JacksonAnnotation> own, List<JacksonAnnotation> onSetters) {
+    JacksonAccess access = OPEN;
+    // @JsonIgnore hides only one direction if the other one has @JsonProperty
+    for (JacksonAnnotation each : own) {
+      access = access.and(!each.isOn(IGNORE) ? of(each) : new JacksonAccess(true,
+        onSetters.stream().noneMatch(other -> other.is(PROPERTY) && (other.isDirect() || !each.isDirect()))));
+    }
+    for (JacksonAnnotation each : onSetters) {
+      access = access.and(!each.isOn(IGNORE) ? of(each)
+        : new JacksonAccess(own.stream().noneMatch(other -> other.is(PROPERTY)), true));
+    }
+    return access;
+  }
+
+  private static JacksonAccess of(JacksonAnnotation annotation) {
+    if (annotation.is(PROPERTY)) {
+      String access = annotation.text("access");
+      return new JacksonAccess(access.equals("WRITE_ONLY"), access.equals("READ_ONLY"));
+    } else if (isInjectedOnly(annotation)) {
+      return READ_ONLY;
+    }
+    return annotation.is(BACK_REFERENCE) ? CLOSED : OPEN;
+  }
+
+  private static boolean isInjectedOnly(JacksonAnnotation annotation) {
+    return annotation.is("JacksonInject") && annotation.text("useInput").equals("FALSE");
+  }
+
+  /** The effect of the annotations of a class, nearest first, on its field with one of these names. */
+  static JacksonAccess ofOwner(List<JacksonAnnotation> onClass, List<String> names) {
+    JacksonAccess ignored = nearest(onClass, IGNORE_LISTED).filter(each -> lists(each, names))
+      .map(each -> new JacksonAccess(!each.flag("allowGetters"), !each.flag("allowSetters"))).findAny().orElse(OPEN);
+    return nearest(onClass, INCLUDE_LISTED).allMatch(each -> lists(each, names)) ? ignored : CLOSED;
+  }
+
+  /** The effect of the annotations of a field's type, nearest first. */
+  static JacksonAccess ofType(List<JacksonAnnotation> onClass) {
+    return nearest(onClass, IGNORE_TYPE).anyMatch(each -> each.flag("value")) ? CLOSED : OPEN;
+  }
+
+  private static Stream<JacksonAnnotation> nearest(List<JacksonAnnotation> all, String name) {
+    return all.stream().filter(each -> each.is(name)).limit(1);
+  }
+
+  private static boolean lists(JacksonAnnotation annotation, List<String> names) {
+    return annotation.texts("value").stream().anyMatch(names::contains);
+  }
+
+  /** True for an annotation that hides fields, other than {@code @JsonIgnore} and {@code @JsonProperty}. */
+  static boolean hides(JacksonAnnotation annotation) {
+    return HIDING.contains(annotation.name()) || isInjectedOnly(annotation) || limitsVisibility(annotation)
+      || (annotation.is(IGNORE_LISTED) && !annotation.texts("value").isEmpty());
+  }
+
+  /** True if the annotation hides fields in a way that this class does not reproduce. */
+  static boolean cannotHide(JacksonAnnotation annotation, boolean isOnClass) {
+    return limitsVisibility(annotation)
+      || (!isOnClass && hides(annotation) && (annotation.is(IGNORE_LISTED) || annotation.is(INCLUDE_LISTED)));
+  }
+
+  private static boolean limitsVisibility(JacksonAnnotation annotation) {
+    return annotation.is("JsonAutoDetect") && !annotation.text("fieldVisibility").equals("ANY")
+      && Stream.of("getterVisibility", "isGetterVisibility", "setterVisibility", "fieldVisibility")
+        .anyMatch(attribute -> annotation.text(attribute).equals("NONE"));
+  }
+}

@@ -1,0 +1,140 @@
+package io.rafty.vertx.service.json;
+
+import java.lang.reflect.Constructor;
+import java.lang.reflect.Executable;
+import java.lang.reflect.Field;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.lang.reflect.Parameter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Finds the annotations of a class and its fields in all places where Jackson looks for them.
+ *
+ * @param fields the stored fields, in the order of the constructor's parameters
+ */
+record JacksonPlaces(Class<?> type, List<Field> fields) {
+
+  /** The accessors of a field such as {@code isAdmin}, {@code mAdmin} or {@code _admin} are named after "admin". */
+  private static final Pattern FIELD_PREFIX = Pattern.compile("^(_|(is|m)(?=\\p{Lu}))");
+  /** Kotlin adds it to the accessors of an internal property, and of a property whose type is a value class. */
+  private static final Pattern KOTLIN_SUFFIX = Pattern.compile("[-$].*");
+
+  /** The annotations of a class and its supertypes, nearest first. */
+  static List<JacksonAnnotation> onClass(Class<?> type) {
+    return withParents(type).flatMap(each -> JacksonAnnotation.among(each.getDeclaredAnnotations()).stream()).toList();
+  }
+
+  private static Stream<Class<?>> withParents(Class<?> type) {
+    return Stream.concat(Stream.of(type), Stream.concat(Stream.of(type.getInterfaces()),
+      Stream.ofNullable(type.getSuperclass())).filter(parent -> parent.getClassLoader() != null)
+      .flatMap(JacksonPlaces::withParents));
+  }
+
+  /** Jackson also finds the annotations of overridden methods. */
+  private Stream<Method> methods() {
+    return withParents(type).flatMap(each -> Stream.of(each.getDeclaredMethods()));
+  }
+
+  /** The annotations of a field and its getters. */
+  List<JacksonAnnotation> onFieldAndGetters(Field field) {
+    return Stream.concat(JacksonAnnotation.among(field.getAnnotations()).stream(),
+      on(methods().filter(method -> isGetter(method, field)))).toList();
+  }
+
+  List<JacksonAnnotation> onSetters(Field field) {
+    return on(methods().filter(method -> isSetter(method, field))).toList();
+  }
+
+  private static Stream<JacksonAnnotation> on(Stream<Method> methods) {
+    return methods.flatMap(method -> JacksonAnnotation.among(method.getAnnotations()).stream());
+  }
+
+  /** The methods that are no accessor of a field. */
+  List<Method> otherMethods() {
+    return methods().filter(method -> fields.stream()
+      .noneMatch(field -> isGetter(method, field) || isSetter(method, field))).toList();
+  }
+
+  private boolean isGetter(Method method, Field field) {
+    return method.getParameterCount() == 0 && Stream.of("", "get", "is").anyMatch(verb -> isNamed(method, verb, field));
+  }
+
+  private boolean isSetter(Method method, Field field) {
+    return isSetter(method) && isNamed(method, "set", field);
+  }
+
+  static boolean isSetter(Method method) {
+    return method.getParameterCount() == 1 && !Modifier.isStatic(method.getModifiers())
+      && method.getName().startsWith("set");
+  }
+
+  private boolean isNamed(Method method, String verb, Field field) {
+    String plain = KOTLIN_SUFFIX.matcher(method.getName()).replaceFirst("");
+    return method.getName().equalsIgnoreCase(verb + field.getName())
+      || implicitNames(field).anyMatch(name -> plain.equalsIgnoreCase(verb + name));
+  }
+
+  private Stream<String> implicitNames(Field field) {
+    String bare = FIELD_PREFIX.matcher(field.getName()).replaceFirst("");
+    return type.isRecord() || bare.isEmpty() || fields.stream().anyMatch(each -> each.getName().equalsIgnoreCase(bare))
+      ? Stream.of(field.getName())
+      : Stream.of(field.getName(), Character.toLowerCase(bare.charAt(0)) + bare.substring(1));
+  }
+
+  /** The names by which an annotation elsewhere may refer to a field that has these annotations. */
+  List<String> names(Field field, List<JacksonAnnotation> annotations) {
+    return Stream.concat(implicitNames(field), annotations.stream().flatMap(JacksonAnnotation::givenName)).toList();
+  }
+
+  /** The annotations of the parameters that stand for a field, in all constructors and creators. */
+  List<JacksonAnnotation> onParameters(Field field) {
+    List<JacksonAnnotation> found = new ArrayList<>();
+    Stream.concat(Stream.of(type.getDeclaredConstructors()), otherCreators().stream()).distinct()
+      .forEach(creator -> parameters(creator, field).forEach(parameter -> on(parameter)
+        .forEach(annotation -> found.add(annotation.indirect()))));
+    return found;
+  }
+
+  private static List<JacksonAnnotation> on(Parameter parameter) {
+    return JacksonAnnotation.among(parameter.getAnnotations());
+  }
+
+  private Stream<Parameter> parameters(Executable creator, Field field) {
+    if (isPrimary(creator)) {
+      return Stream.of(creator.getParameters()[fields.indexOf(field)]);
+    }
+    List<JacksonAnnotation> own = new ArrayList<>(onFieldAndGetters(field));
+    own.addAll(onSetters(field));
+    List<String> names = names(field, own);
+    return Stream.of(creator.getParameters()).filter(parameter -> names.contains(on(parameter).stream()
+      .flatMap(JacksonAnnotation::givenName).findFirst().orElse(parameter.getName())));
+  }
+
+  /** With a value class among its parameters, Kotlin annotates a copy of the constructor that ends with a marker. */
+  private boolean isPrimary(Executable creator) {
+    List<Class<?>> types = Stream.of(creator.getParameterTypes())
+      .filter(each -> !each.getSimpleName().equals("DefaultConstructorMarker")).toList();
+    return creator instanceof Constructor && (type.isRecord() || ClassLayout.isKotlin(type))
+      && types.equals(fields.stream().map(Field::getType).toList());
+  }
+
+  /** The constructors and factories with {@code @JsonCreator} that the library does not call. */
+  List<Executable> otherCreators() {
+    return Stream.<Executable>concat(Stream.of(type.getDeclaredConstructors()), Stream.of(type.getDeclaredMethods()))
+      .filter(each -> each.getParameterCount() > 0 && !isPrimary(each)
+        && JacksonAnnotation.among(each.getAnnotations()).stream()
+          .anyMatch(annotation -> annotation.is("JsonCreator") && !annotation.text("mode").equals("DISABLED")))
+      .toList();
+  }
+
+  /** True if the creators of a record take some of its fields and nothing else, but not this field. */
+  boolean isLeftOutByCreators(Field field) {
+    List<Executable> creators = type.isRecord() ? otherCreators() : List.of();
+    return !creators.isEmpty() && creators.stream().allMatch(creator -> parameters(creator, field).findAny().isEmpty()
+      && fields.stream().flatMap(each -> parameters(creator, each)).count() == creator.getParameterCount());
+  }
+}

@@ -1,0 +1,53 @@
+package io.rafty.vertx.service.json;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import java.io.IOException;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The fields of type {@code Optional<Optional<T>>} in the requests, results and events of {@code Service.create}. Such
+ * a field is absent, cleared, or has a value. A request body clears it with null.
+ *
+ * <p>In stored JSON, null means absent, since earlier releases write and read it so. A cleared field is therefore
+ * followed by a marker, as in <code>{"bio":null,"bio.cleared":null}</code>. Earlier releases skip an unknown field that
+ * is null.
+ */
+final class NestedOptionals {
+
+  static final Object CLEARED = Optional.of(Optional.empty());
+
+  private static final String MARKER_SUFFIX = ".cleared";
+
+  private NestedOptionals() {
+  }
+
+  static boolean canBeCleared(TypeSerializer shape) {
+    return shape instanceof OptionalSerializer outer && !outer.replaying()
+      && outer.element() instanceof OptionalSerializer;
+  }
+
+  static boolean isCleared(TypeSerializer shape, @Nullable Object value) {
+    return canBeCleared(shape) && CLEARED.equals(value);
+  }
+
+  /** Writes the value of a cleared field, whose name has just been written. */
+  static void writeCleared(JsonGenerator out, String field, TypeSerializer.Rules rules) throws IOException {
+    out.writeNull();
+    if (rules.view() == TypeSerializer.View.STORED) {
+      out.writeNullField(field + MARKER_SUFFIX);
+    }
+  }
+
+  /** True if the field of that name, at whose value the parser is, marks another field as cleared. */
+  static boolean isMarker(String name, JsonParser in, TypeSerializer.Rules rules) {
+    return rules.view() != TypeSerializer.View.HTTP && in.hasToken(JsonToken.VALUE_NULL)
+      && name.endsWith(MARKER_SUFFIX);
+  }
+
+  static String fieldOf(String marker) {
+    return marker.substring(0, marker.length() - MARKER_SUFFIX.length());
+  }
+}

@@ -1,0 +1,128 @@
+package io.rafty.vertx.service.json;
+
+import java.lang.reflect.Field;
+import java.lang.reflect.Method;
+import java.lang.reflect.Type;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The Kotlin value classes whose underlying value a field holds. On the JVM, a property of such a class has only that
+ * value, which is also what is stored. Creating it runs no {@code init} block, so new requests call these separately.
+ */
+final class ValueClasses {
+
+  private static final String BOX = "box-impl";
+  /** Runs the {@code init} blocks. */
+  private static final String CONSTRUCTOR = "constructor-impl";
+
+  /** Innermost first, since one value class may wrap another. */
+  private final List<Method> constructors;
+  /** The class with which the field is declared in Kotlin, if the JVM has its underlying type instead. */
+  private final Optional<Class<?>> declared;
+
+  private ValueClasses(List<Method> constructors, Optional<Class<?>> declared) {
+    this.constructors = constructors;
+    this.declared = declared;
+  }
+
+  /** The value classes of a field. They include the class that declares it, if that is a value class itself. */
+  static ValueClasses of(Field field) {
+    Class<?> owner = field.getDeclaringClass();
+    Optional<Class<?>> declared = !ClassLayout.isKotlin(owner) || !ClassLayout.hasKotlinReflect() ? Optional.empty()
+      : KotlinClasses.declaredClass(field).filter(type -> type != field.getType() && isValueClass(type));
+    List<Method> constructors = new ArrayList<>();
+    declared.ifPresent(type -> constructors.addAll(of(ClassLayout.instanceFields(type).get(0)).constructors));
+    if (isValueClass(owner)) {
+      constructors.add(method(owner, CONSTRUCTOR, field.getType()));
+    }
+    return new ValueClasses(constructors, declared);
+  }
+
+  static boolean isValueClass(Class<?> type) {
+    return ClassLayout.isKotlin(type)
+      && Stream.of(type.getDeclaredMethods()).anyMatch(method -> method.getName().equals(BOX));
+  }
+
+  /** Creates instances of a value class from their underlying values. */
+  static UnaryOperator<@Nullable Object> boxer(Class<?> type) {
+    Method box = method(type, BOX, ClassLayout.instanceFields(type).get(0).getType());
+    return value -> call(box, null, value);
+  }
+
+  boolean isEmpty() {
+    return constructors.isEmpty();
+  }
+
+  /** The type of the field as Kotlin declares it. */
+  Type declaredType(Type onJvm) {
+    return declared.isPresent() ? declared.get() : onJvm;
+  }
+
+  /** Throws what the {@code init} blocks throw for that underlying value. */
+  void check(Object value) {
+    constructors.forEach(constructor -> call(constructor, null, value));
+  }
+
+  /** Gives unsigned numbers and durations their usual form in HTTP. Their underlying values would be misread. */
+  TypeSerializer adapt(TypeSerializer underlying) {
+    if (isEmpty() || !(underlying instanceof ScalarSerializer stored)) {
+      return underlying;
+    }
+    Class<?> type = constructors.get(0).getDeclaringClass();
+    return switch (type.getName()) {
+      case "kotlin.UByte" -> stored.inHttp(unsigned(type, Byte.SIZE, Long::byteValue));
+      case "kotlin.UShort" -> stored.inHttp(unsigned(type, Short.SIZE, Long::shortValue));
+      case "kotlin.UInt" -> stored.inHttp(unsigned(type, Integer.SIZE, Long::intValue));
+      case "kotlin.ULong" -> stored.inHttp(unsigned(type, Long.SIZE, Long::longValue));
+      case "kotlin.time.Duration" -> stored.inHttp(duration(type));
+      default -> stored;
+    };
+  }
+
+  private static ScalarSerializer unsigned(Class<?> type, int bits, Function<Long, Object> narrow) {
+    long max = -1L >>> (Long.SIZE - bits);
+    Function<String, Object> parser = text -> {
+      long value = Long.parseUnsignedLong(text);
+      if (Long.compareUnsigned(value, max) > 0) {
+        throw new IllegalArgumentException("the number has more than " + bits + " bits");
+      }
+      return narrow.apply(value);
+    };
+    return new ScalarSerializer(type, parser, value -> Long.toUnsignedString(((Number) value).longValue() & max), false,
+      null, "a whole number from 0 to " + Long.toUnsignedString(max), null);
+  }
+
+  private static ScalarSerializer duration(Class<?> type) {
+    Object companion;
+    try {
+      companion = type.getField("Companion").get(null);
+    } catch (ReflectiveOperationException e) {
+      throw ClassLayout.unwrapped(e);
+    }
+    Method parse = method(companion.getClass(), "parseIsoString-", String.class);
+    Method format = method(type, "toIsoString-", long.class);
+    return new ScalarSerializer(type, text -> call(parse, companion, text), value -> (String) call(format, null, value),
+      true, null, "a duration such as PT1H30M", null);
+  }
+
+  /** Java cannot name these methods, and some names end with a hash. */
+  private static Method method(Class<?> type, String prefix, Class<?> parameter) {
+    return Stream.of(type.getDeclaredMethods()).filter(each -> each.getName().startsWith(prefix)
+        && List.of(each.getParameterTypes()).equals(List.of(parameter)) && each.trySetAccessible()).findFirst()
+      .orElseThrow(() -> ClassLayout.unreadable(type));
+  }
+
+  private static Object call(Method method, @Nullable Object receiver, @Nullable Object argument) {
+    try {
+      return method.invoke(receiver, argument);
+    } catch (ReflectiveOperationException e) {
+      throw ClassLayout.unwrapped(e);
+    }
+  }
+}
