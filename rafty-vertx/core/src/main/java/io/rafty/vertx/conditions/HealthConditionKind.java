@@ -40,6 +40,8 @@ public enum HealthConditionKind {
   PEER_FAILING(Impact.NONE, Note.CAUSE, Log.NONE),
   DIVERGED(Impact.ATTENTION, Note.NONE, Log.ALARM),
   OTHER_CLUSTER(Impact.ATTENTION, Note.NONE, Log.ADVICE),
+  SCHEMA_CHANGED(Impact.ATTENTION, Note.NONE, Log.ADVICE),
+  DATA_UNREADABLE(Impact.ATTENTION, Note.NONE, Log.NONE),
   MIGRATION_FAILED(Impact.ATTENTION, Note.NONE, Log.ADVICE),
   CONSUMER_BEHIND(Impact.ATTENTION, Note.NONE, Log.ADVICE),
   TIMER_FAILED(Impact.ATTENTION, Note.NONE, Log.NONE),
@@ -52,7 +54,7 @@ public enum HealthConditionKind {
   FOLLOWER_LOST(Impact.NONE, Note.NONE, Log.WARNING),
   FOLLOWER_BEHIND(Impact.NONE, Note.NONE, Log.WARNING),
   FOLLOWER_SET_BACK(Impact.NONE, Note.NONE, Log.ADVICE),
-  MIGRATING(Impact.NONE, Note.NONE, Log.ADVICE),
+  MIGRATING(Impact.NONE, Note.HEADLINE, Log.NONE),
   REPAIRED(Impact.NONE, Note.NONE, Log.NONE),
   // these are derived from reports, so only a Diagnosis has them
   NO_REPORT(Impact.ATTENTION, Note.NONE, Log.NONE),

@@ -181,7 +181,7 @@ public final class CommandOutcomeChecksum {
     advanceTo(lastApplied);
     unreadableSinceFingerprint = 0;
     return new StateFingerprint(checksums(), new StateFingerprint.RefusedCommands(listedAfter, List.copyOf(refusals),
-      List.copyOf(unreadable)), label, digests, versions);
+      List.copyOf(unreadable)), label, digests, versions, "");
   }
 
   /** Fills an array from its end. Each level adds only the marks that are older than those of the finer ones. */

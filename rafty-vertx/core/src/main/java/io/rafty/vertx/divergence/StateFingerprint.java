@@ -15,14 +15,17 @@ import java.util.stream.LongStream;
  * @param digests  recent digests of its state machines
  * @param versions a hash of the state machines' versions, or 0 if none has a version. Different versions may give
  *                 different results
+ * @param schemas  identifies the types of its services; empty if they are unknown. The digest of the same state depends
+ *                 on the order of the fields
  */
 public record StateFingerprint(ChecksumHistory checksums, RefusedCommands refused, DivergedStateMarker label,
-                               Map<DigestKey, Long> digests, long versions) {
+                               Map<DigestKey, Long> digests, long versions, String schemas) {
 
   /** The field of a report that has the fingerprint. */
   public static final String FIELD = "fingerprint";
 
   private static final String VERSIONS = "versions";
+  private static final String SCHEMAS = "schemas";
 
   /** Two digests must be equal if their keys are. Another version may compute its digest in another way. */
   public record DigestKey(long index, String machine, int version) {
@@ -54,7 +57,8 @@ public record StateFingerprint(ChecksumHistory checksums, RefusedCommands refuse
         entries(json.getJsonArray("unreadable")));
       long versions = Long.parseUnsignedLong(json.getString(VERSIONS, "0"), 16);
       ChecksumHistory checksums = ChecksumHistory.read(json.getBinary(sumsField(versions)));
-      return Optional.of(new StateFingerprint(checksums, refused, label, digests, versions));
+      return Optional.of(new StateFingerprint(checksums, refused, label, digests, versions,
+        json.getString(SCHEMAS, "")));
     } catch (RuntimeException e) {
       return Optional.empty();
     }
@@ -75,9 +79,17 @@ public record StateFingerprint(ChecksumHistory checksums, RefusedCommands refuse
     digests.forEach((key, digest) -> recent.add(new JsonObject().put("index", key.index())
       .put("machine", key.machine()).put("version", key.version()).put("digest", Long.toHexString(digest))));
     JsonObject json = versions == 0 ? new JsonObject() : new JsonObject().put(VERSIONS, Long.toHexString(versions));
+    if (!schemas.isEmpty()) {
+      json.put(SCHEMAS, schemas);
+    }
     return json.put(sumsField(versions), checksums.toBytes()).put("refusedAfter", refused.after())
       .put("refused", new JsonArray(refused.entries())).put("unreadable", new JsonArray(refused.unreadable()))
       .put("branchIndex", label.index()).put("branch", Long.toHexString(label.id())).put("digests", recent);
+  }
+
+  /** This fingerprint for a server with these schemas. */
+  public StateFingerprint withSchemas(String ids) {
+    return new StateFingerprint(checksums, refused, label, digests, versions, ids);
   }
 
   /** The last entry that the fingerprint covers. */
@@ -101,6 +113,9 @@ public record StateFingerprint(ChecksumHistory checksums, RefusedCommands refuse
   }
 
   private LongStream digestsDifferAt(StateFingerprint other) {
+    if (!schemas.equals(other.schemas) && !schemas.isEmpty() && !other.schemas.isEmpty()) {
+      return LongStream.empty();
+    }
     return digests.entrySet().stream()
       .filter(mine -> !other.digests.getOrDefault(mine.getKey(), mine.getValue()).equals(mine.getValue()))
       .mapToLong(mine -> mine.getKey().index());

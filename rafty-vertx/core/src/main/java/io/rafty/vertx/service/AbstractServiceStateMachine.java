@@ -13,7 +13,6 @@ import io.rafty.vertx.service.json.Json;
 import io.rafty.vertx.service.json.JsonPrefixChecksum;
 import io.rafty.vertx.service.json.StrictRequestValidator;
 import io.rafty.vertx.service.json.TypeSerializer;
-import io.rafty.vertx.service.json.TypeSerializers;
 import io.rafty.vertx.service.json.UnknownJsonNameException;
 import io.rafty.vertx.transaction.AllFieldsQueryMarker;
 import io.rafty.vertx.transaction.PendingConsumerAndMigrationWork;
@@ -24,6 +23,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Supplier;
+import java.util.function.ToLongBiFunction;
 
 /**
  * The logic shared by {@code Service.create} and {@code Service.of}: versions, command validation, queries, alarms and
@@ -35,7 +35,6 @@ abstract sealed class AbstractServiceStateMachine<S, E> implements StateMachine
   /** As a command, only advances the time. As a query, returns the number of the last event. */
   static final Buffer NOTHING = Buffer.buffer(PendingConsumerAndMigrationWork.NO_COMMAND);
 
-  static final TypeSerializer LEDGER = TypeSerializers.withoutVersions(ReplicatedServiceMetadata.class);
 
   /** The digest covers this much of the state's JSON. Commands wait while it is computed, for about a millisecond. */
   private static final int DIGEST_BYTES = 128 << 10;
@@ -54,7 +53,8 @@ abstract sealed class AbstractServiceStateMachine<S, E> implements StateMachine
   /** The application's state. */
   abstract Object state();
 
-  abstract TypeSerializer stateShape();
+  /** Passes the state and its serializer to a function. */
+  abstract long checksumOfState(ToLongBiFunction<TypeSerializer, Object> checksum);
 
   /** Decodes a command that a leader has accepted, or a handler has scheduled. */
   final Command<?> decode(Buffer bytes) {
@@ -66,11 +66,6 @@ abstract sealed class AbstractServiceStateMachine<S, E> implements StateMachine
   Object decodeNew(Buffer bytes) {
     return Json.decodeInput(service.commandShape(), bytes, ledger.version(), TypeSerializer.View.STORED,
       StrictRequestValidator.ofCommand(service.isTransactional()));
-  }
-
-  /** True while timers that were blocked by a migration must wait. */
-  boolean isMigrating() {
-    return false;
   }
 
   /** Runs the handler of a request. */
@@ -117,7 +112,7 @@ abstract sealed class AbstractServiceStateMachine<S, E> implements StateMachine
 
   @Override
   public Optional<Alarm> nextAlarm() {
-    return ledger.nextDue(isMigrating()).map(due -> new Alarm(due, NOTHING));
+    return ledger.nextDue().map(due -> new Alarm(due, NOTHING));
   }
 
   @Override
@@ -140,8 +135,7 @@ abstract sealed class AbstractServiceStateMachine<S, E> implements StateMachine
       Moment now = new Moment(Math.max(clusterMillis, ledger.time()), ledger.version(), ledger.lastChange());
       TypeSerializer.View view = AllFieldsQueryMarker.asksForAllFields(bytes) ? TypeSerializer.View.STORED
         : TypeSerializer.View.REDACTED;
-      Object state = state();
-      return Future.succeededFuture(guarded(() -> service.answer(state, query, now, view)));
+      return Future.succeededFuture(guarded(() -> service.answer(state(), query, now, view)));
     });
   }
 
@@ -161,7 +155,8 @@ abstract sealed class AbstractServiceStateMachine<S, E> implements StateMachine
   public Future<OptionalLong> stateDigest() {
     return ExceptionSafeCalls.call(() ->
       Future.succeededFuture(OptionalLong.of(ledger.digest(ledger.version() == service.version())
-      + JsonPrefixChecksum.of(stateShape(), state(), rules(ledger), DIGEST_BYTES))));
+      + checksumOfState((shape, state) ->
+        JsonPrefixChecksum.of(shape, state, rules(ledger).in(TypeSerializer.View.DIGEST), DIGEST_BYTES)))));
   }
 
   static TypeSerializer.Rules rules(ReplicatedServiceMetadata of) {
@@ -170,8 +165,8 @@ abstract sealed class AbstractServiceStateMachine<S, E> implements StateMachine
 
   /** Reads the first value of a snapshot. */
   ReplicatedServiceMetadata readLedger(JsonParser in) throws IOException {
-    ReplicatedServiceMetadata read =
-      (ReplicatedServiceMetadata) Objects.requireNonNull(Json.next(in, LEDGER, TypeSerializer.Rules.LENIENT));
+    ReplicatedServiceMetadata read = (ReplicatedServiceMetadata) Objects.requireNonNull(
+      Json.next(in, ReplicatedServiceMetadata.SERIALIZER, TypeSerializer.Rules.LENIENT));
     if (read.format() < ReplicatedServiceMetadata.REPLAYING_FORMAT
         || read.format() > ReplicatedServiceMetadata.NEWEST_FORMAT) {
       throw new IllegalStateException("the snapshot of '" + service.name() + "' has format " + read.format()

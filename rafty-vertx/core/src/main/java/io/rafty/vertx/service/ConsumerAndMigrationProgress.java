@@ -2,7 +2,7 @@ package io.rafty.vertx.service;
 
 import io.rafty.vertx.service.json.Json;
 import io.rafty.vertx.service.json.TypeSerializer;
-import io.rafty.vertx.service.json.TypeSerializers;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -21,18 +21,25 @@ record ConsumerAndMigrationProgress(Map<String, Long> consumers, Set<Integer> mi
 
   static final ConsumerAndMigrationProgress NONE =
     new ConsumerAndMigrationProgress(Map.of(), Set.of(), Optional.empty());
-  static final TypeSerializer SHAPE = TypeSerializers.withoutVersions(ConsumerAndMigrationProgress.class);
+  static final TypeSerializer SHAPE =
+    new ServiceTypeMetadata(true, List.of()).newShapes().of(ConsumerAndMigrationProgress.class);
 
   /**
    * A migration in progress.
    *
    * @param source the path of the collection whose elements it visits
    * @param after the key or index of the last visited element, as JSON
-   * @param locked the paths of its collections
+   * @param locked the paths of the collections that it has changed, or that are new in its version
+   * @param afterPart the key or index of the last visited part of that element, if it has further parts
    */
-  record Migration(int version, String source, String after, Set<String> locked) {
+  record Migration(int version, String source, String after, Set<String> locked, @Since(1) Optional<String> afterPart) {
 
-    static final TypeSerializer SHAPE = TypeSerializers.withoutVersions(Migration.class);
+    static final TypeSerializer SHAPE = new ServiceTypeMetadata(true, List.of()).newShapes().of(Migration.class);
+
+    /** Omits an empty {@code afterPart}, so that the digest is that of releases without this field. */
+    TypeSerializer.Rules rules() {
+      return new TypeSerializer.Rules(afterPart.isEmpty() ? 0 : 1, TypeSerializer.Use.OUTPUT);
+    }
   }
 
   ConsumerAndMigrationProgress withConsumers(Consumer<Map<String, Long>> change) {
@@ -51,8 +58,13 @@ record ConsumerAndMigrationProgress(Map<String, Long> consumers, Set<Integer> mi
     return new ConsumerAndMigrationProgress(consumers, more, Optional.empty());
   }
 
+  /** The rules for writing this record. */
+  TypeSerializer.Rules rules() {
+    return running.map(Migration::rules).orElse(TypeSerializer.Rules.LENIENT);
+  }
+
   /** Identical on every JVM. It is 0 without any position, so that the digest of {@code Service.of} is unchanged. */
   long digest() {
-    return equals(NONE) ? 0 : Json.encode(SHAPE, this, TypeSerializer.Rules.LENIENT).toString().hashCode();
+    return equals(NONE) ? 0 : Json.encode(SHAPE, this, rules()).toString().hashCode();
   }
 }

@@ -4,8 +4,9 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import io.rafty.vertx.service.json.TypeSerializer;
+import io.rafty.vertx.service.state.EntryTooLargeException;
+import io.rafty.vertx.service.state.StateJson;
 import io.rafty.vertx.service.state.StateStore;
-import io.rafty.vertx.service.state.UnstorableException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,31 +28,34 @@ final class EncodedWrites {
   /**
    * Encodes the writes of the handler that began at a mark of the store.
    *
+   * @param upgrading true if this code has a higher version than the rules
    * @param lastId the last id that the handler has taken; 0 if it has taken none
    */
-  static byte[] encode(StateStore store, int mark, TypeSerializer.Rules rules, long lastId,
+  static byte[] encode(StateStore store, int mark, TypeSerializer.Rules rules, boolean upgrading, long lastId,
                        List<ServiceMetadataChange> effects, int maxBytes) {
     if (store.mark() == mark && lastId == 0 && effects.isEmpty()) {
-      requireSize(0, maxBytes);
+      requireSize(0, maxBytes, store, mark);
       return new byte[0];
     }
-    return StateStore.writeEntry(out -> {
+    return StateJson.writeEntry(out -> {
       out.writeStartArray();
       long nextCollection = store.nextId();
-      store.encode(out, mark, rules);
+      store.encode(out, mark, rules, upgrading);
       writeNumber(out, NEXT_COLLECTION, store.nextId() == nextCollection ? 0 : store.nextId());
       writeNumber(out, LAST_ID, lastId);
       for (ServiceMetadataChange effect : effects) {
         write(out, effect);
       }
       out.writeEndArray();
-    }, size -> requireSize(size, maxBytes));
+    }, size -> requireSize(size, maxBytes, store, mark));
   }
 
-  private static void requireSize(int size, int maxBytes) {
+  private static void requireSize(int size, int maxBytes, StateStore store, int mark) {
     if (size > maxBytes) {
-      throw new UnstorableException("its result, writes and events are too large for the option maxCommandBytes:"
-        + " split the command into several");
+      throw new EntryTooLargeException(store.bulkRemoval(mark).map(field -> "each key that it removes from " + field
+        + " is a write of its own. Remove at most a few thousand keys in one command, for example with"
+        + " pollFirstEntry() in a loop, and schedule the command again while keys are left")
+        .orElse("split the command into several"));
     }
   }
 
@@ -83,7 +87,7 @@ final class EncodedWrites {
     }
     List<ServiceMetadataChange> effects = new ArrayList<>(2);
     try {
-      StateStore.readEntry(writes, in -> apply(in, store, ledger, effects));
+      StateJson.readEntry(writes, in -> apply(in, store, ledger, effects));
     } catch (IOException e) {
       throw new IllegalArgumentException("the writes cannot be read: " + e.getMessage(), e);
     }
@@ -92,7 +96,7 @@ final class EncodedWrites {
 
   private static List<ServiceMetadataChange> apply(JsonParser in, StateStore store, ReplicatedServiceMetadata ledger,
                                                    List<ServiceMetadataChange> effects) throws IOException {
-    TypeSerializer.Rules rules = AbstractServiceStateMachine.rules(ledger);
+    TypeSerializer.Rules rules = store.forWrites(AbstractServiceStateMachine.rules(ledger));
     in.nextToken();
     while (in.nextToken() == JsonToken.START_ARRAY) {
       String name = text(in);

@@ -3,7 +3,7 @@ package io.rafty.vertx.service;
 import io.rafty.vertx.CommandFailedException;
 import io.rafty.vertx.service.json.Json;
 import io.rafty.vertx.service.json.TypeSerializer;
-import io.rafty.vertx.service.json.UnknownJsonNameException;
+import io.rafty.vertx.service.json.ValueHooks;
 import io.rafty.vertx.transaction.PendingConsumerAndMigrationWork;
 import io.rafty.vertx.transaction.UnreadableEventException;
 import io.vertx.core.Context;
@@ -15,7 +15,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
@@ -25,30 +24,11 @@ import java.util.regex.Pattern;
 final class EventConsumerTracker<E> {
 
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_-]{1,40}");
-  /** Cannot clash with an application's command, since no class has this name. */
-  private static final String REMOVAL = "{\"rafty.removeConsumer\":\"";
   private static final int BACKLOG_PER_KEPT_BYTE = 8;
   /**
    * The maximum number of events that a consumer handles beyond its replicated position. A new leader redelivers them.
    */
   private static final int MAX_UNSTORED_EVENTS = 1000;
-
-  /** The built-in command that removes a consumer's position. */
-  record Removal(String consumer) implements Command<Boolean> {
-
-    Buffer encode() {
-      return Buffer.buffer(REMOVAL + requireName(consumer) + "\"}");
-    }
-
-    /** Empty for any other command. */
-    static Optional<Removal> decode(Buffer bytes) {
-      int end = bytes.length() - "\"}".length();
-      if (end <= REMOVAL.length() || bytes.getByte(2) != 'r' || !bytes.getString(0, REMOVAL.length()).equals(REMOVAL)) {
-        return Optional.empty();
-      }
-      return Optional.of(new Removal(requireName(bytes.getString(REMOVAL.length(), end))));
-    }
-  }
 
   private final Service<?, E> service;
   private final long maxBacklogBytes;
@@ -156,12 +136,12 @@ final class EventConsumerTracker<E> {
 
   /** Throws instead of dropping an unknown field, since the consumer would not get the event a second time. */
   @SuppressWarnings("unchecked") // the shape is that of E
-  private E decode(String event) {
+  E decode(String event) {
     try {
       return (E) Objects.requireNonNull(Json.decode(service.eventOutput().shape(), Buffer.buffer(event),
-        new TypeSerializer.Rules(Integer.MAX_VALUE, TypeSerializer.Use.STATE)));
-    } catch (UnknownJsonNameException e) {
-      throw new UnreadableEventException(String.valueOf(e.getMessage()));
+        TypeSerializer.Rules.LENIENT.with(ValueHooks.LOSSLESS)));
+    } catch (RuntimeException e) {
+      throw new UnreadableEventException(PendingWorkCheck.whyUnreadable(e), e);
     }
   }
 

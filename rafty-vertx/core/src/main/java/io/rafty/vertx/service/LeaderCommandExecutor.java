@@ -3,7 +3,9 @@ package io.rafty.vertx.service;
 import io.rafty.vertx.CommandFailedException;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.service.json.UnknownJsonNameException;
+import io.rafty.vertx.service.state.EarlyMoveException;
 import io.rafty.vertx.service.state.StateStore;
+import io.rafty.vertx.service.state.UnreadableValueException;
 import io.rafty.vertx.service.state.UnstorableException;
 import io.rafty.vertx.transaction.CommandHandlerOutcome;
 import io.vertx.core.buffer.Buffer;
@@ -14,7 +16,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -33,6 +34,8 @@ final class LeaderCommandExecutor<S, E> {
       super(why, null, false, false);
     }
   }
+
+  private enum Use { COMMAND, ENCODING, QUERY }
 
   private final Service<S, E> service;
   private final StateStore store;
@@ -71,17 +74,32 @@ final class LeaderCommandExecutor<S, E> {
     try {
       Command<?> command = decoder.get();
       name = command.getClass().getSimpleName();
-      return command instanceof EventConsumerTracker.Removal removal ? remove(removal.consumer())
-        : run(command, timer, maxBytes);
+      return command instanceof BuiltInCommand builtIn ? runBuiltIn(builtIn) : run(command, timer, maxBytes);
     } catch (Throwable thrown) {
       undo(mark, lastId);
       if (thrown instanceof RetryLater) {
-        timer.ifPresent(ledger::postpone);
-        return CommandHandlerOutcome.rejected(new RejectedException(RejectedException.Reason.OVERLOADED,
-          String.valueOf(thrown.getMessage())));
+        return retryLater(timer, String.valueOf(thrown.getMessage()));
+      } else if (thrown instanceof EarlyMoveException || (timer.isPresent() && needsOtherCode(thrown))) {
+        return retryLater(timer, thrown.getMessage() + ": retry when the upgrade is finished");
       }
       return failed(name, timer, thrown);
     }
+  }
+
+  /** No caller can repeat a timer, so it waits for a version that is not reached, or for a corrected constructor. */
+  private boolean needsOtherCode(Throwable thrown) {
+    return (thrown instanceof UnknownJsonNameException && isUpgrading())
+      || (thrown instanceof UnreadableValueException unreadable && unreadable.isReported());
+  }
+
+  /** Rejects a command, or postpones a timer. */
+  CommandHandlerOutcome retryLater(Optional<String> timer, String why) {
+    timer.ifPresent(ledger::postpone);
+    return CommandHandlerOutcome.rejected(new RejectedException(RejectedException.Reason.OVERLOADED, why));
+  }
+
+  private boolean isUpgrading() {
+    return ledger.version() < service.version();
   }
 
   private void undo(int mark, long lastId) {
@@ -89,21 +107,31 @@ final class LeaderCommandExecutor<S, E> {
     ledger.reset(lastId, ledger.time());
   }
 
-  private CommandHandlerOutcome remove(String consumer) {
-    return new CommandHandlerOutcome(Buffer.buffer(Boolean.toString(ledger.positions().consumers()
-      .containsKey(consumer))),
-      Optional.empty(), writesOf(List.of(consumers.remove(consumer))), Optional.empty());
+  private CommandHandlerOutcome runBuiltIn(BuiltInCommand command) {
+    if (command instanceof BuiltInCommand.RemoveConsumer removal) {
+      boolean had = ledger.positions().consumers().containsKey(removal.consumer());
+      return CommandHandlerOutcome.succeeded(Buffer.buffer(Boolean.toString(had)),
+        writesOf(List.of(consumers.remove(removal.consumer()))), List.of());
+    }
+    long before = ledger.lastId();
+    ledger.reset(Math.max(before, ((BuiltInCommand.RaiseIds) command).floor()), ledger.time());
+    return CommandHandlerOutcome.succeeded(Buffer.buffer(Long.toString(ledger.lastId())),
+      applyOnTrial(store.mark(), encode(store.mark(), before, List.of(), Integer.MAX_VALUE)), List.of());
+  }
+
+  private Step<E> newStep(boolean scheduled) {
+    return new Step<>(service, ledger, scheduled, isUpgrading() ? store.warnings()::discarded : null);
   }
 
   private CommandHandlerOutcome run(Command<?> command, Optional<String> timer, int maxBytes) {
     int mark = store.mark();
     long lastId = ledger.lastId();
-    Step<E> step = new Step<>(service, ledger, timer.isPresent());
+    Step<E> step = newStep(timer.isPresent());
     timer.ifPresent(step::cancel);
     Object state = store.state();
     Buffer result;
     try {
-      result = store.handle(() -> withMigrationLocks(() -> service.apply(state, command, step), RetryLater::new));
+      result = store.handle(() -> guarded(Use.COMMAND, () -> service.apply(state, command, step)));
     } finally {
       step.end();
     }
@@ -116,28 +144,43 @@ final class LeaderCommandExecutor<S, E> {
     }
     Buffer logged = timer.isPresent() ? NO_RESULT : result;
     // encoding copies a collection that the handler has stored in a second place
-    byte[] writes = withMigrationLocks(() -> encode(mark, lastId, effects, maxBytes - logged.length()),
-      RetryLater::new);
-    return new CommandHandlerOutcome(logged, Optional.empty(), applyOnTrial(mark, writes), Optional.empty());
+    byte[] writes = guarded(Use.ENCODING, () -> encode(mark, lastId, effects, maxBytes - logged.length()));
+    store.checkEntry(writes);
+    return CommandHandlerOutcome.succeeded(logged, applyOnTrial(mark, writes),
+      store.warnings().isEmpty() ? List.of() : warnings("the handler of " + command.getClass().getSimpleName()));
   }
 
-  /** Runs a handler, and throws a rejection if it uses a collection that is being migrated. */
-  private <T> T withMigrationLocks(Supplier<T> handler, Function<String, RuntimeException> rejection) {
-    int version = migrations.current(ledger);
-    return version == 0 ? handler.get() : store.locks().without(migrations.locked(store, ledger), handler,
-      () -> rejection.apply("the request uses data that is being migrated to version " + version + ": retry later"));
+  private List<CommandHandlerOutcome.Warning> warnings(String handler) {
+    return Stream.concat(
+      store.warnings().mistakes().stream()
+        .map(what -> new CommandHandlerOutcome.Warning(handler + " may lose data: " + what, false)),
+      store.warnings().discarded().stream().map(what -> new CommandHandlerOutcome.Warning(what + " in " + handler
+        + " was discarded, because not all members have reached its version. If that matters, check step.version()"
+        + " first", true))).toList();
   }
 
-  /** Runs a query. Rejects it if it uses a collection that a later migration fills, since the result would be wrong. */
-  Buffer query(Supplier<Buffer> handler) {
-    Function<String, RuntimeException> rejection =
-      why -> new RejectedException(RejectedException.Reason.OVERLOADED, why);
-    Set<String> unfilled = ledger.version() < service.version() ? migrations.unfilled(store, ledger) : Set.of();
-    if (unfilled.isEmpty() || migrations.current(ledger) > 0) {
-      return withMigrationLocks(handler, rejection);
+  /** Throws a rejection if the work uses a collection that is being migrated, or reads one that is not filled yet. */
+  private <T> T guarded(Use use, Supplier<T> work) {
+    int migrating = migrations.current(ledger);
+    if (migrating == 0 && !isUpgrading()) {
+      return work.get();
     }
-    return store.locks().without(unfilled, handler, () -> rejection.apply("the query uses data that a migration fills"
-      + " once all members are upgraded: retry later"));
+    return store.locks().guard(migrating == 0 ? Set.of() : migrations.locked(store, ledger, use == Use.QUERY),
+      use == Use.ENCODING ? Set.of() : migrations.unfilled(store, ledger), work, locked -> {
+        String why = locked ? "the request uses data that is being migrated to version " + migrating + ": retry later"
+          : "the request reads data that a migration fills once all members are upgraded: retry later";
+        return use == Use.QUERY ? new RejectedException(RejectedException.Reason.OVERLOADED, why) : new RetryLater(why);
+      });
+  }
+
+  /** Runs the handler of a query. */
+  Buffer query(Supplier<Buffer> handler) {
+    try {
+      return guarded(Use.QUERY, handler);
+    } catch (UnreadableValueException e) {
+      throw new CommandFailedException(CommandFailedException.HANDLER_FAILED,
+        "the query has failed: " + e.getMessage());
+    }
   }
 
   private boolean keepsEvents(List<ServiceMetadataChange> effects) {
@@ -146,7 +189,7 @@ final class LeaderCommandExecutor<S, E> {
 
   /** Encodes the writes since a mark. */
   private byte[] encode(int mark, long lastId, List<ServiceMetadataChange> effects, int maxBytes) {
-    return EncodedWrites.encode(store, mark, AbstractServiceStateMachine.rules(ledger),
+    return EncodedWrites.encode(store, mark, AbstractServiceStateMachine.rules(ledger), isUpgrading(),
       ledger.lastId() == lastId ? 0 : ledger.lastId(), !keepsEvents(effects) ? effects
         : Stream.concat(consumers.registrations(ledger).stream(), effects.stream()).toList(), maxBytes);
   }
@@ -212,8 +255,8 @@ final class LeaderCommandExecutor<S, E> {
       int mark = store.mark();
       long lastId = ledger.lastId();
       try {
-        return new CommandHandlerOutcome(NO_RESULT, Optional.empty(), migrate(progress, maxBytes, hasTime),
-          Optional.empty());
+        String name = "the migration to version " + migrations.current(ledger);
+        return CommandHandlerOutcome.succeeded(NO_RESULT, migrate(progress, maxBytes, hasTime), warnings(name));
       } catch (Throwable thrown) {
         undo(mark, lastId);
         if (!migrations.shrinkStep()) {
@@ -229,7 +272,7 @@ final class LeaderCommandExecutor<S, E> {
   private byte[] migrate(List<ServiceMetadataChange> progress, int maxBytes, BooleanSupplier hasTime) {
     int mark = store.mark();
     long lastId = ledger.lastId();
-    Step<E> step = new Step<>(service, ledger, true);
+    Step<E> step = newStep(true);
     List<ServiceMetadataChange> effects = new ArrayList<>(progress);
     try {
       effects.add(store.handle(() -> migrations.step(store, ledger, step, hasTime)));
@@ -238,7 +281,9 @@ final class LeaderCommandExecutor<S, E> {
     }
     // exempt from the backlog limit, since a consumer may be waiting for the collections that the migration locks
     effects.addAll(step.effects());
-    byte[] writes = applyOnTrial(mark, encode(mark, lastId, effects, maxBytes));
+    byte[] writes = encode(mark, lastId, effects, maxBytes);
+    store.checkEntry(writes);
+    applyOnTrial(mark, writes);
     migrations.succeeded(writes.length, maxBytes);
     return writes;
   }

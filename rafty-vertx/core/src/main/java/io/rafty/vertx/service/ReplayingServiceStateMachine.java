@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.function.ToLongBiFunction;
 
 /** The state machine of a {@code Service.of} service, in which every server runs every handler. */
 final class ReplayingServiceStateMachine<S, E> extends AbstractServiceStateMachine<S, E>
@@ -49,8 +50,8 @@ final class ReplayingServiceStateMachine<S, E> extends AbstractServiceStateMachi
   }
 
   @Override
-  TypeSerializer stateShape() {
-    return service.stateShape();
+  long checksumOfState(ToLongBiFunction<TypeSerializer, Object> checksum) {
+    return checksum.applyAsLong(service.stateShape(), state);
   }
 
   @Override
@@ -90,10 +91,10 @@ final class ReplayingServiceStateMachine<S, E> extends AbstractServiceStateMachi
       return Future.succeededFuture(Buffer.buffer());
     }
     Optional<Context> context = Optional.ofNullable(Vertx.currentContext());
-    while (context.isEmpty() && ledger.dueKey(false).isPresent()) {
+    while (context.isEmpty() && ledger.dueKey().isPresent()) {
       applyDue();
     }
-    if (ledger.dueKey(false).isEmpty()) {
+    if (ledger.dueKey().isEmpty()) {
       return Future.succeededFuture(run(command.get(), false));
     }
     return Future.future(result -> catchUp(context.orElseThrow().owner(), command.get(), result));
@@ -106,7 +107,7 @@ final class ReplayingServiceStateMachine<S, E> extends AbstractServiceStateMachi
   private void catchUp(Vertx vertx, Command<?> command, Promise<Buffer> result) {
     vertx.timer(1).onComplete(later -> ExceptionSafeCalls.run(() -> {
       applyDue();
-      if (ledger.dueKey(false).isPresent()) {
+      if (ledger.dueKey().isPresent()) {
         catchUp(vertx, command, result);
       } else {
         result.complete(run(command, false));
@@ -115,8 +116,8 @@ final class ReplayingServiceStateMachine<S, E> extends AbstractServiceStateMachi
   }
 
   private void applyDue() {
-    for (int i = 0; i < MAX_DUE_COMMANDS_PER_TURN && ledger.dueKey(false).isPresent(); i++) {
-      String key = ledger.dueKey(false).orElseThrow();
+    for (int i = 0; i < MAX_DUE_COMMANDS_PER_TURN && ledger.dueKey().isPresent(); i++) {
+      String key = ledger.dueKey().orElseThrow();
       String json = ledger.cancel(key).orElseThrow().command();
       ExceptionSafeCalls.run(() -> run(logged.decode(Buffer.buffer(json)), true)).ifPresent(thrown -> {
         if (thrown instanceof OutOfMemoryError error) {
@@ -132,7 +133,7 @@ final class ReplayingServiceStateMachine<S, E> extends AbstractServiceStateMachi
   }
 
   private Buffer run(Command<?> command, boolean scheduled) {
-    Step<E> step = new Step<>(service, ledger, scheduled);
+    Step<E> step = new Step<>(service, ledger, scheduled, null);
     Buffer result = service.apply(state, command, step);
     step.effects().forEach(effect -> effect.applyTo(ledger, service.keptBytes()));
     return result;
@@ -147,7 +148,7 @@ final class ReplayingServiceStateMachine<S, E> extends AbstractServiceStateMachi
     Optional<Context> context = Optional.ofNullable(Vertx.currentContext());
     return onWorker(context, this::copy).map(image -> {
       Future<Deque<Buffer>> written = onWorker(context, () -> Json.chunks(out -> {
-        LEDGER.write(out, image.ledger(), TypeSerializer.Rules.LENIENT);
+        image.ledger().write(out);
         service.stateShape().write(out, image.state(), rules(image.ledger()));
       }));
       return Optional.of(() -> written.map(chunks -> Optional.ofNullable(chunks.poll())));
@@ -170,7 +171,8 @@ final class ReplayingServiceStateMachine<S, E> extends AbstractServiceStateMachi
 
   private Image copy() {
     RoundTripCopy copy = RoundTripCopy.in(ledger.version());
-    Image image = new Image((ReplicatedServiceMetadata) Objects.requireNonNull(copy.of(LEDGER, ledger)),
+    Image image = new Image(
+      (ReplicatedServiceMetadata) Objects.requireNonNull(copy.of(ReplicatedServiceMetadata.SERIALIZER, ledger)),
       Objects.requireNonNull(copy.of(service.stateShape(), state)));
     copy.requireFaithful();
     ledger.copyEventsTo(image.ledger());

@@ -1,17 +1,24 @@
 package io.rafty.vertx.service;
 
+import com.fasterxml.jackson.core.JsonGenerator;
 import io.rafty.vertx.ChangePage;
+import io.rafty.vertx.service.json.Schema;
+import io.rafty.vertx.service.json.TypeSerializer;
 import io.rafty.vertx.service.state.PointInTimeMapReader;
 import io.vertx.core.buffer.Buffer;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a service replicates beside the application's state: the version, the scheduled commands, the latest events,
@@ -26,11 +33,18 @@ final class ReplicatedServiceMetadata {
   /** The same with {@link ConsumerAndMigrationProgress}. */
   static final int NEWEST_FORMAT = 3;
 
+  static final TypeSerializer SERIALIZER =
+    new ServiceTypeMetadata(true, List.of()).newShapes().of(ReplicatedServiceMetadata.class);
+
   /** About what an event takes in the heap besides its text. */
   private static final long EVENT_OVERHEAD_BYTES = 100;
   private static final int PAGE_BYTES = 64 << 10;
 
   record Timer(long due, String command) {
+  }
+
+  /** The cluster that has emitted the events up to a number, unless an earlier origin covers them. */
+  record Origin(String cluster, long lastEvent) {
   }
 
   private record Due(long at, String key) {
@@ -53,10 +67,15 @@ final class ReplicatedServiceMetadata {
   private NavigableMap<String, Timer> timers = new TreeMap<>();
   /** The events in a snapshot of {@link #REPLAYING_FORMAT}. Empty in a ledger that is in use. */
   private NavigableMap<Long, String> changes = new TreeMap<>();
+  // These two are written only if they are used. Earlier releases ignore them.
+  @Since(1)
+  private Optional<Schema> schema = Optional.empty();
+  @Since(1)
+  private List<Origin> origins = List.of();
   /** The latest events; the last has the number {@link #lastChange}. */
   private final transient RetainedEventBuffer events = new RetainedEventBuffer();
   private final transient NavigableSet<Due> order = new TreeSet<>(Due.ORDER);
-  /** The timers that have met a migration on this server. They are not in {@link #order}. */
+  /** The timers that could not run on this server. They are not in {@link #order}. */
   private final transient NavigableSet<Due> postponed = new TreeSet<>(Due.ORDER);
   private transient ConsumerAndMigrationProgress positions = ConsumerAndMigrationProgress.NONE;
   /** The weight of the events that some consumer has not handled. */
@@ -70,8 +89,14 @@ final class ReplicatedServiceMetadata {
                 RetainedEventBuffer events) {
   }
 
-  /** Begins a snapshot. Only the references to the events are copied. */
-  Frozen freeze() {
+  /** Writes the first value of a snapshot. */
+  void write(JsonGenerator out) throws IOException {
+    SERIALIZER.write(out, this, new TypeSerializer.Rules(schema.isEmpty() && origins.isEmpty() ? 0 : 1,
+      TypeSerializer.Use.OUTPUT));
+  }
+
+  /** Begins a snapshot in the cluster with that id, if it is known. Only the references to the events are copied. */
+  Frozen freeze(String cluster) {
     ReplicatedServiceMetadata numbers = new ReplicatedServiceMetadata();
     numbers.format = NEWEST_FORMAT;
     numbers.version = version;
@@ -80,6 +105,10 @@ final class ReplicatedServiceMetadata {
     numbers.lastChange = lastChange;
     numbers.changeHash = changeHash;
     numbers.positions = positions;
+    numbers.schema = schema;
+    numbers.origins = Stream.concat(origins.stream().filter(origin -> !origin.cluster.equals(cluster)),
+        Stream.of(new Origin(cluster, lastChange)))
+      .filter(origin -> !origin.cluster.isEmpty() && origin.lastEvent > consumedByAll()).toList();
     frozen = Optional.of(new Frozen(numbers, new PointInTimeMapReader<>(timers), events.copy()));
     return frozen.get();
   }
@@ -109,6 +138,19 @@ final class ReplicatedServiceMetadata {
     changes.values().forEach(this::load);
     changes.clear();
     return this;
+  }
+
+  Optional<Schema> schema() {
+    return schema;
+  }
+
+  void schema(Schema recorded) {
+    schema = Optional.of(recorded);
+  }
+
+  /** The cluster in which an event was emitted, if the restored snapshot has that event and a consumer needs it. */
+  Optional<String> originOf(long event) {
+    return origins.stream().filter(origin -> event <= origin.lastEvent).map(Origin::cluster).findFirst();
   }
 
   int format() {
@@ -181,29 +223,32 @@ final class ReplicatedServiceMetadata {
     return Optional.ofNullable(timers.get(key));
   }
 
-  /** Lets a timer wait for the end of a migration. */
+  /** The first timer after a key, or the first of all for null. */
+  Optional<Map.Entry<String, Timer>> timerAfter(@Nullable String key) {
+    return Optional.ofNullable(key == null ? timers.firstEntry() : timers.higherEntry(key));
+  }
+
+  /** Lets a timer wait until {@link #resumeTimers}, or until it is scheduled again. */
   void postpone(String key) {
     Due due = new Due(timer(key).orElseThrow().due(), key);
     order.remove(due);
     postponed.add(due);
   }
 
-  private Optional<Due> earliest(boolean migrating) {
-    if (migrating || postponed.isEmpty()) {
-      return order.isEmpty() ? Optional.empty() : Optional.of(order.first());
-    }
-    return Optional.of(order.isEmpty() || Due.ORDER.compare(postponed.first(), order.first()) < 0 ? postponed.first()
-      : order.first());
+  /** Called when a reason to postpone timers has ended. */
+  void resumeTimers() {
+    order.addAll(postponed);
+    postponed.clear();
   }
 
   /** The time of the earliest timer that need not wait. */
-  Optional<Long> nextDue(boolean migrating) {
-    return earliest(migrating).map(Due::at);
+  Optional<Long> nextDue() {
+    return order.isEmpty() ? Optional.empty() : Optional.of(order.first().at);
   }
 
   /** The key of that timer, if it is due. */
-  Optional<String> dueKey(boolean migrating) {
-    return earliest(migrating).filter(due -> due.at <= time).map(Due::key);
+  Optional<String> dueKey() {
+    return order.isEmpty() || order.first().at > time ? Optional.empty() : Optional.of(order.first().key);
   }
 
   ConsumerAndMigrationProgress positions() {

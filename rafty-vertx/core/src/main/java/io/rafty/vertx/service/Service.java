@@ -16,6 +16,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -106,6 +107,17 @@ public final class Service<S, E> {
      * Changes the state. In the source collection, it may only replace this element, or remove it from a map or set.
      */
     void migrate(S state, T element, Step<E> step);
+  }
+
+  /** Migrates one part of an element. Like an {@link Applier}, it must not block, and must have no side effects. */
+  @FunctionalInterface
+  public interface PartMigrator<S, T, P, E> {
+
+    /**
+     * Changes the state. It must not replace or remove the element. Among the parts, it may only replace this part, or
+     * remove it from a map or set.
+     */
+    void migrate(S state, T element, P part, Step<E> step);
   }
 
   private record Types<S>(String name, Class<S> state, TypeSerializer stateShape, int stateVersion,
@@ -265,7 +277,7 @@ public final class Service<S, E> {
    *
    * <p>Until it finishes, the migration has exclusive access to its collections: the source, the fields of the state
    * that are new in this version, and any field that it has changed. Requests that use them are rejected, and timers
-   * wait.
+   * wait. Queries can still read a source that the migration has not changed.
    *
    * @param source returns a set, list or queue in a field of the state, or the {@code keySet()}, {@code values()} or
    *     {@code entrySet()} of a map there
@@ -273,8 +285,27 @@ public final class Service<S, E> {
    * @throws IllegalStateException if the service was created with {@code Service.of}
    */
   public <T> Service<S, E> migration(int inVersion, Function<S, Collection<T>> source, Migrator<S, T, E> migrate) {
+    Objects.requireNonNull(migrate, "migrate");
+    return with(StateMigrationRunner.Definition.<S, T, T, E>of(inVersion, source, Optional.empty(),
+      (state, element, same, step) -> migrate.migrate(state, element, step)));
+  }
+
+  /**
+   * Like {@link #migration(int, Function, Migrator)}, for elements that are too large for one transaction, such as a
+   * tenant with all its orders. The function is called for each part of each element.
+   *
+   * @param parts returns a list, set or queue within an element, or the {@code keySet()}, {@code values()} or
+   *     {@code entrySet()} of a map there
+   */
+  public <T, P> Service<S, E> migration(int inVersion, Function<S, Collection<T>> source,
+                                        Function<T, Collection<P>> parts, PartMigrator<S, T, P, E> migrate) {
+    return with(StateMigrationRunner.Definition.of(inVersion, source, Optional.of(parts),
+      Objects.requireNonNull(migrate, "migrate")));
+  }
+
+  private Service<S, E> with(StateMigrationRunner.Definition<S, E> migration) {
     requireTransactions("migrations");
-    StateMigrationRunner.Definition<S, E> migration = StateMigrationRunner.Definition.of(inVersion, source, migrate);
+    int inVersion = migration.version();
     // rejects an invalid source
     migration.traverse(newStore(), this);
     SortedMap<Integer, StateMigrationRunner.Definition<S, E>> more = new TreeMap<>(tasks.migrations);

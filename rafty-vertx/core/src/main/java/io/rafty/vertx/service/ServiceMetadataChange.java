@@ -146,8 +146,7 @@ sealed interface ServiceMetadataChange {
 
     @Override
     public List<Object> operation() {
-      return List.of(NAME, Json.encode(ConsumerAndMigrationProgress.Migration.SHAPE, migration,
-        TypeSerializer.Rules.LENIENT).toString());
+      return List.of(NAME, Json.encodeText(ConsumerAndMigrationProgress.Migration.SHAPE, migration, migration.rules()));
     }
   }
 
@@ -159,6 +158,7 @@ sealed interface ServiceMetadataChange {
     @Override
     public void applyTo(ReplicatedServiceMetadata ledger, long keptBytes) {
       ledger.positions(ledger.positions().withFinished(version), keptBytes);
+      ledger.resumeTimers();
     }
 
     @Override

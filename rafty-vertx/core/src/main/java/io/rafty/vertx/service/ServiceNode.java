@@ -202,7 +202,8 @@ public final class ServiceNode<E> {
    */
   public Future<Boolean> removeConsumer(String name) {
     service.requireTransactions("consumers");
-    return machine.request(new EventConsumerTracker.Removal(name).encode()).map(had -> Boolean.valueOf(had.toString()));
+    return machine.request(new BuiltInCommand.RemoveConsumer(name).encode())
+      .map(had -> Boolean.valueOf(had.toString()));
   }
 
   /** The same state machine, with commands and results as bytes. */

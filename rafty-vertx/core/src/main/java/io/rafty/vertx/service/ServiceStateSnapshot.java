@@ -27,22 +27,22 @@ final class ServiceStateSnapshot implements ChunkSource {
   private final ReplicatedServiceMetadata.Frozen frozen;
   private final SnapshotWriter writer;
 
-  private ServiceStateSnapshot(ReplicatedServiceMetadata ledger, StateStore store) {
+  private ServiceStateSnapshot(ReplicatedServiceMetadata ledger, StateStore store, String cluster) {
     this.ledger = ledger;
-    this.frozen = ledger.freeze();
+    this.frozen = ledger.freeze(cluster);
     this.writer = store.beginSnapshot();
   }
 
   /** Begins a snapshot in constant time. Its chunks are written when they are read, on the node's thread. */
-  static ChunkSource begin(ReplicatedServiceMetadata ledger, StateStore store) {
-    ServiceStateSnapshot snapshot = new ServiceStateSnapshot(ledger, store);
+  static ChunkSource begin(ReplicatedServiceMetadata ledger, StateStore store, String cluster) {
+    ServiceStateSnapshot snapshot = new ServiceStateSnapshot(ledger, store, cluster);
     snapshot.writer.begin(out -> {
-      AbstractServiceStateMachine.LEDGER.write(out, snapshot.frozen.numbers(), TypeSerializer.Rules.LENIENT);
+      snapshot.frozen.numbers().write(out);
       out.writeNumber(store.nextId());
       snapshot.writeArray(out, snapshot::writeTimer);
       snapshot.writeArray(out, snapshot::writeEvent);
-      ConsumerAndMigrationProgress.SHAPE.write(out, snapshot.frozen.numbers().positions(),
-        TypeSerializer.Rules.LENIENT);
+      ConsumerAndMigrationProgress positions = snapshot.frozen.numbers().positions();
+      ConsumerAndMigrationProgress.SHAPE.write(out, positions, positions.rules());
       store.writeState(out, AbstractServiceStateMachine.rules(ledger));
     });
     return snapshot;

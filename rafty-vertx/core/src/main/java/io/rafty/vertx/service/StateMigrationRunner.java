@@ -1,6 +1,8 @@
 package io.rafty.vertx.service;
 
+import io.rafty.vertx.safecalls.ExceptionSafeCalls;
 import io.rafty.vertx.service.state.CollectionTraversal;
+import io.rafty.vertx.service.state.EntryTooLargeException;
 import io.rafty.vertx.service.state.StateStore;
 import io.rafty.vertx.service.state.UnstorableException;
 import io.rafty.vertx.transaction.PendingConsumerAndMigrationWork;
@@ -24,20 +26,26 @@ final class StateMigrationRunner<S, E> {
   private static final int SMALL_STEPS_PER_ENTRY = 8;
   private static final long RETRY_DELAY_MILLIS = 10_000;
 
-  /** A migration as declared by the application. */
+  /** A migration as declared by the application. Without {@code parts}, each element is its own only part. */
   record Definition<S, E>(int version, Function<S, ? extends Collection<?>> source,
-                          Service.Migrator<S, Object, E> function) {
+                          Optional<Function<Object, Collection<?>>> parts,
+                          Service.PartMigrator<S, Object, Object, E> function) {
 
     @SuppressWarnings("unchecked") // the elements are those of the source
-    static <S, T, E> Definition<S, E> of(int version, Function<S, Collection<T>> source,
-      Service.Migrator<S, T, E> function) {
+    static <S, T, P, E> Definition<S, E> of(int version, Function<S, Collection<T>> source,
+      Optional<Function<T, Collection<P>>> parts, Service.PartMigrator<S, T, P, E> function) {
       return new Definition<>(version, Objects.requireNonNull(source, "source"),
-        (Service.Migrator<S, Object, E>) Objects.requireNonNull(function, "migrate"));
+        parts.map(ofElement -> element -> ofElement.apply((T) element)),
+        (Service.PartMigrator<S, Object, Object, E>) function);
     }
 
     CollectionTraversal traverse(StateStore store, Service<S, E> service) {
-      return new CollectionTraversal(store, source.apply(service.cast(store.state())));
+      return CollectionTraversal.ofSource(store, source.apply(service.cast(store.state())));
     }
+  }
+
+  /** How many elements of a source precede a position, or are at it. */
+  private record Counted(StateStore store, int version, String after, long elements) {
   }
 
   private record Failure(Optional<ConsumerAndMigrationProgress.Migration> at, int version, String why, long retryAt) {
@@ -45,6 +53,7 @@ final class StateMigrationRunner<S, E> {
 
   private final Service<S, E> service;
   private Optional<Failure> failure = Optional.empty();
+  private Optional<Counted> counted = Optional.empty();
   private int stepElements = FIRST_STEP_ELEMENTS;
 
   StateMigrationRunner(Service<S, E> service) {
@@ -78,23 +87,55 @@ final class StateMigrationRunner<S, E> {
     return ledger.positions().running().isEmpty() && isStepDue(ledger, clusterMillis);
   }
 
-  Optional<PendingConsumerAndMigrationWork.MigrationState> state(ReplicatedServiceMetadata ledger) {
+  Optional<PendingConsumerAndMigrationWork.MigrationState> state(StateStore store, ReplicatedServiceMetadata ledger) {
     int version = current(ledger);
-    return version == 0 ? Optional.empty()
-      : Optional.of(new PendingConsumerAndMigrationWork.MigrationState(version, failure(ledger).map(Failure::why)));
+    if (version == 0) {
+      return Optional.empty();
+    }
+    // the next step reports why the source cannot be found
+    long total = ExceptionSafeCalls.value(() -> traverse(store, version).size(), 0);
+    long done = ExceptionSafeCalls.value(() -> ledger.positions().running().map(running -> countDone(store, running))
+      .orElse(0L), 0L);
+    return Optional.of(new PendingConsumerAndMigrationWork.MigrationState(version, failure(ledger).map(Failure::why),
+      Math.max(0, total - done), total));
   }
 
-  /** The paths of the collections that requests must not use. A new cluster has nothing to migrate, and locks none. */
-  Set<String> locked(StateStore store, ReplicatedServiceMetadata ledger) {
-    Set<String> paths = new TreeSet<>();
-    ledger.positions().running().ifPresent(running -> paths.addAll(running.locked()));
-    boolean hasWork = !paths.isEmpty();
+  private CollectionTraversal traverse(StateStore store, int version) {
+    return Objects.requireNonNull(service.migrations().get(version)).traverse(store, service);
+  }
+
+  /** Counts only the elements since the last call, because a range of a map does not know its size. */
+  private long countDone(StateStore store, ConsumerAndMigrationProgress.Migration running) {
+    Optional<Counted> before = counted.filter(last -> last.store.equals(store) && last.version == running.version());
+    long elements = before.map(Counted::elements).orElse(0L);
+    if (before.filter(last -> last.after.equals(running.after())).isEmpty()) {
+      CollectionTraversal earlier = traverse(store, running.version());
+      before.ifPresent(last -> earlier.resumeAfter(last.after));
+      CollectionTraversal later = traverse(store, running.version());
+      later.resumeAfter(running.after());
+      elements += later.countSince(earlier);
+      counted = Optional.of(new Counted(store, running.version(), running.after(), elements));
+    }
+    return elements - (running.afterPart().isPresent() ? 1 : 0);
+  }
+
+  /**
+   * The paths of the collections that requests must not use. A new cluster has nothing to migrate, and locks none.
+   *
+   * @param readOnly true for a query, which may read a source that its migration has not changed
+   */
+  Set<String> locked(StateStore store, ReplicatedServiceMetadata ledger, boolean readOnly) {
+    Optional<ConsumerAndMigrationProgress.Migration> running = ledger.positions().running();
+    Set<String> paths = new TreeSet<>(running.map(ConsumerAndMigrationProgress.Migration::locked).orElse(Set.of()));
+    Set<String> sources = new TreeSet<>(running.map(begun -> Set.of(begun.source())).orElse(Set.of()));
+    boolean hasWork = running.isPresent();
     for (Definition<S, E> migration : unfinished(ledger).toList()) {
       CollectionTraversal elements = migration.traverse(store, service);
       hasWork |= elements.hasNext();
-      paths.add(elements.path());
+      sources.add(elements.path());
       paths.addAll(store.locks().newIn(migration.version));
     }
+    paths.addAll(readOnly ? Set.of() : sources);
     return hasWork ? paths : Set.of();
   }
 
@@ -107,31 +148,29 @@ final class StateMigrationRunner<S, E> {
   }
 
   /** Passes the next elements to the function, within a handler, and returns the effect that stores the position. */
-  @SuppressWarnings("NullAway") // the application's collection may contain null
   ServiceMetadataChange step(StateStore store, ReplicatedServiceMetadata ledger, Step<E> step,
                              BooleanSupplier hasTime) {
     int version = current(ledger);
     Optional<ConsumerAndMigrationProgress.Migration> running = ledger.positions().running();
     Definition<S, E> migration = service.migrations().get(version);
     CollectionTraversal elements = migration == null ? null : migration.traverse(store, service);
-    if (elements == null || running.filter(begun -> !begun.source().equals(elements.path())).isPresent()) {
+    if (migration == null || elements == null
+      || running.filter(begun -> !begun.source().equals(elements.path())).isPresent()) {
       throw new UnstorableException("a migration of '" + running.orElseThrow().source() + "' is in progress, but this"
         + " code has no such migration: deploy a version that finishes it");
     }
-    running.ifPresent(begun -> elements.resumeAfter(begun.after()));
+    MigrationCursor<S, E> cursor = new MigrationCursor<>(store, migration, elements, running);
     int mark = store.mark();
     S state = service.cast(store.state());
-    for (int visited = 0; elements.hasNext(); visited++) {
+    for (int visited = 0; cursor.hasNext(); visited++) {
       if (visited == stepElements || (visited > 0 && !hasTime.getAsBoolean())) {
         Set<String> locked = new TreeSet<>(running.map(ConsumerAndMigrationProgress.Migration::locked)
           .orElse(Set.of()));
-        locked.add(elements.path());
         locked.addAll(store.locks().newIn(version));
         locked.addAll(store.locks().writtenSince(mark));
-        return new ServiceMetadataChange.Migrating(new ConsumerAndMigrationProgress.Migration(version, elements.path(),
-          elements.position(), locked));
+        return new ServiceMetadataChange.Migrating(cursor.position(locked));
       }
-      elements.visitNext(element -> migration.function.migrate(state, element, step));
+      cursor.visitNext(state, step);
     }
     return new ServiceMetadataChange.Migrated(version);
   }
@@ -151,7 +190,10 @@ final class StateMigrationRunner<S, E> {
 
   /** An exception's message may contain application data, so only the library's own messages are kept. */
   void failed(ReplicatedServiceMetadata ledger, Throwable cause) {
-    String why = cause instanceof UnstorableException ? String.valueOf(cause.getMessage()) : cause.getClass().getName();
+    String why = cause instanceof EntryTooLargeException ? "the writes for one element are too large for the option"
+      + " maxCommandBytes: visit the collection within that element part by part, by passing a function for the parts"
+      + " to Service.migration, or raise the option on all servers"
+      : cause instanceof UnstorableException ? String.valueOf(cause.getMessage()) : cause.getClass().getName();
     failure =
       Optional.of(new Failure(ledger.positions().running(), current(ledger), why, ledger.time() + RETRY_DELAY_MILLIS));
   }

@@ -2,14 +2,19 @@ package io.rafty.vertx.service;
 
 import io.rafty.vertx.StateMachine;
 import io.rafty.vertx.service.json.Json;
+import io.rafty.vertx.service.json.ObjectSerializer;
 import io.rafty.vertx.service.json.TypeSerializer;
 import io.rafty.vertx.service.json.UnknownJsonNameException;
+import io.rafty.vertx.service.json.ValueHooks;
+import io.rafty.vertx.service.state.UnstorableException;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Gives the handler of a command access to ids, the cluster time, events and scheduled commands. A step is valid only
@@ -26,10 +31,14 @@ public final class Step<E> {
   private final ReplicatedServiceMetadata ledger;
   private final long minDelayMillis;
   private final List<ServiceMetadataChange> effects = new ArrayList<>();
+  /** Null unless a transaction is running while this code has a higher version than the cluster. */
+  private final @Nullable Consumer<String> discarded;
   private boolean ended;
 
   /** A command that a scheduled command schedules is never due immediately, which prevents an endless loop. */
-  Step(Service<?, E> service, ReplicatedServiceMetadata ledger, boolean scheduled) {
+  Step(Service<?, E> service, ReplicatedServiceMetadata ledger, boolean scheduled,
+       @Nullable Consumer<String> discarded) {
+    this.discarded = discarded;
     this.service = service;
     this.ledger = ledger;
     this.minDelayMillis = scheduled ? 1 : 0;
@@ -54,7 +63,11 @@ public final class Step<E> {
     return ledger.version();
   }
 
-  /** Emits an event, which {@link ServiceNode#changes} streams. Later changes to the object have no effect. */
+  /**
+   * Emits an event, which {@link ServiceNode#changes} streams. Later changes to the object have no effect.
+   *
+   * @throws IllegalArgumentException if readers would not get the event as it is, which fails the command
+   */
   public void emit(E event) {
     stored(service.eventOutput().shape(), Objects.requireNonNull(event, "event"), TypeSerializer.Use.OUTPUT)
       .ifPresent(json -> add(new ServiceMetadataChange.Emit(json)));
@@ -84,10 +97,38 @@ public final class Step<E> {
 
   /** Encodes a value. Returns empty if the value has a type that an older member does not know. */
   private Optional<String> stored(TypeSerializer shape, Object value, TypeSerializer.Use use) {
+    TypeSerializer.Rules rules = new TypeSerializer.Rules(version(), use);
+    String what = use == TypeSerializer.Use.OUTPUT ? "the event " : "the scheduled command ";
+    String json;
     try {
-      return Optional.of(Json.encodeText(shape, value, new TypeSerializer.Rules(version(), use)));
+      json = Json.encodeText(shape, value, discarded == null ? rules : rules.with(new OmittedFields(discarded)));
     } catch (UnknownJsonNameException tooNew) {
+      if (discarded != null) {
+        discarded.accept(what + value.getClass().getSimpleName());
+      }
       return Optional.empty();
+    }
+    if (service.isTransactional()) {
+      // its readers come when the command can no longer fail
+      try {
+        Json.decode(shape, Buffer.buffer(json), rules.with(ValueHooks.UNCHANGED));
+      } catch (RuntimeException e) {
+        throw UnstorableException.naming(what + value.getClass().getSimpleName(), e);
+      }
+    }
+    return Optional.of(json);
+  }
+
+  private record OmittedFields(Consumer<String> discarded) implements ValueHooks {
+
+    @Override
+    public boolean observesOmitted() {
+      return true;
+    }
+
+    @Override
+    public void omitted(ObjectSerializer.Part field, Object value) {
+      discarded.accept("a value of " + field.label());
     }
   }
 

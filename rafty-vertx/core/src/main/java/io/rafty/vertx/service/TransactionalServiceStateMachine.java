@@ -4,19 +4,27 @@ import io.rafty.vertx.ChunkSource;
 import io.rafty.vertx.Codec;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.safecalls.ExceptionSafeCalls;
+import io.rafty.vertx.service.json.Schema;
 import io.rafty.vertx.service.json.TypeSerializer;
+import io.rafty.vertx.service.state.BrokenKeyException;
 import io.rafty.vertx.service.state.StateStore;
+import io.rafty.vertx.service.state.UnreadableValueException;
 import io.rafty.vertx.transaction.CommandHandlerOutcome;
+import io.rafty.vertx.transaction.IncompatibleCodeException;
 import io.rafty.vertx.transaction.LeaderExecutedStateMachine;
 import io.rafty.vertx.transaction.PendingConsumerAndMigrationWork;
+import io.rafty.vertx.transaction.SchemaStatus;
+import io.rafty.vertx.transaction.UnreadableData;
 import io.rafty.vertx.transaction.WrongStateMachineKindException;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.function.ToLongBiFunction;
 import org.jspecify.annotations.Nullable;
 
 /** The state machine of {@link Service#create}: holds the service's state on one server. */
@@ -25,6 +33,12 @@ final class TransactionalServiceStateMachine<S, E> extends AbstractServiceStateM
 
   private final EventConsumerTracker<E> consumers;
   private final StateMigrationRunner<S, E> migrations;
+  private final SchemaCheck schemaCheck;
+  private SchemaStatus schemaStatus;
+  private PendingWorkCheck pendingWork;
+  private Supplier<String> clusterId = () -> "";
+  private boolean detectsChangedCopies;
+  private boolean hadUnreadableValues;
   private StateStore store;
   private LeaderCommandExecutor<S, E> evaluator;
   private boolean attached;
@@ -39,6 +53,9 @@ final class TransactionalServiceStateMachine<S, E> extends AbstractServiceStateM
     super(service);
     this.consumers = new EventConsumerTracker<>(service);
     this.migrations = new StateMigrationRunner<>(service);
+    this.schemaCheck = new SchemaCheck(service);
+    this.schemaStatus = schemaCheck.compare(Optional.empty());
+    this.pendingWork = new PendingWorkCheck(service, ledger, consumers);
     this.store = service.newStore();
     this.evaluator = new LeaderCommandExecutor<>(service, store, ledger, consumers, migrations);
   }
@@ -46,21 +63,33 @@ final class TransactionalServiceStateMachine<S, E> extends AbstractServiceStateM
   private void replaceState(StateStore nextStore, ReplicatedServiceMetadata nextLedger) {
     store = nextStore;
     ledger = nextLedger;
+    pendingWork = new PendingWorkCheck(service, ledger, consumers);
+    if (detectsChangedCopies) {
+      store.detectChangedCopies();
+    }
     evaluator = new LeaderCommandExecutor<>(service, store, ledger, consumers, migrations);
   }
 
   @Override
   Object state() {
-    if (restoring) {
-      throw new RejectedException(RejectedException.Reason.STOPPED, "this server is restoring a snapshot, and has no"
-        + " state until that completes: send the request to another server");
-    }
+    requireState();
     return store.state();
   }
 
+  private void requireState() {
+    if (schemaStatus.conflict().isPresent()) {
+      throw new RejectedException(RejectedException.Reason.STOPPED,
+        String.valueOf(schemaStatus.conflict().get().getMessage()));
+    } else if (restoring) {
+      throw new RejectedException(RejectedException.Reason.STOPPED, "this server is restoring a snapshot, and has no"
+        + " state until that completes: send the request to another server");
+    }
+  }
+
   @Override
-  TypeSerializer stateShape() {
-    return store.stateShape();
+  long checksumOfState(ToLongBiFunction<TypeSerializer, Object> checksum) {
+    requireState();
+    return store.serialize(state -> checksum.applyAsLong(store.stateShape(), state));
   }
 
   @Override
@@ -98,6 +127,7 @@ final class TransactionalServiceStateMachine<S, E> extends AbstractServiceStateM
   public void versionReached(int version) {
     requireVersion(version);
     ledger.version(version);
+    ledger.resumeTimers();
     if (version == service.version()) {
       store.removedFields().forget();
     }
@@ -106,8 +136,8 @@ final class TransactionalServiceStateMachine<S, E> extends AbstractServiceStateM
   @Override
   Command<?> decodeNew(Buffer bytes) {
     checkedBytes = null;
-    Optional<EventConsumerTracker.Removal> removal = EventConsumerTracker.Removal.decode(bytes);
-    Command<?> command = removal.isPresent() ? removal.get() : (Command<?>) super.decodeNew(bytes);
+    Optional<Command<?>> builtIn = BuiltInCommand.decode(bytes);
+    Command<?> command = builtIn.isPresent() ? builtIn.get() : (Command<?>) super.decodeNew(bytes);
     checkedBytes = bytes;
     checkedCommand = command;
     return command;
@@ -122,11 +152,6 @@ final class TransactionalServiceStateMachine<S, E> extends AbstractServiceStateM
   }
 
   @Override
-  boolean isMigrating() {
-    return migrations.current(ledger) > 0;
-  }
-
-  @Override
   Buffer guarded(Supplier<Buffer> handler) {
     return evaluator.query(handler);
   }
@@ -134,7 +159,7 @@ final class TransactionalServiceStateMachine<S, E> extends AbstractServiceStateM
   @Override
   public boolean hasDueTimer(long clusterMillis) {
     long now = Math.max(clusterMillis, ledger.time());
-    return migrations.isFirstStepDue(ledger, now) || ledger.nextDue(isMigrating()).orElse(Long.MAX_VALUE) <= now;
+    return migrations.isFirstStepDue(ledger, now) || ledger.nextDue().orElse(Long.MAX_VALUE) <= now;
   }
 
   @Override
@@ -146,9 +171,10 @@ final class TransactionalServiceStateMachine<S, E> extends AbstractServiceStateM
     } else if (command.isPresent()) {
       return evaluator.command(() -> takeDecoded(command.get()), Optional.empty(), maxBytes);
     }
-    Optional<String> timer = ledger.dueKey(isMigrating());
-    String scheduled = timer.flatMap(ledger::timer).orElseThrow().command();
-    return evaluator.command(() -> decode(Buffer.buffer(scheduled)), timer, maxBytes);
+    Optional<String> timer = ledger.dueKey();
+    return pendingWork.decodeTimer(timer.orElseThrow())
+      .map(scheduled -> evaluator.command(() -> scheduled, timer, maxBytes))
+      .orElseGet(() -> evaluator.retryLater(timer, "this code cannot read the scheduled command"));
   }
 
   @Override
@@ -158,10 +184,10 @@ final class TransactionalServiceStateMachine<S, E> extends AbstractServiceStateM
 
   @Override
   public PendingConsumerAndMigrationWork backgroundWork(long clusterMillis) {
-    if (ledger.positions().consumers().isEmpty() && !isMigrating()) {
+    if (ledger.positions().consumers().isEmpty() && migrations.current(ledger) == 0) {
       return PendingConsumerAndMigrationWork.NONE;
     }
-    return new PendingConsumerAndMigrationWork(consumers.states(ledger), migrations.state(ledger),
+    return new PendingConsumerAndMigrationWork(consumers.states(ledger), migrations.state(store, ledger),
       migrations.isStepDue(ledger, Math.max(clusterMillis, ledger.time())) || !consumers.progress(ledger).isEmpty());
   }
 
@@ -176,20 +202,81 @@ final class TransactionalServiceStateMachine<S, E> extends AbstractServiceStateM
   }
 
   @Override
-  public void applyWrites(long clusterMillis, byte[] writes) {
+  public void useClusterId(Supplier<String> current) {
+    clusterId = current;
+  }
+
+  @Override
+  public String clusterOfEvent(long number) {
+    return ledger.originOf(number).orElseGet(clusterId);
+  }
+
+  @Override
+  public JsonObject schema() {
+    return schemaCheck.toJson();
+  }
+
+  @Override
+  public void schemaRecorded(JsonObject schema) {
+    if (schemaStatus.conflict().isEmpty()) {
+      ledger.schema(Schema.fromJson(schema.encode()));
+      schemaStatus = schemaCheck.compare(ledger.schema());
+    }
+  }
+
+  @Override
+  public SchemaStatus schemaStatus() {
+    return schemaStatus;
+  }
+
+  @Override
+  public UnreadableData findUnreadable(BooleanSupplier hasTime) {
+    Optional<UnreadableValueException> value = store.unreadable().find();
+    if (hadUnreadableValues && value.isEmpty()) {
+      ledger.resumeTimers();
+    }
+    hadUnreadableValues = value.isPresent();
+    return value.map(found -> new UnreadableData(Optional.of(found), true))
+      .orElseGet(() -> pendingWork.search(hasTime));
+  }
+
+  @Override
+  public List<String> warnings() {
+    return service.warnings();
+  }
+
+  @Override
+  public void detectChangedCopies() {
+    detectsChangedCopies = true;
+    store.detectChangedCopies();
+  }
+
+  @Override
+  public void applyWrites(long clusterMillis, byte[] writes, boolean distinctKeys) {
     ledger.advance(clusterMillis);
-    store.beginCommit();
-    List<ServiceMetadataChange> effects = EncodedWrites.apply(writes, store, ledger);
+    store.beginCommit(distinctKeys);
+    List<ServiceMetadataChange> effects;
+    try {
+      effects = EncodedWrites.apply(writes, store, ledger);
+    } catch (BrokenKeyException e) {
+      throw incompatible(e);
+    }
     store.commit(writes.length);
     for (ServiceMetadataChange effect : effects) {
       effect.applyTo(ledger, service.keptBytes());
     }
   }
 
+  private IncompatibleCodeException incompatible(BrokenKeyException broken) {
+    return new IncompatibleCodeException(service.name(), String.valueOf(broken.getMessage()), broken.getCause());
+  }
+
   @Override
   public Future<Optional<ChunkSource>> snapshot() {
-    return ExceptionSafeCalls.call(() ->
-      Future.succeededFuture(Optional.of(ServiceStateSnapshot.begin(ledger, store))));
+    return ExceptionSafeCalls.call(() -> {
+      requireState();
+      return Future.succeededFuture(Optional.of(ServiceStateSnapshot.begin(ledger, store, clusterId.get())));
+    });
   }
 
   @Override
@@ -202,7 +289,10 @@ final class TransactionalServiceStateMachine<S, E> extends AbstractServiceStateM
     return converted;
   }
 
-  /** Releases the old state first, so that the heap never holds two states. After a failure, the node stops. */
+  /**
+   * Releases the old state first, so that the heap never holds two states. After a failure, the node stops. If the code
+   * does not fit the data, the state stays empty instead, so that the node can still vote.
+   */
   @Override
   public Future<Void> restore(long index, ChunkSource chunks) {
     requireAttached();
@@ -216,13 +306,24 @@ final class TransactionalServiceStateMachine<S, E> extends AbstractServiceStateM
       if (read.format() == ReplicatedServiceMetadata.REPLAYING_FORMAT && !mayConvert) {
         throw new WrongStateMachineKindException(service.name(), true);
       }
+      schemaCheck.compare(read.schema()).conflict().ifPresent(conflict -> {
+        throw conflict;
+      });
       ServiceStateSnapshot.read(in, read, next);
       return read;
     }).map(read -> {
       replaceState(next, (ReplicatedServiceMetadata) read);
       converted = ledger.format() == ReplicatedServiceMetadata.REPLAYING_FORMAT;
+      schemaStatus = schemaCheck.compare(ledger.schema());
       restoring = false;
       return true;
+    }).recover(failure -> {
+      Throwable cause = failure instanceof BrokenKeyException broken ? incompatible(broken) : failure;
+      if (mayConvert || !(cause instanceof IncompatibleCodeException conflict)) {
+        return Future.failedFuture(cause);
+      }
+      schemaStatus = schemaCheck.refused(conflict);
+      return Future.succeededFuture(false);
     }).mapEmpty();
   }
 }

@@ -5,6 +5,7 @@ import io.rafty.vertx.transaction.CommandHandlerOutcome;
 import io.vertx.core.buffer.Buffer;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -17,9 +18,9 @@ import java.util.function.BooleanSupplier;
  */
 public final class LeaderTransactionBatchExecutor implements AutoCloseable {
 
-  /** An entry for the log, and the exception from its handler, if any. After a rejection, do not use the entry. */
+  /** An entry for the log, and what to report about its handler. After a rejection, do not use the entry. */
   public record Evaluated(Envelope entry, Optional<CommandHandlerOutcome.Bug> bug,
-                          Optional<RejectedException> rejection) {
+                          List<CommandHandlerOutcome.Warning> warnings, Optional<RejectedException> rejection) {
   }
 
   private record CommandId(SessionId session, long number) {
@@ -61,7 +62,8 @@ public final class LeaderTransactionBatchExecutor implements AutoCloseable {
     StateMachineProgress slot = sessions.machines().get(command.machine());
     // a server that is too old for the reached version fails when it applies this entry, like any other entry
     if (!slot.acceptsVersion() || isDuplicate(command)) {
-      return new Evaluated(entry(command, 0, Optional.empty(), NO_WRITES), Optional.empty(), Optional.empty());
+      return new Evaluated(entry(command, 0, Optional.empty(), NO_WRITES), Optional.empty(), List.of(),
+        Optional.empty());
     }
     return evaluate(command, Optional.of(command.command()), index);
   }
@@ -86,12 +88,12 @@ public final class LeaderTransactionBatchExecutor implements AutoCloseable {
     long predecessor = earlier == null ? slot.lastTransaction() : earlier;
     if (outcome.rejection().isPresent()) {
       predecessors.put(slot, predecessor);
-      return new Evaluated(envelope, Optional.empty(), outcome.rejection());
+      return new Evaluated(envelope, Optional.empty(), List.of(), outcome.rejection());
     }
     Answer answer = outcome.refusal().isPresent() ? Answer.failed(outcome.refusal().get())
       : Answer.given(outcome.result()).result();
     return new Evaluated(entry(envelope, predecessor, Optional.of(answer), outcome.writes()), outcome.bug(),
-      Optional.empty());
+      outcome.warnings(), Optional.empty());
   }
 
   private Envelope entry(Envelope command, long predecessor, Optional<Answer> answer, byte[] writes) {

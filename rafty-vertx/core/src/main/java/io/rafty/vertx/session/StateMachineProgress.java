@@ -8,10 +8,13 @@ import io.rafty.vertx.StateMachine;
 import io.rafty.vertx.entries.ArrayBackedBuffer;
 import io.rafty.vertx.input.internal.SnapshotLogConsistencyCheck;
 import io.rafty.vertx.safecalls.ExceptionSafeCalls;
+import io.rafty.vertx.transaction.IncompatibleCodeException;
 import io.rafty.vertx.transaction.LeaderExecutedStateMachine;
+import io.rafty.vertx.transaction.SchemaStatus;
 import io.rafty.vertx.transaction.WrongStateMachineKindException;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.JsonObject;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -40,6 +43,10 @@ final class StateMachineProgress {
   private long lastTransaction;
   /** Whether the leader of the current entries decoded each command before logging it. */
   private boolean checked;
+  /** Whether the leader of the current entries logs no key that ties with another. */
+  private boolean distinctKeys;
+  /** Empty unless the state machine is transactional. */
+  private Optional<SchemaStatus> schema = Optional.empty();
   /** The index of the last restored snapshot that contained a state for this state machine; 0 if there was none. */
   private long restoredAt;
   /** True if the state dates from before a repair, so that no command must be applied to it. */
@@ -57,6 +64,7 @@ final class StateMachineProgress {
     this.entryWriter = new Envelope.Writer(TransactionEntry.PREFIX + name);
     if (machine instanceof LeaderExecutedStateMachine transactional) {
       transactional.attach();
+      schema = Optional.of(transactional.schemaStatus());
     }
     this.codec = Objects.requireNonNull(machine.commandCodec(), "commandCodec() has returned null");
     this.decode = codec.isPresent() ? codec.get()::command : unchecked -> { };
@@ -110,7 +118,7 @@ final class StateMachineProgress {
    */
   void applyWrites(long index, long clusterMillis, byte[] writes) {
     try {
-      transactions().applyWrites(clusterMillis, writes);
+      transactions().applyWrites(clusterMillis, writes, distinctKeys);
     } catch (IllegalArgumentException | CommandFailedException e) {
       throw new ServerVersionTooOldException("this server needs another version: the leader has written data that "
         + describe()
@@ -119,9 +127,27 @@ final class StateMachineProgress {
     lastTransaction = index;
   }
 
-  /** Present if the cluster has reached a version that this server's code lacks. */
+  /** The state machine must be transactional. */
+  SchemaStatus schema() {
+    return schema.orElseThrow();
+  }
+
+  void schemaRecorded(JsonObject recorded) {
+    transactions().schemaRecorded(recorded);
+    refreshSchema();
+  }
+
+  private void refreshSchema() {
+    if (isTransactional()) {
+      schema = Optional.of(transactions().schemaStatus());
+      schema().conflict().ifPresent(conflict -> objection = Optional.of(conflict));
+    }
+  }
+
+  /** Present if the cluster has reached a version that this server's code lacks, or has types that do not fit it. */
   Optional<IllegalStateException> outdated() {
-    return objection.filter(ServerVersionTooOldException.class::isInstance);
+    return objection.filter(why -> why instanceof ServerVersionTooOldException
+      || why instanceof IncompatibleCodeException);
   }
 
   /**
@@ -152,6 +178,7 @@ final class StateMachineProgress {
         + " of "
         + describe() + ", but this server has version " + version, thrown)
       : new IllegalStateException("versionReached(" + all + ") of " + describe() + " has failed: " + thrown, thrown));
+    refreshSchema();
   }
 
   /** Called before each command, so that a version failure is reported at that command. */
@@ -205,6 +232,7 @@ final class StateMachineProgress {
     restoredAt = 0;
     lastTransaction = 0;
     checked = false;
+    distinctKeys = false;
   }
 
   /**
@@ -243,6 +271,10 @@ final class StateMachineProgress {
     checked = byLeader;
   }
 
+  void distinctKeys(boolean byLeader) {
+    distinctKeys = byLeader;
+  }
+
   /** Why the codec cannot decode a command; empty if it can, or if there is none. */
   Optional<CommandFailedException> check(Buffer command) {
     // catch Errors too: a codec may allocate by a length in the input, and the command would be retried on the next
@@ -273,6 +305,9 @@ final class StateMachineProgress {
     if (checked) {
       attributes.put(SnapshotAttributes.CHECKED + name, 1);
     }
+    if (distinctKeys) {
+      attributes.put(SnapshotAttributes.DISTINCT_KEYS + name, 1);
+    }
     if (reached > 0) {
       attributes.put(SnapshotAttributes.REACHED + name, reached);
     }
@@ -285,6 +320,8 @@ final class StateMachineProgress {
   void restored(SnapshotAttributes attributes) {
     lastChange = attributes.get(SnapshotAttributes.LAST_CHANGE + name).orElse(attributes.index());
     checked = attributes.get(SnapshotAttributes.CHECKED + name).isPresent();
+    distinctKeys = attributes.get(SnapshotAttributes.DISTINCT_KEYS + name).isPresent();
+    refreshSchema();
     lastTransaction = attributes.get(SnapshotAttributes.LAST_TRANSACTION + name).orElse(0);
     int noted = (int) attributes.get(SnapshotAttributes.REACHED + name).orElse(0);
     if (noted > 0 || reached > 0) {

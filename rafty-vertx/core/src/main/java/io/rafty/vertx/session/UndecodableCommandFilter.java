@@ -13,13 +13,16 @@ import java.util.function.Supplier;
 /**
  * Keeps undecodable commands out of the log. The first entry of each term lists the state machines whose commands its
  * leader validates. From that entry, every server knows whether a command that it cannot decode is garbage, or comes
- * from a newer version. Later entries of the same type record the versions that all members have reached.
+ * from a newer version. Later entries of the same type record the versions that all members have reached, and
+ * the schemas of their services.
  */
 public final class UndecodableCommandFilter {
 
   static final String CHECKED = "checked";
   static final String TRANSACTIONAL = "transactional";
+  private static final String DISTINCT_KEYS = "distinctKeys";
   private static final String REACHED = "reached";
+  private static final String SCHEMAS = "schemas";
 
   private final Machines machines;
   private final Supplier<SessionTable> sessions;
@@ -39,14 +42,18 @@ public final class UndecodableCommandFilter {
   public Buffer firstEntryData() {
     JsonObject names = new JsonObject().put(CHECKED, new JsonArray(checked));
     if (!machines.transactional().isEmpty()) {
-      names.put(TRANSACTIONAL, new JsonArray(List.copyOf(machines.transactional().keySet())));
+      names.put(TRANSACTIONAL, new JsonArray(List.copyOf(machines.transactional().keySet()))).put(DISTINCT_KEYS, true);
     }
     return checked.isEmpty() ? Buffer.buffer() : names.toBuffer();
   }
 
-  /** The data for an entry which says that all members have these versions, by name. Older releases ignore it. */
-  public Buffer versionsReachedData(JsonObject versions) {
-    return read(firstEntryData()).put(REACHED, versions).toBuffer();
+  /** The data for an entry that records reached versions and schemas, each by name. Older releases ignore them. */
+  public Buffer upgradeData(JsonObject versions, JsonObject schemas) {
+    JsonObject data = read(firstEntryData());
+    if (!versions.isEmpty()) {
+      data.put(REACHED, versions);
+    }
+    return (schemas.isEmpty() ? data : data.put(SCHEMAS, schemas)).toBuffer();
   }
 
   /** Called when the first entry of a term, or any other entry without a command, is applied. */
@@ -56,6 +63,11 @@ public final class UndecodableCommandFilter {
     JsonObject entryData = read(first.data());
     JsonArray byLeader = entryData.getValue(CHECKED) instanceof JsonArray names ? names : new JsonArray();
     machines.names().forEach(name -> machines.get(name).checked(byLeader.contains(name)));
+    boolean distinctKeys = Boolean.TRUE.equals(entryData.getValue(DISTINCT_KEYS));
+    machines.transactional().keySet().forEach(name -> machines.get(name).distinctKeys(distinctKeys));
+    if (entryData.getValue(SCHEMAS) instanceof JsonObject schemas) {
+      machines.recordSchemas(schemas);
+    }
     if (entryData.getValue(REACHED) instanceof JsonObject versions) {
       machines.reach(versions);
     }

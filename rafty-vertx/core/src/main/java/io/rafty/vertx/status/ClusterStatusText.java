@@ -106,7 +106,10 @@ final class ClusterStatusText {
   }
 
   private static String afterFailure(Report report) {
-    if (report.needsUpgrade()) {
+    if (report.hasIncompatibleCode()) {
+      return "The code does not fit the stored data, as the servers' notes explain. Start the servers with the code"
+        + " that the data was written by. Keep their data folders, which are unchanged.";
+    } else if (report.needsUpgrade()) {
       return "Upgrade the servers, or start one that has the newer version. If they have the newest version, put back"
         + " the command or field that it has renamed or removed.";
     } else if (report.failedAtTimer()) {

@@ -51,7 +51,8 @@ record OperatorAdviceSelector(Survey survey) {
       return survey.leader().filter(leader -> leader.failedAt() == 0).isPresent() ? OperatorAdvice.REPAIR_FAILED
         : OperatorAdvice.KEEP_FAILED_DATA;
     }
-    return report.needsUpgrade() ? OperatorAdvice.UPGRADE : OperatorAdvice.DEPLOY_FIX;
+    return report.hasIncompatibleCode() ? OperatorAdvice.REVERT_CODE
+      : report.needsUpgrade() ? OperatorAdvice.UPGRADE : OperatorAdvice.DEPLOY_FIX;
   }
 
   /** A condition needs no dedicated advice, because its detail says what to do. */

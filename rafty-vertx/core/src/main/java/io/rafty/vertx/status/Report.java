@@ -68,6 +68,11 @@ record Report(JsonObject json, String id, boolean running, boolean leads, long t
     return "UPGRADE".equals(json.getValue("cure"));
   }
 
+  /** Whether the state machine has stopped because its code would lose or misread stored data. */
+  boolean hasIncompatibleCode() {
+    return Boolean.TRUE.equals(json.getValue("incompatibleCode"));
+  }
+
   /** Whether the state machine has failed at a scheduled command, which cannot be skipped. */
   boolean failedAtTimer() {
     return Boolean.TRUE.equals(json.getValue("failedAtTimer"));

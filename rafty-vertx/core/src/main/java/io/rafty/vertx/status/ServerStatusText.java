@@ -7,7 +7,7 @@ import io.rafty.vertx.status.ServerStatus.Condition;
 record ServerStatusText(Survey survey, String id) {
 
   private static final String FIND_DIVERGENCE = "Find the cause: a state machine that is not deterministic, two"
-    + " versions, a new field without @Since, or a damaged database. ";
+    + " versions, a changed constructor, or a damaged database. ";
 
   String summary() {
     Condition condition = survey.condition(id);
@@ -110,6 +110,8 @@ record ServerStatusText(Survey survey, String id) {
       case KEEP_FAILED_DATA -> "Keep the disk of %s until the cluster works: there is no state that could replace it.";
       case UPGRADE -> "%s cannot decode an entry. If its version is older than the leader's, upgrade it. If it is"
         + " newer, put back the command or field that it has renamed or removed.";
+      case REVERT_CODE -> "The code of %s does not fit the stored data, as its note explains. Stop the deployment, and"
+        + " start it with the code that the data was written by. Keep its data folder, which is unchanged.";
       case DEPLOY_FIX -> "Restart %s with a version that can apply the command. If its note names a local cause, such"
         + " as a full disk, correct that instead.";
       case ASK_FOREIGN_SERVER -> "This cluster works: keep its servers running. Ask the server at the address of %s"

@@ -3,6 +3,7 @@ package io.rafty.vertx.transaction;
 import io.rafty.vertx.CommandFailedException;
 import io.rafty.vertx.RejectedException;
 import io.vertx.core.buffer.Buffer;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -12,21 +13,36 @@ import java.util.Optional;
  * @param refusal the failure that the caller gets instead of a result, which is logged like a result
  * @param bug the unexpected exception that the handler threw, if any
  * @param rejection why the command must not enter the log now. A scheduled command is postponed
+ * @param warnings what a successful handler has done that may lose data
  */
 @SuppressWarnings("ArrayRecordComponent") // it is never compared, and its writes are only copied into an entry
 public record CommandHandlerOutcome(Buffer result, Optional<CommandFailedException> refusal, byte[] writes,
-                                    Optional<Bug> bug, Optional<RejectedException> rejection) {
+                                    Optional<Bug> bug, Optional<RejectedException> rejection, List<Warning> warnings) {
 
   /** Creates an outcome that will be logged. */
   public CommandHandlerOutcome(Buffer result, Optional<CommandFailedException> refusal, byte[] writes,
                                Optional<Bug> bug) {
-    this(result, refusal, writes, bug, Optional.empty());
+    this(result, refusal, writes, bug, Optional.empty(), List.of());
   }
 
   /** Creates a rejection. Nothing is logged, so a retry with the same idempotency key runs the handler again. */
   public static CommandHandlerOutcome rejected(RejectedException why) {
     return new CommandHandlerOutcome(Buffer.buffer(), Optional.empty(), new byte[0], Optional.empty(),
-      Optional.of(why));
+      Optional.of(why), List.of());
+  }
+
+  /** Creates the outcome of a handler that has returned. */
+  public static CommandHandlerOutcome succeeded(Buffer result, byte[] writes, List<Warning> warnings) {
+    return new CommandHandlerOutcome(result, Optional.empty(), writes, Optional.empty(), Optional.empty(), warnings);
+  }
+
+  /**
+   * A message for the developer, which names the handler and a field, but no values.
+   *
+   * @param discarded true if a write, event or timer was left out, because its version is not reached. Otherwise the
+   *                  handler has used a pattern that is usually a mistake
+   */
+  public record Warning(String message, boolean discarded) {
   }
 
   /**

@@ -3,8 +3,11 @@ package io.rafty.vertx.transaction;
 import io.rafty.vertx.StateMachine;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.JsonObject;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /**
  * A state machine whose handlers run only on the leader. The log carries their outcomes and writes instead of the
@@ -31,8 +34,37 @@ public interface LeaderExecutedStateMachine extends StateMachine {
   /** Undoes all evaluations. Called before the end of the event loop task that made them. */
   void discardEvaluations();
 
-  /** Applies the writes of a committed entry. Throws an {@link IllegalArgumentException} if they cannot be read. */
-  void applyWrites(long clusterMillis, byte[] writes);
+  /**
+   * Applies the writes of a committed entry. Throws an {@link IllegalArgumentException} if they cannot be read.
+   *
+   * @param distinctKeys true if the leader of the entry has announced that it logs no key that ties with another
+   * @throws IncompatibleCodeException if this code cannot create a key, or would merge it with another
+   */
+  void applyWrites(long clusterMillis, byte[] writes, boolean distinctKeys);
+
+  /** The types of this server's code, for the entry that records them. */
+  JsonObject schema();
+
+  /** An entry has recorded that schema. */
+  void schemaRecorded(JsonObject schema);
+
+  /** Changes only with {@link #schemaRecorded} and {@link #restore}. A restore succeeds even if there is a conflict. */
+  SchemaStatus schemaStatus();
+
+  /** Continues the search for data that this code cannot read. Not called during a batch of evaluations. */
+  UnreadableData findUnreadable(BooleanSupplier hasTime);
+
+  /** The warnings about the service's definition. */
+  List<String> warnings();
+
+  /** Makes evaluations warn about a mutable value that a handler changes without putting it back, which is slow. */
+  void detectChangedCopies();
+
+  /** Sets the source of the current cluster id, which snapshots store with the events that consumers still need. */
+  void useClusterId(Supplier<String> clusterId);
+
+  /** The id of the cluster that has emitted an event. It is not the current id if the event was in a backup. */
+  String clusterOfEvent(long number);
 
   /** The state of its consumers and migrations. Not called during a batch of evaluations. */
   PendingConsumerAndMigrationWork backgroundWork(long clusterMillis);

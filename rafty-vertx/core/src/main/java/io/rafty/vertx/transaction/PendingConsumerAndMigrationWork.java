@@ -35,7 +35,9 @@ public record PendingConsumerAndMigrationWork(List<ConsumerState> consumers, Opt
    * The migration that is running or is next.
    *
    * @param failure why its last step on this server has failed; empty if it did not fail
+   * @param left the number of elements of its source that are not migrated yet
+   * @param total the current size of its source; 0 if that is unknown
    */
-  public record MigrationState(int version, Optional<String> failure) {
+  public record MigrationState(int version, Optional<String> failure, long left, long total) {
   }
 }

@@ -1,9 +1,9 @@
 package io.rafty.vertx.transaction;
 
-/** This server's code lacks the class of a stored event, or one of its fields. The message contains no event data. */
+/** This server's code cannot read a stored event completely. The message contains no event data. */
 public final class UnreadableEventException extends RuntimeException {
 
-  public UnreadableEventException(String message) {
-    super(message);
+  public UnreadableEventException(String message, Throwable cause) {
+    super(message, cause);
   }
 }

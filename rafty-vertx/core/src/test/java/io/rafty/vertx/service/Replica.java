@@ -73,7 +73,7 @@ final class Replica<S> {
 
   CommandHandlerOutcome apply(CommandHandlerOutcome outcome) {
     machine.discardEvaluations();
-    machine.applyWrites(time, outcome.writes());
+    machine.applyWrites(time, outcome.writes(), true);
     return outcome;
   }
 

@@ -96,12 +96,40 @@ class StateMigrationRunnerTest {
     return entries;
   }
 
+  private static List<String> readable(Replica<Shop> replica) {
+    return Stream.of("orders", "index", "total").filter(name ->
+      replica.machine.query(Buffer.buffer("{\"Look\":{\"name\":\"" + name + "\"}}")).succeeded()).toList();
+  }
+
+  /** The collections that commands can use. Queries can read these too, and the source, which stays unchanged here. */
   private static List<String> available(Replica<Shop> replica) {
-    return Stream.of("orders", "index", "total").filter(name -> {
-      boolean read = replica.machine.query(Buffer.buffer("{\"Look\":{\"name\":\"" + name + "\"}}")).succeeded();
-      assertEquals(read, replica.commit(new Run(name)).rejection().isEmpty(), name);
-      return read;
-    }).toList();
+    List<String> usable = Stream.of("orders", "index", "total")
+      .filter(name -> replica.commit(new Run(name)).rejection().isEmpty()).toList();
+    assertEquals(Stream.concat(Stream.of("orders"), usable.stream()).distinct().toList(), readable(replica));
+    return usable;
+  }
+
+  @Test
+  void queriesCannotReadASourceThatTheMigrationHasChanged() {
+    Replica<Shop> replica = upgraded(plain.migration(1, shop -> shop.orders.entrySet(),
+      (shop, order, step) -> order.setValue("changed")), 10);
+    assertEquals(List.of("orders", "total"), readable(replica));
+    replica.commitBackground(0);
+    assertEquals(List.of("total"), readable(replica));
+    assertEquals(List.of("total"), readable(replica.restored()));
+  }
+
+  @Test
+  void theProgressCountsTheElementsThatAreLeft() {
+    for (boolean removes : List.of(false, true)) {
+      Replica<Shop> replica = upgraded(plain.migration(1, shop -> shop.orders.keySet(),
+        (shop, id, step) -> shop.orders.remove(removes ? id : -1)), 100);
+      for (int left = 100; left > 60; left -= 10) {
+        assertEquals(left, replica.work().migration().orElseThrow().left());
+        assertEquals(left, replica.restored().work().migration().orElseThrow().left());
+        replica.commitBackground(9);
+      }
+    }
   }
 
   @Test
@@ -125,9 +153,9 @@ class StateMigrationRunnerTest {
   }
 
   @Test
-  void anIndexAnswersNoQueryBeforeItsVersionIsReached() {
+  void noRequestReadsAnIndexBeforeItsVersionIsReached() {
     Replica<Shop> replica = new Replica<>(indexing);
-    replica.request(new Run("index"));
+    assertThrows(RejectedException.class, () -> replica.request(new Run("index")));
     assertTrue(replica.machine.query(plain.queries().encode(new Look("orders"))).succeeded());
     assertTrue(replica.machine.query(plain.queries().encode(new Look("index"))).cause() instanceof RejectedException);
   }
@@ -256,7 +284,7 @@ class StateMigrationRunnerTest {
     Replica<Shop> replica = new Replica<>(service);
     replica.machine.versionReached(1);
     Replica<Shop> restored = new Replica<>(service).restore(Buffer.buffer(SNAPSHOT));
-    ENTRIES.forEach(entry -> replica.machine.applyWrites(0, entry.getBytes(StandardCharsets.UTF_8)));
+    ENTRIES.forEach(entry -> replica.machine.applyWrites(0, entry.getBytes(StandardCharsets.UTF_8), false));
     assertEquals(SNAPSHOT, replica.snapshot().toString());
 
     for (Replica<Shop> each : List.of(replica, restored)) {

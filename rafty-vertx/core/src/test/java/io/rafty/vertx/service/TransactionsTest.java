@@ -331,7 +331,8 @@ class TransactionsTest {
   @ParameterizedTest
   @ValueSource(strings = {"[[\"put\",99,\"a\",1]]", "[[\"rotate\",2]]", "[[\"put\",2,\"a\",{\"age\":3}]]", "[["})
   void aWriteThatCannotBePlacedIsNeverSkipped(String writes) {
-    assertThrows(IllegalArgumentException.class, () -> leader.machine.applyWrites(0, Buffer.buffer(writes).getBytes()));
+    assertThrows(IllegalArgumentException.class,
+      () -> leader.machine.applyWrites(0, Buffer.buffer(writes).getBytes(), true));
   }
 
   record WithArrayList(ArrayList<String> items) {

@@ -4,12 +4,17 @@ import io.rafty.vertx.sim.SimEnv;
 import io.rafty.vertx.transaction.CommandHandlerOutcome;
 import io.rafty.vertx.transaction.LeaderExecutedStateMachine;
 import io.rafty.vertx.transaction.PendingConsumerAndMigrationWork;
+import io.rafty.vertx.transaction.SchemaStatus;
+import io.rafty.vertx.transaction.UnreadableData;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.JsonObject;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /**
@@ -41,6 +46,9 @@ final class SimulatedService extends SimulatedStateMachine implements LeaderExec
   @Override
   public void attach() {
     run("attach()", LeaderExecutedStateMachine::attach);
+    if (simulation.host().options().isReportLikelyMistakes()) {
+      detectChangedCopies();
+    }
   }
 
   @Override
@@ -62,6 +70,10 @@ final class SimulatedService extends SimulatedStateMachine implements LeaderExec
         + history().command(machine().name(), 0, 0, 0, bytes).input() + ".").orElse("")
       + "\nNothing was changed, and its caller gets the status 500. To reject a command, throw a"
       + " CommandFailedException.", bug.cause())));
+    outcome.warnings().stream().filter(warning -> !warning.discarded()).findFirst()
+      .filter(any -> simulation.host().options().isReportLikelyMistakes())
+      .ifPresent(mistake -> simulation.reportBug(DetectedBug.of("On " + machine().server() + ", " + mistake.message()
+        + ".\nIf that is intended, call TestOptions.setReportLikelyMistakes(false).")));
     return outcome;
   }
 
@@ -71,9 +83,52 @@ final class SimulatedService extends SimulatedStateMachine implements LeaderExec
   }
 
   @Override
-  public void applyWrites(long clusterMillis, byte[] writes) {
+  public void applyWrites(long clusterMillis, byte[] writes, boolean distinctKeys) {
     simulation.saw(clusterMillis);
-    run("applying the writes of a command", own -> own.applyWrites(clusterMillis, writes));
+    run("applying the writes of a command", own -> own.applyWrites(clusterMillis, writes, distinctKeys));
+  }
+
+  @Override
+  public JsonObject schema() {
+    return get("the schema", LeaderExecutedStateMachine::schema);
+  }
+
+  @Override
+  public void schemaRecorded(JsonObject schema) {
+    run("the comparison of schemas", own -> own.schemaRecorded(schema));
+  }
+
+  @Override
+  public SchemaStatus schemaStatus() {
+    return get("the comparison of schemas", LeaderExecutedStateMachine::schemaStatus);
+  }
+
+  @Override
+  public UnreadableData findUnreadable(BooleanSupplier hasTime) {
+    UnreadableData data = get("reading the timers and events", own -> own.findUnreadable(hasTime));
+    data.found().ifPresent(found -> simulation.handlerFailed(DetectedBug.of("On " + machine().server() + ", "
+      + found.getMessage() + ".", found)));
+    return data;
+  }
+
+  @Override
+  public List<String> warnings() {
+    return get("warnings()", LeaderExecutedStateMachine::warnings);
+  }
+
+  @Override
+  public void detectChangedCopies() {
+    run("detectChangedCopies()", LeaderExecutedStateMachine::detectChangedCopies);
+  }
+
+  @Override
+  public void useClusterId(Supplier<String> clusterId) {
+    run("useClusterId()", own -> own.useClusterId(clusterId));
+  }
+
+  @Override
+  public String clusterOfEvent(long number) {
+    return get("the key of an event", own -> own.clusterOfEvent(number));
   }
 
   @Override

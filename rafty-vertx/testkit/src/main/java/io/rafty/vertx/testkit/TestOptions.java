@@ -10,6 +10,7 @@ public final class TestOptions {
   private int servers = 3;
   private long seed = 1;
   private boolean compareSnapshots = true;
+  private boolean reportLikelyMistakes = true;
   private long callTimeout = 30_000;
   private RaftOptions raftOptions = new RaftOptions();
 
@@ -22,6 +23,7 @@ public final class TestOptions {
     servers = other.servers;
     seed = other.seed;
     compareSnapshots = other.compareSnapshots;
+    reportLikelyMistakes = other.reportLikelyMistakes;
     callTimeout = other.callTimeout;
     raftOptions = new RaftOptions(other.raftOptions);
   }
@@ -62,6 +64,21 @@ public final class TestOptions {
   /** Sets {@link #isCompareSnapshots()}. */
   public TestOptions setCompareSnapshots(boolean compareSnapshots) {
     this.compareSnapshots = compareSnapshots;
+    return this;
+  }
+
+  /**
+   * Whether a test fails if a handler of a {@code Service} uses a pattern that is allowed, but usually loses data; by
+   * default true. These are a write to a {@code Map} or {@code Set} whose key ties with a different key, one mutable
+   * collection in two places, and a change of a copied value, such as a {@code JsonObject}, that is not put back.
+   */
+  public boolean isReportLikelyMistakes() {
+    return reportLikelyMistakes;
+  }
+
+  /** Sets {@link #isReportLikelyMistakes()}. */
+  public TestOptions setReportLikelyMistakes(boolean reportLikelyMistakes) {
+    this.reportLikelyMistakes = reportLikelyMistakes;
     return this;
   }
 

@@ -165,8 +165,13 @@ final class AdmissionQueue {
     if (evaluations.hasDueTimer(machine)) {
       LeaderTransactionBatchExecutor.Evaluated timer = evaluations.scheduled(machine, batch.nextIndex());
       Optional<CommandHandlerOutcome.Bug> bug = timer.bug();
-      return timer.rejection().isPresent() ? 0 : add(timer, (answer, failure) ->
-        bug.filter(any -> failure == null && answer != Answer.VOID).ifPresent(own -> failures.failed(machine, own)));
+      List<CommandHandlerOutcome.Warning> warnings = timer.warnings();
+      return timer.rejection().isPresent() ? 0 : add(timer, (answer, failure) -> {
+        if (failure == null && answer != Answer.VOID) {
+          bug.ifPresent(own -> failures.failed(machine, own));
+          failures.warn(warnings);
+        }
+      });
     }
     Waiting first = queue.remove();
     LeaderTransactionBatchExecutor.Evaluated command = evaluations.command(first.command.envelope(), batch.nextIndex());
@@ -175,6 +180,7 @@ final class AdmissionQueue {
       return 0;
     }
     first.bug = command.bug();
+    first.warnings = command.warnings();
     return add(command, first);
   }
 
@@ -200,6 +206,7 @@ final class AdmissionQueue {
     private final CommandBatcher.Command command;
     private final long since;
     private Optional<CommandHandlerOutcome.Bug> bug = Optional.empty();
+    private List<CommandHandlerOutcome.Warning> warnings = List.of();
 
     private Waiting(CommandBatcher.Command command, long since) {
       this.command = command;
@@ -216,6 +223,7 @@ final class AdmissionQueue {
       }
       if (failure == null) {
         bug.ifPresent(failures::commandFailed);
+        failures.warn(warnings);
       }
       command.handler().complete(answer, failure);
     }

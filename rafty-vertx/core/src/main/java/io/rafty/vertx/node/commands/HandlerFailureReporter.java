@@ -6,9 +6,12 @@ import io.rafty.vertx.node.NodeContext;
 import io.rafty.vertx.node.events.Instrumentation;
 import io.rafty.vertx.transaction.CommandHandlerOutcome;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
-/** Reports the exceptions of handlers as log messages and as a metric, once their entries are committed. */
+/** Reports the exceptions and warnings of handlers as log messages and meters, once their entries are committed. */
 public final class HandlerFailureReporter {
 
   /** A bug in a frequent command must not flood the log. The meter counts all failures. */
@@ -20,6 +23,8 @@ public final class HandlerFailureReporter {
   private final Instrumentation instrumentation;
   private final HealthConditions conditions;
   private final Map<String, Long> lastTimerFailures = new HashMap<>();
+  /** Bounded, because a warning names only a handler and fields. */
+  private final Set<String> loggedWarnings = new HashSet<>();
   private long secondEnds = Long.MIN_VALUE;
   private int stackTraces;
 
@@ -38,6 +43,18 @@ public final class HandlerFailureReporter {
     }
     if (stackTraces++ < STACK_TRACES_PER_SECOND) {
       context.lines().trouble(describe(bug), bug.cause());
+    }
+  }
+
+  /** Logs each warning once. */
+  void warn(List<CommandHandlerOutcome.Warning> warnings) {
+    for (int i = 0; i < warnings.size(); i++) {
+      if (warnings.get(i).discarded()) {
+        instrumentation.writeDiscarded();
+      }
+      if (loggedWarnings.add(warnings.get(i).message())) {
+        context.lines().advise(warnings.get(i).message());
+      }
     }
   }
 

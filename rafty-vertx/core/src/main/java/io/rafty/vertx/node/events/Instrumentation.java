@@ -88,6 +88,10 @@ public final class Instrumentation {
     tell(RaftMeasurements::handlerFailed);
   }
 
+  public void writeDiscarded() {
+    tell(RaftMeasurements::writeDiscarded);
+  }
+
   public void consumerLag(String machine, String consumer, long events) {
     tell(to -> to.consumerLag(machine, consumer, events));
   }

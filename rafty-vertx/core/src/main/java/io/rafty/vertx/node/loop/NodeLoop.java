@@ -26,6 +26,7 @@ import io.rafty.vertx.node.events.NodeEventPublisher;
 import io.rafty.vertx.node.machine.AppliedIndexPersister;
 import io.rafty.vertx.node.machine.Applier;
 import io.rafty.vertx.node.machine.ConsumerAndMigrationDriver;
+import io.rafty.vertx.node.machine.StoredDataMonitor;
 import io.rafty.vertx.node.peers.PeerCache;
 import io.rafty.vertx.node.peers.Peers;
 import io.rafty.vertx.node.reads.Reads;
@@ -105,7 +106,7 @@ final class NodeLoop {
     this.applier = new Applier(context, core, stopwatch, commands, reads, snapshots, events, inspection,
       context.machines().transactional().keySet().stream().map(name ->
         new ConsumerAndMigrationDriver(context, core, commands, announcer.conditions(), instrumentation, name))
-          .toList());
+          .toList(), new StoredDataMonitor(context, core, announcer.conditions()));
     this.farewell = new Farewell(context, core, commands);
     NodeLoopParticipant store = this::store;
     this.features = new NodeLoopParticipant[] {peers, store, snapshots, repair, replies, applier, marks, commands,

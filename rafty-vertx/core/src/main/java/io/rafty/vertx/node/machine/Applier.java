@@ -61,6 +61,7 @@ public final class Applier implements NodeLoopParticipant {
   private final AlarmScheduler alarms;
   private final StateMachineUpgradeDetector survey;
   private final UnsavableStateCheck saveCheck;
+  private final StoredDataMonitor storedData;
   private final WaitingEventReaders feed;
   private final List<ConsumerAndMigrationDriver> serviceTasks;
   private final ApplyStopwatch stopwatch;
@@ -84,7 +85,7 @@ public final class Applier implements NodeLoopParticipant {
 
   public Applier(NodeContext context, RaftCore core, ApplyStopwatch stopwatch, CommandRouter commands, Reads reads,
                  SnapshotCoordinator snapshots, NodeEventPublisher events, Inspection inspection,
-                 List<ConsumerAndMigrationDriver> serviceTasks) {
+                 List<ConsumerAndMigrationDriver> serviceTasks, StoredDataMonitor storedData) {
     this.context = context;
     this.core = core;
     this.localResults = new ForwardedCommandResultCache(context, core, commands, inspection);
@@ -98,10 +99,11 @@ public final class Applier implements NodeLoopParticipant {
     this.digests = new StateDigests(context);
     this.check = new ReplicaDivergenceDetector(context, core, digests, inspection, events, failedMachine, snapshots);
     this.alarms = new AlarmScheduler(context, core, commands);
-    this.survey = new StateMachineUpgradeDetector(context, core, inspection);
+    this.survey = new StateMachineUpgradeDetector(context, core, commands, inspection);
     this.saveCheck = new UnsavableStateCheck(context, snapshots);
     this.feed = new WaitingEventReaders(context, core, commands, reads);
     this.serviceTasks = serviceTasks;
+    this.storedData = storedData;
     this.appliedTo = core.lastApplied();
     this.applyOne = context.machine()::apply;
     this.batchEnds = (run, index) -> failedMachine.parts(index) || digests.dueBefore(run, index);
@@ -111,6 +113,7 @@ public final class Applier implements NodeLoopParticipant {
 
   /** The node runs from now on. */
   public void begin() {
+    failIfOutdated();
     if (context.machines().batches() && appliedTo < core.lastIndex()) {
       busy = true;
       failedMachine.recall(this::applyBatch);
@@ -148,6 +151,7 @@ public final class Applier implements NodeLoopParticipant {
       saveCheck.tick(now);
     }
     serviceTasks.forEach(ConsumerAndMigrationDriver::look);
+    storedData.tick();
     feed.tick(now);
   }
 
@@ -210,6 +214,10 @@ public final class Applier implements NodeLoopParticipant {
 
   /** Between two batches, the state stands still for snapshots and digests. */
   private void endBatch() {
+    if (context.machines().outdated().isPresent() || (storedData.mayFindSchema() && !snapshots.isNeeded())) {
+      // a snapshot would make it permanent if this code has misread the data
+      return;
+    }
     if (context.machines().isAheadOf(core.lastApplied())
       || !pausesFor(snapshots.takeIfDue(appliedBytes))) {
       pausesFor(digests.takeIfIdle(appliedTo));
@@ -262,6 +270,7 @@ public final class Applier implements NodeLoopParticipant {
       busy = false;
       feed.serve();
       failIfOutdated();
+      storedData.applied();
       advance();
     }
   }
@@ -422,6 +431,8 @@ public final class Applier implements NodeLoopParticipant {
     busy = false;
     failIfOutdated();
     alarms.look();
+    survey.look();
+    storedData.applied();
     serviceTasks.forEach(ConsumerAndMigrationDriver::look);
     feed.serve();
     endBatch();

@@ -20,6 +20,8 @@ public final class ConsumerAndMigrationDriver {
 
   /** How often to check whether a failed migration may be retried. */
   private static final long MIGRATION_POLL_MILLIS = 1000;
+  /** Each new figure of a migration's progress is also logged. */
+  private static final long PROGRESS_INTERVAL_MILLIS = 2000;
 
   private final NodeContext context;
   private final RaftCore core;
@@ -32,6 +34,9 @@ public final class ConsumerAndMigrationDriver {
   private PendingConsumerAndMigrationWork reported = PendingConsumerAndMigrationWork.NONE;
   private boolean entryUnderway;
   private boolean pollPending;
+  private String progress = "";
+  private int progressVersion;
+  private long progressAt;
 
   /** Creates the tasks of the state machine with that name. */
   public ConsumerAndMigrationDriver(NodeContext context, RaftCore core, CommandRouter commands,
@@ -43,6 +48,7 @@ public final class ConsumerAndMigrationDriver {
     this.instrumentation = instrumentation;
     this.name = name;
     this.machine = Objects.requireNonNull(context.machines().transactional().get(name));
+    machine.useClusterId(core::clusterId);
   }
 
   private boolean leads() {
@@ -79,7 +85,8 @@ public final class ConsumerAndMigrationDriver {
   private EventConsumerDispatcher newDispatcher(String consumer) {
     // numbers repeat in a restored backup, which has another cluster id
     return new EventConsumerDispatcher(context, machine, consumer,
-      () -> core.clusterId() + ":" + (name.isEmpty() ? "" : name + ":") + consumer + ":", this::leads, this::look);
+      event -> machine.clusterOfEvent(event) + ":" + (name.isEmpty() ? "" : name + ":") + consumer + ":" + event,
+      this::leads, this::look);
   }
 
   private String subject(PendingConsumerAndMigrationWork.ConsumerState consumer) {
@@ -90,7 +97,8 @@ public final class ConsumerAndMigrationDriver {
     String what = migration.map(state -> "the migration to version " + state.version()).orElse("");
     Optional<String> failure = migration.flatMap(PendingConsumerAndMigrationWork.MigrationState::failure);
     report(HealthConditionKind.MIGRATING, name, migration.isEmpty() || failure.isPresent() ? ""
-      : what + " is running, and requests for its collections are rejected until it ends");
+      : what + " is running" + progress(migration.get()) + ", and requests for its collections are rejected until it"
+        + " ends");
     report(HealthConditionKind.MIGRATION_FAILED, name,
       failure.map(why -> "a step of " + what + " has failed, and was rolled"
       + " back (" + why + "). Requests for its collections are rejected: deploy a corrected migration, which resumes at"
@@ -102,6 +110,15 @@ public final class ConsumerAndMigrationDriver {
         look();
       });
     }
+  }
+
+  private String progress(PendingConsumerAndMigrationWork.MigrationState migration) {
+    if (migration.version() != progressVersion || context.now() - progressAt >= PROGRESS_INTERVAL_MILLIS) {
+      progressVersion = migration.version();
+      progressAt = context.now();
+      progress = migration.total() == 0 ? "" : " (" + migration.left() + " of " + migration.total() + " elements left)";
+    }
+    return progress;
   }
 
   private void report(HealthConditionKind kind, String subject, String detail) {

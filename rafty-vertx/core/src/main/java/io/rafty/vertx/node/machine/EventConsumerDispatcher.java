@@ -10,7 +10,7 @@ import io.vertx.core.Promise;
 import java.util.Optional;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
+import java.util.function.LongFunction;
 
 /** Passes events to one consumer on the leader, one call at a time. Retries each event until the call succeeds. */
 final class EventConsumerDispatcher {
@@ -26,7 +26,7 @@ final class EventConsumerDispatcher {
   private final NodeContext context;
   private final LeaderExecutedStateMachine machine;
   private final String name;
-  private final Supplier<String> keyPrefix;
+  private final LongFunction<String> idempotencyKey;
   private final BooleanSupplier leads;
   private final Runnable ended;
   /** True from the decision to call until the next call may begin. */
@@ -38,11 +38,11 @@ final class EventConsumerDispatcher {
   private Optional<Throwable> failure = Optional.empty();
 
   EventConsumerDispatcher(NodeContext context, LeaderExecutedStateMachine machine, String name,
-                          Supplier<String> keyPrefix, BooleanSupplier leads, Runnable ended) {
+                          LongFunction<String> idempotencyKey, BooleanSupplier leads, Runnable ended) {
     this.context = context;
     this.machine = machine;
     this.name = name;
-    this.keyPrefix = keyPrefix;
+    this.idempotencyKey = idempotencyKey;
     this.leads = leads;
     this.ended = ended;
   }
@@ -77,7 +77,7 @@ final class EventConsumerDispatcher {
     }
     long began = context.now();
     Promise<Void> outcome = Promise.promise();
-    ExceptionSafeCalls.call(() -> machine.consume(name, event, keyPrefix.get() + event).mapEmpty())
+    ExceptionSafeCalls.call(() -> machine.consume(name, event, idempotencyKey.apply(event)).mapEmpty())
       .onComplete(done -> outcome.tryComplete(), outcome::tryFail);
     busyMillis += context.now() - began;
     Env.Timer timeout = outcome.future().isComplete() ? () -> { } : context.after(CALL_TIMEOUT_MILLIS, () ->

@@ -9,6 +9,7 @@ import io.rafty.vertx.protocol.raft.AppliedState.Cure;
 import io.rafty.vertx.protocol.raft.SkippedEntryTracker;
 import io.rafty.vertx.safecalls.ScheduledTaskFailure;
 import io.rafty.vertx.session.ServerVersionTooOldException;
+import io.rafty.vertx.transaction.IncompatibleCodeException;
 import io.rafty.vertx.transaction.WrongStateMachineKindException;
 import io.vertx.core.Future;
 import java.util.ArrayDeque;
@@ -45,6 +46,7 @@ final class FailedMachine {
   private boolean ending;
   /** True if the failure is in work that was due, which any other entry would meet too. */
   private boolean scheduled;
+  private boolean incompatible;
 
   /**
    * Creates the handler while nothing has failed.
@@ -84,6 +86,11 @@ final class FailedMachine {
     return scheduled;
   }
 
+  /** True if the state machine has stopped because its code does not fit the stored data. */
+  boolean hasIncompatibleCode() {
+    return incompatible;
+  }
+
   /** True if that entry must not share a batch with the one before it. */
   boolean parts(long index) {
     return !earlier.isEmpty()
@@ -98,7 +105,10 @@ final class FailedMachine {
     if (cause instanceof WrongStateMachineKindException) {
       throw new NodeFailedException(String.valueOf(cause.getMessage()), cause);
     }
-    if (ServerVersionTooOldException.causes(cause)) {
+    if (cause instanceof IncompatibleCodeException) {
+      incompatible = true;
+      state.failAt(first, last, String.valueOf(cause.getMessage()), Cure.UPGRADE);
+    } else if (ServerVersionTooOldException.causes(cause)) {
       state.failAt(first, last, "the state machine has failed at " + AppliedState.named(first, last) + " ("
         + cause.getMessage() + "): upgrade this server. If it already runs the newest version, put back what that"
         + " version has renamed or removed", Cure.UPGRADE);

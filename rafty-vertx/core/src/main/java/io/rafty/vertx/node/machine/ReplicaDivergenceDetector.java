@@ -75,13 +75,17 @@ final class ReplicaDivergenceDetector {
       if (failedMachine.hasFailedAtTimer()) {
         report.put("failedAtTimer", true);
       }
+      if (failedMachine.hasIncompatibleCode()) {
+        report.put("incompatibleCode", true);
+      }
     }
   }
 
   /** This server's fingerprint; empty if it compares nothing. */
   private Optional<StateFingerprint> own() {
     Optional<StateFingerprint> own = checksum.filter(sum -> !sum.isEmpty())
-      .map(sum -> sum.fingerprint(core.lastApplied(), digests.recent(core.lastApplied())));
+      .map(sum -> sum.fingerprint(core.lastApplied(), digests.recent(core.lastApplied()))
+        .withSchemas(context.machines().schemaIds()));
     if (digests.wanted()) {
       context.wake();
     }

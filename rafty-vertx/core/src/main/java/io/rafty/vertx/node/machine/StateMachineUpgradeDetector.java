@@ -2,6 +2,7 @@ package io.rafty.vertx.node.machine;
 
 import io.rafty.vertx.Member;
 import io.rafty.vertx.node.NodeContext;
+import io.rafty.vertx.node.commands.CommandRouter;
 import io.rafty.vertx.node.events.Inspection;
 import io.rafty.vertx.protocol.RaftCore;
 import io.rafty.vertx.safecalls.ExceptionSafeCalls;
@@ -9,10 +10,13 @@ import io.rafty.vertx.session.Machines;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
 
 /**
  * Detects when all members run a new version of a state machine, and records that version in the log. The leader polls
  * the members only while its own version is above the recorded version: during an upgrade, and when a cluster is new.
+ * The same survey finds out whether the schema of a service can be recorded: see {@link SchemaAgreement}.
  *
  * <p>An unresponsive member may run old code, so it blocks a new version. A cluster without commands ignores such a
  * member. Otherwise its first commands would run at version 0, and lose their new fields when the member returns.
@@ -23,6 +27,7 @@ final class StateMachineUpgradeDetector {
   private final RaftCore core;
   private final Machines machines;
   private final Inspection inspection;
+  private final SchemaAgreement schemas;
   /** The state machines that have a version on this server. */
   private final List<String> names;
   private boolean asking;
@@ -32,11 +37,12 @@ final class StateMachineUpgradeDetector {
   private long surveyedTerm;
   private long notedAt;
 
-  StateMachineUpgradeDetector(NodeContext context, RaftCore core, Inspection inspection) {
+  StateMachineUpgradeDetector(NodeContext context, RaftCore core, CommandRouter commands, Inspection inspection) {
     this.context = context;
     this.core = core;
     this.machines = context.machines();
     this.inspection = inspection;
+    this.schemas = new SchemaAgreement(context, core, commands, inspection);
     this.names = machines.names().stream().filter(name -> machines.version(name) > 0).toList();
   }
 
@@ -46,22 +52,34 @@ final class StateMachineUpgradeDetector {
         return true;
       }
     }
-    return false;
+    return schemas.isOpen();
   }
 
   private boolean awaitsRecord() {
     return surveyedTerm == core.term() && core.lastApplied() < notedAt;
   }
 
-  /** True while the first commands of a cluster should wait for the first survey, or they would run at version 0. */
+  /**
+   * True while commands should wait for a survey. The first commands of a cluster would otherwise run at version 0, and
+   * an unversioned change would be written before its schema.
+   */
   boolean isStarting() {
-    return isAhead() && (surveyedTerm != core.term() || awaitsRecord()) && !machines.haveChanged()
-      && core.appliedState().failedAt() == 0;
+    return isAhead() && core.appliedState().failedAt() == 0 && (schemas.isUnversioned()
+      || ((surveyedTerm != core.term() || awaitsRecord()) && !machines.haveChanged()));
+  }
+
+  /** Called after entries were applied. */
+  void look() {
+    if (askedTerm != core.term() && deadline() != Long.MAX_VALUE) {
+      context.wake();
+    }
   }
 
   /** When {@link #tick} must be called next. */
   long deadline() {
-    if (!isAhead() || asking || !core.isLeader() || awaitsRecord() || core.appliedState().failedAt() > 0) {
+    if (!isAhead() || asking || !core.isLeader() || awaitsRecord() || core.appliedState().failedAt() > 0
+      || (!machines.transactional().isEmpty() && !context.machine().commandCheck().hasOpened(core.term()))) {
+      // an entry that is not applied yet may record a schema that refuses this code
       return Long.MAX_VALUE;
     }
     return askedTerm == core.term() ? next : context.now();
@@ -89,9 +107,13 @@ final class StateMachineUpgradeDetector {
     asking = false;
     context.wake();
     boolean ignoresSilent = !machines.haveChanged();
+    List<Member> others = asked.stream().filter(member -> !member.id().equals(context.options().getNodeId())).toList();
+    List<SchemaAgreement.Response> responses = IntStream.range(0, others.size()).mapToObj(i ->
+      new SchemaAgreement.Response(others.get(i), Optional.ofNullable(reports.get(i).result()))).toList();
     if (!core.isLeader() || core.term() != term || !asked.equals(replicas()) || ExceptionSafeCalls.run(core::admit)
       .isPresent()
-      || (ignoresSilent && reports.stream().anyMatch(Future::failed) && core.appliedState().hasCommandsToApply())) {
+      || (ignoresSilent && reports.stream().anyMatch(Future::failed) && core.appliedState().hasCommandsToApply())
+      || schemas.postpones(responses)) {
       // undecided, so the first commands keep waiting
       next = context.now() + context.options().getHeartbeatInterval();
       return;
@@ -109,8 +131,9 @@ final class StateMachineUpgradeDetector {
         reached.put(name, lowest);
       }
     }
-    if (!reached.isEmpty()) {
-      notedAt = core.note(context.now(), context.machine().commandCheck().versionsReachedData(reached));
+    JsonObject agreed = schemas.toRecord(responses, ignoresSilent);
+    if (!reached.isEmpty() || !agreed.isEmpty()) {
+      notedAt = core.note(context.now(), context.machine().commandCheck().upgradeData(reached, agreed));
     }
   }
 

@@ -62,6 +62,7 @@ public final class SnapshotCoordinator implements NodeLoopParticipant {
     if (newest.isPresent()) {
       wholeAt = context.machine().restoredWhole() ? newest.get().lastIncludedIndex() : 0;
       taker.stored(context.machine().restoredBytes(), context.machine().restoredWhole());
+      preferForEmptyServers();
     }
     recall(core.appliedState(), context.machines().furthest(), newest.isPresent() && wholeAt == 0);
   }
@@ -85,8 +86,16 @@ public final class SnapshotCoordinator implements NodeLoopParticipant {
     }
   }
 
+  /** The first entries of a service may use fields that its code has removed since. */
+  private void preferForEmptyServers() {
+    if (!context.machines().transactional().isEmpty()) {
+      core.appliedState().sendSnapshotToEmptyLogs();
+    }
+  }
+
   /** A snapshot of this server's own state is durable. */
   void taken(SnapshotMeta meta) {
+    preferForEmptyServers();
     damagedAt = 0;
     if (meta.lastIncludedIndex() != compaction.newest()) {
       compaction.after(meta);
@@ -103,6 +112,7 @@ public final class SnapshotCoordinator implements NodeLoopParticipant {
 
   /** A leader's snapshot is durable. */
   void received(SnapshotMeta meta) {
+    preferForEmptyServers();
     damagedAt = 0;
     compaction.received(meta);
     wholeAt = meta.lastIncludedIndex();
@@ -206,7 +216,12 @@ public final class SnapshotCoordinator implements NodeLoopParticipant {
 
   /** True if a snapshot should begin although no command is applied. */
   public boolean isDue() {
-    return requested() || taker.isNoteDue() || taker.isIntervalOver(appliedBytes);
+    return isNeeded() || taker.isIntervalOver(appliedBytes);
+  }
+
+  /** True if a caller or a skipped entry waits for a snapshot. */
+  public boolean isNeeded() {
+    return requested() || taker.isNoteDue();
   }
 
   /** The state machine has failed, so no such snapshot can be taken. */

@@ -64,8 +64,8 @@ final class Skipping {
         + ", and only an entry at which the leader has failed can be skipped, not entry " + index);
     }
     if (applied.cure() == AppliedState.Cure.UPGRADE) {
-      throw replica.invalid("entry " + index + " comes from a newer version, which may have acknowledged it, so it must"
-        + " not be skipped: upgrade the servers, or start a server that has the newer version");
+      throw replica.invalid("entry " + index + " comes from another version, which may have acknowledged it, so it"
+        + " must not be skipped: start the servers with a version that can apply it, as their notes explain");
     }
     wish = Optional.of(new Wish(call, index, replica.term(), replica.operationDeadline(), false));
   }

@@ -41,6 +41,8 @@ public final class AppliedState {
   private Optional<String> objection = Optional.empty();
   private boolean owesRecord;
   private boolean awaitsState;
+  private boolean handsOver;
+  private boolean snapshotsToEmptyLogs;
   private long delay;
   private String trouble = "";
   private Cure cure = Cure.REPAIR;
@@ -128,7 +130,23 @@ public final class AppliedState {
 
   /** How long a command would wait for this state machine; 0 if that is not worth mentioning. */
   long delay() {
-    return unavailable() ? Integer.MAX_VALUE : delay > replica.options().getHeartbeatInterval() ? delay : 0;
+    long wait = handsOver ? Math.max(delay, replica.options().getMinElectionTimeout() + 1) : delay;
+    return unavailable() ? Integer.MAX_VALUE : wait > replica.options().getHeartbeatInterval() ? wait : 0;
+  }
+
+  /** Sets whether commands would wait for a handover if this server led. No leader then prefers it to itself. */
+  public void handsOverLeadership(boolean wouldHandOver) {
+    handsOver = wouldHandOver;
+  }
+
+  /** From now on, a follower with an empty log gets the newest snapshot, even if this log is not compacted. */
+  public void sendSnapshotToEmptyLogs() {
+    snapshotsToEmptyLogs = true;
+  }
+
+  /** The last entry that a follower gets only as part of a snapshot. */
+  long lastSentAsSnapshot() {
+    return Math.max(replica.log().baseIndex(), snapshotsToEmptyLogs ? 1 : 0);
   }
 
   /** True if the state machine works, but so far behind that an election would cost callers less than waiting. */
@@ -293,7 +311,7 @@ public final class AppliedState {
     boolean leads = replica.leaderId().equals(replica.selfId());
     return new RejectedException(RejectedException.Reason.STOPPED, "the state machine of server '" + replica.selfId()
       + "' has failed at " + failed() + ": " + (leads
-        ? cure == Cure.UPGRADE ? "it needs a newer version"
+        ? cure == Cure.UPGRADE ? "it needs another version, as its note explains"
         : failedAt < failedUpTo ? "no server can continue until this is fixed, or a restart has identified the failing"
           + " entry"
         : "no server can continue until this is fixed, or the entry is skipped with rafty skip" : "ask another server"),

@@ -421,7 +421,7 @@ public final class Leadership {
   }
 
   private void serve(Member member, Progress follower, long confirmation, long dueBy) {
-    if (follower.nextIndex() <= replica.log().baseIndex() && !follower.installing()) {
+    if (follower.nextIndex() <= replica.applied().lastSentAsSnapshot() && !follower.installing()) {
       // the log no longer has the next entry for the follower, so it gets a snapshot (section 7)
       install(member, follower);
     }

@@ -22,6 +22,10 @@ final class EnumSerializer implements StringFormSerializer {
     }));
   }
 
+  List<Constant> constants() {
+    return constants;
+  }
+
   @Override
   public String text(Object value, Rules rules) {
     Constant constant = constants.get(((Enum<?>) value).ordinal());

@@ -1,5 +1,6 @@
 package io.rafty.vertx.service.json;
 
+import java.math.BigDecimal;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
@@ -18,14 +19,28 @@ public final class KeyOrder {
   }
 
   private final @Nullable Comparator<Object> comparator;
+  private final boolean exact;
 
   KeyOrder(Class<?> type, TypeSerializer shape) {
     this.comparator = Comparable.class.isAssignableFrom(type) ? null : new ByFields(shape);
+    this.exact = shape instanceof EnumSerializer
+      || (shape instanceof ScalarSerializer scalar && !scalar.isCustom() && type != BigDecimal.class);
+  }
+
+  /** True if only equal keys tie, whatever the application's code does. */
+  public boolean isExact() {
+    return exact;
   }
 
   /** True if a sorted collection with that comparator is in the order that the library would give it. */
   public static boolean isStandard(@Nullable Comparator<?> order) {
     return order == null || order instanceof ByFields || order.equals(Comparator.naturalOrder());
+  }
+
+  /** True if two keys that tie are also equal, or have the same JSON. An array in a record is equal only to itself. */
+  public static boolean isSameKey(TypeSerializer shape, Object one, Object other) {
+    return one.equals(other) || Json.encodeText(shape, one, TypeSerializer.Rules.LENIENT)
+      .equals(Json.encodeText(shape, other, TypeSerializer.Rules.LENIENT));
   }
 
   /** Null for the natural order. */

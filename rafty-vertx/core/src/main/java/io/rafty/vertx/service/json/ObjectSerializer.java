@@ -10,6 +10,7 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +26,7 @@ public final class ObjectSerializer implements TypeSerializer {
     private final TypeSerializer shape;
     private final int since;
     private final ValueClasses valueClasses;
+    private int index;
 
     Part(String label, ClassLayout.Property property, JsonNames names, TypeSerializer shape, int since,
          ValueClasses valueClasses) {
@@ -60,11 +62,19 @@ public final class ObjectSerializer implements TypeSerializer {
 
     /** The value of the field in an instance. */
     public @Nullable Object get(Object owner) {
+      if (owner instanceof UnreadableValue unreadable) {
+        return unreadable.field(index);
+      }
       try {
         return property.field().get(owner);
       } catch (IllegalAccessException e) {
         throw new IllegalStateException(e);
       }
+    }
+
+    /** The name of its type, if that is primitive. */
+    Optional<String> primitiveName() {
+      return Optional.<Class<?>>of(property.field().getType()).filter(Class::isPrimitive).map(Class::getName);
     }
 
     /** True if a request may omit the field. */
@@ -91,6 +101,7 @@ public final class ObjectSerializer implements TypeSerializer {
   private final TypeSerializers.Extension extension;
   private final boolean setsFields;
   private final boolean isValueClass;
+  private final RereadCheck rereadCheck = new RereadCheck(parts);
   private boolean mutable = true;
   private int newest;
 
@@ -109,6 +120,7 @@ public final class ObjectSerializer implements TypeSerializer {
         throw new IllegalArgumentException(parts.get(other).label + " and " + part.label + " have the same name in"
           + " JSON: change the annotation");
       });
+      part.index = parts.size();
       parts.add(part);
     }
     mutable = !layout.isImmutable() || all.stream().anyMatch(part -> part.shape.isMutable());
@@ -117,6 +129,10 @@ public final class ObjectSerializer implements TypeSerializer {
 
   public List<Part> parts() {
     return Collections.unmodifiableList(parts);
+  }
+
+  Class<?> type() {
+    return layout.type();
   }
 
   boolean hasRemovedFields() {
@@ -131,7 +147,12 @@ public final class ObjectSerializer implements TypeSerializer {
       Object field = part.get(value);
       // omit unused new fields, so that the bytes of a command match its idempotency key on a server of any version
       boolean unused = rules.strict() && part.since > 0 && isSame(field, valueIfMissing(part, value));
-      if (part.since > rules.version() || unused || (part.names.hidden() && rules.hidesFields())) {
+      if (part.since > rules.version() && field != null && rules.hooks().observesOmitted()
+        && !isSame(field, valueIfMissing(part, value))) {
+        rules.hooks().omitted(part, field);
+      }
+      if (part.since > rules.version() || unused || (part.names.hidden() && rules.hidesFields())
+        || (value instanceof UnreadableValue unreadable && !unreadable.hasField(part.index))) {
         continue;
       }
       out.writeFieldName(part.names.in(rules));
@@ -177,10 +198,34 @@ public final class ObjectSerializer implements TypeSerializer {
         given[index] = true;
       }
     }
-    if (count < values.length) {
-      fillMissing(values, given, in, rules);
+    Object created;
+    @Nullable String[] before = null;
+    try {
+      if (count < values.length) {
+        fillMissing(values, given, in, rules);
+      }
+      before = rules.hooks().rejectsChange() ? rereadCheck.before(values, rules) : null;
+      created = createChecked(values, rules);
+    } catch (RuntimeException e) {
+      return rules.hooks().rejected(unreadable(values, given, e));
     }
-    return createChecked(values, rules);
+    if (rules.hooks().rejectsChange()) {
+      rereadCheck.after(values, before, created, rules);
+    }
+    return rules.hooks().constructed(this, values, created);
+  }
+
+  private UnreadableValue unreadable(@Nullable Object[] values, boolean[] given, RuntimeException cause) {
+    String reason = "the constructor of " + type().getSimpleName() + " throws " + cause.getClass().getName();
+    for (Part part : parts) {
+      UnreadableValue nested = UnreadableValue.in(values[part.index]);
+      if (nested != null) {
+        return new UnreadableValue(type(), values, given, nested.reason(), nested.cause());
+      } else if (given[part.index] && values[part.index] == null && part.primitiveName().isPresent()) {
+        reason = part.label + " is null, but has a primitive type";
+      }
+    }
+    return new UnreadableValue(type(), values, given, reason, cause);
   }
 
   private Object createChecked(@Nullable Object[] values, Rules rules) {
@@ -227,7 +272,8 @@ public final class ObjectSerializer implements TypeSerializer {
    * perhaps only on some servers.
    */
   private void skipUnknown(JsonParser in, String name, int since, Rules rules) throws IOException {
-    if (rules.use() != Use.OUTPUT && in.currentToken() != JsonToken.VALUE_NULL && !removed.contains(name)) {
+    if ((rules.use() != Use.OUTPUT || rules.hooks().rejectsLoss()) && in.currentToken() != JsonToken.VALUE_NULL
+      && !removed.contains(name)) {
       if (rules.view() == View.HTTP) {
         throw TypeSerializer.wrong(in, "left out: there is no such field");
       }
@@ -268,6 +314,7 @@ public final class ObjectSerializer implements TypeSerializer {
     Object withDefaults = hasDefaults ? layout.constructWithDefaults(values, given) : null;
     for (int i = 0; withDefaults != null && i < values.length; i++) {
       values[i] = given[i] ? values[i] : storable(parts.get(i), parts.get(i).get(withDefaults));
+      given[i] = true;
     }
   }
 

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import java.io.IOException;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -41,7 +42,17 @@ public final class PolymorphicSerializer implements TypeSerializer {
   }
 
   private Kind kindOf(Object value) {
-    return kindOfClass(value instanceof Enum<?> constant ? constant.getDeclaringClass() : value.getClass());
+    return kindOfClass(value instanceof Enum<?> constant ? constant.getDeclaringClass()
+      : value instanceof UnreadableValue unreadable ? unreadable.type() : value.getClass());
+  }
+
+  Collection<Kind> kinds() {
+    return byType.values();
+  }
+
+  /** The serializer of the class of a value. */
+  TypeSerializer ofValue(Object value) {
+    return kindOf(value).shape;
   }
 
   private Kind kindOfClass(Class<?> type) {

@@ -27,6 +27,7 @@ import java.util.Arrays;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Function;
@@ -149,8 +150,29 @@ record ScalarSerializer(Class<?> type, Function<String, Object> parser, Function
 
   /** A type of the application. Nothing is known about it, so it counts as mutable. */
   static ScalarSerializer custom(Class<?> type, Function<Object, String> format, Function<String, Object> parser) {
-    return new ScalarSerializer(type, parser, format, true, null, "a valid " + type.getSimpleName(),
+    Function<Object, String> text = value -> value instanceof UnreadableValue unreadable
+      ? (String) Objects.requireNonNull(unreadable.field(0)) : format.apply(value);
+    return new ScalarSerializer(type, parser, text, true, null, "a valid " + type.getSimpleName(),
       value -> parser.apply(format.apply(value)));
+  }
+
+  boolean isCustom() {
+    return copier != null && type != byte[].class && type != Buffer.class;
+  }
+
+  private Object parseCustom(String text, ValueHooks hooks) {
+    Object value;
+    try {
+      value = parser.apply(text);
+    } catch (RuntimeException e) {
+      return hooks.rejected(UnreadableValue.ofText(type, text, e));
+    }
+    // equal values may have different texts
+    if (hooks.rejectsChange() && !format.apply(value).equals(text) && !value.equals(isolate(value))) {
+      throw new RereadException("the codec of " + type.getSimpleName() + " changes a value each time it is read: let"
+        + " its parser undo exactly what its formatter does");
+    }
+    return value;
   }
 
   /** This serializer, with another form of the same values in request bodies and responses. */
@@ -179,7 +201,7 @@ record ScalarSerializer(Class<?> type, Function<String, Object> parser, Function
     if (http != null && rules.view() == View.HTTP) {
       return http.parse(text, in, rules);
     } else if (input == null) {
-      return parser.apply(text);
+      return isCustom() ? parseCustom(text, rules.hooks()) : parser.apply(text);
     }
     if (type == BigDecimal.class || type == BigInteger.class) {
       input.requireShort(in, text);

@@ -2,6 +2,7 @@ package io.rafty.vertx.service.json;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.Comparator;
@@ -38,16 +39,26 @@ record SetSerializer(TypeSerializer element, KeyOrder order, boolean sortedType,
 
   @Override
   public void writeValue(JsonGenerator out, Object value, Rules rules) throws IOException {
-    ListSerializer.writeAll(out, element, keepsOrder(rules) ? (Collection<?>) value : sorted(value), rules);
+    Collection<?> all = keepsOrder(rules) ? (Collection<?>) value : sorted(value);
+    if (!sortsOutput) {
+      MergedElements.checkWritten(((Collection<?>) value).size(), all.size(), out, rules);
+    }
+    ListSerializer.writeAll(out, element, all, rules);
   }
 
   @Override
   public Object readValue(JsonParser in, Rules rules) throws IOException {
-    if (!keepsOrder(rules)) {
-      return ListSerializer.readAll(in, element, empty(), rules);
+    TypeSerializer.expect(in, JsonToken.START_ARRAY, "an array");
+    Set<Object> all = keepsOrder(rules) ? new LinkedHashSet<>() : empty();
+    while (in.nextToken() != JsonToken.END_ARRAY) {
+      Object next = element.read(in, rules);
+      if (!all.add(next) && !sortsOutput) {
+        MergedElements.checkRepeated(element, all, next, in, rules);
+      }
     }
-    Collection<Object> all = ListSerializer.readAll(in, element, new LinkedHashSet<>(), rules);
-    return sortedType ? tree(order.directionOf(all), all) : all;
+    Set<Object> sorted = keepsOrder(rules) && sortedType ? tree(order.directionOf(all), all) : all;
+    MergedElements.checkRead(all.size(), sorted.size(), in, rules);
+    return sorted;
   }
 
   @Override

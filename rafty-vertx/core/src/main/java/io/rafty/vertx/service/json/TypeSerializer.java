@@ -47,7 +47,7 @@ public interface TypeSerializer {
    * @param version types and fields that are newer than this are treated as unknown, as on an older server
    * @param input the additional checks of a new request; null for a value that has already been accepted
    */
-  record Rules(int version, Use use, View view, @Nullable StrictRequestValidator input) {
+  record Rules(int version, Use use, View view, @Nullable StrictRequestValidator input, ValueHooks hooks) {
 
     public static final Rules LENIENT = new Rules(Integer.MAX_VALUE, Use.OUTPUT);
     public static final Rules STRICT = new Rules(Integer.MAX_VALUE, Use.REQUEST);
@@ -57,9 +57,19 @@ public interface TypeSerializer {
       this(version, use, View.STORED, null);
     }
 
+    /** The rules without hooks. */
+    public Rules(int version, Use use, View view, @Nullable StrictRequestValidator input) {
+      this(version, use, view, input, ValueHooks.NONE);
+    }
+
+    /** These rules with other hooks. */
+    public Rules with(ValueHooks other) {
+      return new Rules(version, use, view, input, other);
+    }
+
     /** These rules for another view. */
     public Rules in(View other) {
-      return new Rules(version, use, other, input);
+      return new Rules(version, use, other, input, hooks);
     }
 
     boolean strict() {

@@ -43,7 +43,8 @@ record AllowedStateTypes(StateStore store) implements TypeSerializers.Extension 
     List<Type> arguments = List.of(type.getActualTypeArguments());
     List<TypeSerializer> parts = arguments.stream().map(shapes::of).toList();
     return Optional.of(new StateCollectionSerializer(store, kind, field, arguments, parts,
-      kind == StateCollectionSerializer.Kind.CELL ? parts.get(0) : shapes.container(type), shapes));
+      kind == StateCollectionSerializer.Kind.CELL ? parts.get(0) : shapes.container(type),
+      !List.<Type>of(Map.class, Set.class).contains(type.getRawType()), shapes));
   }
 
   @Override
@@ -65,7 +66,7 @@ record AllowedStateTypes(StateStore store) implements TypeSerializers.Extension 
   StateCollectionSerializer rootShape(Class<?> state, TypeSerializers shapes) {
     TypeSerializer shape = shapes.of(state);
     return new StateCollectionSerializer(store, StateCollectionSerializer.Kind.CELL, state.getSimpleName(),
-      List.of(state), List.of(shape), shape, shapes);
+      List.of(state), List.of(shape), shape, false, shapes);
   }
 
   /** The JSON of a new state. Nothing can replace the state itself, so each of its fields must be able to change. */

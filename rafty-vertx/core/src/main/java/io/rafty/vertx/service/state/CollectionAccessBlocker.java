@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -20,16 +21,17 @@ public final class CollectionAccessBlocker {
   private record Outermost(String path, int since, StoredCollection collection) {
   }
 
-  /** A handler may catch this exception, so {@link #without} also checks a flag afterwards. */
+  /** A handler may catch this exception, so {@link #guard} also checks a flag afterwards. */
   private static final class LockedException extends RuntimeException {
 
     private LockedException() {
-      super("the collection is being migrated", null, false, false);
+      super("the collection is waiting for a migration", null, false, false);
     }
   }
 
   private final StateStore store;
-  private boolean touched;
+  /** The restriction that the running handler has violated. */
+  private StoredCollection.Access touched = StoredCollection.Access.OPEN;
 
   CollectionAccessBlocker(StateStore store) {
     this.store = store;
@@ -37,7 +39,7 @@ public final class CollectionAccessBlocker {
 
   private List<Outermost> outermost() {
     List<Outermost> all = new ArrayList<>();
-    collect("", 0, store.stateShape(), store.state(), all);
+    collect("", 0, store.stateShape(), store.storedState(), all);
     return all;
   }
 
@@ -72,28 +74,37 @@ public final class CollectionAccessBlocker {
     return outermost().stream().filter(each -> written.contains(each.collection)).map(Outermost::path).toList();
   }
 
-  /** Runs a handler. If that uses a collection with one of these paths, this throws {@code rejection} instead. */
-  public <T> T without(Set<String> paths, Supplier<T> handler, Supplier<? extends RuntimeException> rejection) {
-    List<Outermost> locked = outermost().stream().filter(each -> paths.contains(each.path)).toList();
-    locked.forEach(each -> each.collection.locked = true);
-    touched = false;
+  /**
+   * Runs a handler. If that uses a locked collection, or reads an unfilled collection, this throws a rejection instead.
+   *
+   * @param rejection gets true for a locked collection
+   */
+  public <T> T guard(Set<String> locked, Set<String> unfilled, Supplier<T> handler,
+                     Function<Boolean, ? extends RuntimeException> rejection) {
+    if (locked.isEmpty() && unfilled.isEmpty()) {
+      return handler.get();
+    }
+    List<Outermost> all = outermost();
+    all.forEach(each -> each.collection.access = locked.contains(each.path) ? StoredCollection.Access.LOCKED
+      : unfilled.contains(each.path) ? StoredCollection.Access.WRITE_ONLY : StoredCollection.Access.OPEN);
+    touched = StoredCollection.Access.OPEN;
     try {
       T result = handler.get();
-      if (!touched) {
+      if (touched == StoredCollection.Access.OPEN) {
         return result;
       }
     } catch (Throwable thrown) {
-      if (!touched) {
+      if (touched == StoredCollection.Access.OPEN) {
         throw thrown;
       }
     } finally {
-      locked.forEach(each -> each.collection.locked = false);
+      all.forEach(each -> each.collection.access = StoredCollection.Access.OPEN);
     }
-    throw rejection.get();
+    throw rejection.apply(touched == StoredCollection.Access.LOCKED);
   }
 
-  RuntimeException touched() {
-    touched = true;
+  RuntimeException touched(StoredCollection.Access access) {
+    touched = access;
     return new LockedException();
   }
 }

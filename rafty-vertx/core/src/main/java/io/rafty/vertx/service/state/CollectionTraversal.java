@@ -4,14 +4,16 @@ import io.rafty.vertx.service.json.Json;
 import io.rafty.vertx.service.json.TypeSerializer;
 import io.vertx.core.buffer.Buffer;
 import java.util.Collection;
+import java.util.List;
+import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Visits the elements of one top-level collection within one transaction. Its position can be stored, and resumed in a
- * later transaction.
+ * Visits the elements of one collection within one transaction. Its position can be stored, and resumed in a later
+ * transaction.
  */
 public final class CollectionTraversal {
 
@@ -32,24 +34,61 @@ public final class CollectionTraversal {
 
   private final StateStore store;
   private final Source source;
-  private final StoredCollection collection;
-  private final String path;
+  /** Null for a list that is not stored, such as the copy that a constructor has made. */
+  private final @Nullable StoredCollection collection;
+  private final Collection<?> elements;
   /** The key or index of the last element that was visited. */
   private @Nullable Object position;
 
-  /** Begins before the first element. Throws an {@link IllegalArgumentException} for any other collection. */
-  public CollectionTraversal(StateStore store, Collection<?> elements) {
+  private CollectionTraversal(StateStore store, Collection<?> elements) {
     this.store = store;
-    this.source = elements instanceof View view ? view.source() : new Source(null, key -> key);
-    this.path = store.locks().pathOf(source.collection).orElseThrow(() -> new IllegalArgumentException("the source of"
-      + " a migration must be a whole set, list or queue in a field of the state, or the keySet(), values() or"
-      + " entrySet() of a map there: filter the elements in its function"));
-    this.collection = Objects.requireNonNull(source.collection);
+    this.elements = elements;
+    this.source = elements instanceof View view ? view.source()
+      : new Source(null, index -> ((List<?>) elements).get((Integer) index));
+    this.collection = source.collection;
   }
 
-  /** The name of the collection for {@link CollectionAccessBlocker}. */
+  /** Begins before the first element of a top-level collection. Throws for any other collection. */
+  public static CollectionTraversal ofSource(StateStore store, Collection<?> elements) {
+    CollectionTraversal traversal = new CollectionTraversal(store, elements);
+    traversal.path();
+    return traversal;
+  }
+
+  /** Begins before the first element of a collection within an element of the source. */
+  public static CollectionTraversal ofParts(StateStore store, Collection<?> parts) {
+    CollectionTraversal traversal = new CollectionTraversal(store, parts.isEmpty() ? List.of() : parts);
+    if (traversal.collection == null && !(traversal.elements instanceof List)) {
+      throw new UnstorableException("the parts of an element must be a List, a whole set or queue of the state, or the"
+        + " keySet(), values() or entrySet() of a map there");
+    }
+    return traversal;
+  }
+
+  /** The name of a top-level collection for {@link CollectionAccessBlocker}. */
   public String path() {
-    return path;
+    return store.locks().pathOf(collection).orElseThrow(() -> new IllegalArgumentException("the source of a migration"
+      + " must be a whole set, list or queue in a field of the state, or the keySet(), values() or entrySet() of a map"
+      + " there: filter the elements in its function"));
+  }
+
+  public int size() {
+    return elements.size();
+  }
+
+  /** The number of elements after the position of an earlier traversal, up to and including this position. */
+  public int countSince(CollectionTraversal earlier) {
+    Object last = Objects.requireNonNull(position);
+    if (collection instanceof StoredMap map) {
+      NavigableMap<Object, @Nullable Object> visited = map.entries().headMap(last, true);
+      return (earlier.position == null ? visited : visited.tailMap(earlier.position, false)).size();
+    }
+    return (Integer) last - (earlier.position == null ? -1 : (Integer) earlier.position);
+  }
+
+  /** The element at the position. */
+  public @Nullable Object current() {
+    return source.elementAt.apply(Objects.requireNonNull(position));
   }
 
   /** The position as JSON. An element must have been visited. */
@@ -64,9 +103,13 @@ public final class CollectionTraversal {
     position = collection instanceof StoredMap
       ? Json.decode(collection.shape.key(), Buffer.buffer(json), TypeSerializer.Rules.LENIENT) : Integer.valueOf(json);
     if (!position().equals(json)) {
-      throw new UnstorableException("the fields of the keys of " + collection.shape.field() + " have changed, and with"
-        + " them the order of its elements: deploy a version with the old keys until the migration has ended");
+      throw new UnstorableException("the fields of the keys of " + field() + " have changed, and with them the order of"
+        + " its elements: deploy a version with the old keys until the migration has ended");
     }
+  }
+
+  private String field() {
+    return Objects.requireNonNull(collection).shape.field();
   }
 
   private @Nullable Object following() {
@@ -75,7 +118,7 @@ public final class CollectionTraversal {
         : map.entries().firstKey();
     }
     int next = position == null ? 0 : (Integer) position + 1;
-    return next < ((StoredListOrQueue) collection).size() ? next : null;
+    return next < elements.size() ? next : null;
   }
 
   public boolean hasNext() {
@@ -90,15 +133,23 @@ public final class CollectionTraversal {
     action.accept(source.elementAt.apply(current));
     for (CollectionChange write : store.writesSince(mark)) {
       if (write.target() == collection && !changesOnly(write, current)) {
-        throw new UnstorableException("a migration may only replace the current element of " + collection.shape.field()
-          + ", or remove it from a map or set: put other elements into a new collection");
+        throw new UnstorableException("a migration may only replace the current element of " + field() + ", or remove"
+          + " it from a map or set: put other elements into a new collection");
       }
     }
   }
 
+  /** Throws if the collection itself has been written since a mark, while the parts of an element were visited. */
+  public void requireUnchanged(int mark) {
+    if (store.writesSince(mark).stream().anyMatch(write -> write.target() == collection)) {
+      throw new UnstorableException("a migration that visits the parts of an element must not write to " + field()
+        + " itself: change the parts, and replace or remove the elements in a later migration");
+    }
+  }
+
   private boolean changesOnly(CollectionChange write, Object current) {
-    return collection instanceof StoredMap
-      ? write.operation() != CollectionChange.Operation.CLEAR && collection.isSameSlot(write.key(), current)
+    return collection instanceof StoredMap map
+      ? write.operation() != CollectionChange.Operation.CLEAR && map.isSameSlot(write.key(), current)
       : write.operation() == CollectionChange.Operation.SET && write.key().equals(current);
   }
 }

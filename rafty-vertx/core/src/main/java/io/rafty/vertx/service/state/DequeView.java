@@ -131,12 +131,28 @@ final class DequeView extends AbstractCollection<Object>
 
   @Override
   public Object pollFirst() {
-    return isEmpty() ? null : list.remove(0);
+    return polled(peekFirst(), 0);
   }
 
   @Override
   public Object pollLast() {
-    return isEmpty() ? null : list.remove(size() - 1);
+    return polled(peekLast(), size() - 1);
+  }
+
+  /** The element has been read first, because null would make an unreadable element look like an empty queue. */
+  private Object polled(Object element, int index) {
+    if (element != null) {
+      list.remove(index);
+    }
+    return element;
+  }
+
+  /** Returns null for an unreadable element. */
+  private Object removeAt(int index) {
+    if (isEmpty()) {
+      throw new NoSuchElementException("the queue is empty");
+    }
+    return list.remove(index);
   }
 
   @Override
@@ -168,12 +184,12 @@ final class DequeView extends AbstractCollection<Object>
 
   @Override
   public Object removeFirst() {
-    return required(pollFirst());
+    return removeAt(0);
   }
 
   @Override
   public Object removeLast() {
-    return required(pollLast());
+    return removeAt(size() - 1);
   }
 
   @Override

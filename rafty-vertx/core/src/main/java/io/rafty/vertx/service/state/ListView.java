@@ -4,6 +4,7 @@ import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collection;
+import java.util.List;
 import java.util.Objects;
 import java.util.RandomAccess;
 import java.util.function.Predicate;
@@ -27,43 +28,51 @@ final class ListView extends AbstractList<Object> implements RandomAccess, Store
 
   @Override
   public int size() {
-    stored.requireUnlocked();
+    stored.requireReadable();
     return stored.size();
   }
 
   @Override
   public Object get(int index) {
-    stored.requireUnlocked();
-    return isolated(stored.get(index));
+    stored.requireReadable();
+    return stored.shape.transfer().read(stored.shape, stored.get(index));
   }
 
-  private Object isolated(Object element) {
-    return stored.shape.isolatedElement(element);
+  private Object written(Object element) {
+    return stored.shape.transfer().written(stored.shape, element);
   }
 
   /** Ignores a write of the same element: a sort sets every element, but only moved elements need to be logged. */
   @Override
   public Object set(int index, Object element) {
     stored.requireWritable();
-    return stored.get(index) == element ? element : isolated(stored.set(index, isolated(element)));
+    return stored.get(index) == element ? element
+      : stored.shape.transfer().replaced(stored.shape, stored.set(index, written(element)));
+  }
+
+  @Override
+  public boolean add(Object element) {
+    add(stored.size(), element);
+    return true;
   }
 
   @Override
   public void add(int index, Object element) {
     stored.requireWritable();
-    stored.insert(index, isolated(element));
+    stored.insert(index, written(element));
     modCount++;
   }
 
   /** Copies first, since the argument may be a view of this list. */
   @Override
   public boolean addAll(Collection<?> elements) {
-    return addAll(size(), elements);
+    return addAll(stored.size(), elements);
   }
 
   @Override
   public boolean addAll(int index, Collection<?> elements) {
-    return super.addAll(index, new ArrayList<>(elements));
+    List<?> added = new ArrayList<>(elements);
+    return stored.writing(() -> super.addAll(index, added));
   }
 
   @Override
@@ -71,12 +80,12 @@ final class ListView extends AbstractList<Object> implements RandomAccess, Store
     stored.requireWritable();
     Object old = stored.delete(index);
     modCount++;
-    return isolated(old);
+    return stored.shape.transfer().removed(stored.shape, old);
   }
 
   @Override
   public boolean remove(Object element) {
-    int index = indexOf(element);
+    int index = stored.writing(() -> indexOf(element));
     if (index >= 0) {
       remove(index);
     }
@@ -101,6 +110,7 @@ final class ListView extends AbstractList<Object> implements RandomAccess, Store
 
   /** Compares mutable values by content. Arrays use identity, so a handler could not find the copy that it has read. */
   private boolean isSame(Object wanted, Object element) {
+    stored.shape.transfer().requireReadable(stored.shape, element);
     return Objects.equals(wanted, element) || (stored.shape.copiesValues() && wanted != null && element != null
       && wanted.getClass() == element.getClass() && stored.shape.element().compare(wanted, element) == 0);
   }
@@ -118,8 +128,9 @@ final class ListView extends AbstractList<Object> implements RandomAccess, Store
   @Override
   public boolean removeIf(Predicate<? super Object> filter) {
     BitSet matches = new BitSet();
-    for (int index = 0; index < size(); index++) {
-      matches.set(index, filter.test(get(index)));
+    stored.requireUnlocked();
+    for (int index = 0; index < stored.size(); index++) {
+      matches.set(index, filter.test(stored.shape.transfer().read(stored.shape, stored.get(index))));
     }
     return removeAt(matches);
   }
@@ -145,7 +156,7 @@ final class ListView extends AbstractList<Object> implements RandomAccess, Store
 
   private boolean removeAt(BitSet indexes) {
     stored.requireWritable();
-    if (indexes.cardinality() == size()) {
+    if (indexes.cardinality() == stored.size()) {
       stored.clear();
     } else {
       stored.deleteAll(indexes);

@@ -1,5 +1,6 @@
 package io.rafty.vertx.service.state;
 
+import io.rafty.vertx.service.json.KeyOrder;
 import java.util.AbstractCollection;
 import java.util.AbstractMap;
 import java.util.AbstractSet;
@@ -10,10 +11,14 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.Set;
 import java.util.Spliterator;
 import java.util.Spliterators;
+import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -37,13 +42,40 @@ final class MapView extends AbstractMap<Object, Object> implements NavigableMap<
   }
 
   private NavigableMap<Object, Object> entries() {
-    stored.requireUnlocked();
+    stored.requireReadable();
     return range.apply(stored.entries());
   }
 
   private Entry<Object, Object> isolated(Entry<Object, Object> entry) {
-    return entry == null || !stored.shape.copiesValues() ? entry : new SimpleImmutableEntry<>(
-      stored.shape.isolatedKey(entry.getKey()), isolatedValue(entry.getValue()));
+    if (entry == null) {
+      return null;
+    }
+    Object value = isolatedValue(entry.getValue());
+    return stored.shape.copiesValues() ? new SimpleImmutableEntry<>(isolatedKey(entry.getKey()), value) : entry;
+  }
+
+  private Object isolatedKey(Object key) {
+    return stored.shape.transfer().readKey(stored.shape, key);
+  }
+
+  /** See {@link StoredCollection#writing}. */
+  <T> T writing(Supplier<T> method) {
+    return stored.writing(method);
+  }
+
+  /** Iterates without reading the values. */
+  Iterator<Object> keyIterator() {
+    return new TreeIterator<>(entry -> isolatedKey(entry.getKey()));
+  }
+
+  /** Warns if a write of that key is about to affect another key. */
+  void checkTie(Object key) {
+    Object other = stored.shape.warnsOfTies() ? stored.storedKey(key) : null;
+    if (other != null && !KeyOrder.isSameKey(stored.shape.key(), other, key)) {
+      stored.shape.store().warnings().mistake("it writes to " + stored.shape.field() + " with a key for which"
+        + " compareTo returns 0 against a different stored key. Maps and sets treat both as the same key: let compareTo"
+        + " compare all fields, or declare the field as a SortedMap or SortedSet if that is intended");
+    }
   }
 
   /** The source of a migration that gets a part of each entry. */
@@ -55,7 +87,7 @@ final class MapView extends AbstractMap<Object, Object> implements NavigableMap<
   private MapView view(UnaryOperator<NavigableMap<Object, Object>> narrower) {
     MapView view = new MapView(stored, all -> narrower.apply(range.apply(all)));
     // rejects invalid bounds now
-    view.entries();
+    writing(view::entries);
     return view;
   }
 
@@ -95,24 +127,69 @@ final class MapView extends AbstractMap<Object, Object> implements NavigableMap<
     stored.requireWritable();
     if (range != WHOLE) {
       // rejects a key outside the range
-      entries().headMap(key, true);
+      range.apply(stored.entries()).headMap(key, true);
     }
-    return orNull(stored.put(stored.shape.store().elementCopies().safeKey(stored.shape, key), isolatedValue(value)));
+    Object safeKey = stored.shape.store().elementCopies().safeKey(stored.shape, key);
+    checkTie(key);
+    Object old = stored.put(safeKey, isSet() ? value : stored.shape.transfer().written(stored.shape, value));
+    return old == CollectionChange.ABSENT ? null : isSet() ? old : stored.shape.transfer().replaced(stored.shape, old);
   }
 
   @Override
   public Object remove(Object key) {
     stored.requireWritable();
-    return range == WHOLE || containsKey(key) ? orNull(stored.remove(key)) : null;
+    if (range != WHOLE && !range.apply(stored.entries()).containsKey(key)) {
+      return null;
+    }
+    checkTie(Objects.requireNonNull(key));
+    Object old = stored.remove(key);
+    return old == CollectionChange.ABSENT ? null : isSet() ? old : stored.shape.transfer().removed(stored.shape, old);
+  }
+
+  @Override
+  public boolean remove(Object key, Object value) {
+    return writing(() -> super.remove(key, value));
+  }
+
+  @Override
+  public Object compute(Object key, BiFunction<? super Object, ? super Object, ?> function) {
+    return writing(() -> super.compute(key, function));
+  }
+
+  @Override
+  public Object computeIfAbsent(Object key, Function<? super Object, ?> function) {
+    return writing(() -> {
+      Object value = super.computeIfAbsent(key, function);
+      // the caller usually goes on to change that value
+      checkTie(key);
+      return value;
+    });
+  }
+
+  @Override
+  public Object computeIfPresent(Object key, BiFunction<? super Object, ? super Object, ?> function) {
+    return writing(() -> super.computeIfPresent(key, function));
+  }
+
+  @Override
+  public Object merge(Object key, Object value, BiFunction<? super Object, ? super Object, ?> function) {
+    return writing(() -> super.merge(key, value, function));
+  }
+
+  @Override
+  public Object putIfAbsent(Object key, Object value) {
+    Object old = super.putIfAbsent(key, value);
+    checkTie(key);
+    return old;
+  }
+
+  private boolean isSet() {
+    return stored.shape.kind() == StateCollectionSerializer.Kind.SET;
   }
 
   /** The values behind the elements of a set have no serializer. */
   private Object isolatedValue(Object value) {
-    return stored.shape.kind() == StateCollectionSerializer.Kind.SET ? value : stored.shape.isolatedElement(value);
-  }
-
-  private Object orNull(Object old) {
-    return old == CollectionChange.ABSENT ? null : isolatedValue(old);
+    return isSet() ? value : stored.shape.transfer().read(stored.shape, value);
   }
 
   @Override
@@ -121,7 +198,7 @@ final class MapView extends AbstractMap<Object, Object> implements NavigableMap<
     if (range == WHOLE) {
       stored.clear();
     } else {
-      List.copyOf(entries().keySet()).forEach(stored::remove);
+      List.copyOf(range.apply(stored.entries()).keySet()).forEach(stored::remove);
     }
   }
 
@@ -214,7 +291,7 @@ final class MapView extends AbstractMap<Object, Object> implements NavigableMap<
 
   @Override
   public Object firstKey() {
-    return stored.shape.isolatedKey(entries().firstKey());
+    return isolatedKey(entries().firstKey());
   }
 
   @Override
@@ -224,7 +301,7 @@ final class MapView extends AbstractMap<Object, Object> implements NavigableMap<
 
   @Override
   public Object lastKey() {
-    return stored.shape.isolatedKey(entries().lastKey());
+    return isolatedKey(entries().lastKey());
   }
 
   @Override
@@ -234,7 +311,7 @@ final class MapView extends AbstractMap<Object, Object> implements NavigableMap<
 
   @Override
   public Object lowerKey(Object key) {
-    return stored.shape.isolatedKey(entries().lowerKey(key));
+    return isolatedKey(entries().lowerKey(key));
   }
 
   @Override
@@ -244,7 +321,7 @@ final class MapView extends AbstractMap<Object, Object> implements NavigableMap<
 
   @Override
   public Object floorKey(Object key) {
-    return stored.shape.isolatedKey(entries().floorKey(key));
+    return isolatedKey(entries().floorKey(key));
   }
 
   @Override
@@ -254,7 +331,7 @@ final class MapView extends AbstractMap<Object, Object> implements NavigableMap<
 
   @Override
   public Object ceilingKey(Object key) {
-    return stored.shape.isolatedKey(entries().ceilingKey(key));
+    return isolatedKey(entries().ceilingKey(key));
   }
 
   @Override
@@ -264,14 +341,14 @@ final class MapView extends AbstractMap<Object, Object> implements NavigableMap<
 
   @Override
   public Object higherKey(Object key) {
-    return stored.shape.isolatedKey(entries().higherKey(key));
+    return isolatedKey(entries().higherKey(key));
   }
 
   private final class Entries extends AbstractSet<Entry<Object, Object>> implements CollectionTraversal.View {
 
     @Override
     public Iterator<Entry<Object, Object>> iterator() {
-      return new EntryIterator();
+      return new TreeIterator<>(WritingEntry::new);
     }
 
     @Override
@@ -282,6 +359,11 @@ final class MapView extends AbstractMap<Object, Object> implements NavigableMap<
     @Override
     public boolean contains(Object entry) {
       return entries().entrySet().contains(entry);
+    }
+
+    @Override
+    public boolean removeIf(Predicate<? super Entry<Object, Object>> filter) {
+      return writing(() -> super.removeIf(filter));
     }
 
     @Override
@@ -324,16 +406,36 @@ final class MapView extends AbstractMap<Object, Object> implements NavigableMap<
     }
 
     @Override
+    public boolean remove(Object value) {
+      return writing(() -> super.remove(value));
+    }
+
+    @Override
+    public boolean removeIf(Predicate<? super Object> filter) {
+      return writing(() -> super.removeIf(filter));
+    }
+
+    @Override
+    public boolean removeAll(Collection<?> removed) {
+      return writing(() -> super.removeAll(removed));
+    }
+
+    @Override
     public CollectionTraversal.Source source() {
       return MapView.this.source(Entry::getValue);
     }
   }
 
-  private final class EntryIterator implements Iterator<Entry<Object, Object>> {
+  private final class TreeIterator<T> implements Iterator<T> {
 
     private final NavigableMap<Object, Object> tree = stored.entries();
     private final Iterator<Entry<Object, Object>> iterator = entries().entrySet().iterator();
+    private final Function<Entry<Object, Object>, T> part;
     private Object lastKey;
+
+    private TreeIterator(Function<Entry<Object, Object>, T> part) {
+      this.part = part;
+    }
 
     @Override
     public boolean hasNext() {
@@ -341,11 +443,11 @@ final class MapView extends AbstractMap<Object, Object> implements NavigableMap<
     }
 
     @Override
-    public Entry<Object, Object> next() {
+    public T next() {
       requireSameTree();
       Entry<Object, Object> entry = iterator.next();
       lastKey = entry.getKey();
-      return new WritingEntry(entry);
+      return part.apply(entry);
     }
 
     @Override
@@ -368,16 +470,54 @@ final class MapView extends AbstractMap<Object, Object> implements NavigableMap<
     }
   }
 
-  private final class WritingEntry extends SimpleEntry<Object, Object> {
+  /** Reads its value on demand, so that a handler can select the entry of an unreadable value by its key. */
+  private final class WritingEntry implements Entry<Object, Object> {
+
+    private final Object key;
+    private Object value;
+    private boolean read;
 
     private WritingEntry(Entry<Object, Object> entry) {
-      super(isolated(entry));
+      this.key = isolatedKey(entry.getKey());
+      this.value = entry.getValue();
     }
 
     @Override
-    public Object setValue(Object value) {
-      put(getKey(), value);
-      return super.setValue(value);
+    public Object getKey() {
+      return key;
+    }
+
+    @Override
+    public Object getValue() {
+      if (!read) {
+        value = isolatedValue(value);
+        read = true;
+      }
+      return value;
+    }
+
+    @Override
+    public Object setValue(Object next) {
+      Object old = put(key, next);
+      value = next;
+      read = true;
+      return old;
+    }
+
+    @Override
+    public boolean equals(Object other) {
+      return other instanceof Entry<?, ?> entry && key.equals(entry.getKey())
+        && Objects.equals(getValue(), entry.getValue());
+    }
+
+    @Override
+    public int hashCode() {
+      return key.hashCode() ^ Objects.hashCode(getValue());
+    }
+
+    @Override
+    public String toString() {
+      return key + "=" + getValue();
     }
   }
 }

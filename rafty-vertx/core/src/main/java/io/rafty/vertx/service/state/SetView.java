@@ -1,10 +1,12 @@
 package io.rafty.vertx.service.state;
 
 import java.util.AbstractSet;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.Iterator;
 import java.util.Map;
 import java.util.NavigableSet;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** A set of the state, or the keys of a map, as handlers see them. */
@@ -51,14 +53,28 @@ final class SetView extends AbstractSet<Object>
     if (!isSet) {
       throw new UnsupportedOperationException("put the key into its map instead");
     }
-    return !contains(element) && map.put(element, true) == null;
+    if (map.writing(() -> contains(element))) {
+      map.checkTie(element);
+      return false;
+    }
+    return map.put(element, true) == null;
   }
 
   @Override
   public boolean remove(Object element) {
-    boolean present = contains(element);
+    boolean present = map.writing(() -> contains(element));
     map.remove(element);
     return present;
+  }
+
+  @Override
+  public boolean removeIf(Predicate<? super Object> filter) {
+    return map.writing(() -> super.removeIf(filter));
+  }
+
+  @Override
+  public boolean removeAll(Collection<?> elements) {
+    return map.writing(() -> super.removeAll(elements));
   }
 
   @Override
@@ -68,23 +84,7 @@ final class SetView extends AbstractSet<Object>
 
   @Override
   public Iterator<Object> iterator() {
-    Iterator<Map.Entry<Object, Object>> entries = map.entrySet().iterator();
-    return new Iterator<>() {
-      @Override
-      public boolean hasNext() {
-        return entries.hasNext();
-      }
-
-      @Override
-      public Object next() {
-        return entries.next().getKey();
-      }
-
-      @Override
-      public void remove() {
-        entries.remove();
-      }
-    };
+    return map.keyIterator();
   }
 
   @Override
@@ -99,16 +99,19 @@ final class SetView extends AbstractSet<Object>
 
   @Override
   public Object pollFirst() {
-    return keyOf(map.pollFirstEntry());
+    return polled(isEmpty() ? null : first());
   }
 
   @Override
   public Object pollLast() {
-    return keyOf(map.pollLastEntry());
+    return polled(isEmpty() ? null : last());
   }
 
-  private static Object keyOf(Map.Entry<Object, Object> entry) {
-    return entry == null ? null : entry.getKey();
+  private Object polled(Object element) {
+    if (element != null) {
+      map.remove(element);
+    }
+    return element;
   }
 
   @Override

@@ -1,6 +1,7 @@
 package io.rafty.vertx.service.state;
 
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /**
  * A cell of the state, as handlers see it. Its subclass adds the public interface, which this package cannot depend on.
@@ -27,13 +28,20 @@ public abstract class SingleValueView implements Supplier<Object>, StoredCollect
 
   @Override
   public final Object get() {
-    stored.requireUnlocked();
-    return stored.shape.isolatedElement(stored.get(0));
+    stored.requireReadable();
+    return stored.shape.transfer().read(stored.shape, stored.get(0));
+  }
+
+  /** Replaces the value by the result of a function, and returns that. */
+  public final Object update(UnaryOperator<Object> function) {
+    Object next = function.apply(stored.writing(this::get));
+    set(next);
+    return next;
   }
 
   /** Replaces the value. */
   public final void set(Object value) {
     stored.requireWritable();
-    stored.set(0, stored.shape.isolatedElement(value));
+    stored.set(0, stored.shape.transfer().written(stored.shape, value));
   }
 }

@@ -8,6 +8,7 @@ import io.rafty.vertx.service.json.KeyOrder;
 import io.rafty.vertx.service.json.RoundTripCopy;
 import io.rafty.vertx.service.json.TypeSerializer;
 import io.rafty.vertx.service.json.TypeSerializers;
+import io.rafty.vertx.service.json.UnreadableValue;
 import java.io.IOException;
 import java.lang.reflect.Type;
 import java.util.ArrayList;
@@ -37,6 +38,13 @@ final class StateCollectionSerializer implements TypeSerializer {
   private static final Pattern IMMUTABLE = Pattern.compile("java\\.util\\.(ImmutableCollections\\$|Collections\\$"
     + "(Unmodifiable|Empty|Singleton)).*|com\\.google\\.common\\.collect\\.\\w*Immutable.*");
 
+  private static final ClassValue<Boolean> IMMUTABLE_CLASSES = new ClassValue<>() {
+    @Override
+    protected Boolean computeValue(Class<?> type) {
+      return IMMUTABLE.matcher(type.getName()).matches();
+    }
+  };
+
   private final StateStore store;
   private final Kind kind;
   private final String field;
@@ -50,6 +58,7 @@ final class StateCollectionSerializer implements TypeSerializer {
   private final @Nullable KeyOrder order;
   /** True if declared in a Kotlin class. Kotlin's default maps and sets keep insertion order. */
   private final boolean ofKotlin;
+  private final boolean warnsOfTies;
   /**
    * Whether its keys or elements contain a mutable value; null until the first use, when all serializers are complete.
    */
@@ -59,8 +68,7 @@ final class StateCollectionSerializer implements TypeSerializer {
 
   /** Creates the serializer; {@code parts} are the serializers of the type arguments. */
   StateCollectionSerializer(StateStore store, Kind kind, String field, List<Type> arguments, List<TypeSerializer> parts,
-                            TypeSerializer plain,
-    TypeSerializers shapes) {
+                            TypeSerializer plain, boolean declaredSorted, TypeSerializers shapes) {
     this.store = store;
     this.kind = kind;
     this.field = field;
@@ -70,6 +78,7 @@ final class StateCollectionSerializer implements TypeSerializer {
     this.plain = plain;
     this.order = kind == Kind.MAP || kind == Kind.SET ? shapes.order(arguments.get(0), key) : null;
     this.ofKotlin = shapes.isInKotlinClass();
+    this.warnsOfTies = order != null && !order.isExact() && !declaredSorted;
   }
 
   StateStore store() {
@@ -116,13 +125,17 @@ final class StateCollectionSerializer implements TypeSerializer {
     return copiesValues;
   }
 
-  /** Copies an element as needed when it passes between the state and a handler, so that no mutable value is shared. */
-  @Nullable Object isolatedElement(@Nullable Object value) {
-    return value == null || !copiesValues() ? value : element.isolate(value);
+  ElementTransfer transfer() {
+    return store.transfer();
   }
 
-  @Nullable Object isolatedKey(@Nullable Object value) {
-    return value == null || !copiesValues() ? value : key.isolate(value);
+  /** True if a write that ties with an unequal key is probably a mistake, since the field promises no order. */
+  boolean warnsOfTies() {
+    return warnsOfTies;
+  }
+
+  private @Nullable Object isolatedElement(@Nullable Object value) {
+    return value == null ? null : element.isolate(value);
   }
 
   /** A view copies its elements itself, but an immutable collection that a constructor has created does not. */
@@ -169,8 +182,8 @@ final class StateCollectionSerializer implements TypeSerializer {
     return !keptByConstructor && isImmutable(value);
   }
 
-  private static boolean isImmutable(Object collection) {
-    return IMMUTABLE.matcher(collection.getClass().getName()).matches();
+  static boolean isImmutable(Object collection) {
+    return IMMUTABLE_CLASSES.get(collection.getClass());
   }
 
   private boolean fits(StateCollectionSerializer other) {
@@ -250,7 +263,7 @@ final class StateCollectionSerializer implements TypeSerializer {
     }
   }
 
-  private Collection<?> elementsOf(Object value) {
+  Collection<?> elementsOf(Object value) {
     return switch (kind) {
       case MAP -> ((Map<?, ?>) value).values();
       case CELL -> Collections.singleton(((Supplier<?>) value).get());
@@ -278,15 +291,23 @@ final class StateCollectionSerializer implements TypeSerializer {
     }
     TypeSerializer.expect(in, JsonToken.START_ARRAY, "an array");
     in.nextToken();
-    return view(store.loaded(readContent(in, in.getLongValue(), rules)));
+    long unreadable = store.unreadable().created();
+    StoredCollection content = readContent(in, in.getLongValue(), rules);
+    if (store.unreadable().created() != unreadable) {
+      store.unreadable().loaded(content);
+    }
+    return view(store.loaded(content));
   }
 
   private StoredCollection readContent(JsonParser in, long id, Rules rules) throws IOException {
     if (kind == Kind.MAP || kind == Kind.SET) {
       NavigableMap<Object, @Nullable Object> entries = newTree();
       while (in.nextToken() != JsonToken.END_ARRAY) {
-        entries.put(Objects.requireNonNull(key.read(in, rules)), kind == Kind.SET ? StoredMap.PRESENT
-          : Json.next(in, element, rules));
+        int size = entries.size();
+        entries.put(readKey(in, rules), kind == Kind.SET ? StoredMap.PRESENT : Json.next(in, element, rules));
+        if (entries.size() == size && store.hasDistinctKeys()) {
+          throw mergedKeys();
+        }
       }
       return new StoredMap(this, id, entries);
     }
@@ -296,6 +317,33 @@ final class StateCollectionSerializer implements TypeSerializer {
       elements.add(kind == Kind.DEQUE ? Objects.requireNonNull(each, "a queue contains null") : each);
     }
     return new StoredListOrQueue(this, id, elements);
+  }
+
+  /** Reads a key or the element of a set, beginning at the current token. */
+  Object readKey(JsonParser in, Rules rules) throws IOException {
+    long unreadable = store.unreadable().created();
+    Object read = Objects.requireNonNull(key.read(in, rules));
+    if (store.unreadable().created() != unreadable) {
+      UnreadableValue value = store.unreadable().latest();
+      BrokenKeyException broken = new BrokenKeyException("a stored " + keyNoun() + " of " + field + " cannot be read,"
+        + " because " + value.reason() + ". Validate such a value in a command instead");
+      broken.initCause(value.cause());
+      throw broken;
+    }
+    return read;
+  }
+
+  /** The failure for two different keys that tie. */
+  UnstorableException mergedKeys() {
+    return store.isReadingCommitted() ? new BrokenKeyException("two stored " + keyNoun() + "s of " + field + " would"
+      + " be merged, because their compareTo, constructor or codec has changed. To change a key, add a new collection"
+      + " with @Since, and migrate the entries")
+      : new UnstorableException(field + " would lose an " + (kind == Kind.SET ? "element" : "entry") + ", because two"
+        + " different " + keyNoun() + "s count as the same: let their compareTo compare all fields, or use a List");
+  }
+
+  private String keyNoun() {
+    return kind == Kind.SET ? "element" : "key";
   }
 
   @Override

@@ -1,15 +1,12 @@
 package io.rafty.vertx.service.state;
 
-import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.StreamReadConstraints;
 import io.rafty.vertx.service.json.Json;
-import io.rafty.vertx.service.json.ReusedGenerator;
-import io.rafty.vertx.service.json.ReusedParser;
 import io.rafty.vertx.service.json.TypeSerializer;
 import io.rafty.vertx.service.json.TypeSerializers;
+import io.rafty.vertx.service.json.ValueHooks;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.ArrayList;
@@ -18,10 +15,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.function.IntConsumer;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,14 +33,12 @@ public final class StateStore {
 
   private static final long ROOT_ID = 1;
   private static final int MIN_SWEEP_PER_ENTRY = 1000;
-  /** Half of what a generator allows, so that each value of an entry also fits at its place in a snapshot. */
-  private static final int MAX_ENTRY_NESTING = 500;
-  /** All property names in this JSON are names of fields, never data, so the parser may cache them. */
-  private static final JsonFactory FACTORY = JsonFactory.builder()
-    .streamReadConstraints(StreamReadConstraints.builder().maxStringLength(Integer.MAX_VALUE)
-      .maxNestingDepth(MAX_ENTRY_NESTING).build()).build();
-  private static final ReusedGenerator GENERATOR = new ReusedGenerator(FACTORY);
-  private static final ReusedParser PARSER = new ReusedParser(FACTORY);
+  private static final ValueHooks ON_TRIAL = new ValueHooks() {
+    @Override
+    public boolean rejectsChange() {
+      return true;
+    }
+  };
 
   /** The map in which an error has interrupted a write. */
   @Nullable StoredMap interrupted;
@@ -52,6 +48,9 @@ public final class StateStore {
   private final RemovedFieldCollectionIds removedFields = new RemovedFieldCollectionIds();
   private final MutableKeyCopier elementCopies = new MutableKeyCopier(this);
   private final CollectionAccessBlocker locks = new CollectionAccessBlocker(this);
+  private final ElementTransfer transfer = new ElementTransfer();
+  private final UnreadableValues unreadable = new UnreadableValues();
+  private final HandlerWarnings warnings = new HandlerWarnings();
   private final SingleValueView.Type cells;
   private final StateCollectionSerializer rootShape;
   /** Undoes the writes and placements that are not final, in reverse order. */
@@ -65,6 +64,9 @@ public final class StateStore {
   private boolean restoring;
   private boolean converting;
   private boolean committing;
+  private boolean distinctKeys = true;
+  /** Of the last handler; null unless changed copies are detected. */
+  private @Nullable ChangedCopyDetector changedCopies;
 
   /**
    * Creates a new state.
@@ -92,12 +94,32 @@ public final class StateStore {
     StoredListOrQueue cell = (StoredListOrQueue) rootShape.create(ROOT_ID, Objects.requireNonNull(state));
     attachElements(cell);
     ids.add(cell);
+    unreadable.loaded(cell);
     return cell;
   }
 
   /** The application's record. */
   public Object state() {
-    return Objects.requireNonNull(rootShape.isolatedElement(root.get(0)));
+    return Objects.requireNonNull(transfer.read(rootShape, root.get(0)));
+  }
+
+  /** The application's record, or what takes its place if it is unreadable. */
+  Object storedState() {
+    return Objects.requireNonNull(root.get(0));
+  }
+
+  /** Passes the state to a serializer, which may also meet unreadable values. */
+  public <T> T serialize(Function<Object, T> serializer) {
+    return transfer.directly(() -> serializer.apply(storedState()));
+  }
+
+  ElementTransfer transfer() {
+    return transfer;
+  }
+
+  /** The committed values that their constructors reject. */
+  public UnreadableValues unreadable() {
+    return unreadable;
   }
 
   /**
@@ -153,6 +175,10 @@ public final class StateStore {
   /** Runs a handler, which may write to the collections. */
   public <T> T handle(Supplier<T> handler) {
     handlerThread = Thread.currentThread();
+    warnings.clear();
+    transfer.takeRemovedUnreadable();
+    changedCopies = changedCopies == null ? null : new ChangedCopyDetector();
+    transfer.watch(changedCopies);
     try {
       T result = handler.get();
       requireIntact();
@@ -160,8 +186,19 @@ public final class StateStore {
       return result;
     } finally {
       elementCopies.clear();
+      transfer.watch(null);
       handlerThread = null;
     }
+  }
+
+  /** From now on, a mutable value that a handler changes without putting it back causes a warning. */
+  public void detectChangedCopies() {
+    changedCopies = new ChangedCopyDetector();
+  }
+
+  /** The warnings of the last handler. They are complete after {@link #checkEntry}. */
+  public HandlerWarnings warnings() {
+    return warnings;
   }
 
   void requireWritable(StoredCollection collection) {
@@ -224,25 +261,49 @@ public final class StateStore {
 
   // Entries
 
-  /** Encodes the writes of the handler that began at a mark, as elements of an open array. */
-  public void encode(JsonGenerator out, int mark, TypeSerializer.Rules rules) throws IOException {
-    // an entry cannot refer to a collection without an id, so rewrite the element that contains the collection
-    Set<StoredCollection> rewritten = new HashSet<>();
-    for (int i = mark; i < undoLog.size(); i++) {
-      if (undoLog.get(i) instanceof CollectionChange write && write.target().id == StoredCollection.NO_ID
-        && rewritten.add(write.target())) {
-        Objects.requireNonNull(write.target().owner).rewrite(Objects.requireNonNull(write.target().slot));
-      }
-    }
+  /**
+   * Encodes the writes of the handler that began at a mark, as elements of an open array.
+   *
+   * @param upgrading true if this code has a higher version than the rules
+   * @throws EarlyMoveException if the handler has moved data into a field that the rules leave out
+   */
+  public void encode(JsonGenerator out, int mark, TypeSerializer.Rules rules, boolean upgrading) throws IOException {
+    OwnerRewriter.rewrite(this, mark);
     WriteEncoder encoder = new WriteEncoder(this, writesSince(mark));
     // undoes the ids that the encoder takes
     nextId(nextId);
     writer = encoder;
     try {
-      encoder.encode(out, rules);
+      encoder.encode(out, rules.in(TypeSerializer.View.EXACT), upgrading);
     } finally {
       writer = NestedCollectionJsonWriter.PLAIN;
     }
+  }
+
+  /** Names the map or set from which the handler that began at a mark has removed most keys, if these are many. */
+  public Optional<String> bulkRemoval(int mark) {
+    List<CollectionChange> writes = writesSince(mark);
+    return writes.stream().filter(write -> write.operation() == CollectionChange.Operation.REMOVE)
+      .collect(Collectors.groupingBy(write -> write.target().shape.field(), Collectors.counting())).entrySet().stream()
+      .filter(removals -> removals.getValue() > Math.max(1, writes.size() / 2)).map(Map.Entry::getKey).findFirst();
+  }
+
+  /** Runs the checks of the last handler that need its whole entry. */
+  public void checkEntry(byte[] entry) {
+    if (changedCopies != null) {
+      changedCopies.report(entry, warnings);
+    }
+    Optional<String> removed = transfer.takeRemovedUnreadable();
+    if (removed.isPresent() && StateJson.containsNull(entry)) {
+      throw new UnstorableException("it removes an unreadable value from " + removed.get() + ", and stores a null or"
+        + " an empty Optional, so it may have tried to move that value: deploy code that accepts the value, or remove"
+        + " it with a command that stores nothing else");
+    }
+  }
+
+  /** The rules for reading the writes of an entry, which is committed or on trial. */
+  public TypeSerializer.Rules forWrites(TypeSerializer.Rules rules) {
+    return rules.with(committing ? unreadable : ON_TRIAL);
   }
 
   /** Applies one write of an entry. The parser is at the name of its operation. */
@@ -294,9 +355,23 @@ public final class StateStore {
     }
   }
 
-  /** Begins an entry whose writes are final. */
-  public void beginCommit() {
+  /**
+   * Begins an entry whose writes are final.
+   *
+   * @param withDistinctKeys false if its leader may have logged keys that tie, which must then be merged as it did
+   */
+  public void beginCommit(boolean withDistinctKeys) {
     committing = true;
+    distinctKeys = withDistinctKeys;
+  }
+
+  /** True if a key that is being read must not tie with an earlier key: see {@link NetWrites}. */
+  boolean hasDistinctKeys() {
+    return distinctKeys;
+  }
+
+  boolean isReadingCommitted() {
+    return committing || restoring;
   }
 
   boolean isCommitting() {
@@ -306,7 +381,9 @@ public final class StateStore {
   /** Ends the entry that {@link #beginCommit} began. A larger entry releases more of the removed collections. */
   public void commit(int entryBytes) {
     committing = false;
+    distinctKeys = true;
     List<CollectionChange> writes = writesSince(0);
+    unreadable.committed(writes);
     List<StoredCollection> removed = place(writes);
     undoLog.clear();
     removed.forEach(sweeper::add);
@@ -377,36 +454,10 @@ public final class StateStore {
 
   void write(NestedCollectionJsonWriter collections, OutputStream bytes, Json.Writing writing) {
     writer = collections;
-    try (JsonGenerator out = FACTORY.createGenerator(bytes)) {
-      writing.to(out);
-    } catch (IOException e) {
-      throw tooDeep(e);
+    try {
+      StateJson.write(bytes, writing);
     } finally {
       writer = NestedCollectionJsonWriter.PLAIN;
-    }
-  }
-
-  private static UnstorableException tooDeep(IOException cause) {
-    return new UnstorableException("the state is nested too deeply, or contains itself: " + cause.getClass().getName());
-  }
-
-  /** Encodes an entry. {@code sizeCheck} is called with the current size while the entry grows. */
-  public static byte[] writeEntry(Json.Writing writing, IntConsumer sizeCheck) {
-    try {
-      return GENERATOR.write(writing, sizeCheck);
-    } catch (IOException e) {
-      throw tooDeep(e);
-    }
-  }
-
-  /** Reads an entry. */
-  public static void readEntry(byte[] entry, Json.Reading reading) throws IOException {
-    if (ReusedParser.accepts(entry)) {
-      PARSER.read(entry, reading);
-      return;
-    }
-    try (JsonParser in = FACTORY.createParser(entry)) {
-      reading.from(in);
     }
   }
 
@@ -442,7 +493,7 @@ public final class StateStore {
 
   /** Writes the state as a part of {@link SnapshotWriter#begin}. */
   public void writeState(JsonGenerator out, TypeSerializer.Rules rules) throws IOException {
-    stateShape().write(out, state(), rules);
+    stateShape().write(out, storedState(), rules);
   }
 
   /**
@@ -454,7 +505,8 @@ public final class StateStore {
     restoring = true;
     converting = restoredNextId == 0;
     nextId = Math.max(nextId, restoredNextId);
-    root = rootOf(Json.next(in, stateShape(), rules));
+    root = rootOf(Json.next(in, stateShape(), rules.with(converting ? ValueHooks.LOSSLESS : unreadable)));
+    unreadable.committed(List.of());
     restoring = false;
     converting = false;
   }
@@ -477,6 +529,10 @@ public final class StateStore {
   private void attachElements(StoredCollection owner) {
     if (owner.shape.isNesting()) {
       owner.forEachElement((slot, element) -> owner.shape.forEachNested(element, true, nested -> {
+        if (nested.id == StoredCollection.NO_ID && nested.shape.kind() == StateCollectionSerializer.Kind.CELL) {
+          // a new cell was not read, but it may contain an empty collection
+          attachElements(nested);
+        }
         nested.attach(owner, slot);
         owner.height = Math.max(owner.height, nested.height + 1);
         ids.add(nested);

@@ -4,7 +4,9 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import io.rafty.vertx.service.json.TypeSerializer;
 import java.io.IOException;
 import java.util.Iterator;
+import java.util.List;
 import java.util.function.BiConsumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,6 +17,14 @@ abstract sealed class StoredCollection permits StoredMap, StoredListOrQueue {
 
   /** The id of a collection that no entry has assigned an id yet, such as that of a field which older data lacks. */
   static final long NO_ID = 0;
+
+  /** How the running handler may use a collection. */
+  enum Access {
+    OPEN,
+    /** The collection is empty until a migration fills it, so any result of a read would be wrong. */
+    WRITE_ONLY,
+    LOCKED
+  }
 
   /** A view of a collection. */
   interface View {
@@ -38,8 +48,7 @@ abstract sealed class StoredCollection permits StoredMap, StoredListOrQueue {
   int height;
   /** The number of the last snapshot that has finished with this collection. */
   int doneInSnapshot;
-  /** True while a handler runs that must not use this collection. */
-  boolean locked;
+  Access access = Access.OPEN;
 
   StoredCollection(StateCollectionSerializer shape, long id) {
     this.shape = shape;
@@ -57,8 +66,27 @@ abstract sealed class StoredCollection permits StoredMap, StoredListOrQueue {
   }
 
   final void requireUnlocked() {
-    if (locked) {
-      throw shape.store().locks().touched();
+    if (access == Access.LOCKED) {
+      throw shape.store().locks().touched(access);
+    }
+  }
+
+  final void requireReadable() {
+    if (access != Access.OPEN) {
+      throw shape.store().locks().touched(access);
+    }
+  }
+
+  /** Runs a method of a view that reads only in order to write, such as {@code merge}. */
+  final <T> T writing(Supplier<T> method) {
+    if (access != Access.WRITE_ONLY) {
+      return method.get();
+    }
+    access = Access.OPEN;
+    try {
+      return method.get();
+    } finally {
+      access = Access.WRITE_ONLY;
     }
   }
 
@@ -87,8 +115,12 @@ abstract sealed class StoredCollection permits StoredMap, StoredListOrQueue {
 
   abstract boolean isSameSlot(Object one, Object other);
 
-  /** Records a write of the element in that slot, if it is still there. */
-  abstract void rewrite(Object slotOfElement);
+  /**
+   * Records a write of the element in each of these slots, if it is still there.
+   *
+   * @param repeated true if the handler may have added one of these elements a second time
+   */
+  abstract void rewrite(List<Object> slots, boolean repeated);
 
   abstract void clear();
 

@@ -8,9 +8,12 @@ import java.util.BitSet;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -22,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 final class StoredListOrQueue extends StoredCollection {
 
   private static final Object[] EMPTY = {};
+  private static final int MAX_COPIES_PER_DELETE = 16;
 
   /** A buffer that has been replaced, and no longer changes. */
   @SuppressWarnings("ArrayRecordComponent") // it is never compared
@@ -35,6 +39,8 @@ final class StoredListOrQueue extends StoredCollection {
   private @Nullable Object[] array;
   private int head;
   private int size;
+  /** Where the next {@link #rewrite} begins to search. A migration changes the elements in their order. */
+  private int lastRewritten;
 
   StoredListOrQueue(StateCollectionSerializer shape, long id, Collection<?> elements) {
     super(shape, id);
@@ -75,8 +81,9 @@ final class StoredListOrQueue extends StoredCollection {
   void deleteAll(BitSet indexes) {
     Objects.checkFromToIndex(0, indexes.length(), size);
     int count = indexes.cardinality();
-    // removing an element at either end moves no other elements
-    if (count <= 2 || indexes.nextSetBit(0) == size - count || indexes.length() == count) {
+    // removing an element at either end moves no other elements, but needs a record of its own
+    boolean atEnd = indexes.nextSetBit(0) == size - count || indexes.length() == count;
+    if (count <= 2 || (atEnd && count < size / MAX_COPIES_PER_DELETE)) {
       int removed = 0;
       boolean fromFront = indexes.length() == count;
       for (int index = indexes.length() - 1; removed++ < count; index = indexes.previousSetBit(index - 1)) {
@@ -223,10 +230,16 @@ final class StoredListOrQueue extends StoredCollection {
   }
 
   @Override
-  void rewrite(Object element) {
-    for (int index = 0; index < size; index++) {
-      if (get(index) == element) {
-        set(index, element);
+  void rewrite(List<Object> elements, boolean repeated) {
+    Set<@Nullable Object> wanted = Collections.newSetFromMap(new IdentityHashMap<>());
+    wanted.addAll(elements);
+    int start = lastRewritten;
+    for (int visited = 0, missing = wanted.size(); visited < size && (missing > 0 || repeated); visited++) {
+      int index = (start + visited) % size;
+      if (wanted.contains(get(index))) {
+        set(index, get(index));
+        lastRewritten = index;
+        missing--;
       }
     }
   }

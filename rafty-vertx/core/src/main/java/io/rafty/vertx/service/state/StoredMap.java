@@ -5,6 +5,7 @@ import io.rafty.vertx.service.json.TypeSerializer;
 import java.io.IOException;
 import java.util.Collections;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
@@ -29,10 +30,18 @@ final class StoredMap extends StoredCollection {
     return entries;
   }
 
-  /** Returns the previous value, or {@link CollectionChange#ABSENT}. */
+  /** The stored key that ties with this key, or null. */
+  @Nullable Object storedKey(Object key) {
+    Object floor = entries.floorKey(key);
+    return floor != null && shape.order().compare(floor, key) == 0 ? floor : null;
+  }
+
+  /** Returns the previous value, or {@link CollectionChange#ABSENT}. As in a {@code TreeMap}, a stored key is kept. */
   @Nullable Object put(Object key, @Nullable Object value) {
     Object old = entries.getOrDefault(key, CollectionChange.ABSENT);
-    write(new CollectionChange(CollectionChange.Operation.PUT, this, key, value, old), () -> entries.put(key, value));
+    Object kept = old == CollectionChange.ABSENT || shape.order().isExact() ? key
+      : Objects.requireNonNullElse(storedKey(key), key);
+    write(new CollectionChange(CollectionChange.Operation.PUT, this, kept, value, old), () -> entries.put(kept, value));
     return old;
   }
 
@@ -151,9 +160,11 @@ final class StoredMap extends StoredCollection {
   }
 
   @Override
-  void rewrite(Object key) {
-    if (entries.containsKey(key)) {
-      put(key, entries.get(key));
+  void rewrite(List<Object> keys, boolean repeated) {
+    for (Object key : keys) {
+      if (entries.containsKey(key)) {
+        put(key, entries.get(key));
+      }
     }
   }
 

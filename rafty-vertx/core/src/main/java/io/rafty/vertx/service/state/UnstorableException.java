@@ -1,24 +1,28 @@
 package io.rafty.vertx.service.state;
 
 import io.rafty.vertx.CommandFailedException;
+import io.rafty.vertx.service.json.InvalidInputException;
+import io.rafty.vertx.service.json.RereadException;
 import io.rafty.vertx.service.json.UnknownJsonNameException;
 
 /** A command has put something into the state that cannot be stored. The message names the field, but no value. */
-public final class UnstorableException extends IllegalArgumentException {
+public sealed class UnstorableException extends IllegalArgumentException
+  permits BrokenKeyException, EarlyMoveException, EntryTooLargeException, UnreadableValueException {
 
   public UnstorableException(String message) {
     super(message);
   }
 
   /** Returns the failure itself if it is descriptive enough, and otherwise a failure that names the field. */
-  static RuntimeException naming(String field, RuntimeException failure) {
+  public static RuntimeException naming(String field, RuntimeException failure) {
     if (failure instanceof UnstorableException || failure instanceof UnknownJsonNameException
       || failure instanceof CommandFailedException) {
       return failure;
     }
-    UnstorableException named = new UnstorableException(field + " cannot be stored (" + failure.getClass().getName()
-      + "): look for a null key or element, and for a constructor that rejects its collection, changes it, or"
-      + " derives a field from it");
+    UnstorableException named = new UnstorableException(field + " cannot be stored"
+      + (failure instanceof RereadException || failure instanceof InvalidInputException ? ": " + failure.getMessage()
+      : " (" + failure.getClass().getName() + "): look for a null key or element, and for a constructor that rejects"
+        + " its collection, changes it, or derives a field from it"));
     named.initCause(failure);
     return named;
   }

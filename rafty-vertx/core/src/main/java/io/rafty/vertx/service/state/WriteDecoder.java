@@ -7,7 +7,6 @@ import io.rafty.vertx.service.json.TypeSerializer;
 import java.io.IOException;
 import java.util.BitSet;
 import java.util.Map;
-import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -48,18 +47,25 @@ final class WriteDecoder {
   private static void apply(JsonParser in, CollectionChange.Operation operation, StoredMap map,
                             TypeSerializer.Rules rules)
     throws IOException {
-    Object key = Objects.requireNonNull(Json.next(in, map.shape.key(), rules));
+    in.nextToken();
+    Object key = map.shape.readKey(in, rules);
+    StateStore store = map.shape.store();
     boolean isSet = map.shape.kind() == StateCollectionSerializer.Kind.SET;
-    // an element of a set may differ from the element that it replaces in a field that is not compared
-    if (operation == CollectionChange.Operation.REMOVE || isSet) {
+    boolean mustBeNew = store.hasDistinctKeys() && !map.shape.order().isExact();
+    // in other entries, an element of a set may replace an element that differs in a field that is not compared
+    if (operation == CollectionChange.Operation.REMOVE || (isSet && !mustBeNew)) {
       map.remove(key);
     }
     if (operation == CollectionChange.Operation.PUT) {
       Object value = isSet ? StoredMap.PRESENT : Json.next(in, map.shape.element(), rules);
-      if (map.shape.store().isCommitting() && !map.shape.isNesting()) {
+      int size = map.entries().size();
+      if (store.isCommitting() && !map.shape.isNesting() && !store.unreadable().mayExist()) {
         map.putForGood(key, value);
       } else {
         map.put(key, value);
+      }
+      if (mustBeNew && map.entries().size() == size) {
+        throw map.shape.mergedKeys();
       }
     }
   }

@@ -4,19 +4,17 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import io.rafty.vertx.service.json.KeyOrder;
 import io.rafty.vertx.service.json.TypeSerializer;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.HashMap;
-import java.util.HashSet;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.Spliterator;
-import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Encodes the writes of a handler, each as an array: the operation, the id of the collection, the key or index, and the
@@ -33,44 +31,31 @@ final class WriteEncoder implements NestedCollectionJsonWriter {
   private Optional<NestedCollectionMoveTracker> placements = Optional.empty();
   /** Above 0 within a value whose collections must all be copied. */
   private int copying;
+  /** The mutable collections whose content has been written; null while there is none. */
+  private @Nullable Set<Object> written;
+  private boolean mayShare;
 
   WriteEncoder(StateStore store, List<CollectionChange> writes) {
     this.store = store;
     this.writes = writes;
   }
 
-  void encode(JsonGenerator out, TypeSerializer.Rules rules) throws IOException {
-    for (CollectionChange write : writes.size() == 1 ? writes : withoutOverwritten()) {
+  /** If {@code upgrading}, the rules may leave out new fields. */
+  void encode(JsonGenerator out, TypeSerializer.Rules rules, boolean upgrading) throws IOException {
+    TypeSerializer.Rules observed = upgrading
+      ? rules.with(new DiscardedFields(writes, this::moves, store.warnings())) : rules;
+    for (CollectionChange write : NetWrites.of(writes)) {
       if (write.target().id != StoredCollection.NO_ID) {
         try {
-          encode(out, write, rules);
+          encode(out, write, observed);
         } catch (RuntimeException e) {
           throw UnstorableException.naming(write.target().shape.field(), e);
         }
       }
     }
-  }
-
-  /** Keeps only the last write of each key or cell, and drops writes that precede a clear of their collection. */
-  private List<CollectionChange> withoutOverwritten() {
-    Map<StoredCollection, Set<Object>> keys = new HashMap<>();
-    Set<StoredCollection> cleared = new HashSet<>();
-    List<CollectionChange> needed = new ArrayList<>();
-    for (int i = writes.size() - 1; i >= 0; i--) {
-      CollectionChange write = writes.get(i);
-      StoredCollection target = write.target();
-      boolean keyed = target instanceof StoredMap || target.shape.kind() == StateCollectionSerializer.Kind.CELL;
-      if (write.operation() == CollectionChange.Operation.CLEAR ? cleared.add(target) : !cleared.contains(target)
-        && (!keyed || keys.computeIfAbsent(target, WriteEncoder::newKeys).add(write.key()))) {
-        needed.add(write);
-      }
+    if (mayShare) {
+      SharedCollectionDetector.report(writes, moves(), store.warnings());
     }
-    Collections.reverse(needed);
-    return needed;
-  }
-
-  private static Set<Object> newKeys(StoredCollection target) {
-    return new TreeSet<>(target instanceof StoredMap ? target.shape.order().comparator() : null);
   }
 
   private void encode(JsonGenerator out, CollectionChange write, TypeSerializer.Rules rules) throws IOException {
@@ -107,12 +92,15 @@ final class WriteEncoder implements NestedCollectionJsonWriter {
       stored.requireUnlocked();
     }
     boolean live = stored != null && stored.isLive();
-    boolean copies = stored != null && live && (copying > 0 || isShared(stored));
+    boolean copies = stored != null && live && (copying > 0 || moves().livePlaces(stored).size() > 1);
     if (stored != null && live && !copies && stored.id != StoredCollection.NO_ID) {
       out.writeNumber(stored.id);
       return;
     }
     requireNaturalOrder(shape, value);
+    if (copying == 0) {
+      mayShare |= copies || (!live && isWrittenAgain(value));
+    }
     copying += copies ? 1 : 0;
     shape.writeContent(out, shape.mayBeConstructorCopy(value) ? StoredCollection.NO_ID : store.newId(), value, rules);
     copying -= copies ? 1 : 0;
@@ -127,11 +115,20 @@ final class WriteEncoder implements NestedCollectionJsonWriter {
     copying--;
   }
 
-  private boolean isShared(StoredCollection stored) {
+  private boolean isWrittenAgain(Object collection) {
+    if (StateCollectionSerializer.isImmutable(collection)) {
+      return false;
+    } else if (written == null) {
+      written = Collections.newSetFromMap(new IdentityHashMap<>(4));
+    }
+    return !written.add(collection);
+  }
+
+  private NestedCollectionMoveTracker moves() {
     if (placements.isEmpty()) {
       placements = Optional.of(new NestedCollectionMoveTracker(store, writes, false));
     }
-    return placements.get().livePlaces(stored).size() > 1;
+    return placements.get();
   }
 
   private static void requireNaturalOrder(StateCollectionSerializer shape, Object value) {

@@ -1,0 +1,136 @@
+package io.rafty.vertx.node.machine;
+
+import io.rafty.vertx.Member;
+import io.rafty.vertx.MemberRole;
+import io.rafty.vertx.message.CommandRequest;
+import io.rafty.vertx.node.NodeContext;
+import io.rafty.vertx.node.commands.CommandRouter;
+import io.rafty.vertx.node.events.Inspection;
+import io.rafty.vertx.protocol.RaftCore;
+import io.rafty.vertx.transaction.SchemaStatus;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.JsonObject;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+
+/**
+ * Decides from the reports of the members whether a leader records the schemas of its code. It does so when all members
+ * have the same schema. If its code can write what the recorded code cannot read, it must not serve before that. It
+ * then hands leadership to a healthy voter with the recorded code or, if there is none, records its schema anyway.
+ */
+final class SchemaAgreement {
+
+  private static final String FIELD = "schemas";
+  private static final String ID = "id";
+  private static final String UNVERSIONED = "unversioned";
+  /** After so many surveys in one term without a handover, the other voters count as unable to lead. */
+  private static final int MAX_POSTPONEMENTS = 20;
+
+  /** A member, and its report unless it did not respond. */
+  record Response(Member member, Optional<JsonObject> report) {
+  }
+
+  private final NodeContext context;
+  private final RaftCore core;
+  private final CommandRouter commands;
+  private final List<String> names;
+  private long term;
+  private int postponements;
+
+  SchemaAgreement(NodeContext context, RaftCore core, CommandRouter commands, Inspection inspection) {
+    this.context = context;
+    this.core = core;
+    this.commands = commands;
+    this.names = List.copyOf(context.machines().transactional().keySet());
+    if (!names.isEmpty()) {
+      inspection.show(this::describe);
+    }
+  }
+
+  private SchemaStatus own(String name) {
+    return context.machines().schema(name);
+  }
+
+  private void describe(JsonObject report) {
+    JsonObject schemas = new JsonObject();
+    names.forEach(name ->
+      schemas.put(name, JsonObject.of(ID, own(name).id(), UNVERSIONED, own(name).unversioned().isPresent())));
+    report.put(FIELD, schemas);
+  }
+
+  /** True if the schema of some service is not recorded. Called for each command, so it allocates nothing. */
+  boolean isOpen() {
+    for (int i = 0; i < names.size(); i++) {
+      if (!own(names.get(i)).isRecorded()) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** True if this code can write what the recorded code cannot read. */
+  boolean isUnversioned() {
+    for (int i = 0; i < names.size(); i++) {
+      if (own(names.get(i)).unversioned().isPresent()) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Returns true if this leader must not record anything now. It may then have begun a handover. */
+  boolean postpones(List<Response> responses) {
+    postponements = term == core.term() ? postponements : 0;
+    term = core.term();
+    if (!isUnversioned() || postponements == MAX_POSTPONEMENTS) {
+      return false;
+    }
+    List<Response> voters = responses.stream()
+      .filter(each -> each.member.role() == MemberRole.VOTER && !each.member.readReplica()).toList();
+    List<String> successors = voters.stream().filter(each -> each.report.filter(this::canTakeOver).isPresent())
+      .map(each -> each.member.id()).toList();
+    if (!successors.isEmpty()) {
+      // a failed handover is tried again after the next survey
+      commands.perform(context.now(), CommandRequest.Kind.TRANSFER,
+        Buffer.buffer(successors.get(postponements % successors.size())), (leader, failure) -> { });
+    } else if (voters.stream().noneMatch(each -> each.report.isEmpty()
+      && core.liveFollowers().contains(each.member.id()))) {
+      return false;
+    }
+    postponements++;
+    return true;
+  }
+
+  private boolean canTakeOver(JsonObject report) {
+    boolean healthy = !report.containsKey("witness") && report.getValue("state") instanceof JsonObject state
+      && Boolean.TRUE.equals(state.getValue("running")) && !Boolean.TRUE.equals(report.getValue("diskStalled"))
+      && report.getValue("failedAt") instanceof Number failedAt && failedAt.longValue() == 0;
+    // a member that is still replaying its log does not know yet that its code differs
+    return healthy && names.stream().noneMatch(name -> Boolean.TRUE.equals(schemaIn(report, name).getValue(UNVERSIONED))
+      || (own(name).unversioned().isPresent() && hasOwnSchema(report, name)));
+  }
+
+  /** The schemas to record, by name. */
+  JsonObject toRecord(List<Response> responses, boolean ignoresSilent) {
+    JsonObject schemas = new JsonObject();
+    for (String name : names) {
+      boolean agreed = responses.stream().allMatch(each -> each.report
+        .map(report -> report.containsKey("witness") || hasOwnSchema(report, name)).orElse(ignoresSilent));
+      if (!own(name).isRecorded() && (agreed || own(name).unversioned().isPresent())) {
+        schemas.put(name, Objects.requireNonNull(context.machines().transactional().get(name)).schema());
+      }
+    }
+    return schemas;
+  }
+
+  private boolean hasOwnSchema(JsonObject report, String name) {
+    return own(name).id().equals(schemaIn(report, name).getValue(ID));
+  }
+
+  /** Empty in the report of a release without schemas. */
+  private static JsonObject schemaIn(JsonObject report, String name) {
+    return report.getValue(FIELD) instanceof JsonObject all && all.getValue(name) instanceof JsonObject schema ? schema
+      : new JsonObject();
+  }
+}

@@ -1,0 +1,110 @@
+package io.rafty.vertx.node.machine;
+
+import io.rafty.vertx.conditions.HealthConditionKind;
+import io.rafty.vertx.conditions.HealthConditions;
+import io.rafty.vertx.node.NodeContext;
+import io.rafty.vertx.protocol.RaftCore;
+import io.rafty.vertx.transaction.SchemaStatus;
+import io.rafty.vertx.transaction.UnreadableData;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+
+/** Reports where the code of this server's services does not match their stored data, but can still serve requests. */
+public final class StoredDataMonitor {
+
+  private static final long SEARCH_SLICE_MILLIS = 2;
+
+  private final NodeContext context;
+  private final RaftCore core;
+  private final HealthConditions conditions;
+  private final List<String> names;
+  private final long recoveredIndex;
+
+  /** The status of each service that the conditions reflect. */
+  private final Map<String, SchemaStatus> reported = new HashMap<>();
+  private boolean replayed;
+  private boolean searchPending;
+
+  public StoredDataMonitor(NodeContext context, RaftCore core, HealthConditions conditions) {
+    this.context = context;
+    this.core = core;
+    this.conditions = conditions;
+    this.names = List.copyOf(context.machines().transactional().keySet());
+    this.recoveredIndex = core.lastIndex();
+    context.machines().transactional().values().forEach(each -> each.warnings().forEach(context.lines()::advise));
+  }
+
+  /** True once the log that this server has found at its start is applied. Until then, its data is outdated. */
+  private boolean hasReplayed() {
+    replayed |= core.lastApplied() >= Math.min(recoveredIndex, core.lastIndex());
+    return replayed;
+  }
+
+  /** True while the log may still have the first schema of a service, which would refuse this code. */
+  boolean mayFindSchema() {
+    return !names.isEmpty() && !hasReplayed()
+      && names.stream().anyMatch(name -> context.machines().schema(name).recordedId().isEmpty());
+  }
+
+  /** Called after entries were applied, so that a scripted deployment sees a condition as soon as it has caught up. */
+  @SuppressWarnings("ReferenceEquality") // a change creates a new status
+  void applied() {
+    for (int i = 0; i < names.size() && hasReplayed(); i++) {
+      SchemaStatus status = context.machines().schema(names.get(i));
+      if (reported.put(names.get(i), status) != status) {
+        report(HealthConditionKind.SCHEMA_CHANGED, names.get(i), status.unversioned()
+          .filter(any -> status.conflict().isEmpty()).map(StoredDataMonitor::describe).orElse(""));
+        core.appliedState().handsOverLeadership(conditions.has(HealthConditionKind.SCHEMA_CHANGED));
+        search();
+      }
+    }
+  }
+
+  private static String describe(String difference) {
+    return difference + ", so servers with the previous code cannot read what this code writes. Roll this server back,"
+      + " and add a new field or constant with @Since. Or upgrade all other servers: that cannot be rolled back";
+  }
+
+  void tick() {
+    applied();
+    if (!searchPending) {
+      search();
+    }
+  }
+
+  private void search() {
+    if (names.isEmpty() || !hasReplayed() || core.appliedState().failedAt() > 0) {
+      return;
+    }
+    long end = context.now() + SEARCH_SLICE_MILLIS;
+    boolean complete = true;
+    for (String name : names) {
+      UnreadableData data = Objects.requireNonNull(context.machines().transactional().get(name))
+        .findUnreadable(() -> context.now() < end);
+      String detail = data.found().map(Throwable::getMessage).orElse("");
+      if ((data.complete() || data.found().isPresent()) && report(HealthConditionKind.DATA_UNREADABLE, name, detail)) {
+        data.found().map(Throwable::getCause).ifPresent(cause -> context.lines().trouble(detail, cause));
+      }
+      complete &= data.complete();
+    }
+    if (!complete && !searchPending) {
+      searchPending = true;
+      context.after(2 * SEARCH_SLICE_MILLIS, () -> {
+        searchPending = false;
+        search();
+      });
+    }
+  }
+
+  /** Returns true if the condition has changed. */
+  private boolean report(HealthConditionKind kind, String name, String detail) {
+    boolean changed = !conditions.detail(kind, name).equals(detail);
+    if (changed) {
+      conditions.set(kind, name, detail);
+      context.wake();
+    }
+    return changed;
+  }
+}

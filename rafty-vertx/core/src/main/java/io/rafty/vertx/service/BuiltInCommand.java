@@ -1,0 +1,77 @@
+package io.rafty.vertx.service;
+
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.JsonObject;
+import java.util.Optional;
+
+/**
+ * A command that every service of {@link Service#create} has. It is a JSON object with one field, whose name has a dot,
+ * so it cannot clash with the name of a class.
+ */
+sealed interface BuiltInCommand {
+
+  String PREFIX = "rafty.";
+  /** The names of these commands are found without parsing any other command. */
+  int MAX_BYTES = 200;
+
+  Buffer encode();
+
+  /** Empty for any other command. Throws an {@link IllegalArgumentException} for an invalid argument. */
+  static Optional<Command<?>> decode(Buffer bytes) {
+    if (bytes.length() > MAX_BYTES || !beginsWithPrefix(bytes)) {
+      return Optional.empty();
+    }
+    JsonObject json = new JsonObject(bytes);
+    if (json.size() == 1 && json.getValue(RemoveConsumer.NAME) instanceof String consumer) {
+      return Optional.of(new RemoveConsumer(consumer));
+    } else if (json.size() == 1 && json.containsKey(RaiseIds.NAME)) {
+      Object floor = json.getValue(RaiseIds.NAME);
+      return Optional.of(new RaiseIds(floor instanceof Integer || floor instanceof Long ? ((Number) floor).longValue()
+        : -1));
+    }
+    return Optional.empty();
+  }
+
+  private static boolean beginsWithPrefix(Buffer bytes) {
+    int quote = 0;
+    while (quote < bytes.length() && bytes.getByte(quote) != '"') {
+      quote++;
+    }
+    int end = quote + 1 + PREFIX.length();
+    return end < bytes.length() && bytes.getByte(end - 1) == '.' && bytes.getString(quote + 1, end).equals(PREFIX);
+  }
+
+  /** Removes the position of a consumer. */
+  record RemoveConsumer(String consumer) implements BuiltInCommand, Command<Boolean> {
+
+    private static final String NAME = PREFIX + "removeConsumer";
+
+    public RemoveConsumer {
+      EventConsumerTracker.requireName(consumer);
+    }
+
+    @Override
+    public Buffer encode() {
+      return JsonObject.of(NAME, consumer).toBuffer();
+    }
+  }
+
+  /** Makes all later ids larger than a number. */
+  record RaiseIds(long floor) implements BuiltInCommand, Command<Long> {
+
+    private static final String NAME = PREFIX + "raiseIds";
+    /** Ids stay exact in JavaScript for as long as anyone can count. */
+    private static final long MAX_FLOOR = 1L << 52;
+
+    public RaiseIds {
+      if (floor < 0 || floor > MAX_FLOOR) {
+        throw new IllegalArgumentException("the floor of the ids must be a whole number from 0 to " + MAX_FLOOR);
+      }
+    }
+
+    @Override
+    public Buffer encode() {
+      return JsonObject.of(NAME, floor).toBuffer();
+    }
+  }
+}

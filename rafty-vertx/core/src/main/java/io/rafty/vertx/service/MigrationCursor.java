@@ -1,0 +1,75 @@
+package io.rafty.vertx.service;
+
+import io.rafty.vertx.service.state.CollectionTraversal;
+import io.rafty.vertx.service.state.StateStore;
+import io.rafty.vertx.service.state.UnstorableException;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** The position of a migration within one step: an element of its source and, if elements have parts, a part. */
+final class MigrationCursor<S, E> {
+
+  private final StateStore store;
+  private final StateMigrationRunner.Definition<S, E> migration;
+  private final CollectionTraversal elements;
+  private @Nullable Object element;
+  private @Nullable CollectionTraversal parts;
+
+  /** Begins after the stored position of a running migration, or else before the first element. */
+  MigrationCursor(StateStore store, StateMigrationRunner.Definition<S, E> migration, CollectionTraversal elements,
+                  Optional<ConsumerAndMigrationProgress.Migration> running) {
+    this.store = store;
+    this.migration = migration;
+    this.elements = elements;
+    running.ifPresent(begun -> elements.resumeAfter(begun.after()));
+    running.flatMap(ConsumerAndMigrationProgress.Migration::afterPart).ifPresent(position -> {
+      if (migration.parts().isEmpty()) {
+        throw new UnstorableException("the migration has visited some parts of an element, but this code visits whole"
+          + " elements: deploy a version that finishes it part by part");
+      }
+      open(elements.current()).resumeAfter(position);
+    });
+  }
+
+  @SuppressWarnings("NullAway") // the application's collection may contain null
+  private CollectionTraversal open(@Nullable Object next) {
+    element = next;
+    CollectionTraversal opened = CollectionTraversal.ofParts(store,
+      Objects.requireNonNullElse(migration.parts().orElseThrow().apply(next), List.of()));
+    parts = opened;
+    return opened;
+  }
+
+  private Optional<CollectionTraversal> remainingParts() {
+    return Optional.ofNullable(parts).filter(CollectionTraversal::hasNext);
+  }
+
+  boolean hasNext() {
+    return remainingParts().isPresent() || elements.hasNext();
+  }
+
+  /** Passes the next element or part to the function. For an element without parts, this only advances. */
+  @SuppressWarnings("NullAway") // the application's collection may contain null
+  void visitNext(S state, Step<E> step) {
+    if (migration.parts().isEmpty()) {
+      elements.visitNext(next -> migration.function().migrate(state, next, next, step));
+      return;
+    }
+    if (remainingParts().isEmpty()) {
+      elements.visitNext(this::open);
+    }
+    int mark = store.mark();
+    remainingParts()
+      .ifPresent(rest -> rest.visitNext(part -> migration.function().migrate(state, element, part, step)));
+    elements.requireUnchanged(mark);
+  }
+
+  /** The position to store. Something must have been visited. */
+  ConsumerAndMigrationProgress.Migration position(Set<String> locked) {
+    return new ConsumerAndMigrationProgress.Migration(migration.version(), elements.path(), elements.position(), locked,
+      remainingParts().map(CollectionTraversal::position));
+  }
+}

@@ -1,0 +1,106 @@
+package io.rafty.vertx.service;
+
+import io.rafty.vertx.service.json.InvalidInputException;
+import io.rafty.vertx.service.json.Json;
+import io.rafty.vertx.service.json.RereadException;
+import io.rafty.vertx.service.json.TypeSerializer;
+import io.rafty.vertx.service.json.UnknownJsonNameException;
+import io.rafty.vertx.service.json.ValueHooks;
+import io.rafty.vertx.transaction.UnreadableData;
+import io.rafty.vertx.transaction.UnreadableEventException;
+import io.vertx.core.buffer.Buffer;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Searches the timers and the unhandled events for one that this code cannot read, long before it is needed. The search
+ * stops at such a timer or event, and continues when that is gone.
+ */
+final class PendingWorkCheck {
+
+  private record UnreadableTimer(String key, ReplicatedServiceMetadata.Timer timer, RuntimeException report) {
+  }
+
+  private final Service<?, ?> service;
+  private final ReplicatedServiceMetadata ledger;
+  private final EventConsumerTracker<?> consumers;
+
+  private Optional<UnreadableTimer> unreadableTimer = Optional.empty();
+  private @Nullable String lastCheckedTimer;
+  private boolean timersChecked;
+  private Optional<RuntimeException> unreadableEvent = Optional.empty();
+  private long lastCheckedEvent;
+  /** The consumers check later events themselves. */
+  private long lastEventToCheck = -1;
+
+  PendingWorkCheck(Service<?, ?> service, ReplicatedServiceMetadata ledger, EventConsumerTracker<?> consumers) {
+    this.service = service;
+    this.ledger = ledger;
+    this.consumers = consumers;
+  }
+
+  /** Only the library's own messages are free of the application's data. */
+  static String whyUnreadable(Throwable failure) {
+    return failure instanceof UnknownJsonNameException || failure instanceof RereadException
+      || failure instanceof InvalidInputException ? String.valueOf(failure.getMessage())
+      : "a field has another type (" + failure.getClass().getName() + ")";
+  }
+
+  /** Decodes the command of a timer. If that fails, the timer is reported, and the result is empty. */
+  Optional<Command<?>> decodeTimer(String key) {
+    ReplicatedServiceMetadata.Timer timer = ledger.timer(key).orElseThrow();
+    try {
+      return Optional.of((Command<?>) Objects.requireNonNull(Json.decode(service.commandShape(),
+        Buffer.buffer(timer.command()),
+        new TypeSerializer.Rules(ledger.version(), TypeSerializer.Use.REQUEST).with(ValueHooks.LOSSLESS))));
+    } catch (RuntimeException e) {
+      if (unreadableTimer.isEmpty()) {
+        unreadableTimer = Optional.of(new UnreadableTimer(key, timer, new IllegalStateException("the timer '"
+          + AbstractServiceStateMachine.shown(key) + "' is kept, but cannot run: " + whyUnreadable(e) + ". Deploy code"
+          + " that reads its command, or cancel it", e)));
+      }
+      return Optional.empty();
+    }
+  }
+
+  UnreadableData search(BooleanSupplier hasTime) {
+    if (unreadableTimer.filter(found -> !ledger.timer(found.key).equals(Optional.of(found.timer))).isPresent()) {
+      // a timer that was due may have been found before the search reached it
+      lastCheckedTimer = timersChecked ? null : lastCheckedTimer;
+      timersChecked = false;
+      unreadableTimer = Optional.empty();
+    }
+    while (!timersChecked && unreadableTimer.isEmpty() && hasTime.getAsBoolean()) {
+      Optional<String> key = ledger.timerAfter(lastCheckedTimer).map(Map.Entry::getKey);
+      key.ifPresent(this::decodeTimer);
+      timersChecked = key.isEmpty();
+      lastCheckedTimer = key.orElse(null);
+    }
+    boolean eventsChecked = searchEvents(hasTime);
+    return new UnreadableData(unreadableTimer.map(UnreadableTimer::report).or(() -> unreadableEvent),
+      eventsChecked && (timersChecked || unreadableTimer.isPresent()));
+  }
+
+  private boolean searchEvents(BooleanSupplier hasTime) {
+    lastEventToCheck = lastEventToCheck < 0 ? ledger.lastChange() : lastEventToCheck;
+    long handled = service.consumers().keySet().stream()
+      .mapToLong(name -> ledger.positions().consumers().getOrDefault(name, Long.MAX_VALUE)).min()
+      .orElse(Long.MAX_VALUE);
+    if (handled >= lastCheckedEvent) {
+      lastCheckedEvent = Math.min(handled, lastEventToCheck);
+      unreadableEvent = Optional.empty();
+    }
+    while (unreadableEvent.isEmpty() && lastCheckedEvent < lastEventToCheck && hasTime.getAsBoolean()) {
+      try {
+        consumers.decode(ledger.event(++lastCheckedEvent));
+      } catch (UnreadableEventException e) {
+        unreadableEvent = Optional.of(new IllegalStateException("event " + lastCheckedEvent + " is kept, but no"
+          + " consumer can get it: " + e.getMessage() + ". Deploy code that reads it", e.getCause()));
+      }
+    }
+    return unreadableEvent.isPresent() || lastCheckedEvent >= lastEventToCheck;
+  }
+}

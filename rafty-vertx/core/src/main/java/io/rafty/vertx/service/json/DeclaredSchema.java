@@ -1,0 +1,103 @@
+package io.rafty.vertx.service.json;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** The {@link Schema} of this server's code, with the details that a comparison needs but that are not stored. */
+public final class DeclaredSchema {
+
+  private record Position(int type, int member) {
+  }
+
+  private final List<Schema.Node> types = new ArrayList<>();
+  private final Map<TypeSerializer, Integer> indexes = new IdentityHashMap<>();
+  private final Map<String, Integer> scalars = new HashMap<>();
+  private final Map<Position, String> labels = new HashMap<>();
+  /** The sets and maps whose keys are {@code Comparable}. */
+  private final Set<Integer> naturallyOrdered = new HashSet<>();
+  private final Schema schema;
+
+  /** Describes the serializers of a state and its events, which must not be those of a {@code StateStore}. */
+  public DeclaredSchema(int version, TypeSerializer state, TypeSerializer events) {
+    int stateIndex = add(state);
+    int eventIndex = add(events);
+    this.schema = new Schema(version, stateIndex, eventIndex, List.copyOf(types));
+  }
+
+  public Schema schema() {
+    return schema;
+  }
+
+  /** Names a member for messages; empty for a type argument. */
+  Optional<String> label(int type, int member) {
+    return Optional.ofNullable(labels.get(new Position(type, member)));
+  }
+
+  boolean hasComparableKeys(int type) {
+    return naturallyOrdered.contains(type);
+  }
+
+  private int add(TypeSerializer shape) {
+    if (shape instanceof ScalarSerializer scalar) {
+      return addScalar(scalar.isCustom() ? Schema.CODEC : scalar.type().getSimpleName());
+    } else if (shape instanceof VertxJsonSerializer json) {
+      return addScalar(json.isArray() ? "JsonArray" : "JsonObject");
+    } else if (indexes.containsKey(shape)) {
+      return indexes.get(shape);
+    }
+    int index = types.size();
+    List<Schema.Member> members = new ArrayList<>();
+    // the members are added afterwards, because they may refer to this type
+    types.add(new Schema.Node(kindOf(shape), members));
+    indexes.put(shape, index);
+    if (shape instanceof ObjectSerializer record) {
+      record.parts().forEach(part -> addMember(index, part.label(), part.storedName(), part.since(), add(part)));
+    } else if (shape instanceof PolymorphicSerializer sealed) {
+      sealed.kinds().forEach(kind ->
+        addMember(index, kind.type().getSimpleName(), kind.names().stored(), kind.since(), add(kind.shape())));
+    } else if (shape instanceof EnumSerializer constants) {
+      constants.constants().forEach(each -> addMember(index, ((Enum<?>) each.value()).getDeclaringClass()
+        .getSimpleName() + "." + ((Enum<?>) each.value()).name(), each.names().stored(), each.since(), Schema.NO_TYPE));
+    } else {
+      shape.children().forEach(argument -> members.add(new Schema.Member("", 0, add(argument))));
+    }
+    KeyOrder order = shape instanceof SetSerializer set ? set.order()
+      : shape instanceof MapSerializer map ? map.order() : null;
+    if (order != null && order.comparator() == null) {
+      naturallyOrdered.add(index);
+    }
+    return index;
+  }
+
+  private int add(ObjectSerializer.Part field) {
+    return field.primitiveName().map(this::addScalar).orElseGet(() -> add(field.shape()));
+  }
+
+  private int addScalar(String kind) {
+    return scalars.computeIfAbsent(kind, first -> {
+      types.add(new Schema.Node(kind, List.of()));
+      return types.size() - 1;
+    });
+  }
+
+  private void addMember(int owner, String label, String name, int since, int type) {
+    List<Schema.Member> members = types.get(owner).members();
+    labels.put(new Position(owner, members.size()), label);
+    members.add(new Schema.Member(name, since, type));
+  }
+
+  private static String kindOf(TypeSerializer shape) {
+    if (shape instanceof ListSerializer list) {
+      return list.empty() instanceof List ? "List" : "Deque";
+    }
+    return shape instanceof ObjectSerializer ? Schema.RECORD : shape instanceof PolymorphicSerializer ? Schema.SEALED
+      : shape instanceof EnumSerializer ? Schema.ENUM : shape instanceof OptionalSerializer ? Schema.OPTIONAL
+      : shape instanceof SetSerializer ? Schema.SET : shape instanceof MapSerializer ? Schema.MAP : "Cell";
+  }
+}

@@ -1,0 +1,62 @@
+package io.rafty.vertx.service.json;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonStreamContext;
+import io.rafty.vertx.Printable;
+import java.util.NavigableSet;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Rejects a set or map of a request, an event or a timer that would lose an element. These are read as trees, which
+ * merge elements for which {@code compareTo} returns 0.
+ */
+final class MergedElements {
+
+  private static final String FAULT = " has different elements or keys for which compareTo returns 0";
+  private static final String ADVICE = "use a List, or let compareTo compare all fields";
+
+  private MergedElements() {
+  }
+
+  /** Called with the sizes of a collection before and after it was sorted for writing. */
+  static void checkWritten(int given, int sorted, JsonGenerator out, TypeSerializer.Rules rules) {
+    if (sorted < given && rules.strict()) {
+      throw inRequest(out.getOutputContext());
+    }
+  }
+
+  /** Called with the number of elements that were read, and the number that the collection has kept. */
+  static void checkRead(int read, int kept, JsonParser in, TypeSerializer.Rules rules) {
+    if (kept < read && rules.hooks().rejectsLoss()) {
+      throw new RereadException("reading the field '" + field(in.getParsingContext()) + "' would merge two of its"
+        + " elements or keys: " + ADVICE);
+    }
+  }
+
+  /** Called if a set had an element that ties with {@code added}. A new request may repeat the same element. */
+  static void checkRepeated(TypeSerializer shape, Set<Object> set, @Nullable Object added, JsonParser in,
+                            TypeSerializer.Rules rules) {
+    checkRead(set.size() + 1, set.size(), in, rules);
+    if (rules.input() != null && added != null && set instanceof NavigableSet<Object> tree
+      && !KeyOrder.isSameKey(shape, Objects.requireNonNull(tree.floor(added)), added)) {
+      throw inRequest(in.getParsingContext().inArray() ? in.getParsingContext().getParent() : in.getParsingContext());
+    }
+  }
+
+  private static InvalidInputException inRequest(JsonStreamContext position) {
+    return new InvalidInputException(InvalidInputException.Kind.UNSAFE, StrictRequestValidator.path(position) + FAULT,
+      ADVICE);
+  }
+
+  /** The innermost name at that position. The whole path could contain more keys of maps, which are data. */
+  private static String field(JsonStreamContext position) {
+    JsonStreamContext named = position;
+    while (!named.inRoot() && !named.hasCurrentName()) {
+      named = named.getParent();
+    }
+    return named.inRoot() ? "" : Printable.prefix(named.getCurrentName(), 100);
+  }
+}

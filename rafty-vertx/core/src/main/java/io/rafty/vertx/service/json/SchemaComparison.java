@@ -1,0 +1,174 @@
+package io.rafty.vertx.service.json;
+
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Compares the types of this server's code with the recorded types. A field, subtype or constant that the code lacks is
+ * no difference: reading fails if the data has it.
+ */
+public final class SchemaComparison {
+
+  private static final Map<String, String> BOXED = Map.of("byte", "Byte", "short", "Short", "int", "Integer", "long",
+    "Long", "float", "Float", "double", "Double", "char", "Character", "boolean", "Boolean");
+  /** The types that read every stored value of another type, and keep the order of such keys. */
+  private static final Map<String, Set<String>> WIDER = Map.of(
+    "Byte", Set.of("Short", "Integer", "Long", "BigInteger", "BigDecimal", "Float", "Double"),
+    "Short", Set.of("Integer", "Long", "BigInteger", "BigDecimal", "Float", "Double"),
+    "Integer", Set.of("Long", "BigInteger", "BigDecimal", "Double"),
+    "Long", Set.of("BigInteger", "BigDecimal"),
+    "BigInteger", Set.of("BigDecimal"),
+    "Float", Set.of("Double"),
+    "Character", Set.of("String"),
+    "Deque", Set.of("List"));
+  private static final Set<String> BYTES = Set.of("byte[]", "Buffer");
+  private static final String VOID = "Void";
+
+  /** Where a type is used. */
+  private enum Place {
+    VALUE,
+    /** In an event, which is decoded only for its readers. */
+    EVENT,
+    /** In a key that is ordered field by field. */
+    KEY,
+    /** In a key that has its own {@code compareTo}. */
+    COMPARABLE_KEY;
+
+    boolean isKey() {
+      return this == KEY || this == COMPARABLE_KEY;
+    }
+  }
+
+  private record Pair(int stored, int declared, Place place) {
+  }
+
+  /** The innermost field around a type, with both of its types. */
+  private record Field(String label, int stored, int declared) {
+  }
+
+  private final Schema stored;
+  private final DeclaredSchema code;
+  private final Set<Pair> visited = new HashSet<>();
+  private Optional<String> conflict = Optional.empty();
+  private Optional<String> unversioned = Optional.empty();
+
+  public SchemaComparison(Schema stored, DeclaredSchema code) {
+    this.stored = stored;
+    this.code = code;
+    Schema declared = code.schema();
+    compare(stored.state(), declared.state(), Place.VALUE, new Field("the state", stored.state(), declared.state()));
+    if (!stored.types().get(stored.events()).kind().equals(VOID)
+      && !declared.types().get(declared.events()).kind().equals(VOID)) {
+      compare(stored.events(), declared.events(), Place.EVENT,
+        new Field("the type of the events", stored.events(), declared.events()));
+    }
+  }
+
+  /** Describes a difference with which the code could lose or misread stored values, and its remedy. */
+  public Optional<String> conflict() {
+    return conflict;
+  }
+
+  /** Describes a difference with which the code can write what the recorded code cannot read. */
+  public Optional<String> unversioned() {
+    return unversioned;
+  }
+
+  private void compare(int storedType, int declaredType, Place place, Field field) {
+    if (!visited.add(new Pair(storedType, declaredType, place))) {
+      return;
+    }
+    Schema.Node before = stored.types().get(storedType);
+    Schema.Node after = code.schema().types().get(declaredType);
+    if (!before.kind().equals(after.kind()) && !(BYTES.contains(before.kind()) && BYTES.contains(after.kind()))) {
+      if (after.kind().equals(Schema.OPTIONAL)) {
+        unversioned(changedType(field));
+        compare(storedType, after.members().get(0).type(), place, field);
+        return;
+      } else if (!isWider(before.kind(), after.kind())) {
+        conflict(place, changedType(field), "To change its type, add a new field with @Since, and migrate the values");
+        return;
+      }
+      unversioned(changedType(field));
+    }
+    if (List.of(Schema.RECORD, Schema.SEALED, Schema.ENUM).contains(after.kind())) {
+      compareMembers(before, declaredType, place, field);
+      return;
+    }
+    boolean hasKeys = place == Place.VALUE && List.of(Schema.SET, Schema.MAP).contains(after.kind());
+    for (int i = 0; i < after.members().size(); i++) {
+      compare(before.members().get(i).type(), after.members().get(i).type(),
+        i > 0 || !hasKeys ? place : code.hasComparableKeys(declaredType) ? Place.COMPARABLE_KEY : Place.KEY, field);
+    }
+  }
+
+  /** A primitive type cannot take the place of a class, which may be null. */
+  private static boolean isWider(String before, String after) {
+    String from = BOXED.getOrDefault(before, before);
+    String to = BOXED.getOrDefault(after, after);
+    return (BOXED.containsKey(before) || !BOXED.containsKey(after))
+      && (from.equals(to) || WIDER.getOrDefault(from, Set.of()).contains(to));
+  }
+
+  private void compareMembers(Schema.Node before, int declaredType, Place place, Field field) {
+    Schema.Node after = code.schema().types().get(declaredType);
+    List<String> storedNames = before.members().stream().map(Schema.Member::name).toList();
+    List<String> kept = new ArrayList<>();
+    for (int i = 0; i < after.members().size(); i++) {
+      Schema.Member member = after.members().get(i);
+      String label = code.label(declaredType, i).orElseThrow();
+      int position = storedNames.indexOf(member.name());
+      if (member.since() > stored.version()) {
+        // a new member, although it may have the name of a removed field
+        continue;
+      } else if (position < 0) {
+        unversioned(label + " is new, but has no @Since with a version above " + stored.version());
+        continue;
+      }
+      kept.add(member.name());
+      int type = before.members().get(position).type();
+      if (type != Schema.NO_TYPE) {
+        compare(type, member.type(), place, new Field(label, type, member.type()));
+      }
+    }
+    if (place.isKey()) {
+      compareKeyLayout(after.kind(), storedNames, kept, place, field);
+    }
+  }
+
+  private void compareKeyLayout(String kind, List<String> storedNames, List<String> kept, Place place, Field field) {
+    String remedy = "To change a key, add a new collection with @Since, and migrate the entries";
+    Optional<String> lost = storedNames.stream().filter(name -> !kept.contains(name)).findFirst();
+    List<String> storedOrder = storedNames.stream().filter(kept::contains).toList();
+    boolean isRecord = kind.equals(Schema.RECORD);
+    if (isRecord && lost.isPresent()) {
+      conflict(place, "a key in " + field.label + " is stored with the field '" + lost.get() + "', which the code"
+        + " lacks, so different keys could become equal", remedy);
+    } else if ((kind.equals(Schema.ENUM) || (isRecord && place == Place.KEY)) && !storedOrder.equals(kept)) {
+      conflict(place, "a key in " + field.label + " is stored with its " + (isRecord ? "fields" : "constants")
+        + " in the order " + storedOrder + ", but the code declares them as " + kept, remedy);
+    }
+  }
+
+  private String changedType(Field field) {
+    return field.label + " is stored as " + stored.describe(field.stored) + ", but the code declares it as "
+      + code.schema().describe(field.declared);
+  }
+
+  /** An event that does not fit is kept, and reported when it is read. */
+  private void conflict(Place place, String difference, String remedy) {
+    if (place == Place.EVENT) {
+      unversioned(difference);
+    } else if (conflict.isEmpty()) {
+      conflict = Optional.of(difference + ". " + remedy);
+    }
+  }
+
+  private void unversioned(String difference) {
+    unversioned = unversioned.or(() -> Optional.of(difference));
+  }
+}

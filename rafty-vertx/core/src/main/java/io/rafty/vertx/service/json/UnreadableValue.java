@@ -1,0 +1,72 @@
+package io.rafty.vertx.service.json;
+
+import java.util.Arrays;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Takes the place of a stored value that its constructor or codec rejects. The serializers treat it like that value, so
+ * snapshots still contain it, and log entries still reach the collections within it. Handlers never get it.
+ */
+public final class UnreadableValue {
+
+  private final Class<?> type;
+  /** The fields of a record, or the text of a codec. */
+  private final @Nullable Object[] fields;
+  /** False for a field that is not stored, and whose default value could not be computed. */
+  private final boolean[] present;
+  private final String reason;
+  private final RuntimeException cause;
+
+  UnreadableValue(Class<?> type, @Nullable Object[] fields, boolean[] present, String reason, RuntimeException cause) {
+    this.type = type;
+    this.fields = fields;
+    this.present = present;
+    this.reason = reason;
+    this.cause = cause;
+  }
+
+  static UnreadableValue ofText(Class<?> type, String text, RuntimeException cause) {
+    return new UnreadableValue(type, new Object[] {text}, new boolean[] {true}, "the codec of " + type.getSimpleName()
+      + " throws " + cause.getClass().getName(), cause);
+  }
+
+  /** Returns the value itself, or the content of its {@code Optional}, if that is unreadable; otherwise null. */
+  public static @Nullable UnreadableValue in(@Nullable Object value) {
+    return value instanceof UnreadableValue unreadable ? unreadable
+      : value instanceof Optional<?> optional ? in(optional.orElse(null)) : null;
+  }
+
+  /** Takes the place of a record with these fields, because this value is within one of them. */
+  public UnreadableValue enclosedBy(ObjectSerializer record, @Nullable Object[] values) {
+    boolean[] all = new boolean[values.length];
+    Arrays.fill(all, true);
+    return new UnreadableValue(record.type(), values, all, reason, cause);
+  }
+
+  /** The same value with the cause of another, so that a million values do not keep a million stack traces. */
+  public UnreadableValue sharingCause(UnreadableValue other) {
+    return reason.equals(other.reason) ? new UnreadableValue(type, fields, present, other.reason, other.cause) : this;
+  }
+
+  Class<?> type() {
+    return type;
+  }
+
+  @Nullable Object field(int index) {
+    return fields[index];
+  }
+
+  boolean hasField(int index) {
+    return present[index];
+  }
+
+  /** Names the constructor or codec, and the class of its exception, whose message may contain data. */
+  public String reason() {
+    return reason;
+  }
+
+  public RuntimeException cause() {
+    return cause;
+  }
+}

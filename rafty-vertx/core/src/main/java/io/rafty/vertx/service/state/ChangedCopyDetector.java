@@ -1,0 +1,53 @@
+package io.rafty.vertx.service.state;
+
+import io.rafty.vertx.service.json.Json;
+import io.rafty.vertx.service.json.MutableValues;
+import io.rafty.vertx.service.json.TypeSerializer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Finds a mutable value, such as a {@code JsonObject}, that one handler has changed without putting it back. This
+ * encodes every such value that the handler reads or writes, so only the test kit uses it.
+ */
+final class ChangedCopyDetector {
+
+  private static final TypeSerializer.Rules STORED = new TypeSerializer.Rules(Integer.MAX_VALUE,
+    TypeSerializer.Use.STATE);
+
+  /** A value of the handler, and its JSON when it entered or left the state. */
+  private record Copy(String field, TypeSerializer shape, Object value, String json) {
+  }
+
+  private final List<Copy> copies = new ArrayList<>();
+
+  void watch(StateCollectionSerializer collection, Object element) {
+    MutableValues.forEach(collection.element(), element, (shape, value) ->
+      json(shape, value).ifPresent(json -> copies.add(new Copy(collection.field(), shape, value, json))));
+  }
+
+  /** Reports each changed value that the entry lacks. It may be there as a copy, or within another value. */
+  void report(byte[] entry, HandlerWarnings warnings) {
+    String writes = new String(entry, StandardCharsets.UTF_8);
+    for (Copy copy : copies) {
+      // all these types are stored as strings
+      if (json(copy.shape, copy.value).filter(now -> !now.equals(copy.json)
+        && !writes.contains(now.substring(1, now.length() - 1))).isPresent()) {
+        warnings.mistake("it changes a " + copy.value.getClass().getSimpleName() + " of " + copy.field + " without"
+          + " putting it back. The state has its own copy, so the change is lost: put the value back, or call copy()"
+          + " before you change it");
+      }
+    }
+  }
+
+  /** Empty for a value that cannot be stored, which fails the command if it is written. */
+  private static Optional<String> json(TypeSerializer shape, Object value) {
+    try {
+      return Optional.of(Json.encodeText(shape, value, STORED));
+    } catch (RuntimeException e) {
+      return Optional.empty();
+    }
+  }
+}

@@ -1,0 +1,100 @@
+package io.rafty.vertx.service.state;
+
+import io.rafty.vertx.service.json.UnreadableValue;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Passes keys and elements between the collections and application code. A mutable value is copied in both directions,
+ * so that the state never changes unnoticed, and an unreadable value never leaves its collection.
+ */
+final class ElementTransfer {
+
+  private @Nullable ChangedCopyDetector changedCopies;
+  /** True while the library itself reads the state through its views. */
+  private boolean direct;
+  private @Nullable String removedUnreadable;
+
+  /** Runs code of the library that reads the views. It gets the stored objects themselves. */
+  <T> T directly(Supplier<T> reader) {
+    direct = true;
+    try {
+      return reader.get();
+    } finally {
+      direct = false;
+    }
+  }
+
+  /** Called before a handler, with a detector if its copies are watched, and with null after it. */
+  void watch(@Nullable ChangedCopyDetector detector) {
+    changedCopies = detector;
+  }
+
+  /** Returns an element of the state for application code. */
+  @Nullable Object read(StateCollectionSerializer shape, @Nullable Object element) {
+    requireReadable(shape, element);
+    if (element == null || direct || !shape.copiesValues()) {
+      return element;
+    }
+    Object copy;
+    try {
+      copy = shape.element().isolate(element);
+    } catch (UnreadableValueException e) {
+      throw e;
+    } catch (RuntimeException e) {
+      throw new UnreadableValueException(shape.field(), "its constructor or codec throws " + e.getClass().getName(), e,
+        false);
+    }
+    return watched(shape, copy);
+  }
+
+  void requireReadable(StateCollectionSerializer shape, @Nullable Object element) {
+    UnreadableValue unreadable = UnreadableValue.in(element);
+    if (unreadable != null && !direct) {
+      throw new UnreadableValueException(shape.field(), unreadable.reason(), unreadable.cause(), true);
+    }
+  }
+
+  /** Returns an element that a handler has replaced, or null if it is unreadable. */
+  @Nullable Object replaced(StateCollectionSerializer shape, @Nullable Object element) {
+    try {
+      return UnreadableValue.in(element) != null ? null : read(shape, element);
+    } catch (UnreadableValueException e) {
+      return null;
+    }
+  }
+
+  /** Returns an element that a handler has removed, or null if it is unreadable. */
+  @Nullable Object removed(StateCollectionSerializer shape, @Nullable Object element) {
+    Object copy = replaced(shape, element);
+    if (copy == null && element != null) {
+      removedUnreadable = shape.field();
+    }
+    return copy;
+  }
+
+  /** Returns and forgets the field from which a handler has removed an unreadable value. */
+  Optional<String> takeRemovedUnreadable() {
+    Optional<String> field = Optional.ofNullable(removedUnreadable);
+    removedUnreadable = null;
+    return field;
+  }
+
+  /** Returns an element of application code for the state. */
+  @Nullable Object written(StateCollectionSerializer shape, @Nullable Object element) {
+    return element == null || !shape.copiesValues() ? element : shape.element().isolate(watched(shape, element));
+  }
+
+  /** Returns a key of the state for application code. */
+  @Nullable Object readKey(StateCollectionSerializer shape, @Nullable Object key) {
+    return key == null || direct || !shape.copiesValues() ? key : shape.key().isolate(key);
+  }
+
+  private Object watched(StateCollectionSerializer shape, Object element) {
+    if (changedCopies != null) {
+      changedCopies.watch(shape, element);
+    }
+    return element;
+  }
+}

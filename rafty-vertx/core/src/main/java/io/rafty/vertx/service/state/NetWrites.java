@@ -1,0 +1,132 @@
+package io.rafty.vertx.service.state;
+
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * Reduces the writes of a handler to the writes that are logged. Only the last write of each key or cell is kept, the
+ * writes before a clear of their collection are dropped, and adjacent deletions from a list become one write.
+ *
+ * <p>Unless only equal keys tie, the replacement of a value is logged as a removal of the stored key, followed by a
+ * put. That stores a replaced key. It also means that a put always adds a key, so a server whose code would merge two
+ * keys notices that in the log.
+ */
+final class NetWrites {
+
+  private static final int MIN_MERGED_DELETES = 3;
+
+  /** The first and the last write of a key or cell, or any other write. */
+  private static final class Span {
+    private final CollectionChange last;
+    private CollectionChange first;
+
+    private Span(CollectionChange last) {
+      this.last = last;
+      this.first = last;
+    }
+  }
+
+  private NetWrites() {
+  }
+
+  static List<CollectionChange> of(List<CollectionChange> writes) {
+    if (writes.size() == 1 && !hasInexactKeys(writes.get(0))) {
+      return writes;
+    }
+    List<Span> spans = spans(writes);
+    List<CollectionChange> net = new ArrayList<>(spans.size());
+    for (int i = 0; i < spans.size(); i++) {
+      Span span = spans.get(i);
+      if (span.last.operation() == CollectionChange.Operation.DELETE) {
+        i = addDeletes(spans, i, net) - 1;
+      } else if (!hasInexactKeys(span.last)) {
+        net.add(span.last);
+      } else {
+        if (span.first.old() != CollectionChange.ABSENT) {
+          net.add(new CollectionChange(CollectionChange.Operation.REMOVE, span.last.target(), span.first.key(), null,
+            span.first.old()));
+        }
+        if (span.last.operation() == CollectionChange.Operation.PUT) {
+          net.add(span.last);
+        }
+      }
+    }
+    return net;
+  }
+
+  /** The collections that had an element before these writes, and do not have it afterwards. */
+  static Stream<StoredCollection> losingElements(List<CollectionChange> writes) {
+    return spans(writes).stream().filter(span -> switch (span.last.operation()) {
+      case REMOVE -> span.first.old() != CollectionChange.ABSENT;
+      case DELETE, DELETE_ALL, CLEAR -> true;
+      case PUT, SET, INSERT -> false;
+    }).map(span -> span.last.target());
+  }
+
+  private static boolean hasInexactKeys(CollectionChange write) {
+    return write.target() instanceof StoredMap && write.operation() != CollectionChange.Operation.CLEAR
+      && !write.target().shape.order().isExact();
+  }
+
+  private static List<Span> spans(List<CollectionChange> writes) {
+    Map<StoredCollection, Map<Object, Span>> keys = new HashMap<>();
+    Set<StoredCollection> cleared = new HashSet<>();
+    List<Span> spans = new ArrayList<>();
+    for (int i = writes.size() - 1; i >= 0; i--) {
+      CollectionChange write = writes.get(i);
+      StoredCollection target = write.target();
+      if (cleared.contains(target)) {
+        continue;
+      }
+      Span span = new Span(write);
+      Span later = null;
+      if (write.operation() == CollectionChange.Operation.CLEAR) {
+        cleared.add(target);
+      } else if (target instanceof StoredMap || target.shape.kind() == StateCollectionSerializer.Kind.CELL) {
+        later = keys.computeIfAbsent(target, NetWrites::newKeys).putIfAbsent(write.key(), span);
+      }
+      if (later == null) {
+        spans.add(span);
+      } else {
+        later.first = write;
+      }
+    }
+    Collections.reverse(spans);
+    return spans;
+  }
+
+  private static Map<Object, Span> newKeys(StoredCollection target) {
+    return new TreeMap<>(target instanceof StoredMap ? target.shape.order().comparator() : null);
+  }
+
+  /** Adds the deletions of one range that begin at a position, and returns the position after them. */
+  private static int addDeletes(List<Span> spans, int start, List<CollectionChange> net) {
+    StoredCollection list = spans.get(start).last.target();
+    int from = (Integer) spans.get(start).last.key();
+    int end = start + 1;
+    for (; end < spans.size(); end++) {
+      CollectionChange next = spans.get(end).last;
+      if (next.operation() != CollectionChange.Operation.DELETE || next.target() != list
+        || ((Integer) next.key() != from && (Integer) next.key() != from - 1)) {
+        break;
+      }
+      from = (Integer) next.key();
+    }
+    if (end - start < MIN_MERGED_DELETES) {
+      spans.subList(start, end).forEach(span -> net.add(span.last));
+    } else {
+      BitSet range = new BitSet();
+      range.set(from, from + end - start);
+      net.add(new CollectionChange(CollectionChange.Operation.DELETE_ALL, list, range, null, null));
+    }
+    return end;
+  }
+}

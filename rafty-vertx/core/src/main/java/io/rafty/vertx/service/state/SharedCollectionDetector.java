@@ -1,0 +1,71 @@
+package io.rafty.vertx.service.state;
+
+import java.util.ArrayList;
+import java.util.IdentityHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Warns about a mutable collection that a handler has left in two places. Each place gets its own copy. */
+final class SharedCollectionDetector {
+
+  private record Shared(String field, List<String> places) {
+  }
+
+  private final NestedCollectionMoveTracker moves;
+  private final Map<Object, Shared> byIdentity = new IdentityHashMap<>();
+  private final List<Shared> inOrder = new ArrayList<>();
+
+  private SharedCollectionDetector(NestedCollectionMoveTracker moves) {
+    this.moves = moves;
+  }
+
+  /** Follows the handler's writes, since a collection that was written twice may only have moved. */
+  static void report(List<CollectionChange> writes, NestedCollectionMoveTracker moves, HandlerWarnings warnings) {
+    SharedCollectionDetector detector = new SharedCollectionDetector(moves);
+    writes.forEach(detector::follow);
+    for (StoredCollection stored : List.copyOf(moves.affected())) {
+      detector.inOrder.add(new Shared(stored.shape.field(),
+        moves.livePlaces(stored).stream().map(place -> place.owner().shape.field()).toList()));
+    }
+    detector.inOrder.stream().filter(shared -> shared.places.size() > 1).forEach(shared ->
+      warnings.mistake("it stores one collection of " + shared.field + " in two places, in "
+        + String.join(" and in ", new LinkedHashSet<>(shared.places)) + ". Each place gets its own copy, so a later"
+        + " change shows in only one: store it once and its key in the other place, or store a copy"));
+  }
+
+  private void follow(CollectionChange write) {
+    StoredCollection target = write.target();
+    if (!target.shape.isNesting() || (moves.affected().contains(target) && moves.livePlaces(target).isEmpty())) {
+      return;
+    }
+    String place = target.shape.field();
+    target.removedBy(write).forEachRemaining(old -> forEachOwn(target.shape, old, places -> places.remove(place)));
+    forEachOwn(target.shape, write.value(), places -> places.add(place));
+  }
+
+  /** Passes the places of each mutable collection in an element that the handler has created. */
+  private void forEachOwn(StateCollectionSerializer owner, @Nullable Object element, Consumer<List<String>> action) {
+    if (element == null) {
+      return;
+    }
+    owner.element().forEachContainer(element, (type, container) -> {
+      StateCollectionSerializer shape = (StateCollectionSerializer) type;
+      StoredCollection stored = shape.stored(container);
+      if (stored != null && stored.isLive()) {
+        return;
+      }
+      if (!StateCollectionSerializer.isImmutable(container)) {
+        action.accept(byIdentity.computeIfAbsent(container, first -> {
+          inOrder.add(new Shared(shape.field(), new ArrayList<>()));
+          return inOrder.get(inOrder.size() - 1);
+        }).places);
+      }
+      if (shape.isNesting()) {
+        shape.elementsOf(container).forEach(each -> forEachOwn(shape, each, action));
+      }
+    });
+  }
+}

@@ -1,0 +1,19 @@
+package io.rafty.vertx.service.state;
+
+/** A handler has read a stored value that its constructor or codec rejects. */
+public final class UnreadableValueException extends UnstorableException {
+
+  private final boolean reported;
+
+  UnreadableValueException(String field, String reason, Throwable cause, boolean reported) {
+    super(field + " has a value that this code cannot read, because " + reason + ". The value is kept: deploy code that"
+      + " accepts it, or remove or replace it with a command that does not read it");
+    initCause(cause);
+    this.reported = reported;
+  }
+
+  /** True if {@link UnreadableValues} knows the value. Otherwise only the copy for this handler has failed. */
+  public boolean isReported() {
+    return reported;
+  }
+}

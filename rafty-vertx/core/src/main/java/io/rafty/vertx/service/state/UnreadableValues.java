@@ -1,0 +1,128 @@
+package io.rafty.vertx.service.state;
+
+import io.rafty.vertx.service.json.ObjectSerializer;
+import io.rafty.vertx.service.json.UnreadableValue;
+import io.rafty.vertx.service.json.ValueHooks;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps the committed values that their constructors reject, and tracks which collections contain them. A constructor
+ * may read the clock or change with a deployment, so it must not decide whether a server can apply its log.
+ */
+public final class UnreadableValues implements ValueHooks {
+
+  /** The unreadable elements of one collection. */
+  private static final class Count {
+    private final UnreadableValue first;
+    private int values;
+
+    private Count(UnreadableValue first) {
+      this.first = first;
+    }
+  }
+
+  private final Map<StoredCollection, Count> counts = new LinkedHashMap<>();
+  private @Nullable UnreadableValue latest;
+  private long created;
+  /** The value of {@link #created} at the end of the last entry or restore. */
+  private long settled;
+
+  UnreadableValues() {
+  }
+
+  @Override
+  public Object rejected(UnreadableValue value) {
+    UnreadableValue kept = latest == null ? value : value.sharingCause(latest);
+    latest = kept;
+    created++;
+    return kept;
+  }
+
+  /** A record that wraps a collection with an unreadable element is unreadable too: no snapshot could look inside. */
+  @Override
+  public Object constructed(ObjectSerializer type, @Nullable Object[] values, Object record) {
+    if (!mayExist()) {
+      return record;
+    }
+    List<UnreadableValue> hidden = new ArrayList<>(0);
+    for (int i = 0; i < values.length; i++) {
+      ObjectSerializer.Part part = type.parts().get(i);
+      Object given = values[i];
+      UnreadableValue direct = UnreadableValue.in(given);
+      if (direct != null) {
+        hidden.add(direct);
+      } else if (given != null && part.shape().isMutable() && part.get(record) != given) {
+        part.shape().forEachContainer(given, (shape, view) -> Optional.ofNullable(
+          counts.get(((StateCollectionSerializer) shape).stored(view))).ifPresent(count -> hidden.add(count.first)));
+      }
+    }
+    return hidden.isEmpty() ? record : rejected(hidden.get(0).enclosedBy(type, values));
+  }
+
+  /** Changes whenever a value is rejected. */
+  long created() {
+    return created;
+  }
+
+  /** The last value that was rejected. */
+  UnreadableValue latest() {
+    return Objects.requireNonNull(latest);
+  }
+
+  /** False if neither the state nor the entry that is being read has an unreadable value. */
+  boolean mayExist() {
+    return created != settled || !counts.isEmpty();
+  }
+
+  /** Counts the elements of a collection that has just been read. */
+  void loaded(StoredCollection collection) {
+    collection.elements().forEachRemaining(element -> count(collection, element, 1));
+  }
+
+  /** Ends a committed entry with these writes, or a restore. */
+  void committed(List<CollectionChange> writes) {
+    for (int i = 0; i < writes.size() && mayExist(); i++) {
+      CollectionChange write = writes.get(i);
+      StoredCollection target = write.target();
+      if (write.operation() == CollectionChange.Operation.CLEAR) {
+        counts.remove(target);
+      } else if (counts.containsKey(target)) {
+        target.removedBy(write).forEachRemaining(old -> count(target, old, -1));
+      }
+      count(target, write.value(), 1);
+    }
+    settled = created;
+  }
+
+  private void count(StoredCollection collection, @Nullable Object element, int change) {
+    UnreadableValue value = UnreadableValue.in(element);
+    if (value != null) {
+      Count count = counts.computeIfAbsent(collection, first -> new Count(value));
+      count.values += change;
+      if (count.values == 0) {
+        counts.remove(collection);
+      }
+    }
+  }
+
+  /** Describes an unreadable value of the state, if there is one. Must not be called during an evaluation. */
+  public Optional<UnreadableValueException> find() {
+    for (Iterator<Map.Entry<StoredCollection, Count>> all = counts.entrySet().iterator(); all.hasNext(); ) {
+      Map.Entry<StoredCollection, Count> next = all.next();
+      if (next.getKey().isLive()) {
+        UnreadableValue value = next.getValue().first;
+        return Optional.of(new UnreadableValueException(next.getKey().shape.field(), value.reason(), value.cause(),
+          true));
+      }
+      all.remove();
+    }
+    return Optional.empty();
+  }
+}
