@@ -6,8 +6,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.UnaryOperator;
-import java.util.stream.IntStream;
 import kotlin.jvm.JvmClassMappingKt;
 import kotlin.reflect.KClass;
 import kotlin.reflect.KFunction;
@@ -56,10 +54,12 @@ final class KotlinClasses {
     }
     List<Field> fields = properties.stream().map(ClassLayout.Property::field).toList();
     requireNoOtherFields(type, fields.stream().map(Field::getName).toList());
-    List<UnaryOperator<@Nullable Object>> boxers = IntStream.range(0, fields.size())
-      .mapToObj(i -> boxer(parameters.get(i).getType(), fields.get(i))).toList();
-    ClassLayout layout = new ClassLayout(ClassLayout.constructorOf(type, fields), properties,
-      Optional.of((values, given) -> call(primary, boxers, values, given)), Optional.empty());
+    boolean hasValueClass = ValueClasses.isValueClass(type) || parameters.stream()
+      .anyMatch(parameter -> classOf(parameter.getType()).filter(ValueClasses::isValueClass).isPresent());
+    ClassLayout.Defaults defaults = hasValueClass && parameters.stream().anyMatch(KParameter::isOptional)
+      ? KotlinDefaults.of(type, fields) : (values, given) -> call(primary, values, given);
+    ClassLayout layout = new ClassLayout(ClassLayout.constructorOf(type, fields), properties, Optional.of(defaults),
+      Optional.empty());
     KCallablesJvm.setAccessible(primary, true);
     return Optional.of(layout);
   }
@@ -75,22 +75,11 @@ final class KotlinClasses {
     }
   }
 
-  /** Turns the value of a field into an argument for kotlin-reflect, which expects value classes as instances. */
-  private static UnaryOperator<@Nullable Object> boxer(KType declared, Field field) {
-    Class<?> type = classOf(declared).orElse(field.getType());
-    if (type == field.getType() || !ValueClasses.isValueClass(type)) {
-      return value -> value;
-    }
-    UnaryOperator<@Nullable Object> box = ValueClasses.boxer(type);
-    return value -> value == null && declared.isMarkedNullable() ? null : box.apply(value);
-  }
-
-  private static Object call(KFunction<?> constructor, List<UnaryOperator<@Nullable Object>> boxers,
-                             @Nullable Object[] values, boolean[] given) {
+  private static Object call(KFunction<?> constructor, @Nullable Object[] values, boolean[] given) {
     Map<KParameter, @Nullable Object> arguments = new HashMap<>();
     for (int i = 0; i < values.length; i++) {
       if (given[i]) {
-        arguments.put(constructor.getParameters().get(i), boxers.get(i).apply(values[i]));
+        arguments.put(constructor.getParameters().get(i), values[i]);
       }
     }
     return constructor.callBy(arguments);

@@ -1,0 +1,59 @@
+package io.rafty.vertx.service;
+
+import io.rafty.vertx.service.json.Json;
+import io.rafty.vertx.service.json.StrictRequestValidator;
+import io.rafty.vertx.service.json.TypeSerializer;
+import io.vertx.core.buffer.Buffer;
+import java.util.List;
+
+/** Reads and writes one type as the routes of a service do. Its JSON has single quotes in place of double quotes. */
+record HttpForm<T>(Class<T> type, Service<?, T> service) {
+
+  record State(List<String> all) {
+  }
+
+  static <T> HttpForm<T> create(Class<T> type) {
+    return new HttpForm<>(type, Service.create("a", State.class, type));
+  }
+
+  @SuppressWarnings("deprecation") // Service.of is released
+  static <T> HttpForm<T> replaying(Class<T> type) {
+    return new HttpForm<>(type, Service.of("a", State.class, type));
+  }
+
+  static Buffer json(String text) {
+    return Buffer.buffer(text.replace('\'', '"'));
+  }
+
+  static String text(Buffer json) {
+    return json.toString().replace('"', '\'');
+  }
+
+  /** Reads a request body. */
+  T body(String json) {
+    return input(json, TypeSerializer.View.HTTP);
+  }
+
+  /** Reads a new command, as the leader does. */
+  T command(String json) {
+    return input(json, TypeSerializer.View.STORED);
+  }
+
+  private T input(String json, TypeSerializer.View view) {
+    return type.cast(Json.decodeInput(service.eventOutput().shape(), json(json), Integer.MAX_VALUE, view,
+      StrictRequestValidator.ofCommand(service.isTransactional())));
+  }
+
+  /** Reads a command that has been accepted, such as that of a timer. */
+  T accepted(String json) {
+    return type.cast(Json.decode(service.eventOutput().shape(), json(json), TypeSerializer.Rules.STRICT));
+  }
+
+  String stored(T value) {
+    return text(service.events().encode(value));
+  }
+
+  String response(T value) {
+    return text(service.eventOutput().forHttp(service.events().encode(value)));
+  }
+}
