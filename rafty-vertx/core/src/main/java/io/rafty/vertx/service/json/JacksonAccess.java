@@ -50,7 +50,7 @@ record JacksonAccess(boolean hidden, boolean readOnly) {
     } else if (isInjectedOnly(annotation)) {
       return READ_ONLY;
     }
-    return annotation.is(BACK_REFERENCE) ? CLOSED : OPEN;
+    return new JacksonAccess(annotation.is(BACK_REFERENCE), false);
   }
 
   private static boolean isInjectedOnly(JacksonAnnotation annotation) {

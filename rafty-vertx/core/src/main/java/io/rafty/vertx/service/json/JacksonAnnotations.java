@@ -101,8 +101,8 @@ record JacksonAnnotations(boolean replaying, Consumer<String> faults, Consumer<S
       .filter(name -> !name.equals(http)).forEach(name -> {
         aliases.add(name);
         warnings.accept("request bodies may call " + place + " '" + name + "', but responses call it '"
-          + (replaying ? field.getName() : http) + "'. To rename it there, put @JsonProperty directly on the field,"
-          + " or rename the field if the library is shaded");
+          + (replaying ? field.getName() : http) + "'. To rename it there, put @JsonProperty directly on the field"
+          + " (@field:JsonProperty in Kotlin), or rename the field if the library is shaded");
       });
     if (!replaying) {
       return new JsonNames(stored, http, aliases, access.hidden(), access.readOnly());
