@@ -42,8 +42,9 @@ record JacksonAnnotations(boolean replaying, Consumer<String> faults, Consumer<S
       }
     }
     if (!places.otherCreators().isEmpty()) {
-      warnings.accept("a Service does not call the @JsonCreator of " + type.getName() + ": move its checks into the"
-        + " constructor that takes all fields, or give the class a ValueCodec");
+      warnings.accept("a Service does not call the @JsonCreator of " + type.getName() + ": " + (type.isEnum()
+        ? "list further names in @JsonAlias" : "move its checks into the constructor that takes all fields")
+        + ", or give the class a ValueCodec");
     }
   }
 
