@@ -25,7 +25,7 @@ final class Effects {
   /** They read the types that an application has declared. */
   private static final String RECORDS =
     ".service.json.(TypeSerializers|ObjectSerializer|ClassLayout|KotlinClasses|Generics"
-    + "|JacksonAnnotations|SerializationSettings|PolymorphicSerializer) "
+    + "|JacksonAnnotations?|JacksonPlaces|ValueClasses|KotlinDefaults|SerializationSettings|PolymorphicSerializer) "
     + ".service.(ServiceTypeMetadata|CellSerializer|ResultOrEventType|RequestHandlerRegistry|Service) "
     + ".service.state.(AllowedStateTypes|StateCollectionSerializer)";
 
