@@ -14,6 +14,7 @@ import java.time.ZonedDateTime;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -78,15 +79,36 @@ class ValuesAsSentTest {
     }
   }
 
+  sealed interface Change {
+  }
+
+  record Booked(Cell<Optional<OffsetDateTime>> at, Map<Slot, Set<OffsetDateTime>> slots) implements Change {
+  }
+
+  record Slot(OffsetDateTime at) {
+
+    Slot {
+      throw new IllegalArgumentException("the time is over");
+    }
+  }
+
+  @Test
+  void addingSecondsRunsNoConstructorAndKeepsUnknownFields() {
+    String json = "{'Booked':{'at':'#','slots':[{'key':{'at':'#'},'value':['#']}],'new':[1.50,{'a':null},true]}}";
+    assertEquals(json.replace("#", "2020-01-31T09:30:00Z"), HttpForm.text(HttpForm.create(Change.class).service()
+      .eventOutput().forHttp(HttpForm.json(json.replace("#", "2020-01-31T09:30Z")))));
+  }
+
   record Keys(JsonObject object, Map<String, Integer> map) {
   }
 
   @Test
-  void theKeysOfABodyHaveNoEscapesOfTheLibrary() {
+  void theKeysOfBodiesAndResponsesHaveNoEscapesOfTheLibrary() {
     HttpForm<Keys> form = HttpForm.create(Keys.class);
     Keys keys = form.body("{'object':{'\\uffff0041':1},'map':{'\\uffff0041':1}}");
     String key = (char) 0xFFFF + "0041";
     assertEquals(new Keys(JsonObject.of(key, 1), Map.of(key, 1)), keys);
     assertEquals(keys, form.command(form.stored(keys)));
+    assertEquals("{'object':{'" + key + "':1},'map':{'" + key + "':1}}", form.response(keys));
   }
 }

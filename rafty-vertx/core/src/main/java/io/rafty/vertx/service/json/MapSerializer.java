@@ -3,6 +3,7 @@ package io.rafty.vertx.service.json;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
+import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -30,7 +31,7 @@ record MapSerializer(TypeSerializer key, TypeSerializer element, KeyOrder order,
   private static final char ESCAPE = 0xFFFF;
   private static final Pattern UNREADABLE = Pattern.compile("[\\p{Cs}\\x{FFFF}]");
   private static final Pattern ESCAPED = Pattern.compile("\\x{FFFF}([0-9a-f]{4})");
-  private static final String KEY = "key";
+  static final String KEY = "key";
   private static final String VALUE = "value";
   private static final String ENTRY = "an object with a key and a value";
 
@@ -43,6 +44,17 @@ record MapSerializer(TypeSerializer key, TypeSerializer element, KeyOrder order,
   static String unescaped(String key, Rules rules) {
     return rules.view() == View.HTTP || key.indexOf(ESCAPE) < 0 ? key : ESCAPED.matcher(key)
       .replaceAll(found -> Matcher.quoteReplacement(Character.toString(Integer.parseInt(found.group(1), 16))));
+  }
+
+  /** False if no key in that stored JSON is escaped. */
+  static boolean mayHaveEscapes(Buffer json) {
+    for (int i = 0; i + 2 < json.length(); i++) {
+      // the escape in UTF-8
+      if (json.getByte(i) == (byte) 0xEF && json.getShort(i + 1) == (short) 0xBFBF) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private boolean keepsOrder(Rules rules) {
