@@ -72,6 +72,12 @@ class JsonDecimalsTest {
   }
 
   @Test
+  void theDigestIsThatOfAServerThatHasDroppedTheScale() {
+    Replica<Prices> old = withOldData();
+    assertEquals(old.machine.stateDigest().await(), replica.machine.stateDigest().await());
+  }
+
+  @Test
   void keysThatDifferOnlyInAScaleAreEqualAsOnOlderServers() {
     replica.request(new Put(article(new BigDecimal("19.90"))));
     replica.request(new Put(article(19.9)));

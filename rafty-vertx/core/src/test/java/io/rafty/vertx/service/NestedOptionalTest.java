@@ -23,6 +23,9 @@ class NestedOptionalTest {
   record Later(Update update) implements Command<Boolean> {
   }
 
+  record Keep(Update update) implements Command<Boolean> {
+  }
+
   record Many(List<Optional<Optional<String>>> bios) implements Command<Void> {
   }
 
@@ -39,6 +42,7 @@ class NestedOptionalTest {
       return update;
     })
     .command(Later.class, (profile, later, step) -> step.schedule("later", Duration.ZERO, later.update))
+    .command(Keep.class, (profile, keep, step) -> profile.history.add(keep.update))
     .command(Many.class, (profile, many, step) -> null)
     .command(Extended.class, (profile, extended, step) -> null);
   private final Replica<Profile> replica = new Replica<>(service);
@@ -85,6 +89,15 @@ class NestedOptionalTest {
     String message = assertThrows(InvalidInputException.class,
       () -> service.commands().encode(new Many(List.of(CLEAR.bio)))).getMessage();
     assertTrue(message.startsWith("Many.bios contains Optional.of(Optional.empty())"), message);
+  }
+
+  @Test
+  void aCommandFailsIfTheStateWouldLoseTheDifference() {
+    replica.request(new Keep(ABSENT));
+    replica.request(new Keep(SET));
+    String message = replica.commit(new Keep(CLEAR)).refusal().orElseThrow().getMessage();
+    assertTrue(message.contains("Update.bio contains Optional.of(Optional.empty())"), message);
+    assertEquals(List.of(ABSENT, SET), replica.restored().state().history);
   }
 
   @Test

@@ -65,8 +65,9 @@ class OverlookedAnnotationsTest {
   private static <T> void assertOnlyWarns(Class<T> type, String words) {
     HttpForm<T> form = HttpForm.create(type);
     assertEquals("{'name':'ann'}", form.response(form.body("{'name':'ann'}")));
-    assertEquals(1, form.service().warnings().size(), form.service().warnings()::toString);
-    assertTrue(form.service().warnings().get(0).contains(words), form.service().warnings()::toString);
+    List<String> warnings = new Replica<>(form.service()).machine.warnings();
+    assertEquals(1, warnings.size(), warnings::toString);
+    assertTrue(warnings.get(0).contains(words), warnings::toString);
   }
 
   @Test

@@ -75,6 +75,9 @@ record MapSerializer(TypeSerializer key, TypeSerializer element, KeyOrder order,
   @Override
   public void writeValue(JsonGenerator out, Object value, Rules rules) throws IOException {
     Map<?, ?> all = keepsOrder(rules) ? (Map<?, ?>) value : sorted(value);
+    if (!sortsOutput) {
+      MergedElements.checkWritten(((Map<?, ?>) value).size(), all.size(), out, rules);
+    }
     if (key instanceof StringFormSerializer text) {
       out.writeStartObject();
       for (Map.Entry<?, ?> each : all.entrySet()) {
@@ -111,7 +114,10 @@ record MapSerializer(TypeSerializer key, TypeSerializer element, KeyOrder order,
         readEntry(in, all, rules);
       }
     }
-    return keepsOrder(rules) && sortedType ? tree(order.directionOf(all.keySet()), all) : all;
+    Map<Object, @Nullable Object> sorted = keepsOrder(rules) && sortedType ? tree(order.directionOf(all.keySet()), all)
+      : all;
+    MergedElements.checkRead(all.size(), sorted.size(), in, rules);
+    return sorted;
   }
 
   private void readEntry(JsonParser in, Map<Object, @Nullable Object> all, Rules rules) throws IOException {
@@ -131,12 +137,15 @@ record MapSerializer(TypeSerializer key, TypeSerializer element, KeyOrder order,
     put(all, name, entry.get(VALUE), in, rules);
   }
 
-  private static void put(Map<Object, @Nullable Object> all, Object name, @Nullable Object value, JsonParser in,
+  private void put(Map<Object, @Nullable Object> all, Object name, @Nullable Object value, JsonParser in,
     Rules rules) {
     int size = all.size();
     all.put(name, value);
     if (all.size() == size) {
       StrictRequestValidator.duplicate(in, rules);
+      if (!sortsOutput) {
+        MergedElements.checkRead(size + 1, size, in, rules);
+      }
     }
   }
 

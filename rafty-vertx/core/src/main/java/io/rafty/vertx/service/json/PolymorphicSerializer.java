@@ -55,10 +55,6 @@ public final class PolymorphicSerializer implements TypeSerializer {
     return kindOf(value).shape;
   }
 
-  Collection<Kind> kinds() {
-    return byType.values();
-  }
-
   private Kind kindOfClass(Class<?> type) {
     Kind kind = byType.get(type);
     if (kind == null) {

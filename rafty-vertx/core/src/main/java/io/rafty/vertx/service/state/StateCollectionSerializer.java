@@ -5,6 +5,7 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import io.rafty.vertx.service.json.Json;
 import io.rafty.vertx.service.json.KeyOrder;
+import io.rafty.vertx.service.json.RereadException;
 import io.rafty.vertx.service.json.RoundTripCopy;
 import io.rafty.vertx.service.json.TypeSerializer;
 import io.rafty.vertx.service.json.TypeSerializers;
@@ -292,7 +293,12 @@ final class StateCollectionSerializer implements TypeSerializer {
     TypeSerializer.expect(in, JsonToken.START_ARRAY, "an array");
     in.nextToken();
     long unreadable = store.unreadable().created();
-    StoredCollection content = readContent(in, in.getLongValue(), rules);
+    StoredCollection content;
+    try {
+      content = readContent(in, in.getLongValue(), rules);
+    } catch (RereadException e) {
+      throw UnstorableException.naming(field, e);
+    }
     if (store.unreadable().created() != unreadable) {
       store.unreadable().loaded(content);
     }
