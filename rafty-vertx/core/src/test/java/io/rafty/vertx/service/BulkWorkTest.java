@@ -1,0 +1,136 @@
+package io.rafty.vertx.service;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Ranges and migrations whose size must not decide whether they work. */
+class BulkWorkTest {
+
+  record History(List<Integer> prices, Deque<Integer> queue, NavigableMap<Long, Integer> readings) {
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, 90000", "0, 100", "20000, 100000", "99900, 100000", "5, 80000"})
+  void clearingARangeOfAListIsOneSmallWrite(int from, int to) {
+    ScriptedService<History, Void> history = ScriptedService.of(History.class);
+    List<Integer> expected = new ArrayList<>(IntStream.range(0, 100_000).boxed().toList());
+    for (int start = 0; start < expected.size(); start += 20_000) {
+      List<Integer> part = expected.subList(start, start + 20_000);
+      history.run(state -> state.prices.addAll(part));
+    }
+    assertEquals("[[\"deleteAll\",2," + from + "," + to + "]]",
+      ScriptedService.text(history.run(state -> state.prices.subList(from, to).clear())));
+    expected.subList(from, to).clear();
+    history.assertEverywhere(expected.toString(), History::prices);
+  }
+
+  @Test
+  void soIsPollingAQueueInALoop() {
+    ScriptedService<History, Void> history = ScriptedService.of(History.class);
+    history.run(state -> IntStream.range(0, 10).forEach(state.queue::add));
+    assertEquals("[[\"deleteAll\",3,0,4],[\"deleteAll\",3,3,6]]", ScriptedService.text(history.run(state -> {
+      IntStream.range(0, 4).forEach(each -> state.queue.pollFirst());
+      IntStream.range(0, 3).forEach(each -> state.queue.pollLast());
+    })));
+    history.assertEverywhere("[4, 5, 6]", History::queue);
+  }
+
+  @Test
+  void theErrorForALargeRangeOfAMapSaysHowToDeleteIt() {
+    ScriptedService<History, Void> history = ScriptedService.of(History.class);
+    for (int part = 0; part < 3; part++) {
+      history.run(state -> IntStream.range(0, 20_000).forEach(each ->
+        state.readings.put(1_900_000_000_000L + state.readings.size(), each)));
+    }
+    history.assertFails((state, step) -> state.readings.headMap(Long.MAX_VALUE).clear(), "History.readings",
+      "a few thousand keys");
+  }
+
+  record Plain(int id) {
+  }
+
+  record Tagged(int id, @Since(1) List<String> tags) {
+  }
+
+  record OldJournal(List<Plain> entries) {
+  }
+
+  record Journal(List<Tagged> entries) {
+  }
+
+  @Test
+  void eachElementOfAListGetsItsNewCollectionOnceInAnyOrder() {
+    ScriptedService<OldJournal, Void> old = ScriptedService.of(OldJournal.class);
+    old.run(state -> IntStream.range(0, 4).forEach(id -> state.entries.add(new Plain(id))));
+    ScriptedService<Journal, Void> journal = ScriptedService.of(Journal.class);
+    List.of(journal.leader, journal.follower).forEach(server -> server.restore(old.leader.snapshot()));
+    journal.reach(1);
+    journal.run(state -> state.entries.get(2).tags.add("c"));
+    journal.run(state -> List.of(3, 0).forEach(id -> state.entries.get(id).tags.add("x")));
+    journal.run(state -> {
+      state.entries.add(0, state.entries.get(1));
+      state.entries.get(0).tags.add("twice");
+    });
+    journal.assertEverywhere("[[twice], [x], [twice], [c], [x]]",
+      state -> state.entries.stream().map(Tagged::tags).toList());
+  }
+
+  record Tenants(Map<String, Map<Long, String>> orders, @Since(1) Map<Long, String> visits) {
+  }
+
+  private static final int ORDERS = 60_000;
+  private static final String VISIT = "the migration was here";
+
+  private static Replica<Tenants> withOrders(Service<Tenants, Void> service) {
+    ScriptedService<Tenants, Void> tenants = new ScriptedService<>(service);
+    tenants.run(state -> state.orders.putAll(Map.of("a", Map.of(-1L, "small"), "empty", Map.of(), "large", Map.of(),
+      "z", Map.of(-2L, "small"))));
+    for (int part = 0; part < 6; part++) {
+      tenants.run((state, step) -> IntStream.range(0, ORDERS / 6)
+        .forEach(each -> state.orders.get("large").put(step.newId(), "order")));
+    }
+    tenants.reach(1);
+    return tenants.leader;
+  }
+
+  @Test
+  void theAdviceForAnElementThatIsTooLargeCanBeFollowed() {
+    Service<Tenants, Void> empty = Service.create("tenants", Tenants.class);
+    Replica<Tenants> whole = withOrders(empty.migration(1, state -> state.orders.values(),
+      (state, orders, step) -> orders.keySet().forEach(id -> state.visits.merge(id, VISIT, String::concat))));
+    while (whole.work().needsEntry()) {
+      whole.commitBackground(Integer.MAX_VALUE);
+    }
+    assertTrue(whole.work().migration().orElseThrow().failure().orElseThrow().contains("part by part"));
+
+    Replica<Tenants> server = new Replica<>(empty.migration(1, state -> state.orders.values(), Map::keySet,
+      (state, orders, id, step) -> state.visits.merge(id, VISIT, String::concat))).restore(whole.snapshot());
+    for (int step = 0; server.work().needsEntry(); step++) {
+      assertEquals(Optional.empty(), server.commitBackground(Integer.MAX_VALUE).bug());
+      server = step == 3 ? server.restored() : server;
+    }
+    assertEquals(ORDERS + 2, server.state().visits.size());
+    assertEquals(Set.of(VISIT), Set.copyOf(server.state().visits.values()));
+  }
+
+  @Test
+  void aMigrationOfPartsCannotReplaceTheirElement() {
+    Replica<Tenants> server = withOrders(Service.create("tenants", Tenants.class).migration(1,
+      state -> state.orders.entrySet(), tenant -> tenant.getValue().keySet(),
+      (state, tenant, id, step) -> tenant.setValue(Map.of())));
+    server.commitBackground(Integer.MAX_VALUE);
+    assertTrue(server.work().migration().orElseThrow().failure().orElseThrow().contains("Tenants.orders itself"));
+  }
+}

@@ -1,0 +1,89 @@
+package io.rafty.vertx.service;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.rafty.vertx.transaction.CommandHandlerOutcome;
+import io.vertx.core.json.JsonObject;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** Patterns that are allowed, but usually lose data, cause a warning. Similar code that is correct does not. */
+class LikelyMistakesTest {
+
+  record Article(String slug, Set<String> fans) {
+  }
+
+  record Profile(Optional<JsonObject> settings) {
+  }
+
+  record Blog(Map<Long, Article> byId, Map<String, Article> bySlug, List<Article> all, Map<String, JsonObject> json,
+              Map<String, Profile> profiles, Map<String, List<JsonObject>> history) {
+  }
+
+  private final ScriptedService<Blog, Void> blog = ScriptedService.of(Blog.class);
+
+  private void assertWarns(Consumer<Blog> handler, String... parts) {
+    List<CommandHandlerOutcome.Warning> warnings = blog.run(handler).warnings();
+    assertEquals(1, warnings.size(), warnings::toString);
+    assertTrue(Stream.of(parts).allMatch(warnings.get(0).message()::contains), warnings::toString);
+  }
+
+  private void assertSilent(Consumer<Blog> handler) {
+    assertEquals(List.of(), blog.run(handler).warnings());
+  }
+
+  @Test
+  void oneCollectionInTwoPlacesIsNamed() {
+    assertWarns(state -> {
+      Article article = new Article("a", new HashSet<>());
+      state.byId.put(1L, article);
+      state.bySlug.put("a", article);
+    }, "Article.fans", "Blog.byId", "Blog.bySlug", "handler of Run");
+    assertWarns(state -> state.all.add(state.byId.get(1L)), "Article.fans", "Blog.byId", "Blog.all");
+  }
+
+  @Test
+  void aMovedOrImmutableCollectionIsNotShared() {
+    assertSilent(state -> {
+      Article article = new Article("a", Set.of("ann"));
+      state.byId.put(1L, article);
+      state.bySlug.put("a", article);
+    });
+    assertSilent(state -> state.all.add(state.byId.remove(1L)));
+    assertSilent(state -> {
+      state.all.add(new Article("0", new HashSet<>()));
+      state.all.sort(Comparator.comparing(Article::slug));
+      state.byId.put(2L, state.all.remove(0));
+    });
+  }
+
+  @Test
+  void aChangedCopyIsFoundOnlyIfThatIsAskedFor() {
+    Consumer<Blog> lost = state -> state.json.computeIfAbsent("a", key -> new JsonObject()).put("theme", "dark");
+    assertSilent(lost);
+    blog.leader.machine.detectChangedCopies();
+    assertWarns(lost, "JsonObject", "Blog.json");
+    assertWarns(state -> state.json.computeIfAbsent("b", key -> new JsonObject()).put("size", 1), "Blog.json");
+    blog.run(state -> state.profiles.put("a", new Profile(Optional.of(new JsonObject()))));
+    assertWarns(state -> state.profiles.get("a").settings.orElseThrow().put("a", 1), "Blog.profiles");
+  }
+
+  @Test
+  void aCopyThatIsPutBackAnywhereIsNotLost() {
+    blog.leader.machine.detectChangedCopies();
+    blog.run(state -> state.json.put("a", new JsonObject()));
+    assertSilent(state -> state.json.put("a", state.json.get("a").put("name", "Zoë \"日本\" 📚")));
+    assertSilent(state -> state.json.put("b", JsonObject.of("inner", state.json.get("a").put("b", 2))));
+    assertSilent(state -> state.history.put("a", new ArrayList<>(List.of(state.json.get("a").put("c", 3)))));
+    assertSilent(state -> state.json.get("a").copy().put("d", 4));
+  }
+}

@@ -1,0 +1,138 @@
+package io.rafty.vertx.service;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.rafty.vertx.Codec;
+import io.rafty.vertx.CommandFailedException;
+import io.rafty.vertx.transaction.CommandHandlerOutcome;
+import io.rafty.vertx.transaction.IncompatibleCodeException;
+import io.vertx.core.buffer.Buffer;
+import java.math.BigDecimal;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
+
+/** Keys and elements whose order says less than their {@code equals}. */
+class StoredKeysTest {
+
+  record Name(String text) implements Comparable<Name> {
+
+    @Override
+    public int compareTo(Name other) {
+      return text.compareToIgnoreCase(other.text);
+    }
+
+    @Override
+    public String toString() {
+      return text;
+    }
+  }
+
+  record Files(NavigableMap<Name, List<String>> sorted, Map<Name, Integer> plain, Set<Name> names,
+               Map<BigDecimal, Integer> prices, Map<String, Set<Name>> nested, Map<String, Map<Name, Integer>> maps) {
+  }
+
+  record Send(Set<Name> names, Map<Name, Integer> sizes) implements Command<Void> {
+  }
+
+  private static final Name LOWER = new Name("readme");
+  private static final Name UPPER = new Name("README");
+
+  private final ScriptedService<Files, Void> files = ScriptedService.of(Files.class);
+
+  @Test
+  void aReplacedKeyIsStored() {
+    files.run(state -> {
+      state.sorted.put(LOWER, new ArrayList<>(List.of("a")));
+      state.names.add(LOWER);
+      state.prices.put(new BigDecimal("1.0"), 1);
+    });
+    files.run(state -> {
+      state.sorted.put(UPPER, state.sorted.remove(LOWER));
+      state.names.remove(LOWER);
+      state.names.add(UPPER);
+      state.prices.put(new BigDecimal("1.00"), state.prices.remove(new BigDecimal("1.0")));
+    });
+    files.run(state -> state.sorted.get(LOWER).add("b"));
+    files.assertEverywhere("[{README=[a, b]}, [README], {1.00=1}]",
+      state -> List.of(state.sorted, state.names, state.prices));
+  }
+
+  @Test
+  void aPutKeepsTheFirstKeyAsInATreeMap() {
+    files.run(state -> {
+      state.sorted.put(LOWER, List.of("a"));
+      state.sorted.put(UPPER, List.of("b"));
+    });
+    files.assertEverywhere("{readme=[b]}", Files::sorted);
+    files.run(state -> state.sorted.put(UPPER, List.of("c")));
+    files.assertEverywhere("{readme=[c]}", Files::sorted);
+  }
+
+  @Test
+  void aCollectionThatWouldLoseAnElementFailsTheCommand() {
+    files.assertFails((state, step) -> state.nested.put("a", new HashSet<>(List.of(LOWER, UPPER))), "Files.nested",
+      "compareTo");
+    files.assertFails((state, step) -> state.maps.put("a", Map.of(LOWER, 1, UPPER, 2)), "Files.maps", "compareTo");
+  }
+
+  @Test
+  void anEntryOfAnEarlierReleaseStillMergesItsElements() {
+    files.run(state -> state.nested.put("a", Set.of()));
+    byte[] entry = "[[\"put\",6,\"b\",[0,{\"text\":\"a\"},{\"text\":\"A\"}]]]".getBytes(StandardCharsets.UTF_8);
+    files.follower.machine.applyWrites(0, entry, false);
+    assertEquals("[a]", files.read(files.follower, state -> state.nested.get("b")));
+    assertThrows(IncompatibleCodeException.class, () -> files.leader.machine.applyWrites(0, entry, true));
+  }
+
+  @Test
+  void aWriteThatTiesWarnsUnlessTheFieldIsDeclaredAsSorted() {
+    files.run(state -> {
+      state.sorted.put(LOWER, List.of());
+      state.plain.put(LOWER, 1);
+      state.names.add(LOWER);
+    });
+    assertEquals(List.of(), files.run(state -> {
+      state.sorted.put(UPPER, List.of());
+      state.plain.put(new Name("readme"), 2);
+      state.names.add(new Name("readme"));
+    }).warnings());
+    assertWarns("Files.plain", state -> state.plain.put(UPPER, 3));
+    assertWarns("Files.plain", state -> state.plain.merge(UPPER, 1, Integer::sum));
+    assertWarns("Files.plain", state -> state.plain.putIfAbsent(UPPER, 1));
+    assertWarns("Files.plain", state -> state.plain.remove(UPPER));
+    assertWarns("Files.names", state -> state.names.add(UPPER));
+  }
+
+  private void assertWarns(String field, Consumer<Files> handler) {
+    List<CommandHandlerOutcome.Warning> warnings = files.run(handler).warnings();
+    assertEquals(1, warnings.size(), warnings::toString);
+    assertTrue(warnings.get(0).message().contains(field), warnings::toString);
+  }
+
+  @Test
+  void aRequestThatWouldLoseAnElementIsRejected() {
+    Service<Files, Void> service = Service.create("files", Files.class)
+      .command(Send.class, (state, send, step) -> null);
+    for (Send send : List.of(new Send(Set.of(LOWER, UPPER), Map.of()),
+      new Send(Set.of(), Map.of(LOWER, 1, UPPER, 2)))) {
+      String message = assertThrows(IllegalArgumentException.class, () -> service.commands().encode(send)).getMessage();
+      assertTrue(message.contains("compareTo"), message);
+    }
+    Codec<?> leader = new Replica<>(service).machine.commandCodec().orElseThrow();
+    String body = "{'Send':{'names':[{'text':'a'},{'text':'#'}],'sizes':[]}}".replace('\'', '"');
+    leader.command(Buffer.buffer(body.replace('#', 'a')));
+    CommandFailedException refusal =
+      assertThrows(CommandFailedException.class, () -> leader.command(Buffer.buffer(body.replace('#', 'A'))));
+    assertEquals(400, refusal.status());
+    assertTrue(refusal.getMessage().contains("'/Send/names'"), refusal.getMessage());
+  }
+}
