@@ -176,7 +176,9 @@ class ServiceTasksTest {
     cluster.await(leader().request(Buffer.buffer("{\"Confirm\":{}}")));
     deploy(Service.create("notes", Notes.class, Sent.class)
       .consumer("mail", (event, key) -> Future.succeededFuture(calls.add(event.address))));
-    assertCondition("consumer-behind", "'Sent.email' is unknown");
+    List<NodeCondition> all = leader().conditions();
+    assertEquals(List.of("data-unreadable", "consumer-behind"), all.stream().map(NodeCondition::kind).toList());
+    assertTrue(all.stream().allMatch(each -> each.detail().contains("'Sent.email' is unknown")), all::toString);
     assertEquals(List.of(), calls);
   }
 
