@@ -14,6 +14,9 @@ import java.lang.annotation.Target;
  * new subtype, a new constant, or a non-empty new field. New fields are omitted from events, scheduled commands and
  * snapshots. Events and scheduled commands that use a new type or constant are dropped.
  *
+ * <p>With {@link Service#create}, a command is also rejected if it moves data into a new collection, or reads a new
+ * collection that a migration will fill. A timer that does so waits for the version.
+ *
  * <p>A new field of the state is reset to empty when the version is reached, whatever was stored in it before.
  */
 @Documented
