@@ -22,6 +22,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -43,8 +44,8 @@ class ReleasedDataTest {
   private static final List<String> SERVERS = List.of("1", "2", "3");
   private static final int STARTS = 2;
 
-  /** The fixtures that every build opens. */
-  private static final List<List<Object>> SAMPLE = List.of(List.of("fdcaaf62", "service"));
+  /** The fixtures that every build opens, from the last release. */
+  private static final List<List<Object>> SAMPLE = List.of(List.of("4a9f3a35", "service"));
 
   /** The data of the example on RocksDB, which {@code ReleasedStoreTest} opens among the examples. */
   private static final List<String> OF_EXAMPLES = List.of("rocks", "rocks-backup");
@@ -138,6 +139,11 @@ class ReleasedDataTest {
       case "backup" -> backupIsRestored(backup, data, contents);
       case "service-backup", "transactions-backup" ->
         serviceIsRestored(name, folder.resolve(name.replace('-', '.')), data, contents);
+      case "warehouse" -> warehouseResumesItsWork(data, contents.getJsonArray("ports"), contents);
+      case "warehouse-backup" -> {
+        restore(folder.resolve("warehouse.backup"), data);
+        warehouseResumesItsWork(data, JsonArray.of(1), contents);
+      }
       case "cluster-manager" -> managersHaveTheirData(data, contents);
       default -> serversHaveTheirData(name, data, contents);
     }
@@ -199,6 +205,35 @@ class ReleasedDataTest {
         cluster.start();
         assertWholeAndContinue(new StoredLoans(cluster, contents));
       }
+    }
+  }
+
+  /** The first start finishes the migration and the consumer's backlog. The second must repeat neither. */
+  private static void warehouseResumesItsWork(Path data, JsonArray ports, JsonObject contents) throws IOException {
+    int position = StoredWarehouse.RECORDED_POSITION;
+    for (int start = 0; start < STARTS; start++) {
+      Warehouse deployment = new Warehouse(Warehouse.Stage.FIXED);
+      try (StoredCluster cluster = new StoredCluster(deployment, data, ports)) {
+        cluster.start();
+        StoredWarehouse warehouse = new StoredWarehouse(cluster, deployment, contents);
+        warehouse.assertEachElementIsMigratedOnce();
+        if (start == 0) {
+          warehouse.assertMigrationHasResumed();
+        } else {
+          assertEquals(Set.of(), deployment.visited(), "elements that a finished migration has visited");
+        }
+        warehouse.assertWhole();
+        warehouse.addItems("start-" + start);
+        warehouse.assertConsumerResumesAfter(position);
+        // a restored backup is a new cluster
+        if (contents.containsKey("clusterId")) {
+          warehouse.assertConsumerKeysAfter(position);
+        }
+        position = contents.getJsonArray("events").size();
+      }
+    }
+    for (int server = 1; server <= ports.size(); server++) {
+      rafty("verify", data.resolve(String.valueOf(server)));
     }
   }
 

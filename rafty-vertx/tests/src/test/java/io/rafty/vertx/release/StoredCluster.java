@@ -46,6 +46,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -78,6 +79,7 @@ final class StoredCluster implements AutoCloseable {
   private final List<Server> servers = new ArrayList<>();
   private final List<DeletedGroup> deletions = new CopyOnWriteArrayList<>();
   private String fixture;
+  private Function<RaftOptions, RaftVerticle> application = this::applicationOfFixture;
   private final Path folder;
   private final List<String> addresses;
   /** Servers of groups tell each other of deletions only over HTTP, so that fixture needs real ports as well. */
@@ -89,6 +91,12 @@ final class StoredCluster implements AutoCloseable {
     this.folder = folder;
     this.addresses = ports.stream().map(port -> "localhost:" + port).toList();
     this.realPorts = fixture.equals("deleted-group") ? FreePorts.take(ports.size()) : List.of();
+  }
+
+  /** The same for a deployment of the fixture "warehouse". */
+  StoredCluster(Warehouse deployment, Path folder, JsonArray ports) throws IOException {
+    this("warehouse", folder, ports);
+    this.application = deployment::verticle;
   }
 
   /** Starts all servers that do not run yet, and waits until they agree. */
@@ -120,7 +128,13 @@ final class StoredCluster implements AutoCloseable {
   }
 
   private Server withOneNode(RaftOptions options) {
-    RaftVerticle verticle = switch (fixture) {
+    RaftVerticle verticle = application.apply(options);
+    RaftNode node = deploy(verticle, options, "");
+    return new Server(verticle.actualPort(), Map.of("", node), options, Optional.empty());
+  }
+
+  private RaftVerticle applicationOfFixture(RaftOptions options) {
+    return switch (fixture) {
       case "kv", "backup", "migrated" -> keyValues(RaftVerticle.create(options, KeyValueStateMachine.create()));
       case "machines" -> keyValues(RaftVerticle.create(options, KeyValueStateMachine.create()))
         .machine("archive", KeyValueStateMachine.create()).routes((router, node) -> {
@@ -134,8 +148,6 @@ final class StoredCluster implements AutoCloseable {
         RaftVerticle.create(options, Lending.Transactional.SERVICE.newMachine());
       default -> throw new IllegalArgumentException("there are no servers for the fixture '" + fixture + "'");
     };
-    RaftNode node = deploy(verticle, options, "");
-    return new Server(verticle.actualPort(), Map.of("", node), options, Optional.empty());
   }
 
   private static RaftOptions withReusedFiles(RaftOptions options) {
