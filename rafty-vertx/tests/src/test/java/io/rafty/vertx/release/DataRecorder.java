@@ -54,6 +54,9 @@ record DataRecorder(String release, Path scratch) {
         serviceAndBackup(name);
       }
     }
+    if (!present.contains("warehouse")) {
+      warehouseAndBackup();
+    }
     if (!present.contains("deleted-group")) {
       deletedGroups();
     }
@@ -140,15 +143,52 @@ record DataRecorder(String release, Path scratch) {
       loans.fill("first");
       cluster.awaitAgreement();
       List.of(0, 1, 3).forEach(server -> cluster.snapshot(server, ""));
-      Path backup = scratch.resolve(name + ".backup");
-      Files.write(backup, cluster.ask(0, HttpMethod.GET, "/backup", Buffer.buffer(), Map.of()).body().getBytes());
-      Fixtures.add(release, name + "-backup", backup, loans.contents());
+      Fixtures.add(release, name + "-backup", backup(cluster, name), loans.contents());
       loans.fill("last");
       cluster.awaitAgreement();
       Fixtures.add(release, name, folder,
         JsonObject.of("ports", ports, "clusters", cluster.clusters(0), "service", loans.contents()));
       loans.assertNoTimerHasFired();
     }
+  }
+
+  /**
+   * A consumer and a migration are both in progress. Writes, timers, events and idempotency keys are both in the
+   * snapshots and after them. Server 3 has only its log.
+   */
+  private void warehouseAndBackup() throws IOException {
+    Path folder = scratch.resolve("warehouse");
+    JsonObject contents = StoredWarehouse.nothing();
+    Warehouse old = new Warehouse(Warehouse.Stage.OLD);
+    try (StoredCluster cluster = new StoredCluster(old, folder, new JsonArray(PORTS))) {
+      cluster.start();
+      StoredWarehouse warehouse = new StoredWarehouse(cluster, old, contents);
+      warehouse.fillNumbers();
+      warehouse.fill(Warehouse.FIRST);
+      warehouse.fill("second");
+      warehouse.awaitPosition(StoredWarehouse.RECORDED_POSITION);
+    }
+    Warehouse stuck = new Warehouse(Warehouse.Stage.STUCK);
+    try (StoredCluster cluster = new StoredCluster(stuck, folder, new JsonArray(PORTS))) {
+      cluster.start();
+      until("the last element of the migration", () -> stuck.visited().contains(Warehouse.NUMBERS - 1));
+      StoredWarehouse warehouse = new StoredWarehouse(cluster, stuck, contents);
+      warehouse.holdBriefly("second");
+      cluster.awaitAgreement();
+      List.of(0, 1).forEach(server -> cluster.snapshot(server, ""));
+      Fixtures.add(release, "warehouse-backup", backup(cluster, "warehouse"), contents);
+      warehouse.fill("last");
+      warehouse.holdBriefly("last");
+      cluster.awaitAgreement();
+      Fixtures.add(release, "warehouse", folder,
+        contents.put("ports", PORTS).put("clusterId", cluster.node(0, "").state().configuration().clusterId()));
+      warehouse.assertNoTimerHasFired();
+    }
+  }
+
+  private Path backup(StoredCluster cluster, String name) throws IOException {
+    return Files.write(scratch.resolve(name + ".backup"),
+      cluster.ask(0, HttpMethod.GET, "/backup", Buffer.buffer(), Map.of()).body().getBytes());
   }
 
   /**
