@@ -60,7 +60,11 @@ record StoredLoans(StoredCluster cluster, JsonObject contents) {
 
   /** A fixture whose timers have already fired would not show that they are stored. */
   void assertNoTimerHasFired() {
-    assertEquals(contents.getJsonObject("state"), state(0), "a timer has fired too early: record the fixture again");
+    String tooEarly = "a timer has fired too early: record the fixture again";
+    JsonObject state = state(0);
+    assertEquals(contents.getJsonObject("state"), state, tooEarly);
+    contents.getJsonArray("due").forEach(due ->
+      assertTrue(state.getJsonObject("loans").containsKey(due.toString()), tooEarly));
   }
 
   /** Waits until the due loans have expired. Each must do so once, and no other timer may fire. */
