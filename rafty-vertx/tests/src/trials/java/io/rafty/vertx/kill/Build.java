@@ -10,10 +10,11 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 import javax.tools.ToolProvider;
 
 /**
- * A version of the library with its dependencies, and an {@link UpgradeServer} and an {@link UpgradeNode} to run on it.
+ * A version of the library with its dependencies, and the programs that the trials run on it.
  *
  * @param library the folder or jar from which the library's classes must come
  */
@@ -22,8 +23,16 @@ record Build(String name, Path library, String classPath) {
   private static final Path TESTS = SourceFile.root().resolve("rafty-vertx/tests");
   private static final Path PROGRAMS = TESTS.resolve("src/trials/java/io/rafty/vertx/kill");
 
-  /** Builds a commit from the history of the repository, once, under {@code target}. Nothing is installed. */
+  /** A release with the programs that every release can run. */
   static Build released(String commit) throws IOException {
+    return released(commit, List.of(UpgradeServer.class, UpgradeNode.class));
+  }
+
+  /**
+   * Builds a commit from the history of the repository, once, under {@code target}, and compiles those classes against
+   * it. Nothing is installed.
+   */
+  static Build released(String commit, List<Class<?>> programs) throws IOException {
     Path folder = Files.createDirectories(TESTS.resolve("target/released"));
     Path sources = folder.resolve(commit);
     Path jar = folder.resolve(commit + ".jar");
@@ -37,9 +46,12 @@ record Build(String name, Path library, String classPath) {
       Files.move(sources.resolve("rafty-vertx-examples/target/example.jar"), jar);
     }
     Path server = Files.createDirectories(folder.resolve(commit + "-server"));
-    assertEquals(0, ToolProvider.getSystemJavaCompiler().run(null, null, null, "-proc:none", "-cp", jar.toString(),
-      "-d", server.toString(), PROGRAMS.resolve("UpgradeServer.java").toString(),
-      PROGRAMS.resolve("UpgradeNode.java").toString()), "the programs compile against " + commit);
+    String[] arguments = Stream.concat(
+      Stream.of("-proc:none", "-encoding", "UTF-8", "-cp", jar.toString(), "-d", server.toString()),
+      programs.stream().map(program -> PROGRAMS.resolve(program.getSimpleName() + ".java").toString()))
+      .toArray(String[]::new);
+    assertEquals(0, ToolProvider.getSystemJavaCompiler().run(null, null, null, arguments),
+      "the programs compile against " + commit);
     return new Build(commit, jar, server + File.pathSeparator + jar);
   }
 

@@ -45,10 +45,17 @@ final class MixedCluster implements AutoCloseable {
 
   private final Map<ServerProcess, Build> builds = new HashMap<>();
   private final Path folder;
+  private final Class<?> program;
   private final List<String> groups;
 
   MixedCluster(Path folder, List<String> groups) throws IOException {
+    this(folder, UpgradeServer.class, groups);
+  }
+
+  /** The program must take the arguments of {@link UpgradeServer}, and have its route {@code /process}. */
+  MixedCluster(Path folder, Class<?> program, List<String> groups) throws IOException {
     this.folder = folder;
+    this.program = program;
     this.groups = groups;
     this.group = groups.isEmpty() ? "" : groups.get(0);
     for (String name : groups.isEmpty() ? List.of("") : groups) {
@@ -75,7 +82,7 @@ final class MixedCluster implements AutoCloseable {
   /** Starts a server, and checks that each of its groups has the library of that build. */
   void start(ServerProcess server, Build build) throws IOException {
     builds.put(server, build);
-    server.start(Stream.concat(Stream.of("-cp", build.classPath(), UpgradeServer.class.getName(), server.id(),
+    server.start(Stream.concat(Stream.of("-cp", build.classPath(), program.getName(), server.id(),
         String.valueOf(server.port()), String.join(",", addresses()), folder.resolve(server.id()).toString()),
       groups.stream()).toArray(String[]::new));
     loads.values().forEach(each -> build.assertIsAt(ask(each, server, "/process").getString("library")));
@@ -83,6 +90,11 @@ final class MixedCluster implements AutoCloseable {
 
   Build buildOf(ServerProcess server) {
     return builds.get(server);
+  }
+
+  /** Names a server and its current build, for messages. */
+  String nameOf(ServerProcess server) {
+    return "server " + server.id() + " (" + buildOf(server).name() + ")";
   }
 
   JsonObject ask(ServerProcess server, String path) {
@@ -99,8 +111,12 @@ final class MixedCluster implements AutoCloseable {
 
   /** Makes a server the leader of all groups, and waits until it has acknowledged new writes. */
   void lead(ServerProcess server) {
-    loads.keySet().forEach(name -> rafty("lead", server, name));
+    transferLeadership(server);
     load.awaitAcknowledgements("with the leader " + server.id());
+  }
+
+  void transferLeadership(ServerProcess server) {
+    loads.keySet().forEach(name -> rafty("lead", server, name));
   }
 
   /**
@@ -111,8 +127,12 @@ final class MixedCluster implements AutoCloseable {
     for (int taken = 0; taken < more; taken++) {
       long goal = ask(server, "/status").getLong("lastApplied") + ENTRIES_BETWEEN_SNAPSHOTS;
       until("more entries at server " + server.id(), () -> ask(server, "/status").getLong("lastApplied") >= goal);
-      rafty("snapshot", server, group);
+      takeSnapshot(server);
     }
+  }
+
+  void takeSnapshot(ServerProcess server) {
+    rafty("snapshot", server, group);
   }
 
   private static void rafty(String command, ServerProcess server, String group) {

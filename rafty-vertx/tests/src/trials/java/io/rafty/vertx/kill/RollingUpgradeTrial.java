@@ -17,11 +17,17 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
 class RollingUpgradeTrial {
 
+  private static final List<String> BEFORE_SERVICE_CREATE = List.of("2da5714d", "590f2758", "fdcaaf62");
+
   @TempDir
   private Path folder;
 
   static List<String> releases() {
     return List.of(System.getProperty("rafty.upgrade.from", "2da5714d,590f2758,fdcaaf62,4a9f3a35").split(","));
+  }
+
+  static List<String> releasesWithServiceCreate() {
+    return releases().stream().filter(release -> !BEFORE_SERVICE_CREATE.contains(release)).toList();
   }
 
   @ParameterizedTest
@@ -53,6 +59,14 @@ class RollingUpgradeTrial {
   void soAreClusterManagersWithDataFolders(String release) throws IOException {
     try (ManagerUpgrade upgrade = new ManagerUpgrade(folder, true)) {
       upgrade.playFrom(Build.released(release));
+    }
+  }
+
+  @ParameterizedTest(allowZeroInvocations = true)
+  @MethodSource("releasesWithServiceCreate")
+  void aServiceKeepsEachAcknowledgedWriteThroughAnUpgradeAndBack(String release) throws IOException {
+    try (ServiceUpgrade upgrade = new ServiceUpgrade(folder)) {
+      upgrade.playFrom(Build.released(release, List.of(Catalog.class, CatalogServer.class)));
     }
   }
 }
