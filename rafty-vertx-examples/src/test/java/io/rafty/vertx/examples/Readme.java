@@ -22,7 +22,7 @@ final class Readme {
   private static final String TESTS = "./mvnw -B verify";
 
   private static final Pattern BLOCK = Pattern.compile("(?sm)^```(\\w*)\n(.*?)^```$");
-  private static final Pattern PORT = Pattern.compile("(?:--port|args=\"\\w) (\\d+)");
+  private static final Pattern PORT = Pattern.compile("(?:--port|args=\"\\w \\d+) (\\d+)");
   private static final String FIRST_PORT = "8081";
 
   private static final String AWAIT_LEADER = """

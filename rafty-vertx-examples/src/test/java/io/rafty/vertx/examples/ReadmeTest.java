@@ -48,13 +48,15 @@ class ReadmeTest {
   private static void follow(String readme, int moreStepsThan, Path folder) throws IOException {
     String example = FreePorts.prefix(6);
     String others = FreePorts.prefix(6);
+    String guests = FreePorts.prefix(6);
     Path maven = Files.writeString(folder.resolve("mvnw"), EXEC_JAVA.formatted(Pom.root().first("exec.mainClass")));
     assertTrue(maven.toFile().setExecutable(true));
     Launcher.install(folder);
-    // in two passes, since a free port may itself contain 808 or 900
+    // in two passes, since a free port may itself contain 800, 808 or 900
     List<Step> steps = Readme.steps(readme).stream().filter(step -> !step.build())
       .map(step -> step.with("exec:java >", "exec:java -Dexec.args=--base-port=8081 >")
-        .with("900", "OTHERS").with("808", example).with("OTHERS", others)).toList();
+        .with("900", "OTHERS").with("800", "GUESTS").with("808", example).with("OTHERS", others)
+        .with("GUESTS", guests)).toList();
     assertTrue(steps.size() > moreStepsThan, steps::toString);
     Typist.in(folder, Map.of("CLASSPATH", System.getProperty("java.class.path"))).run(steps, Duration.ofMinutes(4));
   }

@@ -37,7 +37,7 @@ class ShutdownTest {
 
   @Test
   void theApplicationOfReadmeClosesVertx(@TempDir Path folder) throws IOException, InterruptedException {
-    stopsInOrder(folder, MinimalApplication.class.getName(), 1);
+    stopsInOrder(folder, MinimalApplication.class.getName(), 2);
   }
 
   private static void stopsInOrder(Path folder, String main, int ports) throws IOException, InterruptedException {
