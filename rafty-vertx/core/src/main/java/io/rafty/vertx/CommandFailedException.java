@@ -7,7 +7,7 @@ package io.rafty.vertx;
  *
  * <p>{@link StateMachine#apply} throws it, or its Future fails with it; the caller gets it with the same message, on
  * any server, and over HTTP with its {@link #status()}. A command that was skipped with {@link RaftNode#skip} ends in
- * the same way.
+ * the same way. Invisible characters in the message are escaped, as by {@link Printable#withJoiners}.
  */
 public final class CommandFailedException extends RaftException {
 
@@ -50,7 +50,7 @@ public final class CommandFailedException extends RaftException {
   }
 
   private CommandFailedException(int status, String code, String message, boolean unreadable) {
-    super(message);
+    super(Printable::withJoiners, message);
     if (status < 400 || status > 499) {
       throw new IllegalArgumentException("the status of a refusal is " + status + "; allowed: 400 to 499");
     }

@@ -9,17 +9,32 @@ import java.util.Locale;
  */
 public final class Printable {
 
+  private static final int NON_JOINER = 0x200c;
+  private static final int JOINER = 0x200d;
+
   private Printable() {
   }
 
   /** The text, with invisible characters escaped. */
   public static String of(String text) {
+    return escape(text, false);
+  }
+
+  /**
+   * As {@link #of(String)}, for a message to an application's users. It keeps the joiners U+200C and U+200D, which
+   * Persian, Indic scripts and emoji need.
+   */
+  public static String withJoiners(String text) {
+    return escape(text, true);
+  }
+
+  private static String escape(String text, boolean keepJoiners) {
     if (text.chars().allMatch(letter -> letter >= ' ' && letter < 0x7f)) {
       return text;
     }
     StringBuilder shown = new StringBuilder();
     text.codePoints().forEach(letter -> {
-      if (isSeen(letter)) {
+      if (isSeen(letter) || keepJoiners && (letter == NON_JOINER || letter == JOINER)) {
         shown.appendCodePoint(letter);
       } else {
         for (char unit : Character.toChars(letter)) {

@@ -27,6 +27,15 @@ class PrintableTest {
   }
 
   @Test
+  void onlyMessagesForUsersKeepTheJoiners() {
+    String joiners = Character.toString(0x200c) + Character.toString(0x200d);
+    assertEquals(joiners + "\\u0000\\u0001\\u000a\\u202e",
+      new CommandFailedException(joiners + "\0\1\n" + RIGHT_TO_LEFT).getMessage());
+    assertEquals("\\u200c\\u200d", new CommandFailedException(joiners, "a code is for programs").code());
+    assertEquals("\\u200c\\u200d", new RejectedException(Reason.NO_LEADER, joiners).getMessage());
+  }
+
+  @Test
   void otherExceptionsKeepTheirCausesAndStackTraces() {
     IOException plain = new IOException("no such host");
     assertSame(plain, Printable.of(plain));

@@ -2,6 +2,7 @@ package io.rafty.vertx.client;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.CommandFailedException;
 import io.rafty.vertx.ExpectSevere;
@@ -44,6 +45,14 @@ class ServiceRoutesTest {
   record Put(String name, double weight) implements Command<Void> {
   }
 
+  record Reject(String why, boolean early) implements Command<Void> {
+    Reject {
+      if (early) {
+        throw new IllegalArgumentException(why);
+      }
+    }
+  }
+
   record Expire(int timers) implements Command<Void> {
   }
 
@@ -64,6 +73,9 @@ class ServiceRoutesTest {
         step.emit(put.name);
         return null;
       })
+      .command(Reject.class, (state, reject, step) -> {
+        throw new CommandFailedException(409, "NO", reject.why);
+      })
       .command(Expire.class, (state, expire, step) -> {
         IntStream.range(0, expire.timers).forEach(each -> step.schedule("" + each, Duration.ZERO, new Put("e", 0)));
         return null;
@@ -74,6 +86,8 @@ class ServiceRoutesTest {
       .snapshots(InMemorySnapshots.create()).routes((router, node) -> {
         ServiceNode<String> own = service.on(node);
         router.post("/put").handler(context -> own.serveBody(context, Put.class));
+        router.post("/reject").handler(context -> own.serveBody(context, Reject.class));
+        router.post("/large").handler(context -> own.serve(context, new Put("x".repeat(4 << 20), 1)));
         router.post("/find").handler(context -> own.serve(context, new Find(context.queryParams().get("name"))));
         router.post("/full").handler(context -> own.serveFailure(context,
           new RejectedException(RejectedException.Reason.OVERLOADED, "raise the option maxPendingBytes")));
@@ -116,6 +130,24 @@ class ServiceRoutesTest {
     assertEquals("500 the server has failed", post("/find?name=", ""));
     assertEquals("503 the service is unavailable, and nothing was changed: retry later", post("/full", ""));
     assertEquals("400 '/weight' is not valid JSON, near line 1 and column 14", post("/put", "{'weight':NaN}"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aCommandThatIsTooLargeLearnsTheLimit(boolean transactional) {
+    start(transactional);
+    String response = post("/large", "");
+    assertTrue(response.matches("413 the command has \\d+ bytes; option maxCommandBytes allows 4194304"), response);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aRejectionKeepsItsJoinersButNoControlCharacters(boolean transactional) {
+    start(transactional);
+    String text = "می" + Character.toString(0x200c) + "خواهم 👩" + Character.toString(0x200d) + "💻";
+    assertEquals("409 " + text + "\\u0000", post("/reject", "{'why':'" + text + "\\u0000','early':false}"));
+    String invalid = post("/reject", "{'why':'" + text + "\\u0000','early':true}");
+    assertTrue(invalid.startsWith("400 ") && invalid.endsWith(text + "\\u0000"), invalid);
   }
 
   @Test

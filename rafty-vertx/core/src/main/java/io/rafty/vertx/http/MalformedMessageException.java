@@ -15,6 +15,6 @@ public final class MalformedMessageException extends RuntimeException {
    * @param what one clause that says what is wrong, and where
    */
   public MalformedMessageException(String what) {
-    super(Printable.of(String.valueOf(what)));
+    super(Printable.withJoiners(String.valueOf(what)));
   }
 }

@@ -82,8 +82,7 @@ final class HttpResponseWriter {
 
   private static Optional<String> reason(RejectedException rejected) {
     return switch (rejected.reason()) {
-      case KEY_REUSED, KEY_EXPIRED -> Optional.empty();
-      case TOO_LARGE -> Optional.of("the request is too large");
+      case KEY_REUSED, KEY_EXPIRED, TOO_LARGE -> Optional.empty();
       default -> Optional.of(Statuses.of(rejected) == 503 ? "the service is unavailable, and nothing was changed:"
         + " retry later" : FAILED);
     };

@@ -162,7 +162,8 @@ public final class BufferingProxyFallback {
         report(batch.status(), bytes, why);
       }
       if (batch.status() == STATUS_TOO_LARGE) {
-        batch.reject(Reason.TOO_LARGE, BODY_LIMIT);
+        // any caller may see this reason, so only the report has the advice for operators
+        batch.reject(Reason.TOO_LARGE, "a proxy between the servers has rejected a message of " + bytes + " bytes");
       }
       exchangeFactory.context().runOnContext(turn -> flush());
     }
