@@ -73,6 +73,7 @@ final class KeyReloader {
   void register(RaftNode served) {
     if (served instanceof LocalNode node && nodes.add(node)) {
       node.hasRoutes();
+      node.whenStarted().onSuccess(running -> security.serverGate().warnIfUnchecked());
       certificates.repeat(status -> reportExpiry(node, status));
       if (!failure.isEmpty()) {
         node.keysFailing(failure);

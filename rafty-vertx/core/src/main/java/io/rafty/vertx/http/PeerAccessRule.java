@@ -1,6 +1,7 @@
 package io.rafty.vertx.http;
 
 import io.rafty.vertx.SecurityOptions;
+import io.rafty.vertx.http.exchange.MountedRouter;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
@@ -14,23 +15,34 @@ import javax.net.ssl.SSLPeerUnverifiedException;
  *
  * <p>These routes accept commands too. So if only clients or operators have secrets, certificates or a separate port
  * must protect these routes. An application's own HTTP server may provide neither, so this class checks both.
- * All routers of a server share one instance.
+ * With {@code mountOn}, it also checks certificates if they are the only protection. All routers of a server share one
+ * instance.
  */
 final class PeerAccessRule {
 
   /** The key under which a router's metadata records whether it serves servers or clients. */
   private static final String AUDIENCE = "io.rafty.vertx.audience";
 
+  private static final String DEMAND = "make the application's HTTP server demand client certificates, and trust only"
+    + " the CAs of option 'security.trustPath'";
+  private static final String UNCHECKED = "option 'security.requireCertificates' has no effect, because the routes for"
+    + " servers are on the application's own HTTP server: unless that server or a proxy checks certificates already, "
+    + DEMAND;
+
   /** The callers for whom routes are mounted. */
   private enum Audience { SERVERS, CLIENTS }
 
   private final Security security;
   private final SecretGate secret;
-  private final boolean needsCertificate;
+  private final boolean expectsCertificate;
   private final boolean needsOwnPort;
   /** The port in the options, and each port on which a route for clients has received a request. */
   private final Set<Integer> clientPorts = ConcurrentHashMap.newKeySet();
   private volatile boolean sharesRouter;
+  private volatile boolean servesServers;
+  private volatile boolean needsCertificate;
+  /** True once an HTTP server has got TLS options with which it demands certificates itself. */
+  private volatile boolean serverChecks;
 
   PeerAccessRule(Security security) {
     SecurityOptions options = security.options();
@@ -38,7 +50,8 @@ final class PeerAccessRule {
       && !(options.getClientSecretPath().isEmpty() && options.getOperatorSecretPath().isEmpty());
     this.security = security;
     this.secret = SecretGate.servers(security);
-    this.needsCertificate = bypassesSecrets && options.isTls() && options.isRequireCertificates();
+    this.expectsCertificate = options.isTls() && options.isRequireCertificates();
+    this.needsCertificate = bypassesSecrets && expectsCertificate;
     this.needsOwnPort = bypassesSecrets && !needsCertificate;
     addClientPort(options.getClientPort());
   }
@@ -46,6 +59,22 @@ final class PeerAccessRule {
   /** Records that a router has routes for servers. */
   void mountingServers(Router router) {
     claim(router, Audience.SERVERS);
+    if (MountedRouter.is(router) && expectsCertificate && security.options().getSecretPath().isEmpty()) {
+      needsCertificate = true;
+    }
+    servesServers = true;
+  }
+
+  /** Records that an HTTP server has got the TLS options that demand certificates. */
+  void serverChecksCertificates() {
+    serverChecks = true;
+  }
+
+  /** Called when a node has started, by which time its application has normally set up its HTTP server. */
+  void warnIfUnchecked() {
+    if (servesServers && expectsCertificate && !needsCertificate && !serverChecks) {
+      security.watch().warnOnce(UNCHECKED);
+    }
   }
 
   /** Records that a router has routes for clients, and learns the ports on which it receives requests. */
@@ -87,12 +116,10 @@ final class PeerAccessRule {
         + " clients: set option 'security.secretPath', or serve them on a port that only servers can reach");
     } else if (needsCertificate && !hasCertificate(context.request())) {
       return refuse(context, "the routes for servers need a TLS client certificate: set option 'security.secretPath',"
-        + " or serve them with the TLS options of Security.server(true)");
-    } else if (security.options().isTls() && security.options().isRequireCertificates()
-      && !hasCertificate(context.request())) {
-      // not rejected, because an existing deployment may have a proxy that checks the certificates
-      security.watch().warnOnce("option 'security.requireCertificates' has no effect, because the application's own"
-        + " HTTP server accepts connections without a certificate: give it the TLS options of Security.server(true)");
+        + " or " + DEMAND);
+    } else if (expectsCertificate && !hasCertificate(context.request())) {
+      // not rejected, because a proxy may have checked it; warns if the startup has missed this server
+      security.watch().warnOnce(UNCHECKED);
     }
     return secret.allows(context);
   }

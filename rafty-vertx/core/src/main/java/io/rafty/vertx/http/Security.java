@@ -263,6 +263,9 @@ public final class Security {
    * @param certificates whether clients must have a certificate
    */
   public Optional<ServerSSLOptions> server(boolean certificates) {
+    if (certificates) {
+      serverGate.serverChecksCertificates();
+    }
     return options.isTls() ? Optional.of(new ServerSSLOptions(ssl())
       .setKeyCertOptions(keyCert()).setTrustOptions(trust())
       .setClientAuth(certificates ? ClientAuth.REQUIRED : ClientAuth.NONE)

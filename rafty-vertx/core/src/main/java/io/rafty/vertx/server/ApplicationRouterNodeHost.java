@@ -5,6 +5,7 @@ import io.rafty.vertx.SecurityOptions;
 import io.rafty.vertx.http.HttpPeers;
 import io.rafty.vertx.http.PeerAddress;
 import io.rafty.vertx.http.Security;
+import io.rafty.vertx.http.exchange.MountedRouter;
 import io.rafty.vertx.spi.PeersProvider;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -47,6 +48,7 @@ public final class ApplicationRouterNodeHost implements NodeHost {
         + " 10.0.0.1:8080/raft. Give all peers that path too"));
     }
     Routers own = oneRouter ? Routers.together(vertx) : Routers.apart(vertx);
+    MountedRouter.mark(own.peers());
     return Security.load(vertx, options.getSecurity()).map(loaded -> {
       security = Optional.of(loaded);
       return NodeResources.alone(vertx, options, loaded, own, () -> peers(vertx, loaded), node -> {
@@ -82,7 +84,7 @@ public final class ApplicationRouterNodeHost implements NodeHost {
       return true;
     }
     boolean hasClientSecret = !rules.getClientSecretPath().isEmpty();
-    // the peer routes check certificates themselves only if a client secret or an operator secret is set
+    // on one port, every client has a certificate that would pass for a server's, so a handler alone is not enough
     boolean guardsPeers = !rules.getSecretPath().isEmpty() || (rules.isTls() && rules.isRequireCertificates()
       && (hasClientSecret || !rules.getOperatorSecretPath().isEmpty()));
     if (!guardsPeers && (authenticates || hasClientSecret || !rules.getOperatorSecretPath().isEmpty())) {

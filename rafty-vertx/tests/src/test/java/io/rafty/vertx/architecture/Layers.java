@@ -105,6 +105,12 @@ final class Layers {
     new Row(".RaftGroups", ".groups.(GroupCoordinator|DeployedGroup|ServerHealthConditions)"),
     // they report on the keys of a node, and wait for its next heartbeat
     new Row(".http.KeyReloader .status.Diagnosis", ".node.loop.LocalNode .node.(Env|LogLines)"),
+    // they log what an application or its operator must correct
+    new Row(".http.MissedBody .http.events.SlowReaders", ".node.Env"),
+    // they prepare the routers of a node
+    new Row(".server.(Routers|ApplicationRouterNodeHost)", ".http.exchange.(PausedBody|MountedRouter)"),
+    // the routes count this, not the node
+    new Row(".metrics.NodeMeters", ".http.events.SlowReaders"),
     // a timeout is no proof that nothing listens
     new Row("..(ClientExchange|Inspection)", "java.net.ConnectException io.netty.channel.ConnectTimeoutException"),
     // rafty log

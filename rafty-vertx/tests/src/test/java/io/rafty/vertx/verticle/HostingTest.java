@@ -1,5 +1,6 @@
 package io.rafty.vertx.verticle;
 
+import static io.rafty.vertx.Waiting.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -32,7 +33,12 @@ import io.rafty.vertx.status.Diagnosis;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.ClientAuth;
+import io.vertx.core.http.HttpMethod;
+import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.net.NetClient;
+import io.vertx.core.net.PemKeyCertOptions;
+import io.vertx.core.net.PemTrustOptions;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
 import io.vertx.ext.web.client.HttpRequest;
@@ -59,12 +65,15 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Each option that involves the host takes effect, or is reported, in each way of hosting a node. */
 class HostingTest {
 
   private static final String HOST = "127.0.0.1";
   private static final String CLIENT = "c".repeat(40);
+  private static final String UNCHECKED = "'security.requireCertificates' has no effect";
 
   private enum Way { VERTICLE, MOUNTED, EMBEDDED, GROUP, CLUSTER_MANAGER }
 
@@ -258,11 +267,51 @@ class HostingTest {
         server.start(verticle -> verticle);
         server.eventually(() -> server.node.conditions().stream()
           .anyMatch(HealthConditionKind.CERTIFICATE_EXPIRING::is));
+        int warnings = way == Way.EMBEDDED ? 1 : 0;
+        server.eventually(() -> log.with(UNCHECKED).size() >= warnings);
         if (way == Way.MOUNTED || way == Way.EMBEDDED) {
-          server.status(server.peers("/requestvote"));
-          assertEquals(1, log.with("'security.requireCertificates' has no effect").size());
+          assertEquals(way == Way.MOUNTED ? 403 : 400, server.status(server.peers("/requestvote")));
         }
+        assertEquals(warnings, log.with(UNCHECKED).size(), way::name);
       }
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aMountedNodeWithoutASecretServesOnlyServersWithACertificate(boolean oneRouter) throws Exception {
+    TestKeys keys = TestKeys.in(folder);
+    try (Server server = new Server(Way.MOUNTED, folder.resolve("a"))) {
+      Router peers = Router.router(server.vertx);
+      await(server.vertx.createHttpServer(new HttpServerOptions().setSsl(true).setClientAuth(ClientAuth.REQUEST)
+        .setKeyCertOptions(new PemKeyCertOptions().setKeyPath(keys.options("server").getKeyPath())
+          .setCertPath(keys.options("server").getCertPath()))
+        .setTrustOptions(new PemTrustOptions().addCertPath(keys.options("server").getTrustPath())))
+        .requestHandler(peers).listen(server.port, HOST));
+      server.deploy(RaftVerticle.create(server.options.setSecurity(keys.options("server")), new Journal())
+        .log(InMemoryLog.create()).mountOn(peers, oneRouter ? peers : Router.router(server.vertx)));
+
+      TlsCallers callers = new TlsCallers(server.vertx, keys);
+      for (String route : List.of("exchange", "batch", "appendentries", "appendEntries", "requestvote",
+        "installsnapshot", "join", "command")) {
+        assertEquals(403,
+          await(callers.ask(callers.client(), server.port, HttpMethod.POST, "/raft/" + route, WireCodec.CONTENT_TYPE)));
+      }
+      assertEquals(200, await(callers.ask(callers.client("server"), server.port, HttpMethod.POST, "/raft/batch",
+        WireCodec.CONTENT_TYPE)));
+    }
+  }
+
+  @Test
+  void aMountedNodeWithASecretLeavesCertificatesToAProxyAndSaysSoAtStartup() throws Exception {
+    try (WrittenLog log = WrittenLog.open(); Server server = new Server(Way.MOUNTED, folder.resolve("a"))) {
+      server.options.setSecurity(TestKeys.in(folder).options("server")
+        .setSecretPath(server.options.getSecurity().getSecretPath()));
+      server.start(verticle -> verticle.log(InMemoryLog.create()));
+      server.eventually(() -> !log.with(UNCHECKED).isEmpty());
+      assertEquals(200, server.status(server.peers("/batch").putHeader("Content-Type", WireCodec.CONTENT_TYPE)
+        .putHeader("Authorization", "Bearer " + "s".repeat(40))));
+      assertEquals(1, log.with(UNCHECKED).size());
     }
   }
 
