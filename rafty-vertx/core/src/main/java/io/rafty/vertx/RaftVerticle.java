@@ -156,6 +156,9 @@ public final class RaftVerticle extends VerticleBase {
    * clients and operators, and of the application's own routes. Requests of other servers do not pass it. Deploying
    * therefore fails with {@link IllegalArgumentException} unless {@link RaftOptions#getSecurity()} protects the routes
    * of servers: by certificates, a secret, or a separate port for clients.
+   *
+   * <p>The handler may be asynchronous, because the request is paused before it runs. Whoever reads the body in the
+   * handler, or after an asynchronous one, must resume the request, as {@code Bodies} and {@code BodyHandler} do.
    */
   public RaftVerticle authenticate(Handler<RoutingContext> handler) {
     checkNotDeployed("authenticate");

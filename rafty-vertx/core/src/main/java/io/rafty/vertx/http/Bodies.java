@@ -8,6 +8,7 @@ import io.rafty.vertx.UnknownOutcomeException;
 import io.rafty.vertx.eventloop.LargeDataWorkThrottle;
 import io.rafty.vertx.http.exchange.ConnectionLoad;
 import io.rafty.vertx.http.exchange.MemoryLimit;
+import io.rafty.vertx.http.exchange.PausedBody;
 import io.rafty.vertx.safecalls.ExceptionSafeCalls;
 import io.vertx.core.Handler;
 import io.vertx.core.MultiMap;
@@ -55,8 +56,9 @@ public final class Bodies {
   }
 
   /**
-   * Calls {@code then} with the body, or answers 413 or 503; or 415 or 501 if it is packed. If an earlier handler has
-   * read the body, that is used.
+   * Calls {@code then} with the body, or answers 413 or 503; or 415 or 501 if it is packed. If a {@code BodyHandler} has
+   * read the body, that is used. If any bytes were lost before this call, the status is 500: see {@link
+   * Routes#withBody}.
    *
    * @param limit the most bytes of this body
    */
@@ -155,6 +157,12 @@ public final class Bodies {
 
   private void begin() {
     HttpServerRequest request = context.request();
+    if (context.response().closed()) {
+      // the client has left during an earlier handler, so no end handler would release the memory
+      share.close();
+      return;
+    }
+    Buffer early = arrived(context);
     context.addEndHandler(end -> release());
     // the end of a refusal may be delayed
     context.addHeadersEndHandler(head -> {
@@ -167,10 +175,9 @@ public final class Bodies {
     refuseCoding(HttpHeaderNames.CONTENT_ENCODING, "identity|utf-?8", 415);
     if (request.isEnded()) {
       share.whole();
-      Buffer whole = context.body().buffer();
-      received = whole == null ? 0 : whole.length();
-      if (!refusedAsTooLarge()) {
-        hand(whole == null ? body : whole);
+      received = early.length();
+      if (!refusedAsTooLarge() && !MissedBody.rejects(context, received)) {
+        hand(early);
       }
       return;
     }
@@ -180,10 +187,13 @@ public final class Bodies {
       context.response().writeContinue();
     }
     request.exceptionHandler(lost -> letGo());
+    if (early.length() > 0) {
+      piece(early);
+    }
     request.handler(this::piece);
     request.endHandler(end -> {
       share.whole();
-      if (!refused) {
+      if (!refused && !MissedBody.rejects(context, received)) {
         // the request refers to this object, and may be kept long after its answer
         Buffer whole = body;
         body = Buffer.buffer();
@@ -198,6 +208,17 @@ public final class Bodies {
       }
     });
     request.resume();
+  }
+
+  /** The bytes that were kept for the reader, by a {@code BodyHandler} or by {@link PausedBody}. */
+  static Buffer arrived(RoutingContext context) {
+    Buffer kept = PausedBody.take(context);
+    return wasBuffered(context) ? context.body().buffer() : kept;
+  }
+
+  /** True if a {@code BodyHandler} has read the body. */
+  static boolean wasBuffered(RoutingContext context) {
+    return context.request().isEnded() && context.body().buffer() != null;
   }
 
   /** A server that unpacks bodies removes these headers (RFC 9110, section 15.5.16; RFC 9112, section 6.1). */

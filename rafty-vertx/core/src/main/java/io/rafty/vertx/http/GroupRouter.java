@@ -7,6 +7,7 @@ import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.RejectedException.Reason;
 import io.rafty.vertx.eventloop.WakeupAndWriteBatcher;
 import io.rafty.vertx.http.exchange.Dispatcher;
+import io.rafty.vertx.http.exchange.PausedBody;
 import io.rafty.vertx.http.exchange.RaftCall;
 import io.rafty.vertx.http.exchange.ServerExchange;
 import io.rafty.vertx.http.wire.Addressed;
@@ -18,6 +19,7 @@ import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpMethod;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.Router;
@@ -110,6 +112,7 @@ public final class GroupRouter {
   /** Mounts only the routes for other servers, including those of each group. */
   public void mountPeers(Router router) {
     RaftRouter.mountExchanges(router, gate, new GroupService(), limits);
+    PausedBody.pauseFirst(router.route(GroupName.ROOT + "/*"), this::keepsBody);
     router.route(GroupName.ROOT + "/:group/*").handler(context -> route(context, Group::peers,
       missing -> clients.accepts(missing.request()) || gate.allows(missing)));
   }
@@ -117,6 +120,7 @@ public final class GroupRouter {
   /** Mounts only the routes for clients and operators, including those of each group. */
   public void mountClients(Router router) {
     gate.mountingClients(router);
+    PausedBody.pauseFirst(router.route(GroupName.ROOT + "/*"), this::keepsBody);
     Routes.reading(router, GroupName.ROOT).handler(clients).handler(context -> {
       Context own = vertx.getOrCreateContext();
       listing.get().onComplete(list -> own.runOnContext(hop -> context.json(list)), context::fail);
@@ -225,8 +229,17 @@ public final class GroupRouter {
     return new JsonObject().put("groups", all);
   }
 
+  /** True if the route of a group keeps the body. The path begins with the group's name. */
+  private boolean keepsBody(HttpMethod method, String path) {
+    int slash = path.indexOf('/');
+    Group group = slash < 0 ? null : groups.get(path.substring(0, slash));
+    return group != null && (Routes.keepsBody(group.clients, method, path.substring(slash))
+      || Routes.keepsBody(group.peers, method, path.substring(slash)));
+  }
+
   private void route(RoutingContext context, Function<Group, Router> routes, Predicate<RoutingContext> access) {
-    find(context, access).ifPresent(group -> routes.apply(group).handleContext(context));
+    PausedBody.proceed(context,
+      () -> find(context, access).ifPresent(group -> routes.apply(group).handleContext(context)));
   }
 
   /**

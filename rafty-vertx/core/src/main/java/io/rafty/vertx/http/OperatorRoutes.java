@@ -9,6 +9,7 @@ import io.rafty.vertx.options.FixedLimits;
 import io.rafty.vertx.safecalls.ExceptionSafeCalls;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpMethod;
 import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.Route;
 import io.vertx.ext.web.Router;
@@ -67,7 +68,7 @@ final class OperatorRoutes {
 
   private void post(Router router, String path, UnaryOperator<Route> operators,
                     Function<Buffer, Future<Buffer>> operation) {
-    operators.apply(router.post(path)).handler(context -> Bodies.readMessage(context,
+    operators.apply(Routes.withBody(router, HttpMethod.POST, path)).handler(context -> Bodies.readMessage(context,
       Math.max(limits.command(), FixedLimits.OPERATION_BYTES),
       body -> answer(context, () -> operation.apply(json(context, path, body)))));
   }

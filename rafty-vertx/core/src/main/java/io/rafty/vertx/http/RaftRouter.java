@@ -20,8 +20,10 @@ import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.json.JsonObject;
+import io.vertx.ext.web.Route;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
 import java.util.List;
@@ -145,15 +147,11 @@ public final class RaftRouter {
   /** Mounts the routes for the streams and batches of other servers. */
   static void mountExchanges(Router router, PeerAccessRule gate, ServerExchange.Service service, WireLimits limits) {
     gate.mountingServers(router);
-    BiConsumer<String, ServerExchange.Kind> mount = (path, kind) -> router.post(path).handler(context -> {
-      try {
-        if (!isOfServer(context.request())) {
-          throw wrongContentType(context);
-        } else if (gate.allows(context)) {
-          new ServerExchange(context, kind, service, limits).begin();
-        }
-      } catch (MalformedMessageException e) {
-        Statuses.fail(context, e);
+    BiConsumer<String, ServerExchange.Kind> mount = (path, kind) -> withBody(router, path).handler(context -> {
+      if (!isOfServer(context.request())) {
+        Statuses.fail(context, wrongContentType(context));
+      } else if (gate.allows(context)) {
+        MissedBody.checkStream(context, arrived -> new ServerExchange(context, kind, service, limits).begin(arrived));
       }
     });
     mount.accept("/exchange", ServerExchange.Kind.SERVER_STREAM);
@@ -169,9 +167,9 @@ public final class RaftRouter {
     // the secret comes first, because the rejection of a foreign request names this cluster
     SecretGate clients = SecretGate.clients(security);
     ClusterGate cluster = new ClusterGate(node);
-    router.post("/command").handler(unlessServer(clients)).handler(unlessServer(cluster))
+    withBody(router, "/command").handler(unlessServer(clients)).handler(unlessServer(cluster))
       .handler(unlessServer(this::command));
-    router.post("/query").handler(clients).handler(cluster).handler(this::query);
+    withBody(router, "/query").handler(clients).handler(cluster).handler(this::query);
     new OperatorRoutes(node, limits, (context, answer) -> answer(context, JSON, answer)).mount(router, security);
     Routes.reading(router, "/status").handler(clients).handler(context -> {
       context.response().putHeader(RouteExchange.OFFER_HEADER, RouteExchange.CONTENT_TYPE);
@@ -185,6 +183,10 @@ public final class RaftRouter {
       context.json(status);
     });
     Routes.reading(router, "/status/cluster").handler(clients).handler(context -> answer(context, JSON, survey.get()));
+  }
+
+  private static Route withBody(Router router, String path) {
+    return Routes.withBody(router, HttpMethod.POST, path);
   }
 
   /** Leaves the command of another server to the routes for servers, if they are mounted. */
@@ -210,7 +212,7 @@ public final class RaftRouter {
   }
 
   private void post(Router router, String path, RaftCall<?, ?> call) {
-    router.post(path).handler(context -> {
+    withBody(router, path).handler(context -> {
       if (call == RaftCall.COMMAND && !isOfServer(context.request())) {
         // a client's command has the same path
         context.next();
@@ -241,11 +243,7 @@ public final class RaftRouter {
   }
 
   private void exchange(RoutingContext context, Supplier<RouteService> service) {
-    try {
-      service.get().begin(context, limits);
-    } catch (RuntimeException e) {
-      Statuses.fail(context, e);
-    }
+    MissedBody.checkStream(context, arrived -> service.get().begin(context, limits, arrived));
   }
 
   private void query(RoutingContext context) {

@@ -85,10 +85,11 @@ final class RouteService implements ServerExchange.Service {
   /**
    * Agrees to the exchange.
    *
+   * @param arrived the bytes of the body that have arrived so far
    * @throws MalformedMessageException if the POST cannot be one
    */
-  void begin(RoutingContext post, WireLimits limits) {
-    if (post.request().isEnded()) {
+  void begin(RoutingContext post, WireLimits limits, Buffer arrived) {
+    if (Bodies.wasBuffered(post)) {
       throw new MalformedMessageException("another handler has already read the body of this streaming request: mount"
         + " the routes before any BodyHandler");
     }
@@ -98,7 +99,7 @@ final class RouteService implements ServerExchange.Service {
       expired = true;
       exchange.endWhenAnswered();
     });
-    exchange.begin();
+    exchange.begin(arrived);
   }
 
   @Override

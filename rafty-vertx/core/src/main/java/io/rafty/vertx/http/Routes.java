@@ -1,5 +1,6 @@
 package io.rafty.vertx.http;
 
+import io.rafty.vertx.http.exchange.PausedBody;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.ext.web.Route;
@@ -24,6 +25,16 @@ public final class Routes {
   /** A route for GET that also handles HEAD. */
   public static Route reading(Router router, String path) {
     return router.get(path).method(HttpMethod.HEAD);
+  }
+
+  /**
+   * A route whose body is read with {@link Bodies} or {@code ServiceNode.serveBody}. Its requests are paused until
+   * then, ahead of all other handlers of this router, so that no bytes are lost during an asynchronous step. Any other
+   * reader of these requests must resume them, as a {@code BodyHandler} does.
+   */
+  public static Route withBody(Router router, HttpMethod method, String path) {
+    PausedBody.reserve(router.route(method, path));
+    return router.route(method, path);
   }
 
   /**
@@ -80,6 +91,12 @@ public final class Routes {
     SortedSet<String> methods = new TreeSet<>();
     collect(router, "", path, methods);
     return String.join(", ", methods);
+  }
+
+  /** True if a request matches a route that was created with {@link #withBody}. */
+  static boolean keepsBody(Router router, HttpMethod method, String path) {
+    return router.getRoutes().stream().anyMatch(route -> PausedBody.reserves(route) && route.methods().contains(method)
+      && path.matches(pattern(route.getPath()) + (route.isExactPath() ? "/?" : "(/.*)?")));
   }
 
   private static void collect(Router router, String above, String path, SortedSet<String> into) {

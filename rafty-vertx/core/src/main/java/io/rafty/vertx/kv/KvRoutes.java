@@ -49,7 +49,7 @@ public final class KvRoutes {
     KvRoutes routes = new KvRoutes(machine);
     // the gate has no route of its own, for which the router would match the path and parse the query once more
     Routes.reading(router, "/kv/:key").handler(routes::get);
-    router.put("/kv/:key").handler(BrowserGate.origins())
+    Routes.withBody(router, HttpMethod.PUT, "/kv/:key").handler(BrowserGate.origins())
       .handler(context -> Bodies.read(context, maxValueBytes, body -> routes.put(context, body)));
     router.delete("/kv/:key").handler(BrowserGate.origins()).handler(routes::delete);
   }

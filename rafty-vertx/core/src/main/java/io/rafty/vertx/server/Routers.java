@@ -7,6 +7,7 @@ import io.rafty.vertx.http.Routes;
 import io.rafty.vertx.http.SecretGate;
 import io.rafty.vertx.http.Security;
 import io.rafty.vertx.http.Statuses;
+import io.rafty.vertx.http.exchange.PausedBody;
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
 import io.vertx.ext.web.Router;
@@ -43,7 +44,7 @@ public record Routers(Router peers, Router clients) {
                     Optional<Handler<RoutingContext>> authentication, Consumer<Router> ofClients) {
     ofServers.accept(peers);
     guard.accept(clients);
-    authentication.ifPresent(handler -> clients.route().handler(handler));
+    authentication.ifPresent(handler -> PausedBody.pauseDuring(clients, handler));
     ofClients.accept(clients);
   }
 

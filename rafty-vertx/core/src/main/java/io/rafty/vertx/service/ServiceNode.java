@@ -135,7 +135,8 @@ public final class ServiceNode<E> {
   /**
    * The same for a command of that class, whose fields are the body: a JSON object of 1 MiB at most. Responds with 415
    * for another content type, with 413 if the body is too large or too deep, and with 400 and the path of the field if
-   * it is no such command.
+   * it is no such command. If an asynchronous step comes first, create the route with {@link
+   * io.rafty.vertx.http.Routes#withBody}; a body that was lost during such a step gets 500.
    */
   public void serveBody(RoutingContext context, Class<? extends Command<?>> type) {
     TypeSerializer shape = service.commandShape().of(type);

@@ -72,7 +72,7 @@ public final class ClusterManagerPage {
    * @throws IllegalArgumentException if the path is not valid
    */
   public void mount(Router router, String path) {
-    Router routes = file.mount(router, path);
+    Router routes = file.mount(router, path, List.of("/dead"));
     routes.get("/state").handler(this::state);
     routes.post("/dead").handler(BrowserGate.origins());
     routes.post("/dead").handler(this::dead);

@@ -119,7 +119,7 @@ public final class ClusterPage {
     if (poller.isPresent()) {
       throw new IllegalStateException("this page is mounted already: create another one");
     }
-    Router routes = new PageFile(vertx, "cluster.html").mount(router, path);
+    Router routes = new PageFile(vertx, "cluster.html").mount(router, path, PageActions.PATHS);
     poller = Optional.of(new ClusterPoller(vertx, node, pages.orElse(member -> member.address() + path + "/"), interval,
       maxViewers));
     Routes.reading(routes, "/state").handler(this::state);

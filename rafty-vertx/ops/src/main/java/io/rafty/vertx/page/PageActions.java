@@ -14,6 +14,7 @@ import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
 import io.vertx.ext.web.handler.HttpException;
+import java.util.List;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
@@ -25,6 +26,7 @@ final class PageActions {
 
   static final String HEADER = "X-Rafty";
   static final String HEADER_VALUE = "cluster-page";
+  static final List<String> PATHS = List.of("/leader", "/members", "/repair", "/snapshot");
 
   private static final int MAX_BODY = 64 << 10;
 

@@ -5,6 +5,7 @@ import io.netty.handler.codec.http.HttpHeaderValues;
 import io.rafty.vertx.http.Routes;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
+import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerResponse;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
@@ -14,6 +15,7 @@ import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Base64;
+import java.util.List;
 import java.util.Optional;
 
 /** Serves the file of a page from the jar, with the style sheet that all pages share. */
@@ -37,14 +39,20 @@ final class PageFile {
     this.name = name;
   }
 
-  /** Serves the page at a path, and returns the router for the routes below it. */
-  Router mount(Router router, String path) {
+  /**
+   * Serves the page at a path, and returns the router for the routes below it.
+   *
+   * @param withBodies the paths of those routes that read the body of a POST
+   */
+  Router mount(Router router, String path, List<String> withBodies) {
     if (!path.matches("(/[A-Za-z0-9._~-]+)+")) {
       throw new IllegalArgumentException("'" + path + "' is not a valid path for the page; write one such as /cluster");
     }
     Router routes = Router.router(vertx);
     Routes.reading(routes, "/").handler(this::serve);
     Routes.reading(router, path).handler(PageFile::withSlash);
+    // on the parent, since its handlers run first
+    withBodies.forEach(own -> Routes.withBody(router, HttpMethod.POST, path + own).handler(RoutingContext::next));
     router.route(path + "/*").subRouter(routes);
     return routes;
   }

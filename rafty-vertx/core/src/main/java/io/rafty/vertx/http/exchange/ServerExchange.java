@@ -121,21 +121,32 @@ public final class ServerExchange {
     return batch;
   }
 
-  /** Agrees to the exchange. */
-  public void begin() {
+  /** Agrees to the exchange, whose body begins with the bytes that have arrived so far. */
+  public void begin(Buffer arrived) {
     response.exceptionHandler(lost -> lost());
     response.closeHandler(closed -> lost());
     response.drainHandler(drained -> scheduleFlush());
-    request.exceptionHandler(lost -> lost());
-    request.handler(piece -> context.dispatch(piece, this::received));
-    request.endHandler(end -> {
-      requestEnded();
-      endIfDone();
-    });
     response.setChunked(true)
       .putHeader(HttpHeaderNames.CONTENT_TYPE, client ? Frames.OF_CLIENTS : Frames.OF_SERVERS)
       .putHeader(WireVersion.HEADER, Integer.toString(version)).writeHead();
-    request.resume();
+    if (arrived.length() > 0) {
+      context.dispatch(arrived, this::received);
+    }
+    if (request.isEnded()) {
+      bodyEnded();
+      return;
+    }
+    request.exceptionHandler(lost -> lost());
+    request.handler(piece -> context.dispatch(piece, this::received));
+    request.endHandler(end -> bodyEnded());
+    if (!paused) {
+      request.resume();
+    }
+  }
+
+  private void bodyEnded() {
+    requestEnded();
+    endIfDone();
   }
 
   private void lost() {
@@ -191,7 +202,10 @@ public final class ServerExchange {
     }
     if (!over && !paused && full()) {
       paused = true;
-      request.pause();
+      // HTTP/2 can neither pause nor resume a request that has ended
+      if (!request.isEnded()) {
+        request.pause();
+      }
     }
   }
 
@@ -284,7 +298,9 @@ public final class ServerExchange {
       share.hold(0, over ? 0 : frames.held());
       if (!over && !full()) {
         paused = false;
-        request.resume();
+        if (!request.isEnded()) {
+          request.resume();
+        }
       }
     }
     endIfDone();
