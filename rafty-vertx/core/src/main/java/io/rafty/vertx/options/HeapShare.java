@@ -15,6 +15,8 @@ public enum HeapShare {
   ANSWERS(16),
   /** Responses that servers have not read yet. They may also use the unused part of {@link #ANSWERS}. */
   ANSWERS_TO_SERVERS(16),
+  /** Events on their way to browsers: those of change feeds, and those of the cluster page. */
+  EVENT_STREAMS(64),
   /** Open connections with their headers: the default of {@code maxConnections}. */
   CONNECTIONS(16),
   /** Connections whose next request waits until the client reads. */

@@ -1,78 +1,115 @@
 package io.rafty.vertx.service;
 
 import io.rafty.vertx.ChangesLostException;
-import io.rafty.vertx.Codec;
 import io.rafty.vertx.Configuration;
-import io.rafty.vertx.NumberedChange;
 import io.rafty.vertx.http.MalformedMessageException;
 import io.rafty.vertx.http.Statuses;
 import io.rafty.vertx.http.events.ServerSentEvents;
+import io.rafty.vertx.http.events.SharedMessage;
+import io.vertx.core.AsyncResult;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
+import io.vertx.core.Handler;
 import io.vertx.core.buffer.Buffer;
-import io.vertx.core.streams.ReadStream;
 import io.vertx.ext.web.RoutingContext;
 import java.util.Optional;
-import java.util.function.Function;
+import java.util.function.LongConsumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Streams the events of a service to one browser. */
+/** Streams the events of a service to one browser. Runs on the context on which it was created. */
 final class BrowserEventStreamResponse {
 
   /** Keeps proxies from closing an idle stream, and detects a browser that has disconnected. */
   private static final long COMMENT_MILLIS = 15_000;
-  /** The event number, followed by a hash of the cluster id, which an id from the application may omit. */
-  private static final Pattern ID = Pattern.compile("([0-9]{1,18})(-[0-9a-f]{1,8})?");
+  private static final SharedMessage COMMENT = SharedMessage.comment("");
+  /** The event number, followed by its {@link ServiceNode#history()}, which an id from the application may omit. */
+  private static final Pattern ID = Pattern.compile("([0-9]{1,18})(?:-([0-9a-f]{1,8}))?");
 
   private final RoutingContext context;
+  private final Context connection;
   private final ServerSentEvents browser;
   private final String history;
+  private final Handler<AsyncResult<SharedMessage>> waiter;
+  /** The number of the last event that was passed to the browser's stream. */
+  private long after;
+  private boolean waiting;
 
-  private BrowserEventStreamResponse(RoutingContext context, String cluster) {
+  private BrowserEventStreamResponse(RoutingContext context, ServiceNode<?> node) {
     this.context = context;
-    this.browser = new ServerSentEvents(context.response());
-    // a restored backup has a new cluster id, and reuses event numbers; the id itself must not be exposed
-    this.history = "-" + Integer.toHexString(cluster.hashCode());
+    this.connection = context.vertx().getOrCreateContext();
+    this.browser = new ServerSentEvents(context, node.machine().node());
+    this.history = node.history();
+    this.waiter = event -> connection.runOnContext(hop -> arrived(event));
   }
 
-  static void serve(RoutingContext context, ServiceNode<?> node, ResultOrEventType events) {
-    String given = Optional.ofNullable(context.request().getHeader("Last-Event-ID"))
+  static void serve(RoutingContext context, ServiceNode<?> node, Service<?, ?> service) {
+    // some clients send an empty header until they have had an event
+    String given = Optional.ofNullable(context.request().getHeader("Last-Event-ID")).filter(id -> !id.isBlank())
       .orElseGet(() -> context.queryParams().get("after"));
     Matcher id = ID.matcher(given == null ? "0" : given);
     if (!id.matches()) {
       Statuses.fail(context, new MalformedMessageException("Last-Event-ID and 'after' must be the id of an event"));
       return;
     }
-    String cluster = node.machine().node().state().configuration().clusterId();
-    BrowserEventStreamResponse response = new BrowserEventStreamResponse(context, cluster);
-    if (cluster.equals(Configuration.NO_CLUSTER)) {
-      response.endUnavailable();
+    boolean joined = !node.machine().node().state().configuration().clusterId().equals(Configuration.NO_CLUSTER);
+    BrowserEventStreamResponse response = new BrowserEventStreamResponse(context, node);
+    if (!joined) {
+      response.with(Future.succeededFuture(0L), none -> response.endUnavailable());
     } else if (id.group(2) != null && !id.group(2).equals(response.history)) {
-      node.lastChange().onComplete(last -> response.endLost(last, "the event id belongs to another cluster, perhaps"
-        + " because a backup was restored: read the state again"), response::end);
+      response.with(node.lastChange(), last -> response.endLost(last, "the event id belongs to another cluster,"
+        + " perhaps because a backup was restored: read the state again"));
     } else {
-      (given == null ? node.lastChange() : Future.succeededFuture(Long.valueOf(id.group(1)))).onComplete(after ->
-        response.pump(after, node.machine().changes(after, Codec.of(Function.identity(), events::forHttp))),
-        response::end);
+      response.with(given == null ? node.lastChange() : Future.succeededFuture(Long.valueOf(id.group(1))),
+        start -> response.follow(start, BrowserEventFeed.join(node.machine(), service, response.history)));
     }
   }
 
-  private void pump(long after, ReadStream<NumberedChange<Buffer>> changes) {
-    if (!browser.isOpen()) {
+  /** Continues on the connection's context, since the route may have been called on another thread. */
+  private void with(Future<Long> number, LongConsumer then) {
+    number.onComplete(known -> connection.runOnContext(hop -> {
+      if (known.succeeded()) {
+        then.accept(known.result());
+      } else {
+        end(known.cause());
+      }
+    }));
+  }
+
+  private void follow(long start, BrowserEventFeed feed) {
+    after = start;
+    long timer = context.vertx().setPeriodic(COMMENT_MILLIS, due -> browser.offer(COMMENT));
+    browser.whenOver().onComplete(over -> {
+      context.vertx().cancelTimer(timer);
+      feed.cancel(after, waiter);
+      feed.leave();
+    });
+    browser.pullFrom(() -> next(feed));
+    browser.send(SharedMessage.position(BrowserEventFeed.id(after, history)));
+  }
+
+  private Optional<SharedMessage> next(BrowserEventFeed feed) {
+    if (waiting) {
+      return Optional.empty();
+    }
+    Optional<SharedMessage> event = feed.next(after);
+    if (event.isPresent()) {
+      after++;
+    } else {
+      waiting = true;
+      feed.await(connection, after, waiter);
+    }
+    return event;
+  }
+
+  private void arrived(AsyncResult<SharedMessage> event) {
+    if (event.failed()) {
+      end(event.cause());
       return;
     }
-    browser.send(ServerSentEvents.position(after + history));
-    long timer = context.vertx().setPeriodic(COMMENT_MILLIS, due -> browser.offer(ServerSentEvents.comment("")));
-    context.addEndHandler(over -> {
-      context.vertx().cancelTimer(timer);
-      changes.handler(null);
-    });
-    context.response().drainHandler(room -> changes.resume());
-    changes.exceptionHandler(this::end).handler(change -> {
-      if (!browser.send(ServerSentEvents.event(change.number() + history, "", change.event()))) {
-        changes.pause();
-      }
-    });
+    waiting = false;
+    after++;
+    browser.send(event.result());
   }
 
   private void end(Throwable failure) {
@@ -85,10 +122,10 @@ final class BrowserEventStreamResponse {
   }
 
   private void endUnavailable() {
-    browser.end(ServerSentEvents.comment(" the changes are unavailable: connect again"));
+    browser.end(SharedMessage.comment(" the changes are unavailable: connect again"));
   }
 
   private void endLost(long latest, String why) {
-    browser.end(ServerSentEvents.event(latest + history, "lost", Buffer.buffer(why)));
+    browser.end(SharedMessage.event(BrowserEventFeed.id(latest, history), "lost", Buffer.buffer(why)));
   }
 }

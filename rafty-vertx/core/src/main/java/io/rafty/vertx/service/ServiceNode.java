@@ -34,6 +34,7 @@ import java.util.function.Supplier;
 public final class ServiceNode<E> {
 
   private static final int MAX_BODY_BYTES = 1 << 20;
+  private static final String HISTORY_HEADER = "X-Raft-History";
 
   private final Service<?, E> service;
   private final ReplicatedMachine machine;
@@ -123,9 +124,22 @@ public final class ServiceNode<E> {
     respond(context, service.outputOf(command), () -> submit(context, command));
   }
 
-  /** The same for the answer to a query, as {@link #read} gives it. */
+  /**
+   * The same for the answer to a query, as {@link #read} gives it. If the service has events, the header {@code
+   * X-Raft-History} has the {@link #history()} to which the answer belongs.
+   */
   public void serve(RoutingContext context, Query<?> query) {
-    respond(context, service.outputOf(query), () -> machine.read(encode(query)));
+    respond(context, service.outputOf(query), () -> withHistory(context, machine.read(encode(query))));
+  }
+
+  /** After the read, since a new server may not know its cluster before. */
+  private Future<Buffer> withHistory(RoutingContext context, Future<Buffer> answer) {
+    return service.eventOutput().isVoid() ? answer : answer.map(read -> {
+      if (!context.response().headWritten()) {
+        context.response().putHeader(HISTORY_HEADER, history());
+      }
+      return read;
+    });
   }
 
   private void respond(RoutingContext context, ResultOrEventType output, Supplier<Future<Buffer>> request) {
@@ -179,6 +193,16 @@ public final class ServiceNode<E> {
     return machine.read(AbstractServiceStateMachine.NOTHING).map(number -> Long.valueOf(number.toString()));
   }
 
+  /**
+   * Identifies the sequence to which event numbers belong. It is the same on all servers, and changes when a backup is
+   * restored, after which numbers are reused. Call it after a read has succeeded, since a new server may not know its
+   * cluster before. The id of an event for {@link #serveChanges} is its number, a hyphen, and this value.
+   */
+  public String history() {
+    // the cluster id itself must not be exposed
+    return Integer.toHexString(machine.node().state().configuration().clusterId().hashCode());
+  }
+
   /** As {@link ReplicatedMachine#changes}. */
   public ReadStream<NumberedChange<E>> changes(long after) {
     return machine.changes(after, service.events());
@@ -186,12 +210,13 @@ public final class ServiceNode<E> {
 
   /**
    * A handler for browsers: answers with the events as JSON, in the format of an {@code EventSource}. It begins after
-   * the id in the header {@code Last-Event-ID}, or else the number in the parameter {@code after}, or else the latest
-   * event. If events are lost, or the header is from before the restore of a backup, it sends an event named {@code
-   * lost} and ends; the browser then continues from the latest one.
+   * the id in the header {@code Last-Event-ID}, or else the id or number in the parameter {@code after}, or else the
+   * latest event. If events are lost, or the id is from before the restore of a backup, it sends an event named {@code
+   * lost} and ends; the browser then continues from the latest one. A number without its {@link #history()} cannot be
+   * checked for a restore. All browsers share a memory limit, at which the slowest are disconnected.
    */
   public void serveChanges(RoutingContext context) {
-    BrowserEventStreamResponse.serve(context, this, service.eventOutput());
+    BrowserEventStreamResponse.serve(context, this, service);
   }
 
   /**

@@ -21,19 +21,19 @@ class HeapShareTest {
 
   @Test
   void aServerLeavesMoreThanAQuarterOfItsHeap() {
-    assertEquals(HEAP / 32 * 23, allBut(HeapShare.SHARED_DATA, HeapShare.CLUSTER_CALLS, HeapShare.CLUSTER_ANSWERS));
+    assertEquals(HEAP / 64 * 47, allBut(HeapShare.SHARED_DATA, HeapShare.CLUSTER_CALLS, HeapShare.CLUSTER_ANSWERS));
   }
 
   @Test
   void sharedDataFitsBesideAllOtherShares() {
-    assertEquals(HEAP / 32 * 31, allBut(HeapShare.CLUSTER_CALLS, HeapShare.CLUSTER_ANSWERS));
+    assertEquals(HEAP / 64 * 63, allBut(HeapShare.CLUSTER_CALLS, HeapShare.CLUSTER_ANSWERS));
   }
 
   /** It serves no clients, has no journal and no batches, and passes its own calls on when they have had their turn. */
   @Test
   void theClusterManagerLeavesMoreThanAnEighth() {
     assertEquals(HEAP * 27 / 32, allBut(HeapShare.BODIES, HeapShare.ANSWERS, HeapShare.WAITING_CONNECTIONS,
-      HeapShare.CONNECTIONS, HeapShare.JOURNAL, HeapShare.RESULTS, HeapShare.INBOX));
+      HeapShare.CONNECTIONS, HeapShare.JOURNAL, HeapShare.RESULTS, HeapShare.INBOX, HeapShare.EVENT_STREAMS));
   }
 
   @Test

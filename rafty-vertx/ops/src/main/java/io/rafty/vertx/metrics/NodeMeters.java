@@ -11,6 +11,7 @@ import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.RaftyVersion;
 import io.rafty.vertx.Role;
 import io.rafty.vertx.conditions.HealthConditionKind;
+import io.rafty.vertx.http.events.SlowReaders;
 import io.rafty.vertx.spi.RaftMeasurements.Outcome;
 import io.rafty.vertx.spi.RaftMeasurements.RequestKind;
 import java.util.List;
@@ -62,6 +63,9 @@ final class NodeMeters {
     this.damageFound = meters.counter("rafty.damage.found", "How often the log or the snapshot was found damaged");
     this.repairs = meters.counter("rafty.repairs", "How often the node has quarantined its data or a snapshot");
     this.handlerFailures = meters.counter("rafty.handler.failures", "Exceptions of the handlers of a service");
+    meters.total("rafty.readers.disconnected",
+      "Browsers that were disconnected from a change feed or the cluster page, because they read too slowly",
+      () -> SlowReaders.disconnected(node));
     this.leaderChanges = meters.counter("rafty.leader.changes", "How often the node got a new leader, itself included");
     this.write = meters.timer("rafty.log.write", "Duration of a write to the log, including its fsync");
     this.writeEntries = meters.summary("rafty.log.write.entries", "", "Entries in one write to the log");

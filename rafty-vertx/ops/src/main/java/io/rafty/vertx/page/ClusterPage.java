@@ -149,7 +149,8 @@ public final class ClusterPage {
 
   private void events(RoutingContext context) {
     Context connection = vertx.getOrCreateContext();
-    EventStream viewer = new EventStream(connection, PageFile.guarded(context), poller.orElseThrow()::leave);
+    PageFile.guarded(context);
+    EventStream viewer = new EventStream(context, node, poller.orElseThrow()::leave);
     poller.orElseThrow().join(viewer, ClusterPoller.message("you", viewer(context))).onComplete(joined ->
       connection.runOnContext(hop -> {
         if (!joined.result()) {

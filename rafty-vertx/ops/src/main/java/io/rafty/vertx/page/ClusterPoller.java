@@ -3,7 +3,7 @@ package io.rafty.vertx.page;
 import io.rafty.vertx.Member;
 import io.rafty.vertx.NodeState;
 import io.rafty.vertx.RaftNode;
-import io.rafty.vertx.http.events.ServerSentEvents;
+import io.rafty.vertx.http.events.SharedMessage;
 import io.rafty.vertx.node.Env;
 import io.rafty.vertx.status.Diagnosis;
 import io.rafty.vertx.status.ServerStatus;
@@ -12,7 +12,6 @@ import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
-import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -85,7 +84,7 @@ final class ClusterPoller {
   }
 
   /** Adds a viewer. The result is false if there are too many already. */
-  Future<Boolean> join(EventStream viewer, Buffer you) {
+  Future<Boolean> join(EventStream viewer, SharedMessage you) {
     Promise<Boolean> promise = Promise.promise();
     context.runOnContext(hop -> {
       boolean admitted = viewers.size() < maxViewers;
@@ -189,7 +188,7 @@ final class ClusterPoller {
     List<Promise<JsonObject>> due = waiting;
     waiting = new ArrayList<>();
     due.forEach(promise -> promise.complete(view));
-    Buffer message = message(view);
+    SharedMessage message = message(view);
     viewers.forEach(viewer -> viewer.show(message));
   }
 
@@ -201,11 +200,11 @@ final class ClusterPoller {
   }
 
   /** A server-sent event. The JSON has no line breaks, which would end the event. */
-  static Buffer message(String event, JsonObject data) {
-    return ServerSentEvents.event("", event, data.toBuffer());
+  static SharedMessage message(String event, JsonObject data) {
+    return SharedMessage.event("", event, data.toBuffer());
   }
 
-  private static Buffer message(JsonObject view) {
+  private static SharedMessage message(JsonObject view) {
     return message("cluster", view);
   }
 }

@@ -2,76 +2,170 @@ package io.rafty.vertx.http.events;
 
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaderValues;
+import io.rafty.vertx.RaftNode;
+import io.rafty.vertx.http.exchange.Dispatcher;
+import io.rafty.vertx.safecalls.ExceptionSafeCalls;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerResponse;
+import io.vertx.ext.web.RoutingContext;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
-/** Writes server-sent events with back pressure (HTML standard, section 9.2). Runs on the connection's context. */
+/**
+ * Writes server-sent events to one browser, within the {@link StreamMemory}. Netty copies whatever is written to a
+ * connection, so this class writes one small piece at a time, and the next when the socket has accepted it. Runs on the
+ * context on which it was created.
+ */
 public final class ServerSentEvents {
 
-  private static final int QUEUE_BYTES = 64 << 10;
   private static final int MAX_SKIPPED = 10;
+  /** The message that is being sent, and one more. */
+  private static final int MAX_OFFERED = 2;
 
+  private final Context context;
   private final HttpServerResponse response;
+  private final RaftNode node;
+  private final StreamMemory.Reader unsent;
+  private final Promise<Void> over = Promise.promise();
+  private Supplier<Optional<SharedMessage>> source = Optional::empty;
+  /** The bytes of the first unsent message that have been written. */
+  private int offset;
+  /** True while the stream waits for its turn, or for the socket. */
+  private boolean busy;
+  private boolean ending;
+  /** The periodic messages since the socket last accepted a piece. */
   private int skipped;
 
-  public ServerSentEvents(HttpServerResponse response) {
-    this.response = response;
+  /** Creates a stream. If its browser is too slow, that is counted for the node. */
+  public ServerSentEvents(RoutingContext request, RaftNode node) {
+    this.context = request.vertx().getOrCreateContext();
+    this.response = request.response();
+    this.node = node;
+    // if that context is closed, so is the connection
+    this.unsent = StreamMemory.SHARED.open(() -> ExceptionSafeCalls.run(() -> context.runOnContext(hop ->
+      disconnect("it was the slowest when the streams reached their memory limit"))));
+    request.addEndHandler(end -> Dispatcher.on(context, Future.succeededFuture(), (nothing, never) -> close()));
+    if (response.closed()) {
+      over.complete();
+    }
   }
 
-  /** An event. An empty id or name is left out. The data must have no line breaks, which would end the event. */
-  public static Buffer event(String id, String name, Buffer data) {
-    return Buffer.buffer((id.isEmpty() ? "" : "id: " + id + "\n") + (name.isEmpty() ? "" : "event: " + name + "\n")
-      + "data: ").appendBuffer(data).appendString("\n\n");
+  /** Completes on this stream's context when the stream has ended, or its browser is gone or disconnected. */
+  public Future<Void> whenOver() {
+    return over.future();
   }
 
-  /** Sets the id after which the browser continues, without an event. */
-  public static Buffer position(String id) {
-    return Buffer.buffer("id: " + id + "\n\n");
+  private boolean isOpen() {
+    return !ending && !over.future().isComplete();
   }
 
-  /** A message that the browser ignores. */
-  public static Buffer comment(String text) {
-    return Buffer.buffer(":" + text + "\n\n");
+  /** Sets where further messages come from. It is asked whenever all others are sent, until it has none. */
+  public void pullFrom(Supplier<Optional<SharedMessage>> messages) {
+    source = messages;
   }
 
-  public boolean isOpen() {
-    return !response.ended() && !response.closed();
+  /** Sends a message after all earlier ones. */
+  public void send(SharedMessage message) {
+    if (isOpen()) {
+      unsent.add(message);
+      takeTurn();
+    }
+  }
+
+  /** Sends a periodic message, or skips it while the connection is congested. If it stays so, it is closed. */
+  public void offer(SharedMessage message) {
+    if (busy && ++skipped > MAX_SKIPPED) {
+      disconnect("it has stopped reading");
+    } else if (unsent.size() < MAX_OFFERED) {
+      send(message);
+    }
+  }
+
+  /** Ends the stream with a message. A browser then connects again, which it would not do after a status like 503. */
+  public void end(SharedMessage message) {
+    send(message);
+    ending = true;
+  }
+
+  private void takeTurn() {
+    if (!busy) {
+      busy = true;
+      WriteTurns.take(context, this::write);
+    }
+  }
+
+  private void write() {
+    if (over.future().isComplete() || response.ended() || response.closed()) {
+      close();
+      return;
+    }
+    Buffer piece = nextPiece();
+    boolean last = ending && unsent.first() == null;
+    Future<Void> written = last ? begun().end(piece) : begun().write(piece);
+    int bytes = piece.length();
+    unsent.beginWrite(bytes);
+    Dispatcher.on(context, written, (accepted, failure) -> written(bytes, failure == null));
+  }
+
+  private void written(int bytes, boolean succeeded) {
+    if (!unsent.endWrite(bytes)) {
+      // stays busy: the rest of a message may be gone
+      return;
+    }
+    busy = false;
+    skipped = 0;
+    if (!succeeded) {
+      close();
+    } else if (unsent.first() != null) {
+      takeTurn();
+    }
+  }
+
+  /** Looks one message ahead, so the source is exhausted if no message remains unsent. */
+  private Buffer nextPiece() {
+    int size = StreamMemory.SHARED.pieceBytes();
+    Buffer piece = Buffer.buffer();
+    for (SharedMessage message = next(); message != null && piece.length() < size; message = next()) {
+      int length = Math.min(size - piece.length(), message.length() - offset);
+      message.copyTo(piece, offset, length);
+      offset += length;
+      if (offset == message.length()) {
+        offset = 0;
+        unsent.removeFirst();
+      }
+    }
+    return piece;
+  }
+
+  private @Nullable SharedMessage next() {
+    if (unsent.first() == null && isOpen()) {
+      source.get().ifPresent(unsent::add);
+    }
+    return unsent.first();
   }
 
   private HttpServerResponse begun() {
-    return response.headWritten() ? response : response.setWriteQueueMaxSize(QUEUE_BYTES).setChunked(true)
+    return response.headWritten() ? response : response.setChunked(true)
       .putHeader(HttpHeaderNames.CONTENT_TYPE, HttpHeaderValues.TEXT_EVENT_STREAM)
       .putHeader(HttpHeaderNames.CACHE_CONTROL, HttpHeaderValues.NO_STORE).putHeader("X-Accel-Buffering", "no");
   }
 
-  /** Sends a message. Returns false if the next message should wait for the drain handler of the response. */
-  public boolean send(Buffer message) {
-    if (isOpen()) {
-      skipped = 0;
-      begun().write(message);
-    }
-    return isOpen() && !response.writeQueueFull();
-  }
-
-  /** Sends a periodic message, or skips it while the connection is congested. If it stays so, it is closed. */
-  public void offer(Buffer message) {
-    if (isOpen() && !response.writeQueueFull()) {
-      send(message);
-    } else if (isOpen() && ++skipped > MAX_SKIPPED) {
-      // Vert.x closes the connection only once the browser has read what was sent, which may be never
+  private void disconnect(String why) {
+    if (!over.future().isComplete()) {
+      SlowReaders.count(context.owner(), node, why);
+      close();
+      // with HTTP/1, Vert.x closes the connection only once the browser has read the last piece, which may be never
       response.reset();
     }
   }
 
-  /** True once {@link #offer} has closed the connection. */
-  public boolean isStalled() {
-    return skipped > MAX_SKIPPED;
-  }
-
-  /** Ends the stream with a message. A browser then connects again, which it would not do after a status like 503. */
-  public void end(Buffer message) {
-    if (isOpen()) {
-      begun().end(message);
-    }
+  private void close() {
+    unsent.close();
+    source = Optional::empty;
+    over.tryComplete();
   }
 }

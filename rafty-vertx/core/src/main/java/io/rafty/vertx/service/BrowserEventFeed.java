@@ -1,0 +1,191 @@
+package io.rafty.vertx.service;
+
+import io.rafty.vertx.Codec;
+import io.rafty.vertx.NumberedChange;
+import io.rafty.vertx.RaftNode;
+import io.rafty.vertx.RejectedException;
+import io.rafty.vertx.ReplicatedMachine;
+import io.rafty.vertx.eventloop.LargeDataWorkThrottle;
+import io.rafty.vertx.http.events.RecentEvents;
+import io.rafty.vertx.http.events.SharedMessage;
+import io.rafty.vertx.safecalls.ExceptionSafeCalls;
+import io.vertx.core.AsyncResult;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.Handler;
+import io.vertx.core.Promise;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.streams.ReadStream;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
+
+/**
+ * Reads and encodes the events of a service once for all browsers of a node. It exists while it has browsers. Those
+ * that wait for the same event share one read of a page, and take the rest of that page from {@link RecentEvents}. May
+ * be called from any thread.
+ */
+final class BrowserEventFeed {
+
+  /** A read that takes longer is probably waiting for a new event, which needs no memory. */
+  private static final long READ_PATIENCE_MILLIS = 10;
+  private static final Codec<Buffer> STORED = Codec.of(Function.identity(), Function.identity());
+  private static final Map<Key, BrowserEventFeed> OPEN = new ConcurrentHashMap<>();
+
+  private record Key(RaftNode node, String machine, Service<?, ?> service, String history) {
+  }
+
+  private final Key key;
+  private final ReplicatedMachine machine;
+  private final RecentEvents recent = new RecentEvents();
+  private final AtomicInteger browsers = new AtomicInteger();
+  /** The reads by the number after which they begin. Their waiters change only within {@code compute}. */
+  private final Map<Long, PageRead> reads = new ConcurrentHashMap<>();
+  /** The highest event number that was read so far. */
+  private final AtomicLong newest = new AtomicLong(-1);
+  private final AtomicReference<Future<Void>> lastQueuedRead = new AtomicReference<>(Future.succeededFuture());
+
+  private BrowserEventFeed(Key key, ReplicatedMachine machine) {
+    this.key = key;
+    this.machine = machine;
+  }
+
+  /** Adds a browser to the feed of a machine. It must {@link #leave} later. */
+  static BrowserEventFeed join(ReplicatedMachine machine, Service<?, ?> service, String history) {
+    return OPEN.compute(new Key(machine.node(), machine.name(), service, history), (key, open) -> {
+      BrowserEventFeed feed = open == null ? new BrowserEventFeed(key, machine) : open;
+      feed.browsers.incrementAndGet();
+      return feed;
+    });
+  }
+
+  void leave() {
+    if (OPEN.computeIfPresent(key, (same, feed) -> browsers.decrementAndGet() == 0 ? null : feed) == null) {
+      recent.close();
+    }
+  }
+
+  static String id(long number, String history) {
+    return number + "-" + history;
+  }
+
+  /** The event after that number, if it is encoded already. */
+  Optional<SharedMessage> next(long after) {
+    return recent.get(after + 1);
+  }
+
+  /** Calls the waiter once, on any thread, with the event after that number, as soon as there is one. */
+  void await(Context context, long after, Handler<AsyncResult<SharedMessage>> waiter) {
+    PageRead created = new PageRead(context, after);
+    PageRead joined = reads.compute(after, (same, open) -> {
+      PageRead read = open == null ? created : open;
+      read.waiters.add(waiter);
+      return read;
+    });
+    if (joined.equals(created)) {
+      schedule(created);
+    }
+  }
+
+  /** Removes a waiter, and ends its read if no other waits for that. */
+  void cancel(long after, Handler<AsyncResult<SharedMessage>> waiter) {
+    AtomicReference<Optional<PageRead>> unwanted = new AtomicReference<>(Optional.empty());
+    reads.computeIfPresent(after, (same, read) -> {
+      read.waiters.remove(waiter);
+      if (!read.waiters.isEmpty()) {
+        return read;
+      }
+      unwanted.set(Optional.of(read));
+      return null;
+    });
+    Objects.requireNonNull(unwanted.get()).ifPresent(read -> read.done.tryComplete());
+  }
+
+  /** Reads of older events take turns: thousands of browsers at different positions would each need a page at once. */
+  private void schedule(PageRead read) {
+    if (read.after == newest.get()) {
+      read.start();
+      return;
+    }
+    Promise<Void> turn = Promise.promise();
+    Runnable start = () -> {
+      read.start();
+      read.done.future().onComplete(done -> turn.tryComplete());
+      read.context.owner().timer(READ_PATIENCE_MILLIS).onComplete(late -> turn.tryComplete());
+    };
+    Objects.requireNonNull(lastQueuedRead.getAndSet(turn.future())).onComplete(before ->
+      ExceptionSafeCalls.run(() -> LargeDataWorkThrottle.afterNetwork(read.context, start)).ifPresent(closed -> {
+        read.fail(closed);
+        turn.tryComplete();
+      }));
+  }
+
+  private SharedMessage encode(NumberedChange<Buffer> change) {
+    newest.accumulateAndGet(change.number(), Math::max);
+    return recent.get(change.number()).orElseGet(() -> {
+      SharedMessage event =
+        SharedMessage.event(id(change.number(), key.history), "", key.service.eventOutput().forHttp(change.event()));
+      recent.put(change.number(), event);
+      return event;
+    });
+  }
+
+  /** Reads the page after a number, on the context of the browser that has asked first. */
+  private final class PageRead {
+
+    private final Context context;
+    private final long after;
+    private final Set<Handler<AsyncResult<SharedMessage>>> waiters = ConcurrentHashMap.newKeySet();
+    /** Completes when the read has ended, or is cancelled. */
+    private final Promise<Void> done = Promise.promise();
+    private Optional<SharedMessage> first = Optional.empty();
+
+    PageRead(Context context, long after) {
+      this.context = context;
+      this.after = after;
+    }
+
+    void start() {
+      if (!done.future().isComplete()) {
+        next(after).ifPresentOrElse(event -> end(Future.succeededFuture(event)),
+          () -> ExceptionSafeCalls.run(this::read).ifPresent(this::fail));
+      }
+    }
+
+    private void read() {
+      ReadStream<NumberedChange<Buffer>> changes = machine.changes(after, STORED);
+      // with a finite demand, the stream reads one page at a time
+      changes.pause().exceptionHandler(this::fail).endHandler(undeployed ->
+        fail(new RejectedException(RejectedException.Reason.STOPPED, "the verticle that has read the changes is"
+          + " undeployed"))).handler(this::found).fetch(Integer.MAX_VALUE);
+      done.future().onComplete(over -> changes.handler(null));
+    }
+
+    private void found(NumberedChange<Buffer> change) {
+      SharedMessage event = encode(change);
+      if (first.isEmpty()) {
+        first = Optional.of(event);
+        // the stream delivers the rest of the page in this task
+        context.runOnContext(delivered -> end(Future.succeededFuture(event)));
+      }
+    }
+
+    /** A browser gets the events before a failure, and meets the failure when it asks for more. */
+    void fail(Throwable failure) {
+      end(first.map(Future::succeededFuture).orElseGet(() -> Future.failedFuture(failure)));
+    }
+
+    private void end(Future<SharedMessage> outcome) {
+      if (reads.remove(after, this)) {
+        waiters.forEach(waiter -> ExceptionSafeCalls.pass(waiter::handle, outcome));
+      }
+      done.tryComplete();
+    }
+  }
+}
