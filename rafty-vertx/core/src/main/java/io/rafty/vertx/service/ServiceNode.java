@@ -232,6 +232,19 @@ public final class ServiceNode<E> {
       .map(had -> Boolean.valueOf(had.toString()));
   }
 
+  /**
+   * Makes {@link Step#newId()} return only ids above {@code floor}. Call it after a restore or a recovery, with a
+   * number above every id that other systems may have seen. It never lowers the ids.
+   *
+   * @param floor from 0 to 2<sup>52</sup>
+   * @return the number after which the ids continue
+   * @throws IllegalStateException for a service of {@code Service.of}
+   */
+  public Future<Long> raiseIds(long floor) {
+    service.requireTransactions("raiseIds");
+    return machine.request(new BuiltInCommand.RaiseIds(floor).encode()).map(last -> Long.valueOf(last.toString()));
+  }
+
   /** The same state machine, with commands and results as bytes. */
   public ReplicatedMachine machine() {
     return machine;

@@ -46,7 +46,7 @@ public final class Step<E> {
 
   /**
    * Returns a new id, which is unique in this service: 1, 2, 3 and so on. A retry of the command returns the result of
-   * its first execution.
+   * its first execution. After a restore, use {@link ServiceNode#raiseIds} to keep ids from being repeated.
    */
   public long newId() {
     requireRunning();

@@ -145,6 +145,13 @@ public final class RaftMeters implements AutoCloseable {
     }
 
     @Override
+    public void writeDiscarded() {
+      if (!over) {
+        own.writeDiscarded();
+      }
+    }
+
+    @Override
     public void consumerLag(String machine, String consumer, long events) {
       if (!over) {
         own.consumerLag(machine, consumer, events);

@@ -183,6 +183,19 @@ class ServiceTasksTest {
   }
 
   @Test
+  void raisedIdsOutliveARestart() {
+    record Next() implements Command<Long> {
+    }
+
+    Service<Notes, String> numbering = PLAIN.command(Next.class, (notes, next, step) -> step.newId());
+    start(numbering);
+    assertEquals(500, cluster.await(notes().raiseIds(500)));
+    assertEquals(500, cluster.await(notes().raiseIds(3)));
+    deploy(numbering);
+    assertEquals(501, cluster.await(notes().request(new Next())));
+  }
+
+  @Test
   void aCallThatNeverEndsIsRepeated() {
     start(mailing);
     outcome = () -> Promise.promise().future();

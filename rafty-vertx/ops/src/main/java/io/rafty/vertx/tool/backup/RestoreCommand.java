@@ -77,6 +77,8 @@ public final class RestoreCommand implements Callable<Integer> {
             + " with empty folders and " + address + " among their peers: they join.");
           out.println("Do not restore any other server. This server stops serving if it finds that the old cluster has"
             + " a leader: a server that has lost its disk needs no backup, only an empty folder.");
+          out.println("A Service would repeat the ids that it has handed out since the backup. Before callers return,"
+            + " call service.on(node).raiseIds(N) with a number above all of them.");
           out.println("The files belong to user " + owner + ". If the server runs as another user, change their owner"
             + " with 'chown -R'.");
         });
