@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RaftVerticle;
+import io.rafty.vertx.http.events.SlowReaders;
 import io.rafty.vertx.kv.KeyValueStateMachine;
 import io.rafty.vertx.log.InMemoryLog;
 import io.rafty.vertx.log.InMemorySnapshots;
@@ -200,12 +201,14 @@ class ClusterPageTest {
   void viewersThatReadTooSlowlyAreDisconnected() {
     FakeNode fake = new FakeNode(FakeNode.voter("1"));
     fake.reports("1", 100, new JsonObject().put("much", "x".repeat(1 << 20)));
-    ClusterPage page = serve(fake.node(), 2, 5);
+    RaftNode node = fake.node();
+    ClusterPage page = serve(node, 2, 5);
     NetSocket socket = await(sockets.connect(port, LOOPBACK));
     socket.pause();
     await(socket.write("GET /cluster/events HTTP/1.1\r\nHost: here\r\n\r\n"));
     await(until(() -> page.viewers().map(count -> count == 1)));
     await(until(() -> page.viewers().map(count -> count == 0)));
+    assertEquals(1, SlowReaders.disconnected(node));
   }
 
   @Test

@@ -54,6 +54,8 @@ final class FakeNode {
       (proxy, method, arguments) -> switch (method.getName()) {
         case "state" -> state(own, 100);
         case "onEvent" -> proxy;
+        case "hashCode" -> System.identityHashCode(proxy);
+        case "equals" -> proxy == arguments[0];
         case "inspect" -> inspect((String) arguments[0]);
         default -> throw new UnsupportedOperationException(method.toString());
       });
