@@ -1,6 +1,7 @@
 package io.rafty.vertx.sim.transport;
 
 import io.vertx.core.Handler;
+import io.vertx.core.http.HttpMethod;
 import io.vertx.ext.web.Route;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
@@ -8,7 +9,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 
-/** The router of a process, behind a {@link Facade}: one handler for each exact path. */
+/** The router of a process, behind a {@link Facade}: each exact path has only its last handler. */
 final class Routes {
 
   private final Map<String, Handler<RoutingContext>> handlers = new HashMap<>();
@@ -21,12 +22,22 @@ final class Routes {
     return Objects.requireNonNull(handlers.get(path), () -> "no route is mounted at " + path);
   }
 
-  public Route post(String path) {
+  public Object getMetadata(String key) {
+    return null;
+  }
+
+  public Route route(HttpMethod method, String path) {
     return route(path);
   }
 
   public Route route(String path) {
     return Facade.of(Route.class, new Object() {
+      public void order(int order) {
+      }
+
+      public void putMetadata(String key, Object value) {
+      }
+
       public void handler(Handler<RoutingContext> handler) {
         handlers.put(path, handler);
       }

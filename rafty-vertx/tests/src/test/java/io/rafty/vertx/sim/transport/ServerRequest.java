@@ -23,6 +23,7 @@ final class ServerRequest implements Socket.User {
   private Handler<Buffer> onData = data -> { };
   private Handler<Void> onEnd = end -> { };
   private Handler<Throwable> onFailure = failure -> { };
+  private long bytesRead;
   private boolean requestEnded;
   private boolean over;
 
@@ -54,6 +55,19 @@ final class ServerRequest implements Socket.User {
 
   public String getHeader(CharSequence name) {
     return headers.get(name);
+  }
+
+  /** No earlier handler has put anything into the routing context. */
+  public Object get(String key) {
+    return null;
+  }
+
+  public boolean isEnded() {
+    return requestEnded;
+  }
+
+  public long bytesRead() {
+    return bytesRead;
   }
 
   public void handler(Handler<Buffer> handler) {
@@ -89,6 +103,7 @@ final class ServerRequest implements Socket.User {
       RoutingContext context = Facade.of(RoutingContext.class, this, meter);
       process.handle(() -> process.routes().at(head.path()).handle(context));
     } else if (part instanceof Part.Data data) {
+      bytesRead += data.bytes().length();
       process.readFrom(socket.remote(), () -> onData.handle(data.bytes()));
     } else {
       requestEnded = true;
@@ -129,6 +144,10 @@ final class ServerRequest implements Socket.User {
 
     public void drainHandler(Handler<Void> handler) {
       onDrain = handler;
+    }
+
+    public boolean closed() {
+      return over;
     }
 
     public void setChunked(boolean chunked) {
