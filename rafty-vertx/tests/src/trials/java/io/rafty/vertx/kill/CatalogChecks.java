@@ -27,7 +27,7 @@ final class CatalogChecks {
   private static final Duration PATIENCE = Duration.ofMinutes(1);
 
   private final MixedCluster cluster;
-  /** For each server, the number of its consumer's lines that were checked. */
+  /** For each current or former member, the number of its consumer's lines that were checked. */
   private final Map<ServerProcess, Integer> checkedLines = new HashMap<>();
   /** The idempotency key of each event that the consumer has got. */
   private final Map<Long, String> consumerKeys = new HashMap<>();
@@ -141,9 +141,10 @@ final class CatalogChecks {
       assertSoon(() -> cluster.ask(server, "/process").getLong("lag") == 0, () -> "the consumer is behind");
     }
     int position = consumerKeys.size();
-    for (ServerProcess server : members) {
+    members.forEach(server -> checkedLines.putIfAbsent(server, 0));
+    for (ServerProcess server : List.copyOf(checkedLines.keySet())) {
       List<String> lines = server.printed().lines().filter(line -> line.startsWith(CatalogServer.CONSUMED)).toList();
-      for (String line : lines.subList(checkedLines.getOrDefault(server, 0), lines.size())) {
+      for (String line : lines.subList(checkedLines.get(server), lines.size())) {
         String[] words = line.split(" ");
         long id = Long.parseLong(words[1]);
         assertTrue(id > position, () -> cluster.nameOf(server) + " has " + line + " after the position " + position);

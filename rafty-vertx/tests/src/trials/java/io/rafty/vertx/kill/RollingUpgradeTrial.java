@@ -64,6 +64,7 @@ class RollingUpgradeTrial {
 
   @ParameterizedTest(allowZeroInvocations = true)
   @MethodSource("releasesWithServiceCreate")
+  @Timeout(value = 30, unit = TimeUnit.MINUTES)
   void aServiceKeepsEachAcknowledgedWriteThroughAnUpgradeAndBack(String release) throws IOException {
     try (ServiceUpgrade upgrade = new ServiceUpgrade(folder)) {
       upgrade.playFrom(Build.released(release, List.of(Catalog.class, CatalogServer.class)));
