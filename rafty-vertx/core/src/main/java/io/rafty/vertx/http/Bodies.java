@@ -56,8 +56,8 @@ public final class Bodies {
   }
 
   /**
-   * Calls {@code then} with the body, or answers 413 or 503; or 415 or 501 if it is packed. If a {@code BodyHandler} has
-   * read the body, that is used. If any bytes were lost before this call, the status is 500: see {@link
+   * Calls {@code then} with the body, or answers 413 or 503; or 415 or 501 if it is packed. If a {@code BodyHandler}
+   * has read the body, that is used. If any bytes were lost before this call, the status is 500: see {@link
    * Routes#withBody}.
    *
    * @param limit the most bytes of this body
