@@ -35,7 +35,6 @@ abstract sealed class AbstractServiceStateMachine<S, E> implements StateMachine
   /** As a command, only advances the time. As a query, returns the number of the last event. */
   static final Buffer NOTHING = Buffer.buffer(PendingConsumerAndMigrationWork.NO_COMMAND);
 
-
   /** The digest covers this much of the state's JSON. Commands wait while it is computed, for about a millisecond. */
   private static final int DIGEST_BYTES = 128 << 10;
   private static final int MAX_SHOWN_CHARS = 200;
