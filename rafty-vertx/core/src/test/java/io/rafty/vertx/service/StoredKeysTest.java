@@ -9,7 +9,9 @@ import io.rafty.vertx.CommandFailedException;
 import io.rafty.vertx.transaction.CommandHandlerOutcome;
 import io.rafty.vertx.transaction.IncompatibleCodeException;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.JsonObject;
 import java.math.BigDecimal;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -82,6 +84,38 @@ class StoredKeysTest {
     files.assertFails((state, step) -> state.nested.put("a", new HashSet<>(List.of(LOWER, UPPER))), "Files.nested",
       "compareTo");
     files.assertFails((state, step) -> state.maps.put("a", Map.of(LOWER, 1, UPPER, 2)), "Files.maps", "compareTo");
+  }
+
+  record Documents(List<Map<Name, JsonObject>> bodies, List<Set<Attachment>> attachments) {
+  }
+
+  record Attachment(Name name, byte[] content) implements Comparable<Attachment> {
+
+    @Override
+    public int compareTo(Attachment other) {
+      return name.compareTo(other.name);
+    }
+  }
+
+  @Test
+  void soDoesAnImmutableCollectionOfValuesThatAreCopied() {
+    ScriptedService<Documents, Void> documents = ScriptedService.of(Documents.class);
+    documents.assertFails((state, step) -> state.bodies.add(Map.of(LOWER, new JsonObject(), UPPER, new JsonObject())),
+      "Documents.bodies", "compareTo");
+    documents.assertFails((state, step) -> state.attachments.add(Set.of(new Attachment(LOWER, new byte[1]),
+      new Attachment(UPPER, new byte[2]))), "Documents.attachments", "compareTo");
+  }
+
+  record Links(Map<URI, Integer> visits) {
+  }
+
+  @Test
+  void aUriIsStoredAsItWasSpelled() {
+    ScriptedService<Links, Void> links = ScriptedService.of(Links.class);
+    URI lower = URI.create("http://example.org/");
+    links.run(state -> state.visits.put(URI.create("http://EXAMPLE.org/"), 1));
+    assertEquals(List.of(), links.run(state -> state.visits.put(lower, state.visits.remove(lower))).warnings());
+    links.assertEverywhere("{http://example.org/=1}", Links::visits);
   }
 
   @Test

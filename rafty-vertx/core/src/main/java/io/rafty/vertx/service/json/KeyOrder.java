@@ -1,6 +1,7 @@
 package io.rafty.vertx.service.json;
 
 import java.math.BigDecimal;
+import java.net.URI;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
@@ -24,10 +25,11 @@ public final class KeyOrder {
   KeyOrder(Class<?> type, TypeSerializer shape) {
     this.comparator = Comparable.class.isAssignableFrom(type) ? null : new ByFields(shape);
     this.exact = shape instanceof EnumSerializer
-      || (shape instanceof ScalarSerializer scalar && !scalar.isCustom() && type != BigDecimal.class);
+      || (shape instanceof ScalarSerializer scalar && !scalar.isCustom() && type != BigDecimal.class
+        && type != URI.class);
   }
 
-  /** True if only equal keys tie, whatever the application's code does. */
+  /** True if only keys with the same JSON tie, whatever the application's code does. */
   public boolean isExact() {
     return exact;
   }

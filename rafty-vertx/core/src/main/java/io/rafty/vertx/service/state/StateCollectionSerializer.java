@@ -150,10 +150,14 @@ final class StateCollectionSerializer implements TypeSerializer {
     NavigableMap<Object, @Nullable Object> tree = newTree();
     if (kind == Kind.SET) {
       ((Set<?>) value).forEach(each -> tree.put(key.isolate(each), true));
-      return Collections.unmodifiableNavigableSet(tree.navigableKeySet());
+    } else {
+      ((Map<?, ?>) value).forEach((name, each) -> tree.put(key.isolate(name), isolatedElement(each)));
     }
-    ((Map<?, ?>) value).forEach((name, each) -> tree.put(key.isolate(name), isolatedElement(each)));
-    return Collections.unmodifiableNavigableMap(tree);
+    if (tree.size() < elementsOf(value).size()) {
+      throw mergedKeys();
+    }
+    return kind == Kind.SET ? Collections.unmodifiableNavigableSet(tree.navigableKeySet())
+      : Collections.unmodifiableNavigableMap(tree);
   }
 
   @Override
