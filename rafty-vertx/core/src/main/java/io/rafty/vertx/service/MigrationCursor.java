@@ -37,7 +37,7 @@ final class MigrationCursor<S, E> {
   @SuppressWarnings("NullAway") // the application's collection may contain null
   private CollectionTraversal open(@Nullable Object next) {
     element = next;
-    CollectionTraversal opened = CollectionTraversal.ofParts(store,
+    CollectionTraversal opened = elements.partsOf(next,
       Objects.requireNonNullElse(migration.parts().orElseThrow().apply(next), List.of()));
     parts = opened;
     return opened;

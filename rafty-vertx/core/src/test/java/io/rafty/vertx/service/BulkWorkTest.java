@@ -1,10 +1,13 @@
 package io.rafty.vertx.service;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -45,6 +48,22 @@ class BulkWorkTest {
       IntStream.range(0, 3).forEach(each -> state.queue.pollLast());
     })));
     history.assertEverywhere("[4, 5, 6]", History::queue);
+  }
+
+  /** Each {@code deleteAll} within a list copies the whole list, and the copies are kept until the entry ends. */
+  @Test
+  void shortRunsWithinAListRemainSingleDeletions() {
+    ScriptedService<History, Void> history = ScriptedService.of(History.class);
+    history.run(state -> IntStream.range(0, 1000).forEach(state.queue::add));
+    String entry = ScriptedService.text(history.run(state -> {
+      for (Iterator<Integer> each = state.queue.iterator(); each.hasNext(); ) {
+        if (each.next() % 5 % 4 != 0) {
+          each.remove();
+        }
+      }
+    }));
+    assertFalse(entry.contains("deleteAll"));
+    history.assertEverywhere("400", state -> state.queue.size());
   }
 
   @Test
@@ -132,5 +151,39 @@ class BulkWorkTest {
       (state, tenant, id, step) -> tenant.setValue(Map.of())));
     server.commitBackground(Integer.MAX_VALUE);
     assertTrue(server.work().migration().orElseThrow().failure().orElseThrow().contains("Tenants.orders itself"));
+  }
+
+  @Test
+  void partsThatAreComputedAreRejected() {
+    // each step would get a shorter list, and skip as many orders as the earlier steps have removed
+    Replica<Tenants> server = withOrders(Service.create("tenants", Tenants.class).migration(1,
+      state -> state.orders.values(), orders -> List.copyOf(orders.keySet()),
+      (state, orders, id, step) -> state.visits.put(id, orders.remove(id))));
+    server.commitBackground(Integer.MAX_VALUE);
+    assertTrue(server.work().migration().orElseThrow().failure().orElseThrow().contains("not a copy"));
+  }
+
+  record Invoice(List<JsonObject> lines) {
+
+    Invoice {
+      lines = List.copyOf(lines);
+    }
+  }
+
+  record Invoices(Map<String, Invoice> byId, @Since(1) List<Integer> amounts) {
+  }
+
+  @Test
+  void theListThatAConstructorHasCopiedCanBeTheParts() {
+    ScriptedService<Invoices, Void> invoices = new ScriptedService<>(Service.create("invoices", Invoices.class)
+      .migration(1, state -> state.byId.entrySet(), invoice -> invoice.getValue().lines,
+        (state, invoice, line, step) -> state.amounts.add(line.getInteger("amount"))));
+    invoices.run(state -> List.of(0, 3).forEach(first -> state.byId.put("id" + first,
+      new Invoice(IntStream.range(first, first + 3).mapToObj(amount -> JsonObject.of("amount", amount)).toList()))));
+    invoices.reach(1);
+    while (invoices.leader.work().needsEntry()) {
+      assertEquals(Optional.empty(), invoices.follower.apply(invoices.leader.commitBackground(1)).bug());
+    }
+    invoices.assertEverywhere("[0, 1, 2, 3, 4, 5]", Invoices::amounts);
   }
 }

@@ -3,10 +3,14 @@ package io.rafty.vertx.service.state;
 import io.rafty.vertx.service.json.Json;
 import io.rafty.vertx.service.json.TypeSerializer;
 import io.vertx.core.buffer.Buffer;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -55,14 +59,35 @@ public final class CollectionTraversal {
     return traversal;
   }
 
-  /** Begins before the first element of a collection within an element of the source. */
-  public static CollectionTraversal ofParts(StateStore store, Collection<?> parts) {
+  /**
+   * Begins before the first part of an element of this traversal. A list that was computed from the element is
+   * rejected, because the next transaction could get another list, in which the position would skip or repeat parts.
+   */
+  public CollectionTraversal partsOf(@Nullable Object element, Collection<?> parts) {
     CollectionTraversal traversal = new CollectionTraversal(store, parts.isEmpty() ? List.of() : parts);
-    if (traversal.collection == null && !(traversal.elements instanceof List)) {
-      throw new UnstorableException("the parts of an element must be a List, a whole set or queue of the state, or the"
-        + " keySet(), values() or entrySet() of a map there");
+    if (traversal.collection == null && !parts.isEmpty() && !(parts instanceof List && isFieldOf(element, parts))) {
+      throw new UnstorableException("the parts of an element must be a whole list, set or queue within it, or the"
+        + " keySet(), values() or entrySet() of a map there, and not a copy: filter the parts in the function");
     }
     return traversal;
+  }
+
+  @SuppressWarnings("ReferenceEquality") // an equal list may have been computed
+  private boolean isFieldOf(@Nullable Object element, Collection<?> list) {
+    StateCollectionSerializer shape = Objects.requireNonNull(collection).shape;
+    List<Object> fields = new ArrayList<>();
+    BiConsumer<TypeSerializer, @Nullable Object> collect = (type, value) -> {
+      if (value != null) {
+        type.forEachContainer(value, (any, container) -> fields.add(container));
+      }
+    };
+    if (element instanceof Map.Entry<?, ?> entry) {
+      collect.accept(shape.key(), entry.getKey());
+      collect.accept(shape.element(), entry.getValue());
+    } else {
+      collect.accept(elements instanceof Set ? shape.key() : shape.element(), element);
+    }
+    return fields.stream().anyMatch(field -> field == list);
   }
 
   /** The name of a top-level collection for {@link CollectionAccessBlocker}. */

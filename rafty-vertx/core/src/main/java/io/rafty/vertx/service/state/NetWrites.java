@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 
 /**
  * Reduces the writes of a handler to the writes that are logged. Only the last write of each key or cell is kept, the
- * writes before a clear of their collection are dropped, and adjacent deletions from a list become one write.
+ * writes before a clear of their collection are dropped, and adjacent deletions at an end of a list become one write.
  *
  * <p>Unless only equal keys tie, the replacement of a value is logged as a removal of the stored key, followed by a
  * put. That stores a replaced key. It also means that a put always adds a key, so a server whose code would merge two
@@ -27,6 +27,8 @@ final class NetWrites {
   private static final class Span {
     private final CollectionChange last;
     private CollectionChange first;
+    /** True if it deletes the last element of a list. */
+    private boolean deletesLast;
 
     private Span(CollectionChange last) {
       this.last = last;
@@ -79,6 +81,7 @@ final class NetWrites {
   private static List<Span> spans(List<CollectionChange> writes) {
     Map<StoredCollection, Map<Object, Span>> keys = new HashMap<>();
     Set<StoredCollection> cleared = new HashSet<>();
+    Map<StoredCollection, Integer> sizes = new HashMap<>();
     List<Span> spans = new ArrayList<>();
     for (int i = writes.size() - 1; i >= 0; i--) {
       CollectionChange write = writes.get(i);
@@ -92,6 +95,10 @@ final class NetWrites {
         cleared.add(target);
       } else if (target instanceof StoredMap || target.shape.kind() == StateCollectionSerializer.Kind.CELL) {
         later = keys.computeIfAbsent(target, NetWrites::newKeys).putIfAbsent(write.key(), span);
+      } else {
+        int sizeAfter = sizes.getOrDefault(target, ((StoredListOrQueue) target).size());
+        span.deletesLast = write.operation() == CollectionChange.Operation.DELETE && write.key().equals(sizeAfter);
+        sizes.put(target, sizeAfter - growth(write));
       }
       if (later == null) {
         spans.add(span);
@@ -103,11 +110,23 @@ final class NetWrites {
     return spans;
   }
 
+  private static int growth(CollectionChange write) {
+    return switch (write.operation()) {
+      case INSERT -> 1;
+      case DELETE -> -1;
+      case DELETE_ALL -> -((BitSet) write.key()).cardinality();
+      default -> 0;
+    };
+  }
+
   private static Map<Object, Span> newKeys(StoredCollection target) {
     return new TreeMap<>(target instanceof StoredMap ? target.shape.order().comparator() : null);
   }
 
-  /** Adds the deletions of one range that begin at a position, and returns the position after them. */
+  /**
+   * Adds the deletions of one range that begin at a position, and returns the position after them. A range within the
+   * list is not merged: applying it would copy the whole list, once for each such range.
+   */
   private static int addDeletes(List<Span> spans, int start, List<CollectionChange> net) {
     StoredCollection list = spans.get(start).last.target();
     int from = (Integer) spans.get(start).last.key();
@@ -120,7 +139,8 @@ final class NetWrites {
       }
       from = (Integer) next.key();
     }
-    if (end - start < MIN_MERGED_DELETES) {
+    boolean atEnd = from == 0 || spans.subList(start, end).stream().anyMatch(span -> span.deletesLast);
+    if (end - start < MIN_MERGED_DELETES || !atEnd) {
       spans.subList(start, end).forEach(span -> net.add(span.last));
     } else {
       BitSet range = new BitSet();
