@@ -6,7 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.rafty.vertx.transaction.CommandHandlerOutcome;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
 import java.util.Comparator;
+import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -26,7 +29,7 @@ class LikelyMistakesTest {
   }
 
   record Blog(Map<Long, Article> byId, Map<String, Article> bySlug, List<Article> all, Map<String, JsonObject> json,
-              Map<String, Profile> profiles, Map<String, List<JsonObject>> history) {
+              Map<String, Profile> profiles, Map<String, List<JsonObject>> history, Deque<JsonObject> jobs) {
   }
 
   private final ScriptedService<Blog, Void> blog = ScriptedService.of(Blog.class);
@@ -85,5 +88,35 @@ class LikelyMistakesTest {
     assertSilent(state -> state.json.put("b", JsonObject.of("inner", state.json.get("a").put("b", 2))));
     assertSilent(state -> state.history.put("a", new ArrayList<>(List.of(state.json.get("a").put("c", 3)))));
     assertSilent(state -> state.json.get("a").copy().put("d", 4));
+  }
+
+  @Test
+  void aValueThatHasLeftTheStateMayBeChanged() {
+    blog.leader.machine.detectChangedCopies();
+    blog.run(state -> {
+      List.of("a", "b", "c").forEach(key -> state.json.put(key, new JsonObject()));
+      state.jobs.add(new JsonObject());
+    });
+    assertSilent(state -> state.json.remove("a").put("deleted", true));
+    assertSilent(state -> state.json.put("b", new JsonObject()).put("replaced", true));
+    assertSilent(state -> state.json.put("c", state.json.get("c").put("a", 1).copy().put("b", 2)));
+    assertSilent(state -> state.jobs.poll().put("worker", "ann"));
+    assertWarns(state -> {
+      JsonObject moved = state.json.remove("c");
+      state.json.put("d", moved);
+      moved.put("late", true);
+    }, "Blog.json");
+  }
+
+  record Roles(Map<String, List<String>> byUser) {
+  }
+
+  @Test
+  void aConstantThatCannotGrowIsNotShared() {
+    ScriptedService<Roles, Void> roles = ScriptedService.of(Roles.class);
+    for (List<String> constant : List.of(Arrays.asList("read", "write"), Collections.nCopies(2, "read"))) {
+      assertEquals(List.of(),
+        roles.run(state -> state.byUser.putAll(Map.of("ann", constant, "bob", constant))).warnings());
+    }
   }
 }

@@ -175,6 +175,21 @@ class UnreadableValuesTest {
   }
 
   @Test
+  void norDoesAnExchange() {
+    fill();
+    hotel.run(state -> state.invoices.add(new Invoice(Optional.of(booking("valid")), new ArrayList<>())));
+    EXPIRED.get().add("old");
+    Replica<Hotel> server = replayed();
+    for (Consumer<Hotel> exchange : List.<Consumer<Hotel>>of(state -> Collections.swap(state.invoices, 1, 0),
+      state -> state.archive.put("old", state.bookings.put("old", booking("new"))))) {
+      String message = commit(server, exchange).refusal().orElseThrow().getMessage();
+      assertTrue(message.contains("may have tried to move"), message);
+    }
+    assertEquals(Optional.empty(),
+      commit(server, state -> state.invoices.set(0, new Invoice(Optional.empty(), List.of()))).refusal());
+  }
+
+  @Test
   void aTimerThatReadsItWaitsUntilItIsGone() {
     hotel.run((state, step) -> {
       state.bookings.put("old", booking("old"));

@@ -5,8 +5,12 @@ import io.rafty.vertx.service.json.MutableValues;
 import io.rafty.vertx.service.json.TypeSerializer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds a mutable value, such as a {@code JsonObject}, that one handler has changed without putting it back. This
@@ -17,15 +21,24 @@ final class ChangedCopyDetector {
   private static final TypeSerializer.Rules STORED = new TypeSerializer.Rules(Integer.MAX_VALUE,
     TypeSerializer.Use.STATE);
 
-  /** A value of the handler, and its JSON when it entered or left the state. */
-  private record Copy(String field, TypeSerializer shape, Object value, String json) {
+  /** A value of the handler, the element of the state that has its twin, and its JSON when it was copied. */
+  private record Copy(String field, Object stored, TypeSerializer shape, Object value, String json) {
   }
 
   private final List<Copy> copies = new ArrayList<>();
 
-  void watch(StateCollectionSerializer collection, Object element) {
-    MutableValues.forEach(collection.element(), element, (shape, value) ->
-      json(shape, value).ifPresent(json -> copies.add(new Copy(collection.field(), shape, value, json))));
+  /** Called when an element has been copied, either for the state or for the handler. */
+  void watch(StateCollectionSerializer collection, Object stored, Object ofHandler) {
+    MutableValues.forEach(collection.element(), ofHandler, (shape, value) ->
+      json(shape, value).ifPresent(json -> copies.add(new Copy(collection.field(), stored, shape, value, json))));
+  }
+
+  /** Stops watching the copies of the elements that the handler has removed or replaced: no change of these is lost. */
+  void forgetRemoved(List<CollectionChange> writes) {
+    Set<@Nullable Object> removed = Collections.newSetFromMap(new IdentityHashMap<>());
+    writes.stream().filter(write -> write.target().shape.copiesValues())
+      .forEach(write -> write.target().removedBy(write).forEachRemaining(removed::add));
+    copies.removeIf(copy -> removed.contains(copy.stored));
   }
 
   /** Reports each changed value that the entry lacks. It may be there as a copy, or within another value. */

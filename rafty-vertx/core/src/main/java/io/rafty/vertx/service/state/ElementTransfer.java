@@ -14,7 +14,9 @@ final class ElementTransfer {
   private @Nullable ChangedCopyDetector changedCopies;
   /** True while the library itself reads the state through its views. */
   private boolean direct;
+  /** The fields in which the running handler has removed or replaced an unreadable value, and got null for it. */
   private @Nullable String removedUnreadable;
+  private @Nullable String replacedUnreadable;
 
   /** Runs code of the library that reads the views. It gets the stored objects themselves. */
   <T> T directly(Supplier<T> reader) {
@@ -29,6 +31,7 @@ final class ElementTransfer {
   /** Called before a handler, with a detector if its copies are watched, and with null after it. */
   void watch(@Nullable ChangedCopyDetector detector) {
     changedCopies = detector;
+    replacedUnreadable = null;
   }
 
   /** Returns an element of the state for application code. */
@@ -46,7 +49,10 @@ final class ElementTransfer {
       throw new UnreadableValueException(shape.field(), "its constructor or codec throws " + e.getClass().getName(), e,
         false);
     }
-    return watched(shape, copy);
+    if (changedCopies != null) {
+      changedCopies.watch(shape, element, copy);
+    }
+    return copy;
   }
 
   void requireReadable(StateCollectionSerializer shape, @Nullable Object element) {
@@ -58,6 +64,14 @@ final class ElementTransfer {
 
   /** Returns an element that a handler has replaced, or null if it is unreadable. */
   @Nullable Object replaced(StateCollectionSerializer shape, @Nullable Object element) {
+    Object copy = readOrNull(shape, element);
+    if (copy == null && element != null) {
+      replacedUnreadable = shape.field();
+    }
+    return copy;
+  }
+
+  private @Nullable Object readOrNull(StateCollectionSerializer shape, @Nullable Object element) {
     try {
       return UnreadableValue.in(element) != null ? null : read(shape, element);
     } catch (UnreadableValueException e) {
@@ -67,7 +81,7 @@ final class ElementTransfer {
 
   /** Returns an element that a handler has removed, or null if it is unreadable. */
   @Nullable Object removed(StateCollectionSerializer shape, @Nullable Object element) {
-    Object copy = replaced(shape, element);
+    Object copy = readOrNull(shape, element);
     if (copy == null && element != null) {
       removedUnreadable = shape.field();
     }
@@ -83,18 +97,22 @@ final class ElementTransfer {
 
   /** Returns an element of application code for the state. */
   @Nullable Object written(StateCollectionSerializer shape, @Nullable Object element) {
-    return element == null || !shape.copiesValues() ? element : shape.element().isolate(watched(shape, element));
+    if (element == null && replacedUnreadable != null) {
+      // as in Collections.swap, which stores what set() has returned
+      removedUnreadable = replacedUnreadable;
+    }
+    if (element == null || !shape.copiesValues()) {
+      return element;
+    }
+    Object copy = shape.element().isolate(element);
+    if (changedCopies != null) {
+      changedCopies.watch(shape, copy, element);
+    }
+    return copy;
   }
 
   /** Returns a key of the state for application code. */
   @Nullable Object readKey(StateCollectionSerializer shape, @Nullable Object key) {
     return key == null || direct || !shape.copiesValues() ? key : shape.key().isolate(key);
-  }
-
-  private Object watched(StateCollectionSerializer shape, Object element) {
-    if (changedCopies != null) {
-      changedCopies.watch(shape, element);
-    }
-    return element;
   }
 }

@@ -5,11 +5,16 @@ import java.util.IdentityHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Warns about a mutable collection that a handler has left in two places. Each place gets its own copy. */
 final class SharedCollectionDetector {
+
+  /** Kotlin's {@code listOf} and {@code emptyList} return such collections, and so do many constants in Java. */
+  private static final Set<String> FIXED_SIZE = Set.of("java.util.Arrays$ArrayList", "java.util.Collections$CopiesList",
+    "kotlin.collections.EmptyList", "kotlin.collections.EmptySet", "kotlin.collections.EmptyMap");
 
   private record Shared(String field, List<String> places) {
   }
@@ -57,7 +62,7 @@ final class SharedCollectionDetector {
       if (stored != null && stored.isLive()) {
         return;
       }
-      if (!StateCollectionSerializer.isImmutable(container)) {
+      if (!StateCollectionSerializer.isImmutable(container) && !FIXED_SIZE.contains(container.getClass().getName())) {
         action.accept(byIdentity.computeIfAbsent(container, first -> {
           inOrder.add(new Shared(shape.field(), new ArrayList<>()));
           return inOrder.get(inOrder.size() - 1);

@@ -179,10 +179,14 @@ public final class StateStore {
     transfer.takeRemovedUnreadable();
     changedCopies = changedCopies == null ? null : new ChangedCopyDetector();
     transfer.watch(changedCopies);
+    int mark = mark();
     try {
       T result = handler.get();
       requireIntact();
       elementCopies.requireUnchanged();
+      if (changedCopies != null) {
+        changedCopies.forgetRemoved(writesSince(mark));
+      }
       return result;
     } finally {
       elementCopies.clear();
