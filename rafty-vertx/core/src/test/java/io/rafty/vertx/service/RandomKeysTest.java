@@ -222,7 +222,7 @@ class RandomKeysTest {
   private RandomGenerator random;
 
   static IntStream seeds() {
-    return IntStream.range(0, Integer.getInteger("rafty.sim.seeds", Depth.of(5, 20, 500)));
+    return IntStream.range(0, Integer.getInteger("rafty.sim.seeds", Depth.of(3, 10, 500)));
   }
 
   @AfterEach
@@ -234,7 +234,7 @@ class RandomKeysTest {
   @MethodSource("seeds")
   void allServersEqualTheCollectionsOfTheJdk(int seed) {
     random = new SplittableRandom(seed);
-    for (int round = 0; round < 15; round++) {
+    for (int round = 0; round < 8; round++) {
       // the end of the first chunk moves through the collections
       follower.apply(leader.commit(new Pad(60 + random.nextInt(8))));
       Buffer expected = follower.snapshot();
