@@ -79,6 +79,25 @@ class RereadTest {
     service.assertFails((state, step) -> state.quoted.put("a", new Quoted("it's")), "State.quoted", "codec of Quoted");
   }
 
+  record Payload(JsonObject body) {
+  }
+
+  record Envelope(Payload payload) {
+
+    Envelope {
+      payload.body.put("hops", payload.body.getInteger("hops", 0) + 1);
+    }
+  }
+
+  record Mailbox(List<Envelope> envelopes) {
+  }
+
+  @Test
+  void soDoesAConstructorThatChangesAValueWithinAnArgument() {
+    ScriptedService.of(Mailbox.class).assertFails(
+      (state, step) -> state.envelopes.add(new Envelope(new Payload(new JsonObject()))), "Envelope.payload");
+  }
+
   @Test
   void aChangedArgumentIsFoundAfterAnyNumberOfWrites() {
     service.run(state -> state.escaped.addAll(Collections.nCopies(5000, new Escaped("plain"))));

@@ -30,9 +30,19 @@ final class RereadCheck {
     }
     @Nullable String[] texts = new String[values.length];
     for (int i = 0; i < values.length; i++) {
-      texts[i] = isModifiable(parts.get(i).shape()) ? json(i, values[i], plain(rules)) : null;
+      texts[i] = parts.get(i).shape().isMutable() ? modifiableContent(i, values[i], rules) : null;
     }
     return texts;
+  }
+
+  private String modifiableContent(int index, @Nullable Object value, TypeSerializer.Rules rules) {
+    TypeSerializer shape = parts.get(index).shape();
+    if (isModifiable(shape)) {
+      return json(index, value, plain(rules));
+    }
+    StringBuilder within = new StringBuilder();
+    MutableValues.forEach(shape, value, (type, each) -> within.append(Json.encodeText(type, each, plain(rules))));
+    return within.toString();
   }
 
   /** The collections of a state are read-only in a constructor. */
@@ -56,7 +66,7 @@ final class RereadCheck {
       Object kept = part.get(record);
       boolean same = kept == values[i] || Objects.equals(values[i], kept) || hasSameContent(i, values[i], kept);
       if (!same || (before != null && before[i] != null && kept == values[i]
-        && !json(i, kept, plain(rules)).equals(before[i]))) {
+        && !modifiableContent(i, kept, rules).equals(before[i]))) {
         throw new RereadException("the constructor changes " + part.label() + " each time the value is read: compute"
           + " that field in the handler or in a static method, and let the constructor keep it");
       }
