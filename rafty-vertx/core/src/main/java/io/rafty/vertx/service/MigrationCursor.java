@@ -3,6 +3,7 @@ package io.rafty.vertx.service;
 import io.rafty.vertx.service.state.CollectionTraversal;
 import io.rafty.vertx.service.state.StateStore;
 import io.rafty.vertx.service.state.UnstorableException;
+import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -34,13 +35,16 @@ final class MigrationCursor<S, E> {
     });
   }
 
-  @SuppressWarnings("NullAway") // the application's collection may contain null
   private CollectionTraversal open(@Nullable Object next) {
     element = next;
-    CollectionTraversal opened = elements.partsOf(next,
-      Objects.requireNonNullElse(migration.parts().orElseThrow().apply(next), List.of()));
+    CollectionTraversal opened = elements.partsOf(next, findParts());
     parts = opened;
     return opened;
+  }
+
+  @SuppressWarnings("NullAway") // the application's collection may contain null
+  private Collection<?> findParts() {
+    return Objects.requireNonNullElse(migration.parts().orElseThrow().apply(element), List.of());
   }
 
   private Optional<CollectionTraversal> remainingParts() {
@@ -69,6 +73,7 @@ final class MigrationCursor<S, E> {
 
   /** The position to store. Something must have been visited. */
   ConsumerAndMigrationProgress.Migration position(Set<String> locked) {
+    remainingParts().ifPresent(rest -> rest.requireSameCollection(findParts()));
     return new ConsumerAndMigrationProgress.Migration(migration.version(), elements.path(), elements.position(), locked,
       remainingParts().map(CollectionTraversal::position));
   }

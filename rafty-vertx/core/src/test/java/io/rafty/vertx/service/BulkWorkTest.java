@@ -163,6 +163,24 @@ class BulkWorkTest {
     assertTrue(server.work().migration().orElseThrow().failure().orElseThrow().contains("not a copy"));
   }
 
+  record Carts(Map<String, Cell<List<String>>> byUser, @Since(1) List<String> items) {
+  }
+
+  @Test
+  void soArePartsThatTheMigrationHasReplaced() {
+    ScriptedService<Carts, Void> carts = new ScriptedService<>(Service.create("carts", Carts.class)
+      .migration(1, state -> state.byUser.values(), Cell::get, (state, cart, item, step) -> {
+        state.items.add(item);
+        cart.set(cart.get().stream().filter(other -> !other.equals(item)).toList());
+      }));
+    carts.run(state -> state.byUser.put("ann", Cell.of(List.of("a", "b", "c"))));
+    carts.reach(1);
+    while (carts.leader.work().needsEntry()) {
+      carts.leader.commitBackground(0);
+    }
+    assertTrue(carts.leader.work().migration().orElseThrow().failure().orElseThrow().contains("whose parts"));
+  }
+
   record Invoice(List<JsonObject> lines) {
 
     Invoice {

@@ -172,6 +172,14 @@ public final class CollectionTraversal {
     }
   }
 
+  /** Throws unless the position also has a meaning in the parts that the next transaction would get. */
+  public void requireSameCollection(Collection<?> next) {
+    if (new CollectionTraversal(store, next).collection != collection) {
+      throw new UnstorableException("a migration must not replace or move the collection whose parts it visits: change"
+        + " the parts, and replace that collection in a later migration");
+    }
+  }
+
   private boolean changesOnly(CollectionChange write, Object current) {
     return collection instanceof StoredMap map
       ? write.operation() != CollectionChange.Operation.CLEAR && map.isSameSlot(write.key(), current)
