@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -20,7 +19,7 @@ final class SharedCollectionDetector {
   }
 
   private final NestedCollectionMoveTracker moves;
-  private final Map<Object, Shared> byIdentity = new IdentityHashMap<>();
+  private final IdentityHashMap<Object, Shared> byIdentity = new IdentityHashMap<>();
   private final List<Shared> inOrder = new ArrayList<>();
 
   private SharedCollectionDetector(NestedCollectionMoveTracker moves) {
