@@ -34,16 +34,16 @@ final class SchemaCheck {
 
   SchemaStatus compare(Optional<Schema> recorded) {
     if (recorded.isEmpty()) {
-      return new SchemaStatus(id, "", Optional.empty(), Optional.empty());
+      return new SchemaStatus(id, "", Optional.empty(), Optional.empty(), false);
     }
     SchemaComparison comparison = new SchemaComparison(recorded.get(), declared);
     return new SchemaStatus(id, idOf(recorded.get()),
       comparison.conflict().map(difference -> new IncompatibleCodeException(service, difference, null)),
-      comparison.unversioned());
+      comparison.unversioned(), comparison.changesSnapshots());
   }
 
   /** The status after a restore that has found a conflict. */
   SchemaStatus refused(IncompatibleCodeException conflict) {
-    return new SchemaStatus(id, "", Optional.of(conflict), Optional.empty());
+    return new SchemaStatus(id, "", Optional.of(conflict), Optional.empty(), false);
   }
 }

@@ -5,13 +5,14 @@ import java.util.Optional;
 /**
  * How the types of this server's code relate to the schema that the log or a snapshot has recorded.
  *
- * @param id          a hash of the code's schema, which is the same on all servers with the same types
- * @param recordedId  the hash of the recorded schema; empty if none is recorded
- * @param conflict    why this code must not apply entries or take a snapshot
- * @param unversioned a difference with which this code can write what the recorded code cannot read
+ * @param id               a hash of the code's schema, which is the same on all servers with the same types
+ * @param recordedId       the hash of the recorded schema; empty if none is recorded
+ * @param conflict         why this code must not apply entries or take a snapshot
+ * @param unversioned      a difference with which this code can write what the recorded code cannot read
+ * @param changesSnapshots true if the recorded code could not read any snapshot that this code takes
  */
 public record SchemaStatus(String id, String recordedId, Optional<IncompatibleCodeException> conflict,
-                           Optional<String> unversioned) {
+                           Optional<String> unversioned, boolean changesSnapshots) {
 
   /** True if the recorded schema is that of this code. */
   public boolean isRecorded() {

@@ -218,7 +218,12 @@ public final class Applier implements NodeLoopParticipant {
       // a snapshot would make it permanent if this code has misread the data
       return;
     }
-    if (context.machines().isAheadOf(core.lastApplied())
+    Optional<String> objection = storedData.objectionToSnapshots();
+    if (objection.isPresent() && storedData.isSettled()) {
+      snapshots.refuseRequests(objection.get() + ", so the previous code could not read a snapshot of this server: ask"
+        + " another server, or retry when the deployment is finished or rolled back");
+    }
+    if (context.machines().isAheadOf(core.lastApplied()) || (objection.isPresent() && !snapshots.isNeededForSkip())
       || !pausesFor(snapshots.takeIfDue(appliedBytes))) {
       pausesFor(digests.takeIfIdle(appliedTo));
     }

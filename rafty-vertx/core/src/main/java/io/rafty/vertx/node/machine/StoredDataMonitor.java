@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 
 /** Reports where the code of this server's services does not match their stored data, but can still serve requests. */
 public final class StoredDataMonitor {
@@ -48,23 +49,42 @@ public final class StoredDataMonitor {
       && names.stream().anyMatch(name -> context.machines().schema(name).recordedId().isEmpty());
   }
 
+  /** The difference because of which a snapshot of this server would prevent its rollback, if there is one. */
+  Optional<String> objectionToSnapshots() {
+    for (int i = 0; i < names.size(); i++) {
+      SchemaStatus status = context.machines().schema(names.get(i));
+      if (status.changesSnapshots()) {
+        return status.unversioned();
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** True if the recorded schema will stay as it is for now: this server neither replays its log nor records one. */
+  boolean isSettled() {
+    return hasReplayed() && !core.isLeader();
+  }
+
   /** Called after entries were applied, so that a scripted deployment sees a condition as soon as it has caught up. */
   @SuppressWarnings("ReferenceEquality") // a change creates a new status
   void applied() {
     for (int i = 0; i < names.size() && hasReplayed(); i++) {
       SchemaStatus status = context.machines().schema(names.get(i));
       if (reported.put(names.get(i), status) != status) {
-        report(HealthConditionKind.SCHEMA_CHANGED, names.get(i), status.unversioned()
-          .filter(any -> status.conflict().isEmpty()).map(StoredDataMonitor::describe).orElse(""));
+        report(HealthConditionKind.SCHEMA_CHANGED, names.get(i), describe(status));
         core.appliedState().handsOverLeadership(conditions.has(HealthConditionKind.SCHEMA_CHANGED));
         search();
       }
     }
   }
 
-  private static String describe(String difference) {
-    return difference + ", so servers with the previous code cannot read what this code writes. Roll this server back,"
-      + " and add a new field or constant with @Since. Or upgrade all other servers: that cannot be rolled back";
+  private static String describe(SchemaStatus status) {
+    if (status.unversioned().isEmpty() || status.conflict().isPresent()) {
+      return "";
+    }
+    return status.unversioned().get() + ", so servers with the previous code cannot read what this code writes. Roll"
+      + " this server back, and add a new field or constant with @Since. Or upgrade all other servers: that cannot be"
+      + " rolled back" + (status.changesSnapshots() ? ". Until then, it takes no snapshots, and its log grows" : "");
   }
 
   void tick() {

@@ -221,7 +221,19 @@ public final class SnapshotCoordinator implements NodeLoopParticipant {
 
   /** True if a caller or a skipped entry waits for a snapshot. */
   public boolean isNeeded() {
-    return requested() || taker.isNoteDue();
+    return requested() || isNeededForSkip();
+  }
+
+  /** True if a skipped entry waits for a snapshot. */
+  public boolean isNeededForSkip() {
+    return taker.isNoteDue();
+  }
+
+  /** Fails the waiting requests, which may be repeated later. */
+  public void refuseRequests(String why) {
+    if (requested()) {
+      taker.failRequests(new RejectedException(RejectedException.Reason.OVERLOADED, why));
+    }
   }
 
   /** The state machine has failed, so no such snapshot can be taken. */

@@ -25,6 +25,8 @@ public final class SchemaComparison {
     "Float", Set.of("Double"),
     "Character", Set.of("String"),
     "Deque", Set.of("List"));
+  /** The wider types that write the same value in another way. */
+  private static final Set<String> REFORMATTING = Set.of("BigInteger", "BigDecimal", "Float", "Double");
   private static final Set<String> BYTES = Set.of("byte[]", "Buffer");
   private static final String VOID = "Void";
 
@@ -55,6 +57,7 @@ public final class SchemaComparison {
   private final Set<Pair> visited = new HashSet<>();
   private Optional<String> conflict = Optional.empty();
   private Optional<String> unversioned = Optional.empty();
+  private boolean changesSnapshots;
 
   public SchemaComparison(Schema stored, DeclaredSchema code) {
     this.stored = stored;
@@ -78,6 +81,11 @@ public final class SchemaComparison {
     return unversioned;
   }
 
+  /** True if the recorded code could not read this code's snapshot, even of data that the recorded code has written. */
+  public boolean changesSnapshots() {
+    return changesSnapshots;
+  }
+
   private void compare(int storedType, int declaredType, Place place, Field field) {
     if (!visited.add(new Pair(storedType, declaredType, place))) {
       return;
@@ -87,6 +95,7 @@ public final class SchemaComparison {
     if (!before.kind().equals(after.kind()) && !(BYTES.contains(before.kind()) && BYTES.contains(after.kind()))) {
       if (after.kind().equals(Schema.OPTIONAL)) {
         unversioned(changedType(field));
+        changesSnapshots |= place.isKey();
         compare(storedType, after.members().get(0).type(), place, field);
         return;
       } else if (!isWider(before.kind(), after.kind())) {
@@ -94,6 +103,8 @@ public final class SchemaComparison {
         return;
       }
       unversioned(changedType(field));
+      String wider = boxed(after.kind());
+      changesSnapshots |= place != Place.EVENT && REFORMATTING.contains(wider) && !wider.equals(boxed(before.kind()));
     }
     if (List.of(Schema.RECORD, Schema.SEALED, Schema.ENUM).contains(after.kind())) {
       compareMembers(before, declaredType, place, field);
@@ -108,10 +119,14 @@ public final class SchemaComparison {
 
   /** A primitive type cannot take the place of a class, which may be null. */
   private static boolean isWider(String before, String after) {
-    String from = BOXED.getOrDefault(before, before);
-    String to = BOXED.getOrDefault(after, after);
+    String from = boxed(before);
+    String to = boxed(after);
     return (BOXED.containsKey(before) || !BOXED.containsKey(after))
       && (from.equals(to) || WIDER.getOrDefault(from, Set.of()).contains(to));
+  }
+
+  private static String boxed(String kind) {
+    return BOXED.getOrDefault(kind, kind);
   }
 
   private void compareMembers(Schema.Node before, int declaredType, Place place, Field field) {
@@ -127,6 +142,7 @@ public final class SchemaComparison {
         continue;
       } else if (position < 0) {
         unversioned(label + " is new, but has no @Since with a version above " + stored.version());
+        changesSnapshots |= place != Place.EVENT && after.kind().equals(Schema.RECORD);
         continue;
       }
       kept.add(member.name());
