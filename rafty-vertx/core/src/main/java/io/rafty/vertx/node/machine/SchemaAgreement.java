@@ -13,6 +13,7 @@ import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Decides from the reports of the members whether a leader records the schemas of its code. It does so when all members
@@ -37,6 +38,7 @@ final class SchemaAgreement {
   private final List<String> names;
   private long term;
   private int postponements;
+  private long advisedTerm;
 
   SchemaAgreement(NodeContext context, RaftCore core, CommandRouter commands, Inspection inspection) {
     this.context = context;
@@ -122,6 +124,27 @@ final class SchemaAgreement {
       }
     }
     return schemas;
+  }
+
+  /**
+   * True if the members with that version of a service do not have the same types. The recorded schema lacks what is
+   * new in the version, so nothing would stop one of them from misreading it once the version is reached.
+   */
+  boolean disputes(String name, int version, List<Response> responses) {
+    if (!names.contains(name) || own(name).recordedId().isEmpty()) {
+      return false;
+    }
+    Stream<Object> others = responses.stream().flatMap(each -> each.report.stream())
+      .filter(report -> !report.containsKey("witness") && StateMachineUpgradeDetector.version(report, name) == version)
+      .map(report -> schemaIn(report, name).getValue(ID)).filter(Objects::nonNull);
+    boolean disputed = Stream.concat(others, Stream.of(own(name).id())
+      .filter(any -> context.machines().version(name) == version)).distinct().count() > 1;
+    if (disputed && advisedTerm != core.term()) {
+      advisedTerm = core.term();
+      context.lines().advise("version " + version + " is not reached, because its servers declare different stored"
+        + " types: deploy the same code to all of them");
+    }
+    return disputed;
   }
 
   private boolean hasOwnSchema(JsonObject report, String name) {

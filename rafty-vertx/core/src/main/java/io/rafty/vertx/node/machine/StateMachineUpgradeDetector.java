@@ -127,7 +127,7 @@ final class StateMachineUpgradeDetector {
         .filter(report -> report.succeeded() ? !report.result().containsKey("witness") : !ignoresSilent)
         .mapToInt(report -> report.succeeded() ? version(report.result(), name) : 0)
         .reduce(machines.version(name), Math::min);
-      if (lowest > machines.reached(name)) {
+      if (lowest > machines.reached(name) && !schemas.disputes(name, lowest, responses)) {
         reached.put(name, lowest);
       }
     }
