@@ -47,6 +47,7 @@ public final class SimCluster {
   private boolean databases;
   private boolean journals;
   private boolean repairs;
+  private boolean unfitCode;
   private boolean versioned;
   private boolean appliedMarks = true;
   private boolean twoFileSystems;
@@ -149,6 +150,16 @@ public final class SimCluster {
   public SimCluster repairing() {
     repairs = true;
     return this;
+  }
+
+  /** Lets a node stop at a snapshot that its code cannot read. */
+  public SimCluster withUnfitCode() {
+    unfitCode = true;
+    return this;
+  }
+
+  public boolean hasUnfitCode() {
+    return unfitCode;
   }
 
   /** Gives all state machines version 1. No command may then be applied before that version is reached. */

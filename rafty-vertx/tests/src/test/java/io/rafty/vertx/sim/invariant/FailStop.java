@@ -70,6 +70,10 @@ final class FailStop implements Observer {
       cluster.coverage().count("nodes that begin again beyond a command");
       return;
     }
+    if (cause instanceof NodeFailedException && cluster.hasUnfitCode()
+      && cause.getMessage().startsWith("the snapshot cannot be restored")) {
+      return;
+    }
     if (cause instanceof CorruptLogException) {
       throw new Violation("durability", server.id() + " finds its log damaged: " + cause.getMessage());
     }
