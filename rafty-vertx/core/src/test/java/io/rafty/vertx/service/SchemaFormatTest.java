@@ -1,0 +1,92 @@
+package io.rafty.vertx.service;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.rafty.vertx.Golden;
+import io.rafty.vertx.StateMachines;
+import io.rafty.vertx.session.SessionMachine;
+import io.rafty.vertx.spi.EntryType;
+import io.rafty.vertx.spi.LogEntry;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.JsonObject;
+import java.io.IOException;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** The recorded schema, the origins of events and the position within an element, in entries and snapshots. */
+class SchemaFormatTest {
+
+  enum Size { SMALL, @Since(1) LARGE }
+
+  sealed interface Payment {
+  }
+
+  record Card(Optional<String> owner, int digits, byte[] token, JsonObject details) implements Payment {
+  }
+
+  record Shop(Map<String, Set<Long>> orders, Deque<Payment> payments, Cell<Optional<Size>> size,
+              @Since(1) List<Long> migrated) {
+  }
+
+  record Order() implements Command<Void> {
+  }
+
+  private static final Service<Shop, String> SHOP = Service.create("shop", Shop.class, String.class)
+    .command(Order.class, (shop, order, step) -> {
+      shop.orders.put("ann", Set.of(1L, 2L, 3L));
+      step.emit("ordered");
+      return null;
+    })
+    .consumer("mail", (event, key) -> Future.succeededFuture())
+    .migration(1, shop -> shop.orders.values(), ids -> ids, (shop, ids, id, step) -> shop.migrated.add(id));
+
+  private static SessionMachine started() {
+    SessionMachine machine = SessionMachine.of(StateMachines.of(SHOP.newMachine()));
+    machine.lastApplied();
+    return machine;
+  }
+
+  private static void assertContains(Buffer bytes, String... parts) {
+    assertTrue(Stream.of(parts).allMatch(bytes.toString()::contains), bytes::toString);
+  }
+
+  @Test
+  void theyKeepTheirFormat() throws IOException {
+    try (Golden golden = Golden.open("service-schema-1.txt")) {
+      Replica<Shop> leader = new Replica<>(SHOP);
+      SessionMachine machine = started();
+      assertContains(golden.check("first entry of a term", machine.commandCheck().firstEntryData()), "distinctKeys");
+      Buffer upgrade = golden.check("entry with a version and a schema",
+        machine.commandCheck().upgradeData(JsonObject.of("", 1), JsonObject.of("", leader.machine.schema())));
+      machine.commandCheck().onEntryWithoutCommand(new LogEntry(2, 1, EntryType.NO_OP, upgrade));
+      assertTrue(machine.machines().schema("").isRecorded());
+      golden.check("id of the schema in reports", Buffer.buffer(leader.machine.schemaStatus().id()));
+      Buffer whole = Buffer.buffer();
+      Replica.done(machine.snapshot(2, true)).orElseThrow().forEach(whole::appendBuffer);
+      golden.check("snapshot with its attributes", whole);
+
+      leader.machine.useClusterId(() -> "first");
+      leader.request(new Order());
+      leader.machine.schemaRecorded(leader.machine.schema());
+      leader.machine.versionReached(1);
+      assertContains(golden.check("writes of a migration of parts", Buffer.buffer(leader.commitBackground(0).writes())),
+        "afterPart");
+      Buffer snapshot = golden.check("snapshot of the service", leader.snapshot());
+      assertContains(snapshot, "schema", "origins", "afterPart");
+
+      Replica<Shop> restored = new Replica<>(SHOP).restore(snapshot);
+      restored.machine.useClusterId(() -> "second");
+      assertTrue(restored.machine.schemaStatus().isRecorded());
+      assertEquals("first", restored.machine.clusterOfEvent(1));
+      restored.commitBackground(Integer.MAX_VALUE);
+      assertEquals(List.of(1L, 2L, 3L), restored.state().migrated);
+    }
+  }
+}
