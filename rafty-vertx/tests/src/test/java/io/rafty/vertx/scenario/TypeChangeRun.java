@@ -1,0 +1,254 @@
+package io.rafty.vertx.scenario;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import io.rafty.vertx.NodeCondition;
+import io.rafty.vertx.service.Cell;
+import io.rafty.vertx.service.Command;
+import io.rafty.vertx.service.Query;
+import io.rafty.vertx.service.Service;
+import io.rafty.vertx.service.Step;
+import io.rafty.vertx.sim.SimCluster;
+import io.rafty.vertx.sim.SimServer;
+import io.vertx.core.Future;
+import java.lang.reflect.AccessibleObject;
+import java.lang.reflect.Constructor;
+import java.lang.reflect.RecordComponent;
+import java.math.BigDecimal;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** One cell of {@link TypeChangeTableTest}: a server stores values with one version, and restarts with another. */
+@SuppressWarnings("unchecked") // the types are compiled while the test runs
+final class TypeChangeRun {
+
+  /** Where the changed type is used. Except for the last two, a version has a state record with that name. */
+  enum Place {
+    STATE_RECORD, VALUE_RECORD, NESTED_COLLECTION, MAP_KEY, SET_ELEMENT, SEALED_INTERFACE, CELL, EVENT, TIMER
+  }
+
+  record Store(int index) implements Command<Void> {
+  }
+
+  /** Changes the stored collections in place, so that the log refers to them. */
+  record Touch() implements Command<Void> {
+  }
+
+  record Show() implements Query<String> {
+  }
+
+  record Unused(List<String> all) {
+  }
+
+  private static final int TIMER_MILLIS = 1_000;
+
+  private final Place place;
+  private final boolean inSnapshot;
+  private final SimCluster cluster = SimCluster.of(1).unwrapped().withUnfitCode();
+  private final SimServer server = cluster.add("a", List.of("a"));
+  /** The events and scheduled commands that have reached the application. */
+  private final List<String> delivered = new ArrayList<>();
+  private boolean consumerIsUp;
+  private Service<Object, Object> service;
+
+  TypeChangeRun(Place place, boolean inSnapshot) {
+    this.place = place;
+    this.inSnapshot = inSnapshot;
+  }
+
+  /** Returns false if the new version has refused. Fails if a value is lost or changed. */
+  boolean keepsValues(Class<?> before, Class<?> after) {
+    String where = place + (inSnapshot ? " in a snapshot" : " in the log");
+    Service<Object, Object> previous = service(before);
+    deploy(previous);
+    List<?> values = (List<?>) field(before, "VALUES", before);
+    IntStream.range(0, values.size()).forEach(i -> cluster.await(service.on(server.node()).request(new Store(i))));
+    cluster.await(service.on(server.node()).request(new Touch()));
+    String expected = !isPending() ? observe().orElseThrow()
+      : values.stream().map(value -> text(holder(before, value))).sorted().toList().toString();
+    if (inSnapshot) {
+      cluster.await(server.node().snapshot()).close();
+    }
+    consumerIsUp = true;
+
+    Service<Object, Object> next;
+    try {
+      next = service(after);
+    } catch (IllegalArgumentException refusedAtDefinition) {
+      return false;
+    }
+    deploy(next);
+    boolean refused = observe().isEmpty() || conditions().contains("data-unreadable");
+    // a snapshot would make a loss permanent
+    Future<?> snapshot = server.node().snapshot().onSuccess(reader -> reader.close());
+    cluster.runUntil("a snapshot or a refusal", 30_000, () -> snapshot.isComplete() || !server.running());
+    if (!refused) {
+      assertEquals(Optional.of(expected), observe(), where);
+    }
+    deploy(refused ? previous : next);
+    assertEquals(Optional.of(expected), observe(), () -> where + ", after a restart: " + server.state().note());
+    assertFalse(conditions().contains("schema-changed"), where);
+    return !refused;
+  }
+
+  private boolean isPending() {
+    return place == Place.EVENT || place == Place.TIMER;
+  }
+
+  private List<String> conditions() {
+    return server.node().conditions().stream().map(NodeCondition::kind).toList();
+  }
+
+  private void deploy(Service<Object, Object> version) {
+    if (server.running()) {
+      server.kill();
+    }
+    service = version;
+    cluster.machines(service::newMachine);
+    server.start();
+    cluster.run(600);
+  }
+
+  /** Empty if the server does not respond with its values. */
+  private Optional<String> observe() {
+    cluster.run(isPending() ? 2 * TIMER_MILLIS : 0);
+    Future<String> state = service.on(server.node()).read(new Show());
+    cluster.runUntil("a response", 30_000, () -> state.isComplete() || !server.running());
+    return Optional.ofNullable(state.result())
+      .map(text -> isPending() ? delivered.stream().sorted().toList().toString() : text);
+  }
+
+  private Service<Object, Object> service(Class<?> version) {
+    Class<Object> state = (Class<Object>) (isPending() ? Unused.class : nested(version, place.name()));
+    Class<?> holder = nested(version, "Holder");
+    Service<Object, Object> common = Service
+      .create("table", state, (Class<Object>) (place == Place.EVENT ? holder : String.class))
+      .query(Show.class, (own, show, now) -> text(own))
+      .command(Store.class, (own, store, step) -> {
+        store(version, field(state, "all", own), store.index, step);
+        return null;
+      })
+      .command(Touch.class, (own, touch, step) -> {
+        touch(field(state, "all", own));
+        return null;
+      });
+    if (place == Place.TIMER) {
+      return common.command((Class<Command<Void>>) holder, (own, command, step) -> {
+        delivered.add(text(command));
+        return null;
+      });
+    }
+    return place != Place.EVENT ? common : common.consumer("observer",
+      (event, key) -> consumerIsUp ? Future.succeededFuture(delivered.add(text(event))) : Future.failedFuture("down"));
+  }
+
+  private void store(Class<?> version, Object all, int index, Step<Object> step) {
+    Object value = ((List<?>) field(version, "VALUES", version)).get(index);
+    switch (place) {
+      case STATE_RECORD -> fill(all, value);
+      case VALUE_RECORD -> ((Map<Object, Object>) all).put(index, holder(version, value));
+      case NESTED_COLLECTION -> ((List<Object>) all).add(new ArrayList<>(List.of(value)));
+      case MAP_KEY -> ((Map<Object, Object>) all).put(value, index);
+      case SET_ELEMENT -> ((Set<Object>) all).add(value);
+      case SEALED_INTERFACE -> ((List<Object>) all).add(holder(version, value));
+      case CELL -> ((List<Object>) all).add(Cell.of(value));
+      case EVENT -> step.emit(holder(version, value));
+      case TIMER -> step.schedule("t" + index, Duration.ofMillis(TIMER_MILLIS), (Command<?>) holder(version, value));
+    }
+  }
+
+  private static void fill(Object target, Object source) {
+    if (target instanceof Record) {
+      fields(target).forEach((name, part) -> fill(part.orElseThrow(), fields(source).get(name).orElseThrow()));
+    } else if (target instanceof Map) {
+      ((Map<Object, Object>) target).putAll((Map<?, ?>) source);
+    } else {
+      ((Collection<Object>) target).addAll((Collection<?>) source);
+    }
+  }
+
+  private void touch(Object value) {
+    if (place == Place.MAP_KEY || place == Place.SET_ELEMENT) {
+      return;
+    }
+    if (value instanceof Record) {
+      fields(value).values().forEach(part -> part.ifPresent(this::touch));
+    } else if (value instanceof Cell<?> cell) {
+      touch(cell.get());
+    } else if (value instanceof Map<?, ?> map) {
+      map.values().forEach(this::touch);
+    } else if (value instanceof Deque) {
+      ((Deque<Object>) value).addFirst("first");
+      ((Deque<Object>) value).addLast("last");
+      ((Deque<Object>) value).removeLast();
+    } else if (value instanceof Collection<?> elements) {
+      elements.forEach(this::touch);
+    }
+  }
+
+  /** The same text for the same values, whatever their types. A field with the name "added" is left out. */
+  private static String text(Object value) {
+    if (value instanceof Record) {
+      Map<String, Optional<Object>> fields = fields(value);
+      fields.remove("added");
+      return value.getClass().getSimpleName().replace('U', 'T') + text(fields);
+    } else if (value instanceof Optional<?> optional) {
+      return optional.map(TypeChangeRun::text).orElse("null");
+    } else if (value instanceof Cell<?> cell) {
+      return text(Optional.ofNullable(cell.get()));
+    } else if (value instanceof Map<?, ?> map) {
+      return text(map.entrySet());
+    } else if (value instanceof Map.Entry<?, ?> entry) {
+      return text(entry.getKey()) + "=" + text(entry.getValue());
+    } else if (value instanceof Collection<?> elements) {
+      Stream<String> texts = elements.stream().map(TypeChangeRun::text);
+      return (value instanceof Set ? texts.sorted() : texts).toList().toString();
+    }
+    return value instanceof Number ? new BigDecimal(value.toString()).stripTrailingZeros().toPlainString()
+      : value.toString();
+  }
+
+  private static Map<String, Optional<Object>> fields(Object record) {
+    Map<String, Optional<Object>> fields = new TreeMap<>();
+    Stream.of(record.getClass().getRecordComponents()).map(RecordComponent::getName)
+      .forEach(name -> fields.put(name, Optional.ofNullable(field(record.getClass(), name, record))));
+    return fields;
+  }
+
+  private static Class<?> nested(Class<?> version, String name) {
+    return Stream.of(version.getDeclaredClasses()).filter(each -> each.getSimpleName().equals(name)).findFirst()
+      .orElseThrow();
+  }
+
+  private static Object holder(Class<?> version, Object value) {
+    Constructor<?> constructor = nested(version, "Holder").getDeclaredConstructors()[0];
+    try {
+      return accessible(constructor).newInstance(value);
+    } catch (ReflectiveOperationException e) {
+      throw new IllegalStateException(e);
+    }
+  }
+
+  private static Object field(Class<?> type, String name, Object owner) {
+    try {
+      return accessible(type.getDeclaredField(name)).get(owner);
+    } catch (ReflectiveOperationException e) {
+      throw new IllegalStateException(e);
+    }
+  }
+
+  private static <T extends AccessibleObject> T accessible(T member) {
+    member.setAccessible(true);
+    return member;
+  }
+}
