@@ -9,15 +9,20 @@ import io.rafty.vertx.NodeCondition;
 import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.Simulated;
+import io.rafty.vertx.message.CommandResponse;
 import io.rafty.vertx.service.Service;
 import io.rafty.vertx.service.ServiceNode;
+import io.rafty.vertx.sim.Plant;
 import io.rafty.vertx.sim.SimCluster;
 import io.rafty.vertx.sim.SimServer;
 import io.rafty.vertx.sim.invariant.NoAlarm;
 import io.rafty.vertx.status.ClusterStatus;
 import io.vertx.core.Future;
+import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -277,6 +282,42 @@ class StoredSchemaTest {
     deploy(Shops.WITH_LOG_AS_SET, "c");
     assertEquals(1, cluster.await(shop("a").reachedVersion()));
     assertWell();
+  }
+
+  /** Removes the schemas from the reports of c while {@code hides} is true. */
+  private record ReportsWithoutSchema(BooleanSupplier hides) implements Plant {
+
+    @Override
+    @SuppressWarnings("unchecked") // the response keeps its type
+    public <T> T response(String from, String to, Object request, T message) {
+      if (from.equals("c") && hides.getAsBoolean() && message instanceof CommandResponse response
+        && response.result().toString().contains("\"reachedVersions\"")) {
+        JsonObject report = new JsonObject(response.result());
+        report.remove("schemas");
+        return (T) new CommandResponse(response.outcome(), report.toBuffer(), response.reason(), response.message(),
+          response.leaderId());
+      }
+      return message;
+    }
+  }
+
+  @Test
+  void aMemberThatReportsNoSchemaDelaysOnlyTheSchema() {
+    AtomicBoolean oldLibrary = new AtomicBoolean(true);
+    cluster.plant(new ReportsWithoutSchema(oldLibrary::get));
+    start();
+    deploy(Shops.WITH_LOG, "c", "b");
+    deploy(Shops.WITH_LOG, "a");
+    cluster.await(node("a").transferLeadership("a"));
+    cluster.run(3_000);
+    add("milk");
+    assertEquals(1, cluster.await(shop("a").reachedVersion()));
+    assertWell();
+
+    oldLibrary.set(false);
+    cluster.run(3_000);
+    deploy(Shops.WITH_LOG_AS_SET, "b");
+    assertContains(node("b").state().note(), "WithLogAsSet.log is stored as List<String>");
   }
 
   @Test
