@@ -201,6 +201,21 @@ class StoredSchemaTest {
     assertWell();
   }
 
+  @Test
+  void newServersWithAForgottenSinceCanReplaceTheOldServers() {
+    start();
+    cluster.machines(Shops.FORGOTTEN_SINCE::newMachine);
+    for (String old : IDS) {
+      cluster.add(old + "2", cluster.servers().stream().map(SimServer::id).toList()).start();
+      cluster.run(5_000);
+      cluster.await(cluster.server(old).leave(20_000));
+      cluster.run(5_000);
+      add("milk");
+    }
+    assertEquals(acknowledged, cluster.await(shop("a2").read(new Shops.Items())));
+    assertEquals(List.of(), conditions("a2"));
+  }
+
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void withoutAnotherServerThatCanLeadItRecordsItsSchema(boolean witness) {
@@ -230,7 +245,8 @@ class StoredSchemaTest {
     Future<?> local = shop("c").readLocal(new Shops.Items());
     Future<?> snapshot = node("c").snapshot();
     cluster.runUntil("both responses", 30_000, () -> local.isComplete() && snapshot.isComplete());
-    assertFalse(local.succeeded() || snapshot.succeeded());
+    assertFalse(snapshot.succeeded());
+    assertContains(String.valueOf(local.cause()), "ask another server", "AsSet.lines is stored as List");
 
     cluster.isolate("b");
     add("milk");
@@ -240,6 +256,17 @@ class StoredSchemaTest {
     add("rice");
     deploy(Shops.FIRST, "a", "c");
     assertWell();
+  }
+
+  @Test
+  void aSingleServerNeedsNoAnnotation() {
+    cluster.machines(Shops.FIRST::newMachine).start("a").run(2_000);
+    add("tea");
+    deploy(Shops.FORGOTTEN_SINCE, "a");
+    add("milk");
+    snapshot("a");
+    assertEquals(acknowledged, cluster.await(shop("a").read(new Shops.Items())));
+    assertEquals(List.of(), conditions("a"));
   }
 
   @Test

@@ -179,7 +179,8 @@ public final class Applier implements NodeLoopParticipant {
 
   /** The state machine has failed: fails all waiting requests. */
   private void machineFailed(Throwable cause) {
-    String why = core.appliedState().refusal().getMessage() + ". Cause: " + cause;
+    String why = core.appliedState().refusal().getMessage()
+      + (failedMachine.hasIncompatibleCode() ? "" : ". Cause: " + cause);
     events.machineFailed(core.appliedState().failedAt(), cause);
     proposals.abandon(why);
     reads.abandon(why);

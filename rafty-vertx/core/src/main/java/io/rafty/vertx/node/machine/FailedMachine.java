@@ -107,6 +107,7 @@ final class FailedMachine {
     }
     if (cause instanceof IncompatibleCodeException) {
       incompatible = true;
+      state.explainRefusals(String.valueOf(cause.getMessage()));
       state.failAt(first, last, String.valueOf(cause.getMessage()), Cure.UPGRADE);
     } else if (ServerVersionTooOldException.causes(cause)) {
       state.failAt(first, last, "the state machine has failed at " + AppliedState.named(first, last) + " ("

@@ -39,6 +39,7 @@ public final class AppliedState {
   /** The term for which {@link #objection} holds. */
   private long examinedTerm;
   private Optional<String> objection = Optional.empty();
+  private Optional<String> refusalDetail = Optional.empty();
   private boolean owesRecord;
   private boolean awaitsState;
   private boolean handsOver;
@@ -306,6 +307,11 @@ public final class AppliedState {
       : "");
   }
 
+  /** Adds the cause of the failure to each refusal. It must not contain the application's data. */
+  public void explainRefusals(String detail) {
+    refusalDetail = Optional.of(detail);
+  }
+
   /** Rejects commands and reads after a failure. Names the leader, unless that is this server. */
   public RejectedException refusal() {
     boolean leads = replica.leaderId().equals(replica.selfId());
@@ -314,7 +320,8 @@ public final class AppliedState {
         ? cure == Cure.UPGRADE ? "it needs another version, as its note explains"
         : failedAt < failedUpTo ? "no server can continue until this is fixed, or a restart has identified the failing"
           + " entry"
-        : "no server can continue until this is fixed, or the entry is skipped with rafty skip" : "ask another server"),
+        : "no server can continue until this is fixed, or the entry is skipped with rafty skip" : "ask another server")
+      + refusalDetail.map(detail -> ". Cause: " + detail).orElse(""),
       leads ? Member.NO_ID : replica.leaderId());
   }
 }
