@@ -67,7 +67,6 @@ class TypeChangeTableTest {
   private static final String ONE_LISTED = "new T(List.of(\"x\"))";
 
   // The places: state record, value record, nested collection, map key, set element, sealed, cell, event, timer.
-  // The schema refuses no event or timer, so they get what a narrower type makes of a value.
   private static final List<Change> CHANGES = List.of(
     new Change("nothing", "-KKKKKKKK", PAIR, PAIR, PAIRS),
 
@@ -75,14 +74,14 @@ class TypeChangeTableTest {
     new Change("Set to List", "RRRRRRRKK", "Set<String>", "List<String>", "Set.of(\"a\")"),
     new Change("long to int", "-RRRRRRRR", "Long", "Integer", "1L, 1L << 40"),
     new Change("decimal to long", "-RRRRRRRR", "BigDecimal", "Long", "new BigDecimal(\"1.5\")"),
-    new Change("decimal to double", "-RRRRRR--", "BigDecimal", "Double", "new BigDecimal(\"1.00000000000000000001\")"),
-    new Change("long to double", "-RRRRRR--", "Long", "Double", "(1L << 53) + 1"),
-    new Change("double to float", "-RRRRRR--", "Double", "Float", "0.123456789012"),
+    new Change("decimal to double", "-RRRRRRRR", "BigDecimal", "Double", "new BigDecimal(\"1.00000000000000000001\")"),
+    new Change("long to double", "-RRRRRRRR", "Long", "Double", "(1L << 53) + 1"),
+    new Change("double to float", "-RRRRRRRR", "Double", "Float", "0.123456789012"),
     new Change("Integer to int", "-RRRRRRKK", BOXED, PRIMITIVE, "new T(1)"),
     new Change("null to int", "-RR--RRR-", BOXED, PRIMITIVE, "new T(null)"),
-    new Change("Optional to plain", "-RRRRRRR-", "T; record T(Optional<Long> a) {}", "T; record T(long a) {}",
+    new Change("Optional to plain", "-RRRRRRRR", "T; record T(Optional<Long> a) {}", "T; record T(long a) {}",
       "new T(Optional.of(1L)), new T(Optional.empty())"),
-    new Change("text to number", "-RRRRRR--", "String", "Long", "\"007\", \"7\""),
+    new Change("text to number", "-RRRRRRRR", "String", "Long", "\"007\", \"7\""),
     new Change("text to record", "-RRRRRRRR", "String", PAIR, "\"x\""),
     new Change("enum to text", "-RRRRRRKK", COLOR, "String", COLORS),
 

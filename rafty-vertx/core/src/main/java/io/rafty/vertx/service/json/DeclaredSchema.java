@@ -16,7 +16,7 @@ public final class DeclaredSchema {
   }
 
   private final List<Schema.Node> types = new ArrayList<>();
-  private final Map<TypeSerializer, Integer> indexes = new IdentityHashMap<>();
+  private final IdentityHashMap<TypeSerializer, Integer> indexes = new IdentityHashMap<>();
   private final Map<String, Integer> scalars = new HashMap<>();
   private final Map<Position, String> labels = new HashMap<>();
   /** The sets and maps whose keys are {@code Comparable}. */

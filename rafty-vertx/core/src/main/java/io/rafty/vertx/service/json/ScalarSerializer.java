@@ -47,6 +47,9 @@ record ScalarSerializer(Class<?> type, Function<String, Object> parser, Function
                         @Nullable Object empty, String expected, @Nullable UnaryOperator<Object> copier,
                         @Nullable ScalarSerializer http) implements StringFormSerializer {
 
+  /** No version of Java prints more digits. */
+  private static final int MAX_FLOAT_DIGITS = 9;
+  private static final int MAX_DOUBLE_DIGITS = 18;
   /** Every number of so many digits fits its type. */
   private static final int SAFE_LONG_DIGITS = 18;
   private static final int SAFE_INT_DIGITS = 9;
@@ -175,6 +178,26 @@ record ScalarSerializer(Class<?> type, Function<String, Object> parser, Function
     return value;
   }
 
+  /** An event or a timer may have been written with another type, which the schema does not refuse. */
+  private Object parseStored(String text, JsonParser in, Rules rules) {
+    Object value = parser.apply(text);
+    if (!quoted && rules.hooks().rejectsLoss() && rules.use() != Use.STATE && !format.apply(value).equals(text)
+      && !isSameNumber(value, text, in)) {
+      throw new RereadException("a stored value would change if it were read as " + type.getSimpleName());
+    }
+    return value;
+  }
+
+  /** A whole number may become a fraction, and versions of Java print some fractions with different digits. */
+  private boolean isSameNumber(Object value, String text, JsonParser in) {
+    if (!(value instanceof Number number) || !in.currentToken().isNumeric() || !Double.isFinite(number.doubleValue())) {
+      return false;
+    }
+    BigDecimal stored = new BigDecimal(text);
+    return new BigDecimal(format.apply(value)).compareTo(stored) == 0 || (in.hasToken(JsonToken.VALUE_NUMBER_FLOAT)
+      && stored.precision() <= (value instanceof Float ? MAX_FLOAT_DIGITS : MAX_DOUBLE_DIGITS));
+  }
+
   /** This serializer, with another form of the same values in request bodies and responses. */
   ScalarSerializer inHttp(ScalarSerializer form) {
     return new ScalarSerializer(type, parser, format, quoted, empty, expected, copier, form);
@@ -201,7 +224,7 @@ record ScalarSerializer(Class<?> type, Function<String, Object> parser, Function
     if (http != null && rules.view() == View.HTTP) {
       return http.parse(text, in, rules);
     } else if (input == null) {
-      return isCustom() ? parseCustom(text, rules.hooks()) : parser.apply(text);
+      return isCustom() ? parseCustom(text, rules.hooks()) : parseStored(text, in, rules);
     }
     if (type == BigDecimal.class || type == BigInteger.class) {
       input.requireShort(in, text);

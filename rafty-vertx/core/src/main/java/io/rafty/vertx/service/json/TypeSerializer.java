@@ -184,7 +184,7 @@ public interface TypeSerializer {
     if (in.currentToken() != JsonToken.VALUE_NULL) {
       return readValue(in, rules);
     }
-    Object instead = rules.strict() && !rules.requiresFields() ? empty() : null;
+    Object instead = rules.strict() && !rules.requiresFields() && !rules.hooks().rejectsLoss() ? empty() : null;
     if (instead == null && rules.strict()) {
       throw wrong(in, "a value, not null");
     }

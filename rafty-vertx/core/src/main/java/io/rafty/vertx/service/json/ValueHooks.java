@@ -9,10 +9,10 @@ public interface ValueHooks {
   ValueHooks NONE = new ValueHooks() { };
 
   /** For a stored event or timer, which is read only once. Reading fails instead of dropping any part of it. */
-  ValueHooks LOSSLESS = new Lossless(false);
+  ValueHooks LOSSLESS = lossless(false);
 
   /** For an event or timer that is about to be logged. Reading must return what was written. */
-  ValueHooks UNCHANGED = new Lossless(true);
+  ValueHooks UNCHANGED = lossless(true);
 
   /** True if reading fails at an unknown field, and at an element or key that would be merged with another. */
   default boolean rejectsLoss() {
@@ -44,16 +44,22 @@ public interface ValueHooks {
   }
 
   /** Fails with a {@link RereadException} whenever reading would not return what is stored. */
-  record Lossless(boolean rejectsChange) implements ValueHooks {
+  private static ValueHooks lossless(boolean unchanged) {
+    return new ValueHooks() {
+      @Override
+      public boolean rejectsLoss() {
+        return true;
+      }
 
-    @Override
-    public boolean rejectsLoss() {
-      return true;
-    }
+      @Override
+      public boolean rejectsChange() {
+        return unchanged;
+      }
 
-    @Override
-    public Object rejected(UnreadableValue value) {
-      throw new RereadException(value.reason(), value.cause());
-    }
+      @Override
+      public Object rejected(UnreadableValue value) {
+        throw new RereadException(value.reason(), value.cause());
+      }
+    };
   }
 }
