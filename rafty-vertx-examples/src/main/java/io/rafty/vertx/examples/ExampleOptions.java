@@ -1,11 +1,10 @@
 package io.rafty.vertx.examples;
 
+import io.rafty.vertx.RaftEnvironment;
 import io.rafty.vertx.RaftOptions;
-import io.rafty.vertx.SecurityOptions;
 import io.rafty.vertx.http.PeerAddress;
 import io.rafty.vertx.input.Settings;
 import io.rafty.vertx.input.WrittenText;
-import java.io.File;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -14,6 +13,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * The options of the command line.
@@ -43,7 +43,8 @@ record ExampleOptions(boolean help, boolean metrics, List<RaftOptions> servers) 
       --zone NAME          what fails together with it; votes are spread over zones
       --read-replica       it serves reads and forwards commands, but never votes
       Also from the environment: RAFTY_ID, RAFTY_HOST, RAFTY_PORT, RAFTY_ADDRESS, RAFTY_PEERS, RAFTY_CLIENT_PORT,
-      RAFTY_DATA, RAFTY_ZONE, RAFTY_TLS.
+      RAFTY_DATA, RAFTY_ZONE, RAFTY_TLS. RAFTY_SECRETS_FOLDER names a folder with the files servers, clients and
+      operators, which hold their secrets.
 
     Either way:
       --tls FOLDER         with key.pem, cert.pem, and ca.pem of who signs: all who connect need a certificate,
@@ -55,13 +56,7 @@ record ExampleOptions(boolean help, boolean metrics, List<RaftOptions> servers) 
   private static final Set<String> OF_MANY = Set.of("servers", "base-port", "data", "tls");
   private static final Set<String> OF_ONE = Set.of("id", "host", "port", "address", "peers", "client-port", "data",
     "zone", "tls");
-  /** A server that exists may have a space or quotes in these, so it decides itself whether that is a mistake. */
-  private static final Set<String> EXACT = Set.of("id", "data");
-  /** Variables that people may expect. */
-  private static final Map<String, List<String>> MISTAKES = Map.of("id", List.of("RAFTY_NODE_ID"),
-    "data", List.of("RAFTY_DATA_FOLDER", "RAFTY_DATA_DIR", "RAFTY_DATADIR", "RAFTY_DATA_PATH"),
-    "peers", List.of("RAFTY_SEEDS", "RAFTY_PEER_LIST"), "host", List.of("RAFTY_HOSTNAME"),
-    "tls", List.of("RAFTY_TLS_DIR"));
+  private static final String SECRETS = "RAFTY_SECRETS_FOLDER";
   private static final String METRICS = "--metrics";
   private static final String READ_REPLICA = "--read-replica";
   private static final int DEFAULT_PORT = 8081;
@@ -81,22 +76,26 @@ record ExampleOptions(boolean help, boolean metrics, List<RaftOptions> servers) 
     }
     try {
       WrittenText.checkArguments(args);
-      return parse(args, Settings.of(environment));
+      return read(args, environment);
     } catch (IllegalArgumentException e) {
       throw new UsageException(e.getMessage());
     }
   }
 
-  private static ExampleOptions parse(List<String> args, Settings variables) {
+  private static ExampleOptions read(List<String> args, Map<String, String> environment) {
     boolean metrics = args.contains(METRICS);
-    Map<String, String> given = commandLine(args.stream()
+    Map<String, String> flags = commandLine(args.stream()
       .filter(arg -> !arg.equals(METRICS) && !arg.equals(READ_REPLICA)).toList());
-    boolean many = given.containsKey("servers") || given.containsKey("base-port");
-    for (String name : many ? Set.<String>of() : new TreeSet<>(OF_ONE)) {
-      String variable = variable(name);
+    boolean many = flags.containsKey("servers") || flags.containsKey("base-port");
+    Map<String, String> variables = new HashMap<>(many ? Map.of() : environment);
+    // this program reports them itself
+    empty(environment).forEach(variables::remove);
+    RaftEnvironment server = RaftEnvironment.of(variables, asVariables(flags));
+    Settings settings = Settings.of(variables);
+    Map<String, String> given = new HashMap<>(flags);
+    for (String name : OF_ONE) {
       if (!given.containsKey(name)) {
-        variables.refuseMisspelt(variable, MISTAKES.getOrDefault(name, List.of()));
-        (EXACT.contains(name) ? variables.exact(variable) : variables.text(variable))
+        (name.equals("tls") ? settings.text(variable(name)) : settings.exact(variable(name)))
           .ifPresent(value -> given.put(name, value));
       }
     }
@@ -112,7 +111,18 @@ record ExampleOptions(boolean help, boolean metrics, List<RaftOptions> servers) 
     if (readReplica && !one) {
       throw new UsageException(READ_REPLICA + " is for a server of its own: give it an --id, too");
     }
-    return new ExampleOptions(false, metrics, one ? List.of(one(given).setReadReplica(readReplica)) : many(given));
+    if (!one && settings.exact(SECRETS).isPresent()) {
+      throw new UsageException(SECRETS + " is for a server of its own: give it an --id, too");
+    }
+    checkFlags(flags);
+    return new ExampleOptions(false, metrics,
+      one ? List.of(server.options().setReadReplica(readReplica)) : many(given));
+  }
+
+  private static Map<String, String> asVariables(Map<String, String> flags) {
+    Map<String, String> variables = new HashMap<>();
+    OF_ONE.stream().filter(flags::containsKey).forEach(name -> variables.put(variable(name), flags.get(name)));
+    return variables;
   }
 
   private static String variable(String option) {
@@ -121,7 +131,7 @@ record ExampleOptions(boolean help, boolean metrics, List<RaftOptions> servers) 
 
   /** The variables of this program that are there, but count as not set. */
   static List<String> empty(Map<String, String> environment) {
-    return OF_ONE.stream().map(ExampleOptions::variable).sorted()
+    return Stream.concat(OF_ONE.stream().map(ExampleOptions::variable), Stream.of(SECRETS)).sorted()
       .filter(Settings.of(environment).emptyNames("")::contains).toList();
   }
 
@@ -152,48 +162,23 @@ record ExampleOptions(boolean help, boolean metrics, List<RaftOptions> servers) 
     int basePort = number("base-port", given.getOrDefault("base-port", "" + DEFAULT_PORT), 1, 65536 - servers);
     Path data = Path.of(given.getOrDefault("data", "data"));
     List<String> addresses = IntStream.range(0, servers).mapToObj(i -> "localhost:" + (basePort + i)).toList();
-    return IntStream.range(0, servers).mapToObj(i -> new RaftOptions()
-      .setNodeId(String.valueOf(i + 1))
-      .setPort(basePort + i)
-      .setPeers(servers == 1 ? List.of() : addresses)
-      .setSecurity(security(given))
-      .setDataFolder(data.resolve(String.valueOf(i + 1)).toString())
-      .validate()).toList();
+    return IntStream.range(0, servers).mapToObj(i -> {
+      String id = String.valueOf(i + 1);
+      Map<String, String> own = new HashMap<>(given);
+      own.putAll(Map.of("id", id, "port", String.valueOf(basePort + i), "data", data.resolve(id).toString(),
+        "peers", servers == 1 ? "" : String.join(",", addresses)));
+      return RaftEnvironment.of(Map.of(), asVariables(own)).options();
+    }).toList();
   }
 
-  private static RaftOptions one(Map<String, String> given) {
-    String id = given.get("id");
-    return new RaftOptions()
-      .setNodeId(id)
-      .setHost(given.getOrDefault("host", "localhost"))
-      .setPort(number("port", given.getOrDefault("port", "" + DEFAULT_PORT), 1, 65535))
-      .setAddress(given.getOrDefault("address", ""))
-      .setPeers(peers(given.getOrDefault("peers", "")))
-      .setZone(given.getOrDefault("zone", ""))
-      .setSecurity(security(given))
-      .setDataFolder(given.getOrDefault("data", "data" + File.separator + id))
-      .validate();
-  }
-
-  /** New certificates are used within a minute after they have replaced the old ones. */
-  private static SecurityOptions security(Map<String, String> given) {
-    SecurityOptions options = new SecurityOptions();
-    if (given.containsKey("client-port")) {
-      options.setClientPort(number("client-port", given.get("client-port"), 1, 65535));
-    }
-    if (given.containsKey("tls")) {
-      Path folder = Path.of(given.get("tls"));
-      options.setKeyPath(folder.resolve("key.pem").toString()).setCertPath(folder.resolve("cert.pem").toString())
-        .setTrustPath(folder.resolve("ca.pem").toString()).setReloadInterval(60_000);
-    }
-    return options;
-  }
-
-  private static List<String> peers(String list) {
-    Settings.list(list).stream().filter(peer -> PeerAddress.of(peer).isEmpty()).findFirst().ifPresent(peer -> {
-      throw new UsageException("--peers names '" + peer + "'; allowed: host:port, several separated by commas");
-    });
-    return Settings.list(list);
+  /** The library makes the same checks, but its messages name the variable instead of the flag. */
+  private static void checkFlags(Map<String, String> flags) {
+    Stream.of("port", "client-port").filter(flags::containsKey)
+      .forEach(name -> number(name, flags.get(name), 1, 65535));
+    Settings.list(flags.getOrDefault("peers", "")).stream().filter(peer -> PeerAddress.of(peer).isEmpty()).findFirst()
+      .ifPresent(peer -> {
+        throw new UsageException("--peers names '" + peer + "'; allowed: host:port, several separated by commas");
+      });
   }
 
   private static int number(String name, String value, int min, int max) {

@@ -103,6 +103,8 @@ final class Layers {
     // they put the parts together
     new Row(".(RaftNode|RaftVerticle|RaftGroups) .cluster.internal.HttpHost", PARTS),
     new Row(".RaftGroups", ".groups.(GroupCoordinator|DeployedGroup|ServerHealthConditions)"),
+    // checks the addresses of peers
+    new Row(".RaftEnvironment", ".http.PeerAddress"),
     // they report on the keys of a node, and wait for its next heartbeat
     new Row(".http.KeyReloader .status.Diagnosis", ".node.loop.LocalNode .node.(Env|LogLines)"),
     // they log what an application or its operator must correct

@@ -1,0 +1,187 @@
+package io.rafty.vertx;
+
+import io.rafty.vertx.http.PeerAddress;
+import io.rafty.vertx.input.Settings;
+import java.io.File;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * The settings of one server, read from environment variables. The container images and the Helm chart set these
+ * variables. Immutable.
+ *
+ * <table>
+ * <caption>Variables</caption>
+ * <tr><th>Name</th><th>Meaning</th><th>Default</th></tr>
+ * <tr><td>{@code RAFTY_ID}</td><td>The permanent id of the server</td><td>Required</td></tr>
+ * <tr><td>{@code RAFTY_HOST}</td><td>The interface to listen on</td><td>{@code localhost}</td></tr>
+ * <tr><td>{@code RAFTY_PORT}</td><td>The port for other servers</td><td>8081</td></tr>
+ * <tr><td>{@code RAFTY_ADDRESS}</td><td>Where other servers reach this one</td><td>Host and port</td></tr>
+ * <tr><td>{@code RAFTY_PEERS}</td><td>The addresses of the servers, separated by commas</td><td>None</td></tr>
+ * <tr><td>{@code RAFTY_CLIENT_PORT}</td><td>A port for the routes of clients and operators</td><td>None</td></tr>
+ * <tr><td>{@code RAFTY_DATA}</td><td>The data folder</td><td>{@code data/ID}</td></tr>
+ * <tr><td>{@code RAFTY_ZONE}</td><td>The zone of the server</td><td>None</td></tr>
+ * <tr><td>{@code RAFTY_TLS}</td><td>A folder with {@code key.pem}, {@code cert.pem} and {@code ca.pem}</td>
+ * <td>None</td></tr>
+ * <tr><td>{@code RAFTY_SECRETS_FOLDER}</td><td>A folder with the secrets {@code servers}, {@code clients} and
+ * {@code operators}</td><td>None</td></tr>
+ * <tr><td>{@code RAFTY_WEB_PORT}</td><td>See {@link #webPort()}</td><td>8080</td></tr>
+ * </table>
+ *
+ * <p>Values are read as {@link Settings} reads them. An empty variable counts as not set, and causes a warning in the
+ * log. The server reads the files with keys and secrets again every minute.
+ */
+public final class RaftEnvironment {
+
+  private static final String ID = "RAFTY_ID";
+  private static final String HOST = "RAFTY_HOST";
+  private static final String PORT = "RAFTY_PORT";
+  private static final String ADDRESS = "RAFTY_ADDRESS";
+  private static final String PEERS = "RAFTY_PEERS";
+  private static final String CLIENT_PORT = "RAFTY_CLIENT_PORT";
+  private static final String DATA = "RAFTY_DATA";
+  private static final String ZONE = "RAFTY_ZONE";
+  private static final String TLS = "RAFTY_TLS";
+  private static final String SECRETS = "RAFTY_SECRETS_FOLDER";
+  private static final String WEB_PORT = "RAFTY_WEB_PORT";
+
+  private static final List<String> NAMES =
+    List.of(ADDRESS, CLIENT_PORT, DATA, HOST, ID, PEERS, PORT, SECRETS, TLS, WEB_PORT, ZONE);
+
+  /** Names that people may expect instead. */
+  private static final Map<String, List<String>> MISTAKES = Map.of(
+    ID, List.of("RAFTY_NODE_ID"),
+    DATA, List.of("RAFTY_DATA_FOLDER", "RAFTY_DATA_DIR", "RAFTY_DATADIR", "RAFTY_DATA_PATH"),
+    PEERS, List.of("RAFTY_SEEDS", "RAFTY_PEER_LIST"),
+    HOST, List.of("RAFTY_HOSTNAME"),
+    TLS, List.of("RAFTY_TLS_DIR"),
+    SECRETS, List.of("RAFTY_SECRETS_DIR"));
+
+  private static final int DEFAULT_PORT = 8081;
+  private static final int DEFAULT_WEB_PORT = 8080;
+  private static final int MAX_PORT = 65_535;
+  private static final long RELOAD_MILLIS = 60_000;
+
+  private final Map<String, String> values;
+
+  private RaftEnvironment(Map<String, String> values) {
+    this.values = Map.copyOf(values);
+  }
+
+  /**
+   * Reads variables, usually those of {@link System#getenv()}. Variables of other programs are ignored.
+   *
+   * @throws IllegalArgumentException if a name is misspelled, or a value contains unexpanded shell syntax
+   */
+  public static RaftEnvironment of(Map<String, String> variables) {
+    return of(variables, Map.of());
+  }
+
+  /**
+   * As {@link #of(Map)}, with values that take precedence, such as those of a command line.
+   *
+   * @param overrides values by the names of the variables; they are taken literally
+   * @throws IllegalArgumentException also if an override has none of the names that this class reads
+   */
+  public static RaftEnvironment of(Map<String, String> variables, Map<String, String> overrides) {
+    new TreeMap<>(overrides).keySet().stream().filter(name -> !NAMES.contains(name)).findFirst().ifPresent(name -> {
+      throw new IllegalArgumentException("cannot override " + name + "; allowed: " + String.join(", ", NAMES));
+    });
+    Settings settings = Settings.of(variables);
+    Map<String, String> values = new HashMap<>(overrides);
+    for (String name : NAMES) {
+      if (!overrides.containsKey(name)) {
+        read(settings, name).ifPresent(value -> values.put(name, value));
+      }
+    }
+    return new RaftEnvironment(values);
+  }
+
+  private static Optional<String> read(Settings settings, String name) {
+    settings.refuseMisspelt(name, MISTAKES.getOrDefault(name, List.of()));
+    if (settings.emptyNames(name).contains(name)) {
+      System.getLogger("io.rafty.vertx").log(System.Logger.Level.WARNING, name + " is empty, so it counts as not set");
+    }
+    // The id or folder of an existing server may contain a space or quotes, so the server decides if that is a mistake.
+    return name.equals(ID) || name.equals(DATA) ? settings.exact(name) : settings.text(name);
+  }
+
+  /**
+   * Returns new options, on which the application may set further options.
+   *
+   * @throws IllegalArgumentException if {@code RAFTY_ID} is not set, or a value is invalid; the message names it
+   */
+  public RaftOptions options() {
+    String id = value(ID).orElseThrow(() -> new IllegalArgumentException(ID + " is not set: set it to a permanent name"
+      + " for this server, which no other server of the cluster has"));
+    return new RaftOptions()
+      .setNodeId(id)
+      .setHost(value(HOST).orElse(RaftOptions.DEFAULT_HOST))
+      .setPort(raftPort())
+      .setAddress(value(ADDRESS).orElse(""))
+      .setPeers(peers())
+      .setZone(value(ZONE).orElse(""))
+      .setSecurity(security())
+      .setDataFolder(value(DATA).orElse(RaftOptions.DEFAULT_DATA_FOLDER + File.separator + id))
+      .validate();
+  }
+
+  /**
+   * The port for the application's own HTTP server: {@code RAFTY_WEB_PORT}, or 8080. The library does not open it.
+   *
+   * @throws IllegalArgumentException if it is invalid, or is also a port of the node. Vert.x would share that port
+   *     between both servers, so the application's users could download backups and change the members
+   */
+  public int webPort() {
+    int web = port(WEB_PORT, 0).orElse(DEFAULT_WEB_PORT);
+    if (web == raftPort() || web == clientPort()) {
+      throw new IllegalArgumentException(WEB_PORT + " and " + (web == raftPort() ? PORT : CLIENT_PORT) + " are both "
+        + web + ": change one of them, because the routes of the node, such as /backup, must not be public");
+    }
+    return web;
+  }
+
+  private int raftPort() {
+    return port(PORT, 1).orElse(DEFAULT_PORT);
+  }
+
+  private int clientPort() {
+    return port(CLIENT_PORT, 1).orElse(SecurityOptions.SAME_PORT);
+  }
+
+  private List<String> peers() {
+    List<String> peers = Settings.list(value(PEERS).orElse(""));
+    peers.stream().filter(peer -> PeerAddress.of(peer).isEmpty()).findFirst().ifPresent(peer -> {
+      throw new IllegalArgumentException(PEERS + " names '" + peer + "'; allowed: host:port, several separated by"
+        + " commas");
+    });
+    return peers;
+  }
+
+  private SecurityOptions security() {
+    SecurityOptions security = new SecurityOptions().setClientPort(clientPort());
+    value(TLS).map(Path::of).ifPresent(folder -> security
+      .setKeyPath(folder.resolve("key.pem").toString())
+      .setCertPath(folder.resolve("cert.pem").toString())
+      .setTrustPath(folder.resolve("ca.pem").toString())
+      .setReloadInterval(RELOAD_MILLIS));
+    value(SECRETS).map(Path::of).ifPresent(folder -> security
+      .setSecretPath(folder.resolve("servers").toString())
+      .setClientSecretPath(folder.resolve("clients").toString())
+      .setOperatorSecretPath(folder.resolve("operators").toString())
+      .setReloadInterval(RELOAD_MILLIS));
+    return security;
+  }
+
+  private Optional<Integer> port(String name, int min) {
+    return value(name).map(text -> (int) Settings.whole(name, text, min, MAX_PORT));
+  }
+
+  private Optional<String> value(String name) {
+    return Optional.ofNullable(values.get(name));
+  }
+}

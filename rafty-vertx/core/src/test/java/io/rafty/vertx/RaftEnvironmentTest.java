@@ -1,0 +1,117 @@
+package io.rafty.vertx;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.logging.Logger;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class RaftEnvironmentTest {
+
+  private static RaftEnvironment with(String name, String value) {
+    return RaftEnvironment.of(Map.of("RAFTY_ID", "a", name, value));
+  }
+
+  private static String refusal(Executable call) {
+    return assertThrows(IllegalArgumentException.class, call).getMessage();
+  }
+
+  @Test
+  void withOnlyAnIdTheServerIsReachableFromThisMachineAlone() {
+    RaftEnvironment environment = with("PATH", "/bin");
+    RaftOptions options = environment.options();
+    assertEquals("localhost:8081", options.getAddress());
+    assertEquals(Path.of("data", "a").toString(), options.getDataFolder());
+    assertEquals(List.of(), options.getPeers());
+    assertFalse(options.getSecurity().isClientPortOwn());
+    assertEquals(8080, environment.webPort());
+  }
+
+  @Test
+  void theVariablesOfAPodAreRead() {
+    RaftEnvironment environment = RaftEnvironment.of(Map.of("RAFTY_ID", "shop-0", "RAFTY_HOST", "0.0.0.0",
+      "RAFTY_PORT", "7001", "RAFTY_CLIENT_PORT", "7002", "RAFTY_WEB_PORT", "7003", "RAFTY_ADDRESS", "shop-0.shop:7001",
+      "RAFTY_PEERS", "shop-0.shop:7001, shop-1.shop:7001", "RAFTY_DATA", "/data", "RAFTY_ZONE", "east",
+      "RAFTY_SERVERS", "for-the-command-line:7002"));
+    RaftOptions expected = new RaftOptions().setNodeId("shop-0").setHost("0.0.0.0").setPort(7001)
+      .setAddress("shop-0.shop:7001").setPeers(List.of("shop-0.shop:7001", "shop-1.shop:7001")).setDataFolder("/data")
+      .setZone("east").setSecurity(new SecurityOptions().setClientPort(7002));
+    assertEquals(expected.toJson(), environment.options().toJson());
+    assertEquals(7003, environment.webPort());
+  }
+
+  @Test
+  void keysAndSecretsComeFromFoldersAndAreReloaded() {
+    SecurityOptions keys = with("RAFTY_TLS", "k").options().getSecurity();
+    assertEquals(in("k", "key.pem", "cert.pem", "ca.pem"),
+      List.of(keys.getKeyPath(), keys.getCertPath(), keys.getTrustPath()));
+    SecurityOptions secrets = with("RAFTY_SECRETS_FOLDER", "s").options().getSecurity();
+    assertEquals(in("s", "servers", "clients", "operators"),
+      List.of(secrets.getSecretPath(), secrets.getClientSecretPath(), secrets.getOperatorSecretPath()));
+    assertEquals(List.of(60_000L, 60_000L), List.of(keys.getReloadInterval(), secrets.getReloadInterval()));
+  }
+
+  private static List<String> in(String folder, String... files) {
+    return Stream.of(files).map(file -> Path.of(folder, file).toString()).toList();
+  }
+
+  @Test
+  void thereIsNoDefaultId() {
+    assertTrue(refusal(() -> RaftEnvironment.of(Map.of()).options()).startsWith("RAFTY_ID is not set"));
+  }
+
+  @ParameterizedTest
+  @CsvSource(delimiter = '|', quoteCharacter = '"', value = {
+    "RAFTY_PORT | 0 | RAFTY_PORT is '0'; allowed: 1 to 65535",
+    "RAFTY_CLIENT_PORT | many | RAFTY_CLIENT_PORT is 'many'",
+    "RAFTY_PEERS | a:1,b | RAFTY_PEERS names 'b'",
+    "RAFTY_ADDRESS | $(POD):8081 | RAFTY_ADDRESS is '$(POD):8081'",
+    "RAFTY_PEER | a:1 | unknown variable RAFTY_PEER: did you mean RAFTY_PEERS?",
+    "RAFTY_DATA_DIR | /data | unknown variable RAFTY_DATA_DIR: did you mean RAFTY_DATA?",
+    "RAFTY_SECRET_FOLDER | /s | unknown variable RAFTY_SECRET_FOLDER: did you mean RAFTY_SECRETS_FOLDER?"})
+  void aMistakeIsNamed(String name, String value, String expected) {
+    String message = refusal(() -> with(name, value).options());
+    assertTrue(message.startsWith(expected), message);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"RAFTY_CLIENT_PORT, 8080, RAFTY_CLIENT_PORT", "RAFTY_PORT, 8080, RAFTY_PORT",
+    "RAFTY_WEB_PORT, 8081, RAFTY_PORT"})
+  void theApplicationCannotShareAPortWithTheNode(String name, String port, String other) {
+    String message = refusal(() -> with(name, port).webPort());
+    assertTrue(message.startsWith("RAFTY_WEB_PORT and " + other + " are both " + port), message);
+  }
+
+  @Test
+  void overridesWinAndAreTakenLiterally() {
+    RaftOptions options = RaftEnvironment.of(Map.of("RAFTY_NODE_ID", "x", "RAFTY_PORT", "$PORT", "RAFTY_PEERS", "b:1"),
+      Map.of("RAFTY_ID", "a", "RAFTY_PORT", "7", "RAFTY_TLS", "$keys")).options();
+    assertEquals("localhost:7", options.getAddress());
+    assertEquals(List.of("b:1"), options.getPeers());
+    assertEquals(Path.of("$keys", "key.pem").toString(), options.getSecurity().getKeyPath());
+    assertTrue(refusal(() -> RaftEnvironment.of(Map.of(), Map.of("PORT", "7"))).startsWith("cannot override PORT"));
+  }
+
+  @Test
+  void anEmptyVariableIsIgnoredWithAWarning() {
+    Logger logger = Logger.getLogger("io.rafty.vertx");
+    List<String> logged = new CopyOnWriteArrayList<>();
+    logger.setFilter(entry -> logged.add(entry.getLevel() + " " + entry.getMessage()));
+    try {
+      assertFalse(with("RAFTY_TLS", "").options().getSecurity().isTls());
+    } finally {
+      logger.setFilter(null);
+    }
+    assertTrue(logged.contains("WARNING RAFTY_TLS is empty, so it counts as not set"), logged::toString);
+  }
+}
