@@ -41,6 +41,11 @@
       <optional>true</optional>
     </dependency>
     <dependency>
+      <groupId>io.micrometer</groupId>
+      <artifactId>micrometer-registry-prometheus</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
       <groupId>io.vertx</groupId>
       <artifactId>vertx-health-check</artifactId>
       <optional>true</optional>
@@ -75,6 +80,7 @@
                   <exclude>io.rafty:rafty-vertx-cluster</exclude>
                   <exclude>io.rafty:rafty-vertx-shared</exclude>
                   <exclude>io.micrometer:*</exclude>
+                  <exclude>io.prometheus:*</exclude>
                   <exclude>org.hdrhistogram:*</exclude>
                   <exclude>org.latencyutils:*</exclude>
                   <exclude>io.vertx:vertx-health-check</exclude>

@@ -10,6 +10,7 @@ module io.rafty.vertx.ops {
   requires static io.vertx.healthcheck;
   requires static io.vertx.web.client;
   requires static micrometer.core;
+  requires static micrometer.registry.prometheus;
   requires static org.jspecify;
 
   exports io.rafty.vertx.health;

@@ -3,6 +3,7 @@ package io.rafty.vertx.examples;
 import io.rafty.vertx.NodeState;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RaftVerticle;
+import io.rafty.vertx.health.RaftMonitoring;
 import io.rafty.vertx.kv.KeyValueStateMachine;
 import io.rafty.vertx.kv.KvRoutes;
 import io.vertx.core.Future;
@@ -35,7 +36,7 @@ final class ExampleServers {
     return start(vertx, servers, false);
   }
 
-  /** The same, with {@link Watching metrics and health checks} if asked for. */
+  /** The same, with {@link RaftMonitoring metrics and health checks} if asked for. */
   static Future<ExampleServers> start(Vertx vertx, List<RaftOptions> servers, boolean watched) {
     Future<List<RaftVerticle>> started = Future.succeededFuture(new ArrayList<>());
     for (RaftOptions server : servers) {
@@ -45,7 +46,7 @@ final class ExampleServers {
             KvRoutes.mount(router, node, server.getMaxCommandBytes() / 2);
             Showing.mount(vertx, router, node);
             if (watched) {
-              Watching.mount(vertx, router, node);
+              RaftMonitoring.mount(vertx, node, router, router);
             }
           });
         return vertx.deployVerticle(verticle).map(id -> {

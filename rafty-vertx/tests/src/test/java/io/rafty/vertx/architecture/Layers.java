@@ -103,6 +103,7 @@ final class Layers {
     // they put the parts together
     new Row(".(RaftNode|RaftVerticle|RaftGroups) .cluster.internal.HttpHost", PARTS),
     new Row(".RaftGroups", ".groups.(GroupCoordinator|DeployedGroup|ServerHealthConditions)"),
+    new Row(".health.RaftMonitoring", WEB + ".http.Routes .metrics.RaftMeters(Options)? io.micrometer.."),
     // checks the addresses of peers
     new Row(".RaftEnvironment", ".http.PeerAddress"),
     // they report on the keys of a node, and wait for its next heartbeat
