@@ -5,6 +5,7 @@ module io.rafty.vertx.ops {
   requires transitive io.rafty.vertx;
   requires io.netty.codec.http;
   requires io.netty.common;
+  requires io.netty.transport;
   requires static info.picocli;
   requires static io.rafty.vertx.cluster;
   requires static io.vertx.healthcheck;

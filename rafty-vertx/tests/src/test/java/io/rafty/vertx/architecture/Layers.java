@@ -116,6 +116,8 @@ final class Layers {
     new Row(".metrics.NodeMeters", ".http.events.SlowReaders"),
     // a timeout is no proof that nothing listens
     new Row("..(ClientExchange|Inspection)", "java.net.ConnectException io.netty.channel.ConnectTimeoutException"),
+    // a socket that cannot be opened is no proof either
+    new Row("..MemberProbe", "io.netty.channel.ChannelException"),
     // rafty log
     new Row("..(LogCommand|LogEntryFormatter)", ".log.journal.ReadOnlyLogEntryReader .session.CommandEntryForDisplay"),
     // loggers, the tracer, and the end of a context

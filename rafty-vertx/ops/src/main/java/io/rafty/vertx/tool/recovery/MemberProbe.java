@@ -1,5 +1,6 @@
 package io.rafty.vertx.tool.recovery;
 
+import io.netty.channel.ChannelException;
 import io.rafty.vertx.Configuration;
 import io.rafty.vertx.Member;
 import io.rafty.vertx.NodeState;
@@ -18,14 +19,14 @@ import io.vertx.ext.web.client.WebClientOptions;
 import java.net.HttpURLConnection;
 import java.nio.channels.ClosedChannelException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 
@@ -42,14 +43,19 @@ final class MemberProbe {
    * @param stopped those whose node has stopped, because its disk has failed for example
    * @param logs    where their logs end, as far as their answers tell; the term is the current one, which may be later
    *                than that of the last entry
+   * @param unknown those that could not be asked, and so may or may not be up
    */
-  record Present(List<Member> running, List<Member> stopped, List<Survivor> logs) {
+  record Present(List<Member> running, List<Member> stopped, List<Survivor> logs, List<Unasked> unknown) {
 
     /** The members that may have entries which this server lacks: all but those whose answers rule it out. */
     List<Member> ahead(Survivor self) {
       return Stream.concat(running.stream(), stopped.stream()).filter(member -> logs.stream().noneMatch(log ->
         log.id().equals(member.id()) && !log.endsAfter(self))).toList();
     }
+  }
+
+  /** A member that could not be asked, because of a problem on this machine. */
+  record Unasked(Member member, String reason) {
   }
 
   private enum Presence { NONE, STOPPED, RUNNING }
@@ -66,12 +72,15 @@ final class MemberProbe {
 
   private static final int LOOKUP_MILLIS = 60_000;
 
+  private static final int MAX_CAUSES = 16;
+
   /** The answers of a gateway whose server is down. A server that is up may answer 503, too, but says why. */
   private static final Set<Integer> GATEWAY_ERRORS = Set.of(502, 503, 504);
 
   private final Configuration configuration;
   private final boolean tls;
   private final Optional<Consumer<HttpURLConnection>> credentials;
+  private final Set<Member> connected = ConcurrentHashMap.newKeySet();
 
   MemberProbe(Configuration configuration, Credentials credentials) {
     this.tls = credentials.tls();
@@ -87,34 +96,57 @@ final class MemberProbe {
       // on the event loop: on this thread, a fast answer could end before the handler for its body is set
       List<Future<Answer>> asked = others.stream()
         .map(member -> vertx.timer(1).compose(started -> answer(vertx, member))).toList();
-      // the timeouts of a request end with the head of its answer: a member that takes longer has begun to answer
-      Future.any(Future.join(asked), vertx.timer(5 * STEP_MILLIS)).await();
-      List<Answer> answers = asked.stream()
-        .map(each -> each.succeeded() ? each.result() : Answer.without(Presence.RUNNING)).toList();
-      Map<Presence, List<Member>> found = others.stream()
-        .collect(Collectors.groupingBy(member -> answers.get(others.indexOf(member)).presence()));
-      return new Present(found.getOrDefault(Presence.RUNNING, List.of()),
-        found.getOrDefault(Presence.STOPPED, List.of()),
-        answers.stream().flatMap(answer -> answer.log().stream()).toList());
+      Future.any(Future.join(asked).otherwiseEmpty(), vertx.timer(5 * STEP_MILLIS)).await();
+      Present present = new Present(new ArrayList<>(), new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
+      for (int i = 0; i < others.size(); i++) {
+        add(present, others.get(i), asked.get(i));
+      }
+      return present;
     } finally {
       vertx.close().await();
     }
   }
 
+  private void add(Present present, Member member, Future<Answer> asked) {
+    if (asked.succeeded()) {
+      asked.result().log().ifPresent(present.logs()::add);
+      if (asked.result().presence() != Presence.NONE) {
+        (asked.result().presence() == Presence.RUNNING ? present.running() : present.stopped()).add(member);
+      }
+    } else if (asked.failed()) {
+      present.unknown().add(new Unasked(member, reason(asked.cause())));
+    } else if (connected.contains(member)) {
+      // the timeouts of a request end with the head of its answer: a member that takes longer has begun to answer
+      present.running().add(member);
+    } else {
+      present.unknown().add(new Unasked(member, "looking up its name and connecting took more than "
+        + 5 * STEP_MILLIS / 1000 + " s"));
+    }
+  }
+
+  private static String reason(Throwable failure) {
+    return failure instanceof LinkageError ? "this program lacks a library (" + failure + "); use the script 'rafty'"
+      + " with rafty-vertx-ops-VERSION-cli.jar, which contains all libraries" : failure.toString();
+  }
+
+  /** Fails if the member could not be asked. */
   private Future<Answer> answer(Vertx vertx, Member member) {
     // Accepts any certificate: no secret is sent, and a server that shows one is up.
     AtomicBoolean certified = new AtomicBoolean();
     WebClient client = WebClient.wrap(vertx.httpClientBuilder()
       .with(new HttpClientOptions().setTrustAll(true).setVerifyHost(false))
       .withConnectHandler(connection -> {
+        connected.add(member);
         certified.compareAndSet(false, connection.isSsl());
         // Without a handler, Vert.x logs each answer that is not HTTP as an error.
         connection.exceptionHandler(ignored -> { });
       }).build(), new WebClientOptions().setFollowRedirects(false));
     NameResolver names = NameResolver.create(vertx);
     Future<Answer> plain = ask(client, names, "http://", member);
-    return plain.recover(noHttp -> ask(client, names, "https://", member))
-      .otherwise(failure -> Answer.without(certified.get() || isAlert(failure) ? Presence.RUNNING : Presence.NONE))
+    return plain.recover(noHttp -> isLocal(noHttp) ? plain : ask(client, names, "https://", member))
+      .recover(failure -> isLocal(failure) ? Future.failedFuture(failure)
+        : Future.succeededFuture(
+          Answer.without(certified.get() || isAlert(failure) ? Presence.RUNNING : Presence.NONE)))
       .compose(anonymous -> anonymous.equals(Answer.without(Presence.RUNNING)) && credentials.isPresent()
         ? askWithCredentials(member, tls || plain.failed(), anonymous) : Future.succeededFuture(anonymous));
   }
@@ -137,6 +169,12 @@ final class MemberProbe {
     } catch (RuntimeException e) {
       return Future.failedFuture(e);
     }
+  }
+
+  /** True if this process has failed, or could not open a socket. That says nothing about the member. */
+  static boolean isLocal(Throwable failure) {
+    return Stream.iterate(failure, Objects::nonNull, Throwable::getCause).limit(MAX_CAUSES)
+      .anyMatch(cause -> cause instanceof Error || cause instanceof ChannelException);
   }
 
   /** True for a TLS alert, which is an answer. If a connection is closed without one, a gateway may have closed it. */

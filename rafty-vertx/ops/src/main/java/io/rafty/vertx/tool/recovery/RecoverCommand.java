@@ -162,6 +162,11 @@ public final class RecoverCommand implements Callable<Integer> {
         ? "The recovery of this server has begun: move its folder aside, and start it to let it join them"
         : "Start this server again, and keep its folder until it follows them") + ". --offline skips this check");
     }
+    if (!present.unknown().isEmpty()) {
+      object(true, "it is unknown whether these members are running, because they could not be asked: "
+        + present.unknown().stream().map(each -> Reports.member(each.member()) + ": " + each.reason())
+        .collect(Collectors.joining("; ")) + ". Fix that, and repeat this command");
+    }
     if (!interrupted) {
       ids.add(self.id());
     }

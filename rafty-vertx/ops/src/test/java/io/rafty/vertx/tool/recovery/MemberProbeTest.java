@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.netty.channel.ChannelException;
 import io.rafty.vertx.Configuration;
 import io.rafty.vertx.FreePorts;
 import io.rafty.vertx.Member;
@@ -17,6 +18,7 @@ import io.rafty.vertx.log.FolderReport;
 import io.rafty.vertx.spi.Log;
 import io.rafty.vertx.tool.Folders;
 import io.rafty.vertx.tool.Program;
+import io.rafty.vertx.tool.Rafty;
 import io.rafty.vertx.tool.Servers;
 import io.rafty.vertx.tool.folder.AuditLog;
 import io.rafty.vertx.tool.folder.DataFolder;
@@ -31,14 +33,20 @@ import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.net.NetSocket;
 import io.vertx.core.net.PfxOptions;
+import java.io.File;
 import java.io.IOException;
 import java.io.StringWriter;
+import java.net.ConnectException;
+import java.net.SocketException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -101,6 +109,38 @@ class MemberProbeTest {
       assertFalse(Files.exists(servers.data("1").resolve(AuditLog.NAME)), "something was changed");
       recover(servers.data("1"), "--offline").ends(ExitCode.OK);
     }
+  }
+
+  /** An application that has this module on its class path need not have the optional web client. */
+  @Test
+  @Tag("full")
+  void membersThatCannotBeAskedAreUnknownAndPreventTheRecovery() throws IOException, InterruptedException {
+    try (Servers servers = new Servers(temp, "1", "2", "3")) {
+      servers.startTogether("1", "2", "3");
+      servers.awaitVoters(3);
+      servers.stopAll();
+      String folder = servers.data("1").toString();
+      String name = Program.run("recover", folder, "--dry-run", "--offline").ends(ExitCode.OK).out().trim();
+      String jars = Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
+        .filter(jar -> !jar.contains("vertx-web-client")).collect(Collectors.joining(File.pathSeparator));
+      Process tool = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+        "-XX:TieredStopAtLevel=1", "-cp", jars, Rafty.class.getName(), "recover", folder, "--survivors", name,
+        "--accept-data-loss", "--reason", "panic").redirectErrorStream(true).start();
+      String said = new String(tool.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+
+      assertEquals(ExitCode.REFUSED.number(), tool.waitFor(), said);
+      assertTrue(said.contains("it is unknown whether these members are running"), said);
+      assertTrue(said.contains("3 (" + servers.address("3") + "): this program lacks a library"), said);
+      assertFalse(said.contains("servers respond"), said);
+      assertFalse(Files.exists(servers.data("1").resolve(AuditLog.NAME)), "something was changed");
+    }
+  }
+
+  @Test
+  void aFailureOfThisProcessDoesNotShowThatAMemberIsDown() {
+    assertTrue(MemberProbe.isLocal(new ChannelException(new SocketException("Too many open files"))));
+    assertTrue(MemberProbe.isLocal(new IllegalStateException(new OutOfMemoryError())));
+    assertFalse(MemberProbe.isLocal(new ConnectException()));
   }
 
   /** Something that answers in the place of a server. */
