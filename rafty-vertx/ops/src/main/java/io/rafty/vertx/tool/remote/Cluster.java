@@ -278,7 +278,8 @@ public final class Cluster {
     return wanted.test(contact) ? contact.server : search(members, wanted).filter(wanted).max(Contact.BEST_INFORMED)
       .orElseThrow(() -> new ToolException(ExitCode.UNAVAILABLE, "cannot reach "
         + members.stream().map(Reports::member).collect(Collectors.joining(" or "))
-        + ": start it, or add its address for clients to --servers")).server;
+        + " from this machine. If it is running, add an address at which this machine reaches its port for clients to"
+        + " --servers. Otherwise start it")).server;
   }
 
   /** The members that can take a snapshot. */
