@@ -63,6 +63,14 @@ class VolumesTest {
   }
 
   @Test
+  void oldDataMayStayOnTheVolumeInASubfolder() throws IOException {
+    Path kept = Files.writeString(Files.createDirectory(volume.resolve("aside-monday")).resolve("hard-state"), "old");
+    restore(volume).ends(ExitCode.OK);
+    Program.run("verify", volume).ends(ExitCode.OK);
+    assertEquals("old", Files.readString(kept));
+  }
+
+  @Test
   void anythingElseIsNamed() throws IOException {
     Files.createDirectories(volume.resolve("snapshots/mine"));
     restore(volume).fails(ExitCode.CANNOT_CREATE, "snapshots is not empty: it has mine");

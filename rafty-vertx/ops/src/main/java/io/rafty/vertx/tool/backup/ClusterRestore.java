@@ -36,6 +36,9 @@ public final class ClusterRestore {
   private static final Set<String> OF_VOLUMES = Set.of("lost+found", ".snapshot", ".snapshots", ".zfs", ".fseventsd",
     ".Spotlight-V100", ".Trashes", ".DS_Store", "System Volume Information", "$RECYCLE.BIN");
 
+  /** Old data in such a subfolder is ignored by a server. It cannot move elsewhere if the folder is a whole volume. */
+  private static final String ASIDE = "aside-";
+
   private final ToolContext context;
   private final Path file;
   private final boolean progress;
@@ -89,7 +92,8 @@ public final class ClusterRestore {
       throw new ToolException(ExitCode.CANNOT_CREATE, folder + " is a file: name a folder");
     }
     for (Path found : MigrationFileOperations.list(folder)) {
-      if (!OF_VOLUMES.contains(found.getFileName().toString())
+      String name = found.getFileName().toString();
+      if (!OF_VOLUMES.contains(name) && !(name.startsWith(ASIDE) && Files.isDirectory(found))
         && !found.toAbsolutePath().normalize().equals(snapshots.toAbsolutePath().normalize())) {
         throw new ToolException(ExitCode.CANNOT_CREATE, "the folder " + folder + " is not empty: it has "
           + found.getFileName() + ", and a new cluster needs an empty one. Name another folder, or move this one"
