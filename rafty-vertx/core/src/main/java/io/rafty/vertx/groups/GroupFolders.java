@@ -9,9 +9,13 @@ import io.rafty.vertx.log.FolderDisk;
 import io.rafty.vertx.log.Journal;
 import io.rafty.vertx.log.Verifier;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.AtomicMoveNotSupportedException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -97,25 +101,14 @@ record GroupFolders(Path data) {
     if (!Files.exists(folder, LinkOption.NOFOLLOW_LINKS)) {
       return Optional.empty();
     }
-    Path aside = Files.createDirectories(data.resolve(DELETED));
-    String ending = erase ? ERASING : "";
-    int number = 1;
-    while (Files.exists(aside.resolve(group + "." + number + ending), LinkOption.NOFOLLOW_LINKS)) {
-      number++;
-    }
-    Path target = Files.move(folder, aside.resolve(group + "." + number + ending));
-    for (Path changed : List.of(data, aside, data.resolve(GROUPS))) {
-      Disk disk = FolderDisk.of(changed);
-      try {
-        disk.syncFolder();
-      } finally {
-        disk.close();
-      }
-    }
+    Path target = moveAway(folder, erase ? ERASING : "");
     Pattern parked = Pattern.compile(Pattern.quote(group) + "\\.\\p{XDigit}+\\.\\p{XDigit}{16}\\.parked");
     for (Path file : list(data.resolve(Journal.FOLDER))) {
       if (parked.matcher(nameOf(file)).matches()) {
-        Files.move(file, target.resolve(nameOf(file)));
+        if (!erase) {
+          copyDurably(file, target);
+        }
+        Files.delete(file);
       }
     }
     if (erase) {
@@ -124,9 +117,56 @@ record GroupFolders(Path data) {
     return erase ? Optional.empty() : Optional.of(target);
   }
 
+  /** A folder can only be renamed within its volume. A copy would be neither atomic nor sure to fit. */
+  private Path moveAway(Path folder, String ending) throws IOException {
+    try {
+      return rename(folder, data.resolve(DELETED), ending);
+    } catch (AtomicMoveNotSupportedException otherVolume) {
+      return rename(folder, deletedAmongGroups(), ending);
+    }
+  }
+
+  /** Takes the place of {@link #DELETED} if the groups are on another volume. No group can have this name. */
+  private Path deletedAmongGroups() {
+    return data.resolve(GROUPS).resolve("." + DELETED);
+  }
+
+  private Path rename(Path folder, Path aside, String ending) throws IOException {
+    Files.createDirectories(aside);
+    int number = 1;
+    while (Files.exists(aside.resolve(nameOf(folder) + "." + number + ending), LinkOption.NOFOLLOW_LINKS)) {
+      number++;
+    }
+    Path target = aside.resolve(nameOf(folder) + "." + number + ending);
+    Files.move(folder, target, StandardCopyOption.ATOMIC_MOVE);
+    for (Path changed : List.of(data, aside, data.resolve(GROUPS))) {
+      sync(changed);
+    }
+    return target;
+  }
+
+  /** The journal may be on another volume than the folder, and the file may have the only copy of its entries. */
+  private static void copyDurably(Path file, Path folder) throws IOException {
+    Path copy = Files.copy(file, folder.resolve(nameOf(file)), StandardCopyOption.COPY_ATTRIBUTES);
+    try (FileChannel channel = FileChannel.open(copy, StandardOpenOption.WRITE)) {
+      channel.force(true);
+    }
+    sync(folder);
+  }
+
+  private static void sync(Path folder) throws IOException {
+    Disk disk = FolderDisk.of(folder);
+    try {
+      disk.syncFolder();
+    } finally {
+      disk.close();
+    }
+  }
+
   /** The folders whose erasure was interrupted by a crash. */
   List<Path> halfErased() throws IOException {
-    return list(data.resolve(DELETED)).stream().filter(folder -> nameOf(folder).endsWith(ERASING)).toList();
+    return Stream.concat(list(data.resolve(DELETED)).stream(), list(deletedAmongGroups()).stream())
+      .filter(folder -> nameOf(folder).endsWith(ERASING)).toList();
   }
 
   /** Links are removed, but not followed. */
