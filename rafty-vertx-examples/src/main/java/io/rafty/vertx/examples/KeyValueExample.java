@@ -13,6 +13,7 @@ import java.nio.charset.Charset;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.logging.Level;
@@ -32,11 +33,14 @@ public final class KeyValueExample {
   private static final long REDRAW_MILLIS = 200;
   private static final long PRINT_MILLIS = 1000;
 
-  /** A field, since an unreferenced logger loses its level. */
-  private static final List<Logger> QUIET = List.of(Logger.getLogger("io.netty"), Logger.getLogger("io.vertx"));
+  /** Fields, since an unreferenced logger loses its level. The class creates them on first use. */
+  private static final class Loggers {
 
-  /** The same; on a terminal, the table shows what nodes would log. */
-  private static final Logger NODES = Logger.getLogger("io.rafty.vertx");
+    static final List<Logger> QUIET = List.of(Logger.getLogger("io.netty"), Logger.getLogger("io.vertx"));
+
+    /** On a terminal, the table shows what nodes would log. */
+    static final Logger NODES = Logger.getLogger("io.rafty.vertx");
+  }
 
   private KeyValueExample() {
   }
@@ -46,8 +50,8 @@ public final class KeyValueExample {
    * server does not start, and with 3 when no server is left, so that a supervisor starts it again.
    */
   public static void main(String[] args) {
-    QUIET.forEach(logger -> logger.setLevel(Level.WARNING));
     LogFormat.install();
+    Loggers.QUIET.forEach(logger -> logger.setLevel(Level.WARNING));
     // not System.out, from which Maven removes the codes that move the cursor
     PrintStream out = new PrintStream(new FileOutputStream(FileDescriptor.out), true, Charset.defaultCharset());
     int code = run(List.of(args), System.getenv(), out, System.err);
@@ -70,19 +74,26 @@ public final class KeyValueExample {
       return 0;
     }
     boolean service = options.servers().size() == 1 && !onTerminal();
-    NODES.setLevel(service ? Level.INFO : Level.SEVERE);
+    Loggers.NODES.setLevel(service ? Level.INFO : Level.SEVERE);
     // no file is served from the class path, so Vert.x need not prepare a cache for them
     Vertx vertx = Vertx.vertx(new VertxOptions()
       .setFileSystemOptions(new FileSystemOptions().setClassPathResolvingEnabled(false)));
     try {
       ExampleServers servers = ExampleServers.start(vertx, options.servers(), options.metrics()).await();
-      long redraw = show(vertx, servers, options.servers(), out);
+      // a service only logs its events
+      OptionalLong redraw = service ? OptionalLong.empty()
+        : OptionalLong.of(show(vertx, servers, options.servers(), out));
       // on its own thread: the shutdown hook waits for the event loops
       servers.ended().onFailure(failure -> new Thread(() -> {
         err.println("No server is left: " + failure.getMessage());
         System.exit(LOST);
       }).start());
       Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(vertx, redraw, out)));
+      if (service) {
+        RaftOptions server = options.servers().get(0);
+        Loggers.NODES.info("server '" + server.getNodeId() + "' serves clients at " + forClients(server)
+          + ", and keeps its data in " + server.getDataFolder());
+      }
       return 0;
     } catch (ExampleServers.StartFailure e) {
       err.println(e.getMessage());
@@ -132,8 +143,8 @@ public final class KeyValueExample {
       + options.getSecurity().getClientPort()) : options.getAddress();
   }
 
-  private static void stop(Vertx vertx, long redraw, PrintStream out) {
-    vertx.cancelTimer(redraw);
+  private static void stop(Vertx vertx, OptionalLong redraw, PrintStream out) {
+    redraw.ifPresent(vertx::cancelTimer);
     try {
       vertx.close().await(STOP_SECONDS, TimeUnit.SECONDS);
       out.println("Stopped.");

@@ -12,10 +12,11 @@ import java.util.logging.Logger;
 /** Time, level and message in one line. The JDK's format would load locale data and walk the stack on an event loop. */
 final class LogFormat extends Formatter {
 
-  /** Leaves the log alone if the user has configured it. */
+  /** Leaves the log alone if the user has configured it. Call it before the first logger is created. */
   static void install() {
     if (System.getProperty("java.util.logging.SimpleFormatter.format") == null
       && System.getProperty("java.util.logging.config.file") == null) {
+      System.getProperties().putIfAbsent("java.util.logging.manager", LastingLogManager.class.getName());
       for (Handler handler : Logger.getLogger("").getHandlers()) {
         handler.setFormatter(new LogFormat());
       }

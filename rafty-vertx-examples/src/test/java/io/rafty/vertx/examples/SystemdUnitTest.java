@@ -73,7 +73,8 @@ class SystemdUnitTest {
     int port = FreePorts.take(1).get(0);
     Process server = start(port);
     List<String> journal = new ArrayList<>();
-    assertTrue(server.inputReader().lines().peek(journal::add).anyMatch(line -> line.contains("leader: a")), "a leads");
+    assertTrue(server.inputReader().lines().peek(journal::add).anyMatch(last ->
+      Stream.of("serves clients at", "event=LeaderChanged").allMatch(journal.toString()::contains)), "a leads");
 
     assertEquals(1, start(port).waitFor(), "its port and folder are taken");
     assertEquals(List.of("on-failure"), words("Restart"));
@@ -81,6 +82,8 @@ class SystemdUnitTest {
     server.toHandle().destroy();
     assertTrue(server.inputReader().lines().peek(journal::add).anyMatch(line -> line.startsWith("Stopped")));
     assertTrue(journal.stream().anyMatch(line -> line.matches("\\d{4}-.* event=LeaderChanged .*")), journal::toString);
+    assertTrue(journal.stream().anyMatch(line -> line.contains("event=Stopped")), "it logs until the end");
+    assertTrue(journal.stream().noneMatch(line -> line.matches("SERVER .*|Ctrl-C .*")), journal::toString);
     assertEquals(words("SuccessExitStatus"), List.of("" + server.waitFor()));
   }
 
