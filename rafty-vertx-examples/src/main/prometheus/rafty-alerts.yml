@@ -175,10 +175,12 @@ groups:
           description: >-
             Find SnapshotsFailing in its log, and fix the cause. The server tries again by itself.
 
+      # Damage that is found at a start is counted before the first scrape, so the counter shows no increase.
       - alert: RaftyDiskDamaged
         expr: >-
           max by (job, group, node) (increase(rafty_damage_found_total[1h]) > 0
-          or rafty_conditions{kind="damaged"} > 0)
+          or (rafty_damage_found_total > 0 and ignoring (kind) rafty_conditions{kind="repaired"} > 0)
+          or rafty_conditions{kind="damaged"} > 0 or rafty_conditions{kind="journal-damaged"} > 0)
         labels: {severity: warning}
         annotations:
           summary: >-

@@ -342,6 +342,35 @@ tests:
                 Keep it running until `rafty status` no longer names it: it replaces the files. Then check the disk.
       - {alertname: RaftyDiskDamaged, eval_time: 70m, exp_alerts: []}
 
+  - name: damage that was found before the first scrape alerts, but a repair for another cause does not
+    interval: 1m
+    input_series:
+      - series: 'rafty_damage_found_total{job="rafty", group="one", node="a"}'
+        values: 1x70
+      - series: 'rafty_conditions{job="rafty", group="one", node="a", kind="repaired"}'
+        values: 1x59 0x10
+      - series: 'rafty_damage_found_total{job="rafty", group="one", node="b"}'
+        values: 0x70
+      - series: 'rafty_conditions{job="rafty", group="one", node="b", kind="repaired"}'
+        values: 1x59 0x10
+      - series: 'rafty_conditions{job="rafty", group="one", node="c", kind="journal-damaged"}'
+        values: 1x59 0x10
+    alert_rule_test:
+      - alertname: RaftyDiskDamaged
+        eval_time: 5m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: rafty, group: one, node: a}
+            exp_annotations:
+              summary: "Server a of rafty/one has found damage on its disk."
+              description: >-
+                Keep it running until `rafty status` no longer names it: it replaces the files. Then check the disk.
+          - exp_labels: {severity: warning, job: rafty, group: one, node: c}
+            exp_annotations:
+              summary: "Server c of rafty/one has found damage on its disk."
+              description: >-
+                Keep it running until `rafty status` no longer names it: it replaces the files. Then check the disk.
+      - {alertname: RaftyDiskDamaged, eval_time: 70m, exp_alerts: []}
+
   - name: a condition that needs attention alerts once for its cluster, if it lasts
     interval: 1m
     input_series:

@@ -70,6 +70,8 @@ class MonitoringFilesTest {
       }
       // these series exist only once a server has had such a condition
       ((LocalNode) nodes.get(0)).tell(HealthConditionKind.DAMAGED, "log", "it is damaged");
+      ((LocalNode) nodes.get(0)).tell(HealthConditionKind.JOURNAL_DAMAGED, "", "it is damaged");
+      ((LocalNode) nodes.get(0)).tell(HealthConditionKind.REPAIRED, "damage", "it was repaired");
       ((LocalNode) nodes.get(0)).certificate(0, false, "it expires soon");
       ((LocalNode) nodes.get(1)).certificate(0, true, "it has expired");
       percentiles = scrape(vertx, nodes, new RaftMetersOptions());
