@@ -1,6 +1,7 @@
 package io.rafty.vertx.examples;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.RaftOptions;
 import io.vertx.core.Future;
@@ -10,6 +11,7 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpClient;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.json.JsonObject;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Supplier;
@@ -57,6 +59,30 @@ class WatchingTest {
     until(() -> get(last, "/health/cluster").map(text -> text.contains("Stopped: 1 of 3 voters answers")));
     assertEquals("DOWN", health(last, "cluster").await());
     until(() -> health(last, "live").map("UP"::equals));
+  }
+
+  @Test
+  void damageThatAServerRepairsAtItsStartIsCounted() throws Exception {
+    List<Integer> ports = FreePorts.take(3);
+    List<String> addresses = ports.stream().map(port -> "localhost:" + port).toList();
+    List<RaftOptions> servers = IntStream.range(0, 3).mapToObj(i -> new RaftOptions().setNodeId("" + (i + 1))
+      .setPort(ports.get(i)).setPeers(addresses).setDataFolder(folder.resolve("" + i).toString())).toList();
+    ExampleServers.start(vertx, servers.subList(0, 1), true).await();
+    String first = vertx.deploymentIDs().iterator().next();
+    ExampleServers.start(vertx, servers.subList(1, 3), true).await();
+    for (int port : ports) {
+      until(() -> get(port, "/kv/any").compose(read -> health(port, "ready")).map("UP"::equals));
+    }
+    vertx.undeploy(first).await();
+    for (String copy : List.of("hard-state", "hard-state-copy")) {
+      Files.delete(folder.resolve("0").resolve(copy));
+    }
+
+    ExampleServers.start(vertx, servers.subList(0, 1), true).await();
+
+    until(() -> get(ports.get(0), "/metrics").map(text -> text.matches("(?s).*\nrafty_repairs_total\\S* 1.0\n.*")));
+    String metrics = get(ports.get(0), "/metrics").await();
+    assertTrue(metrics.matches("(?s).*\nrafty_damage_found_total\\S* 1.0\n.*"), metrics);
   }
 
   private Future<String> health(int port, String check) {

@@ -65,6 +65,9 @@ public enum HealthConditionKind {
   /** The subject of {@link #REPAIRED} after {@code rafty repair}. */
   public static final String BY_OPERATOR = "operator";
 
+  /** The subject of {@link #REPAIRED} after damaged files were quarantined. */
+  public static final String FOR_DAMAGE = "damage";
+
   /** What a condition means for the status of the cluster. It never affects liveness or readiness. */
   public enum Impact {
     /** The condition resolves itself, or another condition reports its cause. */

@@ -152,8 +152,14 @@ final class NodeMeters {
     List<NodeCondition> before = counted;
     counted = conditions;
     List<NodeCondition> begun = conditions.stream().filter(each -> !before.contains(each)).toList();
-    damageFound.increment((double) begun.stream().filter(HealthConditionKind.DAMAGED::is).count());
+    damageFound.increment((double) begun.stream().filter(NodeMeters::isDamage).count());
     repairs.increment((double) begun.stream().filter(HealthConditionKind.REPAIRED::is).count());
+  }
+
+  /** Damage that is found at a start never has the condition {@code damaged}, because the node repairs it first. */
+  private static boolean isDamage(NodeCondition condition) {
+    return HealthConditionKind.DAMAGED.is(condition) || HealthConditionKind.JOURNAL_DAMAGED.is(condition)
+      || (HealthConditionKind.REPAIRED.is(condition) && condition.subject().equals(HealthConditionKind.FOR_DAMAGE));
   }
 
   void leaderChanged() {

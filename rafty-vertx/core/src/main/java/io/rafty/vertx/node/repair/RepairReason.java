@@ -21,7 +21,7 @@ public record RepairReason(Cause cause, String what, String clusterId, List<Stri
 
   /** The reasons for a repair, with their subjects in the condition {@code repaired}. */
   public enum Cause {
-    DAMAGE("damage"), DATABASE_BEHIND("database-behind"), SECOND_CLUSTER("second-cluster"),
+    DAMAGE(HealthConditionKind.FOR_DAMAGE), DATABASE_BEHIND("database-behind"), SECOND_CLUSTER("second-cluster"),
     OUTDATED_COPY("outdated-copy"), OPERATOR(HealthConditionKind.BY_OPERATOR);
 
     final String subject;
