@@ -10,6 +10,9 @@ import io.rafty.vertx.metrics.ClusterManagerMeters;
 import io.rafty.vertx.page.ClusterManagerPage;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
+import io.vertx.core.Vertx;
+import io.vertx.core.eventbus.DeliveryOptions;
+import io.vertx.core.eventbus.Message;
 import io.vertx.core.http.HttpServer;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
@@ -22,6 +25,8 @@ import java.util.Locale;
 final class Frontend extends VerticleBase {
 
   private static final int SPARE_PORTS = 15;
+  private static final int ATTEMPTS = 4;
+  private static final long ATTEMPT_MILLIS = 1_000;
 
   private final Settings variables = Settings.of(System.getenv());
   private final String host = variables.text("HTTP_HOST").orElse("localhost");
@@ -32,7 +37,7 @@ final class Frontend extends VerticleBase {
   public Future<?> start() {
     Router router = Router.router(vertx);
     router.get("/hello/:name").handler(Routes::requireUtf8).handler(request ->
-      vertx.eventBus().request(Greeter.ADDRESS, request.pathParam("name")).onComplete((reply, failure) -> {
+      greet(vertx, request.pathParam("name"), ATTEMPTS).onComplete((reply, failure) -> {
         request.response().setStatusCode(failure == null ? 200 : 503);
         Bodies.answerText(request, (failure == null ? reply.body() : failure.getMessage()) + "\n");
       }));
@@ -46,6 +51,15 @@ final class Frontend extends VerticleBase {
     // end::monitoring[]
     return listen(router, firstPort).onSuccess(server -> System.out.printf(Locale.ROOT,
       "Try http://%1$s:%2$s/hello/Ann and http://%1$s:%2$s/cluster/%n", host, server.actualPort()));
+  }
+
+  /**
+   * A message to a node that is closing can be lost, and the default timeout would keep the caller waiting for 30 s.
+   * The next attempt goes to another node. Repeat only requests that do no harm if they are handled twice.
+   */
+  static Future<Message<String>> greet(Vertx vertx, String name, int attempts) {
+    return vertx.eventBus().<String>request(Greeter.ADDRESS, name, new DeliveryOptions().setSendTimeout(ATTEMPT_MILLIS))
+      .recover(failure -> attempts > 1 ? greet(vertx, name, attempts - 1) : Future.failedFuture(failure));
   }
 
   /** Without the variable, nobody may declare nodes dead. */
