@@ -62,6 +62,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -89,7 +90,8 @@ class DelayedBodyTest {
   private enum Framing { LENGTH, CHUNKS, HTTP_2 }
 
   /** What the handler in front does. The authentication handlers of Vert.x resume the request. */
-  private enum Delay { NONE, WAIT, RESUME_AND_WAIT, PAUSE_AND_WAIT, OTHER_THREAD, REJECT }
+  private enum Delay { NONE, WAIT, RESUME_AND_WAIT, PAUSE_AND_WAIT, OTHER_THREAD, RESUME_ON_OTHER_THREAD, REJECT,
+    REJECT_WITH_END_HANDLER, REROUTE }
 
   /** A request whose response depends on all of its body. */
   private record Call(HttpMethod method, String path, String type, Buffer body, int status) {
@@ -286,6 +288,37 @@ class DelayedBodyTest {
   }
 
   @Test
+  void anUnreadBodyIsDiscardedAfterARerouteOrWithAnotherEndHandler() {
+    start(Host.VERTICLE, router -> router.post("/login").handler(login -> login.response().setStatusCode(401).end()));
+    for (Framing framing : Framing.values()) {
+      for (Delay delay : List.of(Delay.REROUTE, Delay.REJECT_WITH_END_HANDLER)) {
+        assertEquals("401 ", send(Call.post("/command", "x".repeat(4 << 20), 401), framing, delay));
+        assertEquals("200 next", send(Call.post("/command", "next", 200), framing, Delay.WAIT));
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"VERTICLE", "GROUP"})
+  void aHandlerMayResumeTheRequestAndContinueOnAnotherThread(Host host) {
+    start(host, router -> router.post("/raw").handler(context -> context.request().body().onSuccess(context::end)));
+    String prefix = host == Host.GROUP ? "/groups/" + GROUP : "";
+    for (Framing framing : Framing.values()) {
+      for (String path : List.of("/raw", "/command")) {
+        assertEquals("200 whole", send(Call.post(prefix + path, "whole", 200), framing, Delay.RESUME_ON_OTHER_THREAD));
+      }
+    }
+  }
+
+  @Test
+  void anApplicationKeepsItsOwnRoutesThatCreateGroups() {
+    List<String> paths = List.of("/groups", "/groups/new");
+    paths.forEach(path -> application.post(path).handler(context -> context.request().body().onSuccess(context::end)));
+    start(Host.EMBEDDED_GROUP, router -> { });
+    paths.forEach(path -> assertEquals("200 whole", send(Call.post(path, "whole", 200), Framing.LENGTH, Delay.NONE)));
+  }
+
+  @Test
   void aClientThatLeavesDuringTheDelayHoldsNoMemory() {
     Promise<Long> grown = Promise.promise();
     Promise<Void> arrived = Promise.promise();
@@ -380,6 +413,16 @@ class DelayedBodyTest {
     switch (delay) {
       case NONE -> context.next();
       case REJECT -> later(() -> context.response().setStatusCode(401).end());
+      case REJECT_WITH_END_HANDLER -> context.response().bodyEndHandler(own -> { }).setStatusCode(401).end();
+      case REROUTE -> later(() -> {
+        context.request().headers().set(DELAY, Delay.NONE.name());
+        context.reroute("/login");
+      });
+      // holds the event loop, so that it cannot deliver the body between the two calls
+      case RESUME_ON_OTHER_THREAD -> later(() -> CompletableFuture.runAsync(() -> {
+        context.request().resume();
+        context.next();
+      }).join());
       case OTHER_THREAD -> vertx.executeBlocking(() -> {
         context.next();
         return true;

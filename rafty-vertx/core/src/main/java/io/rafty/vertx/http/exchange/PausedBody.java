@@ -3,6 +3,7 @@ package io.rafty.vertx.http.exchange;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
+import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
@@ -12,6 +13,7 @@ import io.vertx.ext.web.RoutingContext;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiPredicate;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,19 +28,26 @@ public final class PausedBody {
   private static final String KEY = "io.rafty.vertx.pausedBody";
   /** Ahead of the handlers of an application. Unique, since a router cannot remove one of two routes with one order. */
   private static final AtomicInteger NEXT_ORDER = new AtomicInteger(Integer.MIN_VALUE / 2);
+  private static final long WATCH_MILLIS = 100;
+  private static final long NO_TIMER = -1;
 
   private final HttpServerRequest request;
   private final Context connection;
+  private final boolean mayHaveBody;
   private Buffer arrived = Buffer.buffer(0);
   /** True if the request is on its way to a reader that calls {@link #take}. */
   private boolean reserved;
-  private boolean released;
+  /** The same for a request on its way to another router, which is slower to find out. */
+  private BooleanSupplier reservedElsewhere = () -> false;
+  private volatile boolean released;
+  private volatile long timer = NO_TIMER;
   /** Set until the handler that has paused the request returns. */
   private volatile @Nullable Thread pausedBy;
 
   private PausedBody(RoutingContext context) {
     this.request = context.request();
     this.connection = context.vertx().getOrCreateContext();
+    this.mayHaveBody = !HttpMethod.GET.equals(request.method());
   }
 
   /**
@@ -52,8 +61,11 @@ public final class PausedBody {
         PausedBody body = paused(context);
         body.reserved = true;
         body.request.handler(body::keep);
+        context.next();
+        body.watch();
+      } else {
+        context.next();
       }
-      context.next();
     });
   }
 
@@ -72,21 +84,25 @@ public final class PausedBody {
   /**
    * Pauses requests that are on their way to another router, until {@link #proceed}.
    *
-   * @param route    a new route with a wildcard, which becomes one of the first of its router
+   * @param route    a new route with a wildcard, which becomes one of the first of its router. The wildcard's first
+   *                 segment names the other router. A path that ends there may be the application's, and is not paused
    * @param reserves tells, from the method and the wildcard's value, whether the other router reserves the body. Only
    *                 then is a piece kept: any other reader would take the rest for the whole body
    */
   public static void pauseFirst(Route route, BiPredicate<HttpMethod, String> reserves) {
     route.order(NEXT_ORDER.getAndIncrement()).handler(context -> {
-      if (!context.request().isEnded()) {
-        PausedBody body = paused(context);
-        String rest = Objects.requireNonNullElse(context.pathParam("*"), "");
-        body.request.handler(piece -> {
-          if (reserves.test(body.request.method(), rest)) {
-            body.keep(piece);
-          }
-        });
+      String rest = Objects.requireNonNullElse(context.pathParam("*"), "");
+      if (context.request().isEnded() || rest.indexOf('/') <= 0) {
+        context.next();
+        return;
       }
+      PausedBody body = paused(context);
+      body.reservedElsewhere = () -> reserves.test(body.request.method(), rest);
+      body.request.handler(piece -> {
+        if (body.reservedElsewhere.getAsBoolean()) {
+          body.keep(piece);
+        }
+      });
       pause(context);
     });
   }
@@ -100,6 +116,7 @@ public final class PausedBody {
     body.pausedBy = Thread.currentThread();
     context.next();
     body.pausedBy = null;
+    body.watch();
   }
 
   private static PausedBody paused(RoutingContext context) {
@@ -130,8 +147,13 @@ public final class PausedBody {
         body.request.resume();
       }
       next.run();
-    } else {
+    } else if (body.connection.equals(Vertx.currentContext()) && Context.isOnEventLoopThread()) {
+      next.run();
+    } else if (body.reserved || body.reservedElsewhere.getAsBoolean()) {
       Dispatcher.on(body.connection, Future.succeededFuture(), (nothing, never) -> next.run());
+    } else {
+      // the handler may have resumed the request, whose body would be gone after a change of threads
+      next.run();
     }
   }
 
@@ -152,7 +174,28 @@ public final class PausedBody {
     Buffer kept = arrived;
     arrived = Buffer.buffer(0);
     released = true;
+    if (timer != NO_TIMER) {
+      connection.owner().cancelTimer(timer);
+    }
     return kept;
+  }
+
+  /**
+   * Discards the body after the response if the end handler is gone: a reroute removes it, and a route may replace it.
+   * Only the timer may use the request. A handler may have passed it to another thread, and using it from the caller
+   * as well can deadlock with HTTP/2.
+   */
+  private void watch() {
+    if (mayHaveBody && !released && timer == NO_TIMER) {
+      timer = connection.owner().setTimer(WATCH_MILLIS, due -> {
+        timer = NO_TIMER;
+        if (request.response().ended()) {
+          discard();
+        } else if (!request.isEnded() && !request.response().closed()) {
+          watch();
+        }
+      });
+    }
   }
 
   private void discard() {
