@@ -157,8 +157,8 @@ public final class RaftVerticle extends VerticleBase {
    * therefore fails with {@link IllegalArgumentException} unless {@link RaftOptions#getSecurity()} protects the routes
    * of servers: by certificates, a secret, or a separate port for clients.
    *
-   * <p>The handler may be asynchronous, because the request is paused before it runs. Whoever reads the body in the
-   * handler, or after an asynchronous one, must resume the request, as {@code Bodies} and {@code BodyHandler} do.
+   * <p>The handler may be asynchronous. The library's routes keep their bodies meanwhile, and so do routes that were
+   * created with {@code Routes.withBody}.
    */
   public RaftVerticle authenticate(Handler<RoutingContext> handler) {
     checkNotDeployed("authenticate");

@@ -112,7 +112,7 @@ public final class GroupRouter {
   /** Mounts only the routes for other servers, including those of each group. */
   public void mountPeers(Router router) {
     RaftRouter.mountExchanges(router, gate, new GroupService(), limits);
-    PausedBody.pauseFirst(router.route(GroupName.ROOT + "/*"), this::keepsBody);
+    PausedBody.reserveAhead(router.route(GroupName.ROOT + "/*"), this::keepsBody);
     router.route(GroupName.ROOT + "/:group/*").handler(context -> route(context, Group::peers,
       missing -> clients.accepts(missing.request()) || gate.allows(missing)));
   }
@@ -120,7 +120,7 @@ public final class GroupRouter {
   /** Mounts only the routes for clients and operators, including those of each group. */
   public void mountClients(Router router) {
     gate.mountingClients(router);
-    PausedBody.pauseFirst(router.route(GroupName.ROOT + "/*"), this::keepsBody);
+    PausedBody.reserveAhead(router.route(GroupName.ROOT + "/*"), this::keepsBody);
     Routes.reading(router, GroupName.ROOT).handler(clients).handler(context -> {
       Context own = vertx.getOrCreateContext();
       listing.get().onComplete(list -> own.runOnContext(hop -> context.json(list)), context::fail);

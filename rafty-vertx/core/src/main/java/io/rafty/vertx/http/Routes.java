@@ -33,7 +33,8 @@ public final class Routes {
    * reader of these requests must resume them, as a {@code BodyHandler} does.
    */
   public static Route withBody(Router router, HttpMethod method, String path) {
-    PausedBody.reserve(router.route(method, path));
+    PausedBody.reserve(router.route(method, path), Pattern.compile(path.endsWith("*")
+      ? pattern(path.substring(0, path.length() - 1)) + "(/.*)?" : pattern(path) + "/?"));
     return router.route(method, path);
   }
 
@@ -95,8 +96,7 @@ public final class Routes {
 
   /** True if a request matches a route that was created with {@link #withBody}. */
   static boolean keepsBody(Router router, HttpMethod method, String path) {
-    return router.getRoutes().stream().anyMatch(route -> PausedBody.reserves(route) && route.methods().contains(method)
-      && path.matches(pattern(route.getPath()) + (route.isExactPath() ? "/?" : "(/.*)?")));
+    return router.getRoutes().stream().anyMatch(route -> PausedBody.reserves(route, method, path));
   }
 
   private static void collect(Router router, String above, String path, SortedSet<String> into) {

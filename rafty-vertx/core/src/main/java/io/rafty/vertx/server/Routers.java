@@ -44,7 +44,10 @@ public record Routers(Router peers, Router clients) {
                     Optional<Handler<RoutingContext>> authentication, Consumer<Router> ofClients) {
     ofServers.accept(peers);
     guard.accept(clients);
-    authentication.ifPresent(handler -> PausedBody.pauseDuring(clients, handler));
+    authentication.ifPresent(handler -> {
+      clients.route().handler(handler);
+      clients.route().handler(context -> PausedBody.proceed(context, context::next));
+    });
     ofClients.accept(clients);
   }
 

@@ -90,8 +90,8 @@ class DelayedBodyTest {
   private enum Framing { LENGTH, CHUNKS, HTTP_2 }
 
   /** What the handler in front does. The authentication handlers of Vert.x resume the request. */
-  private enum Delay { NONE, WAIT, RESUME_AND_WAIT, PAUSE_AND_WAIT, OTHER_THREAD, RESUME_ON_OTHER_THREAD, REJECT,
-    REJECT_WITH_END_HANDLER, REROUTE }
+  private enum Delay { NONE, WAIT, RESUME_AND_WAIT, PAUSE, PAUSE_AND_WAIT, OTHER_THREAD, RESUME_ON_OTHER_THREAD,
+    REJECT, REJECT_WITH_END_HANDLER, REROUTE }
 
   /** A request whose response depends on all of its body. */
   private record Call(HttpMethod method, String path, String type, Buffer body, int status) {
@@ -265,14 +265,16 @@ class DelayedBodyTest {
   void theRoutesOfAnApplicationWorkBehindItsAuthentication(Host host) {
     Handler<RoutingContext> echo = context -> Bodies.read(context, 100, body -> Bodies.answer(context, body));
     start(host, router -> {
-      router.post("/now").handler(echo);
+      Routes.withBody(router, HttpMethod.POST, "/now").handler(echo);
       router.post("/later").handler(context -> later(context::next)).handler(echo);
-      router.post("/vertx").handler(BodyHandler.create(false)).handler(echo);
+      Routes.withBody(router, HttpMethod.POST, "/vertx").handler(BodyHandler.create(false)).handler(echo);
+      router.post("/cached").handler(context -> later(context::next));
+      router.post("/cached").handler(BodyHandler.create(false)).handler(echo);
       router.post("/raw").handler(context -> context.request().body().onSuccess(context::end));
     });
     String prefix = host == Host.GROUP ? "/groups/" + GROUP : "";
-    Map.of("/now", Delay.WAIT, "/vertx", Delay.OTHER_THREAD, "/later", Delay.PAUSE_AND_WAIT, "/raw", Delay.NONE)
-      .forEach((path, delay) -> Stream.of(Framing.values()).forEach(framing ->
+    Map.of("/now", Delay.WAIT, "/vertx", Delay.OTHER_THREAD, "/later", Delay.PAUSE_AND_WAIT, "/raw", Delay.NONE,
+      "/cached", Delay.PAUSE).forEach((path, delay) -> Stream.of(Framing.values()).forEach(framing ->
         assertEquals("200 whole", send(Call.post(prefix + path, "whole", 200), framing, delay), framing + path)));
   }
 
@@ -407,11 +409,12 @@ class DelayedBodyTest {
     Delay delay = Delay.valueOf(context.request().getHeader(DELAY));
     if (delay == Delay.RESUME_AND_WAIT && !context.request().isEnded()) {
       context.request().resume();
-    } else if (delay == Delay.PAUSE_AND_WAIT && !context.request().isEnded()) {
+    } else if (Set.of(Delay.PAUSE, Delay.PAUSE_AND_WAIT, Delay.RESUME_ON_OTHER_THREAD).contains(delay)
+      && !context.request().isEnded()) {
       context.request().pause();
     }
     switch (delay) {
-      case NONE -> context.next();
+      case NONE, PAUSE -> context.next();
       case REJECT -> later(() -> context.response().setStatusCode(401).end());
       case REJECT_WITH_END_HANDLER -> context.response().bodyEndHandler(own -> { }).setStatusCode(401).end();
       case REROUTE -> later(() -> {

@@ -2,19 +2,16 @@ package io.rafty.vertx.http.exchange;
 
 import io.vertx.core.Context;
 import io.vertx.core.Future;
-import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.ext.web.Route;
-import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiPredicate;
-import java.util.function.BooleanSupplier;
-import org.jspecify.annotations.Nullable;
+import java.util.regex.Pattern;
 
 /**
  * Keeps the body of a request while asynchronous handlers run ahead of its reader. Vert.x discards what arrives in
@@ -22,6 +19,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Pausing is not enough: the authentication handlers of Vert.x resume the request, and another asynchronous handler
  * may follow them. So this class also keeps a piece that arrives nevertheless, and pauses again.
+ *
+ * <p>Requests for any other route are left alone, because their handlers may pause and resume them too.
  */
 public final class PausedBody {
 
@@ -35,14 +34,8 @@ public final class PausedBody {
   private final Context connection;
   private final boolean mayHaveBody;
   private Buffer arrived = Buffer.buffer(0);
-  /** True if the request is on its way to a reader that calls {@link #take}. */
-  private boolean reserved;
-  /** The same for a request on its way to another router, which is slower to find out. */
-  private BooleanSupplier reservedElsewhere = () -> false;
   private volatile boolean released;
   private volatile long timer = NO_TIMER;
-  /** Set until the handler that has paused the request returns. */
-  private volatile @Nullable Thread pausedBy;
 
   private PausedBody(RoutingContext context) {
     this.request = context.request();
@@ -54,56 +47,31 @@ public final class PausedBody {
    * Keeps the bodies of the requests that match a route, until their reader calls {@link #take}.
    *
    * @param route a new route without handlers, which becomes one of the first of its router
+   * @param paths matches the same paths as the route
    */
-  public static void reserve(Route route) {
-    route.putMetadata(KEY, true).order(NEXT_ORDER.getAndIncrement()).handler(context -> {
-      if (!context.request().isEnded()) {
-        PausedBody body = paused(context);
-        body.reserved = true;
-        body.request.handler(body::keep);
-        context.next();
-        body.watch();
-      } else {
-        context.next();
-      }
-    });
+  public static void reserve(Route route, Pattern paths) {
+    route.putMetadata(KEY, paths).order(NEXT_ORDER.getAndIncrement()).handler(PausedBody::pause);
   }
 
-  /** True if the route was passed to {@link #reserve}. */
-  public static boolean reserves(Route route) {
-    return route.getMetadata(KEY) != null;
-  }
-
-  /** Mounts a handler for all requests. They are paused while it runs, so a later route can read their bodies. */
-  public static void pauseDuring(Router router, Handler<RoutingContext> handler) {
-    router.route().handler(PausedBody::pause);
-    router.route().handler(handler);
-    router.route().handler(context -> proceed(context, context::next));
+  /** True if the route was passed to {@link #reserve}, and matches such a request. */
+  public static boolean reserves(Route route, HttpMethod method, String path) {
+    Object paths = route.getMetadata(KEY);
+    return paths instanceof Pattern pattern && route.methods().contains(method) && pattern.matcher(path).matches();
   }
 
   /**
-   * Pauses requests that are on their way to another router, until {@link #proceed}.
+   * Keeps the bodies of requests that are on their way to another router.
    *
-   * @param route    a new route with a wildcard, which becomes one of the first of its router. The wildcard's first
-   *                 segment names the other router. A path that ends there may be the application's, and is not paused
-   * @param reserves tells, from the method and the wildcard's value, whether the other router reserves the body. Only
-   *                 then is a piece kept: any other reader would take the rest for the whole body
+   * @param route    a new route with a wildcard, which becomes one of the first of its router
+   * @param reserves tells, from the method and the wildcard's value, whether the other router reserves the body
    */
-  public static void pauseFirst(Route route, BiPredicate<HttpMethod, String> reserves) {
+  public static void reserveAhead(Route route, BiPredicate<HttpMethod, String> reserves) {
     route.order(NEXT_ORDER.getAndIncrement()).handler(context -> {
-      String rest = Objects.requireNonNullElse(context.pathParam("*"), "");
-      if (context.request().isEnded() || rest.indexOf('/') <= 0) {
+      if (reserves.test(context.request().method(), Objects.requireNonNullElse(context.pathParam("*"), ""))) {
+        pause(context);
+      } else {
         context.next();
-        return;
       }
-      PausedBody body = paused(context);
-      body.reservedElsewhere = () -> reserves.test(body.request.method(), rest);
-      body.request.handler(piece -> {
-        if (body.reservedElsewhere.getAsBoolean()) {
-          body.keep(piece);
-        }
-      });
-      pause(context);
     });
   }
 
@@ -113,9 +81,8 @@ public final class PausedBody {
       return;
     }
     PausedBody body = paused(context);
-    body.pausedBy = Thread.currentThread();
+    body.request.handler(body::keep);
     context.next();
-    body.pausedBy = null;
     body.watch();
   }
 
@@ -132,28 +99,13 @@ public final class PausedBody {
     return body;
   }
 
-  /**
-   * Continues with handlers that need not know of this class. If all handlers since the pause were synchronous, the
-   * pause is undone. Otherwise the reader must resume the request, since those handlers may have paused it too, and
-   * rely on that during further asynchronous steps.
-   */
+  /** Continues after the application's handlers. A kept body is read only on the thread of its connection. */
   public static void proceed(RoutingContext context, Runnable next) {
     PausedBody body = context.get(KEY);
-    if (body == null) {
+    if (body == null || (body.connection.equals(Vertx.currentContext()) && Context.isOnEventLoopThread())) {
       next.run();
-    } else if (Thread.currentThread().equals(body.pausedBy)) {
-      body.pausedBy = null;
-      if (!body.reserved && !body.request.isEnded()) {
-        body.request.resume();
-      }
-      next.run();
-    } else if (body.connection.equals(Vertx.currentContext()) && Context.isOnEventLoopThread()) {
-      next.run();
-    } else if (body.reserved || body.reservedElsewhere.getAsBoolean()) {
-      Dispatcher.on(body.connection, Future.succeededFuture(), (nothing, never) -> next.run());
     } else {
-      // the handler may have resumed the request, whose body would be gone after a change of threads
-      next.run();
+      Dispatcher.on(body.connection, Future.succeededFuture(), (nothing, never) -> next.run());
     }
   }
 
