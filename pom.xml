@@ -402,7 +402,7 @@
                 </goals>
                 <configuration>
                   <signaturesFiles>${lint.folder}/forbidden/responses.txt</signaturesFiles>
-                  <excludes>**/benchmarks/**,**/Bodies.class,**/Statuses.class,**/RaftRouter.class,**/ServerExchange.class,**/ServerSentEvents.class,**/Watching.class,**/RaftMonitoring.class,**/ServerPort.class,**/Connections.class,**/PageFile.class</excludes>
+                  <excludes>**/benchmarks/**,**/Bodies.class,**/Statuses.class,**/RaftRouter.class,**/ServerExchange.class,**/ServerSentEvents.class,**/RaftMonitoring.class,**/ServerPort.class,**/Connections.class,**/PageFile.class</excludes>
                 </configuration>
               </execution>
               <execution>

@@ -1,12 +1,25 @@
-# Three servers on one machine: docker compose -f rafty-vertx-examples/compose.yaml up
+# Three servers on one machine. Build the jars as the Containerfile says, and then run:
+#   docker compose -f rafty-vertx-examples/compose.yaml up
 x-server: &server
-  image: rafty-vertx-example
+  image: rafty-vertx-example:0.1.0-SNAPSHOT
   build:
     context: ..
     dockerfile: rafty-vertx-examples/Containerfile
   restart: unless-stopped
   # longer than a server takes to hand over and close
   stop_grace_period: 15s
+  # the heap is half of this
+  mem_limit: 2g
+  read_only: true
+  tmpfs: ["/scratch:mode=1777"]
+  cap_drop: [ALL]
+  security_opt: ["no-new-privileges:true"]
+  # for "up --wait" and "ps". Compose restarts no server for being unhealthy, which is right: it may only lack a leader
+  healthcheck:
+    test: [CMD, curl, -fsS, "http://localhost:8081/health/ready"]
+    interval: 5s
+    timeout: 3s
+    start_period: 2m
 
 services:
   rafty1:

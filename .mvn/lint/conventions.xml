@@ -131,6 +131,6 @@
   </module>
   <module name="SuppressionSingleFilter">
     <property name="id" value="input-responses"/>
-    <property name="files" value="^(?!.*src.main.java.)|(benchmarks|test-support).src.|\b(Bodies|Statuses|RaftRouter|ServerExchange|ServerSentEvents|Watching|RaftMonitoring)\.java$"/>
+    <property name="files" value="^(?!.*src.main.java.)|(benchmarks|test-support).src.|\b(Bodies|Statuses|RaftRouter|ServerExchange|ServerSentEvents|RaftMonitoring)\.java$"/>
   </module>
 </module>

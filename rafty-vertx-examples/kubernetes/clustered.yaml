@@ -43,13 +43,27 @@ spec:
   template:
     metadata:
       labels: {app: greetings}
+      annotations: {cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes: scratch}
     spec:
       # more than preStop, undeploying and leaveTimeout together: a pod that is killed counts as dead
       terminationGracePeriodSeconds: 30
+      enableServiceLinks: false
+      automountServiceAccountToken: false
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: 10001
+        runAsGroup: 10001
+        seccompProfile: {type: RuntimeDefault}
       # pods that share a machine die together
       topologySpreadConstraints:
         - maxSkew: 1
           topologyKey: kubernetes.io/hostname
+          whenUnsatisfiable: ScheduleAnyway
+          matchLabelKeys: [pod-template-hash]
+          labelSelector:
+            matchLabels: {app: greetings}
+        - maxSkew: 1
+          topologyKey: topology.kubernetes.io/zone
           whenUnsatisfiable: ScheduleAnyway
           matchLabelKeys: [pod-template-hash]
           labelSelector:
@@ -59,7 +73,7 @@ spec:
           image: rafty-vertx-example:0.1.0-SNAPSHOT
           # without a shell, so that java itself gets SIGTERM
           command: [java, "-XX:MaxRAMPercentage=50", "-XX:+ExitOnOutOfMemoryError", "-XX:FreqInlineSize=50",
-            "-Drafty.cluster.config=/config/rafty-cluster.json", "-cp", "/app/lib/*",
+            "-Djava.io.tmpdir=/scratch", "-Drafty.cluster.config=/config/rafty-cluster.json", "@/app/lib.options",
             io.rafty.vertx.examples.cluster.ClusteredApplication]
           env:
             - {name: HTTP_HOST, value: 0.0.0.0}
@@ -71,10 +85,14 @@ spec:
             - {name: cluster, containerPort: 7700}
           volumeMounts:
             - {name: config, mountPath: /config}
+            - {name: scratch, mountPath: /scratch}
           resources:
             requests: {cpu: 500m, memory: 512Mi}
             limits: {memory: 512Mi}
-          securityContext: {runAsNonRoot: true, allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities: {drop: [ALL]}
           # requests still arrive until every proxy knows that the pod stops
           lifecycle:
             preStop:
@@ -87,6 +105,7 @@ spec:
           # no livenessProbe: a pod that is not ready may have the last copy of some data
       volumes:
         - {name: config, configMap: {name: greetings}}
+        - {name: scratch, emptyDir: {}}
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget

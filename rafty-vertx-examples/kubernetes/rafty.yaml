@@ -1,15 +1,53 @@
-# Three servers of the key-value example. src-docs/deployment.adoc says why each line is there.
+# Three servers of the key-value example. Their 512Mi of memory is enough for about 19 MiB of keys and values.
 # With keys in a Secret: sed 's/# with keys: //' rafty.yaml | kubectl apply -f -
+# The script 'generate' makes this file from the chart.
+---
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: rafty
+spec:
+  # without keys or secrets, whoever reaches the port for servers or for clients controls the cluster
+  podSelector:
+    matchLabels: {app: "rafty"}
+  policyTypes: [Ingress]
+  ingress:
+    - from:
+        - podSelector:
+            matchLabels: {app: "rafty"}
+      ports:
+        - {port: 8081}
+    - from:
+        - podSelector:
+            matchLabels: {rafty-client: "true"}
+        # for rafty in the pod of a server
+        - podSelector:
+            matchLabels: {app: "rafty"}
+      ports:
+        - {port: 8080}
+---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: rafty
+spec:
+  # safe for three or more servers, also while their number changes
+  maxUnavailable: 1
+  # or crashing pods could not be replaced by fixed ones
+  unhealthyPodEvictionPolicy: AlwaysAllow
+  selector:
+    matchLabels: {app: "rafty"}
+---
 apiVersion: v1
 kind: Service
 metadata:
   name: rafty
-  labels: {app: rafty}
+  labels: {app: "rafty"}
 spec:
-  # a name for each server, also before it is ready: servers that found a cluster must find each other first
+  # a name for each server, also before it is ready: new servers must find each other first
   clusterIP: None
   publishNotReadyAddresses: true
-  selector: {app: rafty}
+  selector: {app: "rafty"}
   ports:
     - {name: servers, port: 8081}
 ---
@@ -17,43 +55,12 @@ apiVersion: v1
 kind: Service
 metadata:
   name: rafty-client
-  labels: {app: rafty}
+  labels: {app: "rafty"}
 spec:
   # for clients: any server that is ready
-  selector: {app: rafty}
+  selector: {app: "rafty"}
   ports:
     - {name: clients, port: 8080}
----
-apiVersion: policy/v1
-kind: PodDisruptionBudget
-metadata:
-  name: rafty
-spec:
-  # two of three are a majority
-  maxUnavailable: 1
-  selector:
-    matchLabels: {app: rafty}
----
-apiVersion: networking.k8s.io/v1
-kind: NetworkPolicy
-metadata:
-  name: rafty
-spec:
-  # whoever reaches the port of servers can pass for one, unless there are keys or a secret
-  podSelector:
-    matchLabels: {app: rafty}
-  policyTypes: [Ingress]
-  ingress:
-    - from:
-        - podSelector:
-            matchLabels: {app: rafty}
-      ports:
-        - {port: 8081}
-    - from:
-        - podSelector:
-            matchLabels: {rafty-client: "true"}
-      ports:
-        - {port: 8080}
 ---
 apiVersion: apps/v1
 kind: StatefulSet
@@ -64,23 +71,26 @@ spec:
   replicas: 3
   # all at once: the first server alone would wait for the others, and never be ready
   podManagementPolicy: Parallel
-  # a rolling update would delete a pod while another one is down: the script 'roll' beside this file evicts them
+  # a rolling update would delete a pod while another one is down: the script 'roll' evicts them instead
   updateStrategy:
     type: OnDelete
-  # what a server has voted and acknowledged must outlive its pod
+  # a server's votes and acknowledged writes must outlive its pod
   persistentVolumeClaimRetentionPolicy:
     whenDeleted: Retain
     whenScaled: Retain
   selector:
-    matchLabels: {app: rafty}
+    matchLabels: {app: "rafty"}
   template:
     metadata:
-      labels: {app: rafty}
+      labels: {app: "rafty"}
+      annotations:
+        cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes: scratch
     spec:
-      # longer than preStop, and a server takes to hand over and close
+      # longer than preStop and the time that a server takes to hand over and close
       terminationGracePeriodSeconds: 30
-      # Kubernetes would set RAFTY_PORT and RAFTY_CLIENT_PORT for the two Services
+      # Kubernetes would set variables such as RAFTY_PORT for the Services
       enableServiceLinks: false
+      automountServiceAccountToken: false
       securityContext:
         runAsNonRoot: true
         runAsUser: 10001
@@ -94,28 +104,46 @@ spec:
         - maxSkew: 1
           topologyKey: kubernetes.io/hostname
           whenUnsatisfiable: DoNotSchedule
+          # a tainted node would count as an empty one, and limit all others to one pod
+          nodeTaintsPolicy: Honor
+          # during a drain, a pod waits instead of giving a majority to one node
+          minDomains: 3
           labelSelector:
-            matchLabels: {app: rafty}
+            matchLabels: {app: "rafty"}
         - maxSkew: 1
           topologyKey: topology.kubernetes.io/zone
           whenUnsatisfiable: ScheduleAnyway
           labelSelector:
-            matchLabels: {app: rafty}
+            matchLabels: {app: "rafty"}
       containers:
         - name: rafty
           image: rafty-vertx-example:0.1.0-SNAPSHOT
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities: {drop: [ALL]}
           env:
-            # the name of the pod is the id: it stays with the data
-            - name: RAFTY_ID
-              valueFrom:
-                fieldRef: {fieldPath: metadata.name}
             - name: NAMESPACE
               valueFrom:
                 fieldRef: {fieldPath: metadata.namespace}
             # full names, which need no search: change cluster.local if your cluster has another domain
             - {name: DOMAIN, value: "rafty.$(NAMESPACE).svc.cluster.local"}
+            # for the command rafty
+            - {name: RAFTY_SERVERS, value: "rafty-0.$(DOMAIN):8080,rafty-1.$(DOMAIN):8080,rafty-2.$(DOMAIN):8080"}
+            - {name: TMPDIR, value: /scratch}
+            # with keys: - {name: RAFTY_CA, value: /keys/ca.pem}
+            # the name of the pod is the id: it stays with the data
+            - name: RAFTY_ID
+              valueFrom:
+                fieldRef: {fieldPath: metadata.name}
             - {name: RAFTY_ADDRESS, value: "$(RAFTY_ID).$(DOMAIN):8081"}
             - {name: RAFTY_PEERS, value: "rafty-0.$(DOMAIN):8081,rafty-1.$(DOMAIN):8081,rafty-2.$(DOMAIN):8081"}
+            - name: RAFTY_HOST
+              value: 0.0.0.0
+            - name: RAFTY_PORT
+              value: "8081"
+            - name: RAFTY_DATA
+              value: /data
             # clients and probes have no certificates, so their port asks for none
             - {name: RAFTY_CLIENT_PORT, value: "8080"}
             # with keys: - {name: RAFTY_TLS, value: /keys}
@@ -126,26 +154,24 @@ spec:
             - {name: data, mountPath: /data}
             - {name: scratch, mountPath: /scratch}
             # with keys: - {name: keys, mountPath: /keys, readOnly: true}
+          # the heap is half of the limit: see "Choose the heap size" in the manual
           resources:
             requests: {cpu: 500m, memory: 512Mi}
             limits: {memory: 512Mi}
-          securityContext:
-            allowPrivilegeEscalation: false
-            readOnlyRootFilesystem: true
-            capabilities: {drop: [ALL]}
           # requests still arrive until every proxy knows that the pod stops
           lifecycle:
             preStop:
               exec: {command: [sleep, "5"]}
-          # reading a large log takes its time, and is being alive
+          # an application may open its port only after the server has read its data
           startupProbe:
             httpGet:
               path: /health/live
               port: clients
               # with keys: scheme: HTTPS
             periodSeconds: 2
-            failureThreshold: 60
-          # false only when a restart helps: not for want of a leader
+            timeoutSeconds: 2
+            failureThreshold: 900
+          # fails only when a restart helps, and not when there is no leader
           livenessProbe:
             httpGet:
               path: /health/live
@@ -163,9 +189,9 @@ spec:
             timeoutSeconds: 2
             failureThreshold: 2
       volumes:
-        # the only other place that is written to: what Vert.x unpacks
+        # for the temporary files of Vert.x, and for backups that rafty reads from or writes to a pipe
         - {name: scratch, emptyDir: {}}
-        # with keys: - {name: keys, secret: {secretName: rafty-keys, defaultMode: 0440}}
+        # with keys: - {name: keys, secret: {secretName: "rafty-keys", defaultMode: 0440}}
   volumeClaimTemplates:
     - metadata:
         name: data

@@ -3,7 +3,7 @@
          xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
 
-  <!-- Copy this folder: it needs nothing around it. "mvn package" builds target/inventory.jar. -->
+  <!-- Copy this folder: it needs nothing around it. "mvn package" builds target/inventory.jar and target/rafty. -->
   <groupId>example</groupId>
   <artifactId>inventory</artifactId>
   <version>1.0-SNAPSHOT</version>
@@ -30,6 +30,21 @@
       <groupId>io.rafty</groupId>
       <artifactId>rafty-vertx</artifactId>
     </dependency>
+    <!-- these three are for the probes and metrics -->
+    <dependency>
+      <groupId>io.rafty</groupId>
+      <artifactId>rafty-vertx-ops</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.vertx</groupId>
+      <artifactId>vertx-health-check</artifactId>
+      <version>5.2.3</version>
+    </dependency>
+    <dependency>
+      <groupId>io.micrometer</groupId>
+      <artifactId>micrometer-registry-prometheus</artifactId>
+      <version>1.15.4</version>
+    </dependency>
     <dependency>
       <groupId>io.rafty</groupId>
       <artifactId>rafty-vertx-testkit</artifactId>
@@ -53,6 +68,31 @@
         <!-- the version that Maven 3.8 would choose runs no tests of JUnit 5 -->
         <artifactId>maven-surefire-plugin</artifactId>
         <version>3.5.2</version>
+      </plugin>
+      <plugin>
+        <!-- the command line and its launcher, for the Containerfile -->
+        <artifactId>maven-dependency-plugin</artifactId>
+        <version>3.8.1</version>
+        <executions>
+          <execution>
+            <phase>package</phase>
+            <goals>
+              <goal>copy</goal>
+              <goal>unpack</goal>
+            </goals>
+            <configuration>
+              <artifactItems>
+                <artifactItem>
+                  <groupId>io.rafty</groupId>
+                  <artifactId>rafty-vertx-ops</artifactId>
+                  <classifier>cli</classifier>
+                  <includes>bin/rafty</includes>
+                </artifactItem>
+              </artifactItems>
+              <outputDirectory>${project.build.directory}/rafty</outputDirectory>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
       <plugin>
         <!-- one jar with all dependencies -->

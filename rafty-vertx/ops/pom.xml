@@ -94,6 +94,11 @@
                   </manifestEntries>
                 </transformer>
                 <transformer implementation="org.apache.maven.plugins.shade.resource.ServicesResourceTransformer"/>
+                <!-- the launcher, for projects that take this jar from a Maven repository -->
+                <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
+                  <resource>bin/rafty</resource>
+                  <file>${project.basedir}/bin/rafty</file>
+                </transformer>
                 <!-- several jars of Jackson have these files: keep the text of each -->
                 <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
                   <resource>META-INF/LICENSE</resource>

@@ -21,7 +21,6 @@ import java.net.ServerSocket;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
@@ -35,6 +34,8 @@ final class TrainingRun {
   private static final int COMMANDS = 1_000;
   /** Long enough for a comparison of the replicas. */
   private static final long REST_MILLIS = 1_500;
+  /** A busy build machine may need minutes. */
+  private static final long PATIENCE_MILLIS = 300_000;
 
   private TrainingRun() {
   }
@@ -45,7 +46,7 @@ final class TrainingRun {
       Runtime.getRuntime().halt(1);
     });
     Vertx vertx = Vertx.vertx();
-    vertx.timer(1, TimeUnit.MINUTES).onSuccess(late -> Runtime.getRuntime().halt(1));
+    vertx.timer(PATIENCE_MILLIS).onSuccess(late -> Runtime.getRuntime().halt(1));
     List<String> servers = freeAddresses();
     for (String server : servers) {
       ExampleServers.start(vertx, ExampleOptions.parse(List.of(options(server, servers)), Map.of()).servers()).await();
@@ -72,7 +73,8 @@ final class TrainingRun {
   }
 
   private static void use(Vertx vertx, List<String> servers) {
-    RaftClient client = RaftClient.create(vertx, new RaftClientOptions().setServers(servers));
+    RaftClient client = RaftClient.create(vertx,
+      new RaftClientOptions().setServers(servers).setRequestTimeout(PATIENCE_MILLIS));
     Buffer put = KvCommand.CODEC.encode(KvCommand.put("key", VALUE, KvCommand.ANY));
     client.request(put).await();
     Future.all(Stream.generate(() -> client.request(put)).limit(COMMANDS).toList()).await();

@@ -148,10 +148,12 @@ class ClusteredApplicationTest {
 
   private Pod start(int httpPort) throws IOException {
     List<String> command = new ArrayList<>(List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-      "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xmx128m", "-Duser.language=en", "-Djava.io.tmpdir=" + folder));
+      "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xmx128m", "-Duser.language=en"));
+    Path jars = Files.writeString(folder.resolve("lib.options"),
+      "-cp \"" + System.getProperty("java.class.path") + "\"");
     container.getJsonArray("command").stream().skip(1).forEach(word -> command.add(word.toString()
       .replace(at(container, "volumeMounts").getString("mountPath") + "/", folder + "/")
-      .replace("/app/lib/*", System.getProperty("java.class.path"))));
+      .replace("=/scratch", "=" + folder).replace("/app/lib.options", jars.toString())));
     ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
     builder.environment().put("HTTP_PORT", String.valueOf(httpPort));
     builder.environment().put("OPERATOR_TOKEN", "made-up");

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.NodeState;
 import io.rafty.vertx.RaftOptions;
+import io.rafty.vertx.RaftyVersion;
 import io.rafty.vertx.SecurityOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -42,6 +43,7 @@ class DeploymentFilesTest {
   private static final Path COMPOSE = Path.of("compose.yaml");
   private static final Path KUBERNETES = Path.of("kubernetes", "rafty.yaml");
   private static final String WITH_KEYS = "# with keys: ";
+  private static final List<String> OF_THE_TOOL = List.of("RAFTY_SERVERS", "RAFTY_CA", "RAFTY_JAVA_OPTIONS");
   private static final long POLL_MILLIS = 20;
 
   private final Vertx vertx = Vertx.vertx();
@@ -93,16 +95,20 @@ class DeploymentFilesTest {
   /** The environment variables of the image. */
   private static Map<String, String> ofTheImage() throws IOException {
     Map<String, String> environment = new HashMap<>();
-    Matcher pairs = Pattern.compile("(RAFTY_\\w+)=(\\S+)").matcher(line("ENV"));
+    Matcher pairs = Pattern.compile("(RAFTY_\\w+)=(\\S+)").matcher(String.join(" ", lines("ENV")));
     while (pairs.find()) {
       environment.put(pairs.group(1), pairs.group(2));
     }
     return environment;
   }
 
-  private static String line(String instruction) throws IOException {
-    List<String> found = Files.readAllLines(CONTAINER).stream().filter(line -> line.startsWith(instruction + " "))
+  private static List<String> lines(String instruction) throws IOException {
+    return Files.readAllLines(CONTAINER).stream().filter(line -> line.startsWith(instruction + " "))
       .map(line -> line.substring(instruction.length() + 1)).toList();
+  }
+
+  private static String line(String instruction) throws IOException {
+    List<String> found = lines(instruction);
     assertEquals(1, found.size(), instruction);
     return found.get(0);
   }
@@ -115,7 +121,8 @@ class DeploymentFilesTest {
   }
 
   private static RaftOptions options(Map<String, String> environment) throws IOException {
-    environment.keySet().stream().filter(name -> name.startsWith("RAFTY_")).forEach(name ->
+    environment.keySet().stream().filter(name -> name.startsWith("RAFTY_"))
+      .filter(name -> !OF_THE_TOOL.contains(name)).forEach(name ->
       assertTrue(ExampleOptions.USAGE.contains(name), () -> "the example does not know " + name));
     ExampleOptions options = ExampleOptions.parse(arguments(), environment);
     assertTrue(options.metrics(), "health checks are on");
@@ -132,6 +139,16 @@ class DeploymentFilesTest {
       all.put(service.getKey(), options(environment));
     }
     return all;
+  }
+
+  @Test
+  void allFilesUseTheImageThatTheManualBuilds() throws IOException {
+    String image = "rafty-vertx-example:" + RaftyVersion.current();
+    assertTrue(Files.readString(Path.of("../src-docs/deployment.adoc")).contains(" -t " + image + " ."));
+    assertEquals(image, at(compose(), "services.rafty1").getString("image"));
+    assertEquals(image, at(kubernetes().get("StatefulSet rafty"), "spec.template.spec.containers").getString("image"));
+    assertEquals(image, at(kubernetes(Files.readString(Path.of("kubernetes", "clustered.yaml")))
+      .get("Deployment greetings"), "spec.template.spec.containers").getString("image"));
   }
 
   @Test
@@ -199,6 +216,7 @@ class DeploymentFilesTest {
             .replaceAll(variable -> environment.get(variable.group(1)))
           : fields.get(at(each, "valueFrom.fieldRef").getString("fieldPath"))));
       servers.add(options(environment));
+      assertEquals(environment.get("RAFTY_PEERS").replace(":8081", ":8080"), environment.get("RAFTY_SERVERS"));
       addresses.add(pod + "." + service + ".default.svc.cluster.local:8081");
     }
     assertEquals(addresses, servers.stream().map(RaftOptions::getAddress).toList());
@@ -209,7 +227,8 @@ class DeploymentFilesTest {
       assertEquals(container.getJsonArray("volumeMounts").getJsonObject(0).getString("mountPath"),
         server.getDataFolder());
     });
-    assertEquals("metadata.name", at(container, "env.valueFrom.fieldRef").getString("fieldPath"));
+    assertEquals("metadata.name",
+      at(named(container.getJsonArray("env"), "RAFTY_ID"), "valueFrom.fieldRef").getString("fieldPath"));
     return servers;
   }
 
@@ -279,7 +298,6 @@ class DeploymentFilesTest {
     for (String probe : List.of("startupProbe", "livenessProbe", "readinessProbe")) {
       String path = at(container, probe + ".httpGet").getString("path");
       assertEquals(probe.startsWith("readi") ? "/health/ready" : "/health/live", path, probe);
-      assertTrue(watching().contains('"' + path + '"'), path);
       assertEquals("clients", at(container, probe + ".httpGet").getString("port"), probe);
     }
     assertEquals(1, at(all.get("PodDisruptionBudget rafty"), "spec").getInteger("maxUnavailable"));
@@ -319,9 +337,5 @@ class DeploymentFilesTest {
   private static Future<Integer> probe(HttpClient kubelet, int port, String path) {
     return kubelet.request(HttpMethod.GET, port, "localhost", path).compose(HttpClientRequest::send)
       .map(HttpClientResponse::statusCode);
-  }
-
-  private static String watching() throws IOException {
-    return Files.readString(Path.of("src/main/java/io/rafty/vertx/examples/Watching.java"));
   }
 }

@@ -51,16 +51,22 @@ class ModulePathTest {
   void theStarterRunsWithTheDescriptorOfTheManualAndAnswersTheCommandLine(String jdk) throws IOException {
     String descriptor = Pattern.compile("(?s)module example \\{.*?}")
       .matcher(Files.readString(Path.of("../src-docs/embedding.adoc"))).results().findFirst().orElseThrow().group();
-    String path = compiled(descriptor, Path.of("starter/src/main/java/example/Inventory.java"),
-      name -> !name.matches("io.rafty.vertx.(cluster|shared|client|testkit)|io.vertx.healthcheck"));
+    String path = modules(name -> !name.matches("io.rafty.vertx.(cluster|shared|client|testkit)|io.vertx.healthcheck"));
+    String monitoring = Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
+      .filter(jar -> jar.matches(".*/(micrometer|prometheus-metrics|vertx-health-check)-[^/]*"))
+      .collect(Collectors.joining(File.pathSeparator));
+    String starter = compiled(descriptor, Path.of("starter/src/main/java/example/Inventory.java"),
+      path + File.pathSeparator + monitoring);
 
     type(jdk, path, """
-      java -p "$MODULES" -m example/example.Inventory 1 %1$d %2$d > 1.log 2>&1 &
+      java -p '%3$s' -m example/example.Inventory 1 %1$d %2$d > 1.log 2>&1 &
       curl -sf --retry 200 --retry-delay 1 --retry-connrefused localhost:%1$d/stock/screws
       curl -s -X POST localhost:%1$d/stock/screws/7
+      curl -s localhost:%2$d/metrics | grep -c '^rafty_term'
       java -p "$MODULES" --add-modules info.picocli,io.vertx.web.client \\
         -m io.rafty.vertx.ops/io.rafty.vertx.tool.Rafty status -s localhost:%2$d > status.log && echo works"""
-      .formatted(FreePorts.take(2).toArray()), "screws: 0\nscrews: 7\nworks\n");
+      .formatted(Stream.concat(FreePorts.take(2).stream(), Stream.of(starter)).toArray()),
+      "screws: 0\nscrews: 7\n1\nworks\n");
   }
 
   @ParameterizedTest
@@ -87,16 +93,19 @@ class ModulePathTest {
             }
             System.exit(0);
           }
-        }"""), name -> !name.equals("io.rafty.vertx.ops"));
+        }"""), modules(name -> !name.equals("io.rafty.vertx.ops")));
 
     type(jdk, path, "java -p \"$MODULES\" -Drafty.cluster.port=" + FreePorts.take(1).get(0)
       + " -Drafty.cluster.loopbackPorts=1 -m example/example.Note", "class example.Note\n");
   }
 
-  /** Compiles a module of one class. Returns its module path. */
-  private String compiled(String descriptor, Path source, Predicate<String> available) throws IOException {
-    String path = NamedModules.ALL.stream().filter(module -> available.test(module.descriptor().name()))
+  private static String modules(Predicate<String> available) {
+    return NamedModules.ALL.stream().filter(module -> available.test(module.descriptor().name()))
       .map(module -> NamedModules.place(module).toString()).collect(Collectors.joining(File.pathSeparator));
+  }
+
+  /** Compiles a module of one class. Returns its module path. */
+  private String compiled(String descriptor, Path source, String path) throws IOException {
     String classes = folder.resolve("classes").toString();
     assertEquals(0, ToolProvider.getSystemJavaCompiler().run(null, null, null, "--release", "17", "-p", path, "-d",
       classes, Files.writeString(folder.resolve("module-info.java"), descriptor).toString(), source.toString()));

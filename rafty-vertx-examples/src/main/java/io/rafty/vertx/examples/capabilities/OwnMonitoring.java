@@ -1,33 +1,26 @@
-package io.rafty.vertx.examples;
+package io.rafty.vertx.examples.capabilities;
 
-import io.micrometer.prometheusmetrics.PrometheusConfig;
-import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import io.micrometer.core.instrument.MeterRegistry;
 import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.health.RaftHealth;
 import io.rafty.vertx.http.Routes;
 import io.rafty.vertx.metrics.RaftMeters;
 import io.rafty.vertx.metrics.RaftMetersOptions;
 import io.vertx.core.Vertx;
-import io.vertx.core.http.HttpHeaders;
 import io.vertx.ext.healthchecks.HealthChecks;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.healthchecks.HealthCheckHandler;
 
-/** Serves Prometheus and load balancers: {@code /metrics}, and the checks under {@code /health}. */
-final class Watching {
+/** Health checks and meters for an application that has its own paths and registry. */
+final class OwnMonitoring {
 
-  private static final String PROMETHEUS_TEXT = "text/plain; version=0.0.4; charset=utf-8";
-
-  private Watching() {
+  private OwnMonitoring() {
   }
 
-  static void mount(Vertx vertx, Router router, RaftNode node) {
-    PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
+  static void mount(Vertx vertx, Router router, RaftNode node, MeterRegistry registry) {
     // tag::meters[]
     RaftMeters.create(node, registry, new RaftMetersOptions().setHistograms(true));
     // end::meters[]
-    Routes.reading(router, "/metrics").handler(context ->
-      context.response().putHeader(HttpHeaders.CONTENT_TYPE, PROMETHEUS_TEXT).end(registry.scrape()));
     // tag::health[]
     HealthChecks live = HealthChecks.create(vertx).register("rafty", RaftHealth.liveness(node));
     HealthChecks ready = HealthChecks.create(vertx).register("rafty", RaftHealth.readiness(node));

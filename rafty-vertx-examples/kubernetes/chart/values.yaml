@@ -1,0 +1,62 @@
+# The objects are named after the release. After each "helm upgrade", run the script "roll" in this folder.
+
+# Required. An image like that of the starter project: it reads the RAFTY_* variables, serves the probes, runs as any
+# user, and contains sh, sleep and rafty.
+image: ""
+imagePullSecrets: []
+
+# Before you lower this, remove the members with "rafty remove".
+replicas: 3
+
+ports:
+  # The application's own routes and the probes. Open to everyone. With 0, the probes use the port for clients.
+  web: 8080
+  # Open to the other servers.
+  servers: 8081
+  # The routes for operators and Java clients, and the metrics. Open to pods with the label RELEASE-client: "true".
+  clients: 8082
+
+# Kubernetes does not allow you to change these after the installation.
+storage:
+  size: 4Gi
+  # Empty for the default class.
+  className: ""
+  # Use ReadWriteOnce only if your storage has no CSI driver.
+  accessMode: ReadWriteOncePod
+
+# The request and the limit. The heap is half of it, and 2Gi is enough for about 100 MiB of state on the heap.
+memory: 2Gi
+cpu: 500m
+
+# The name of an existing Secret with key.pem, cert.pem and ca.pem.
+tlsSecret: ""
+# The name of an existing Secret with the entries servers, clients and operators.
+authSecret: ""
+
+# While fewer nodes than this are usable, no two pods share a node. Set it to 1 for a test cluster with one node.
+minNodes: 3
+# The same for zones. With 0, the pods are spread over zones only where possible, and servers are not told their zone.
+minZones: 0
+
+backup:
+  # A cron schedule, such as "17 * * * *". Empty for no scheduled backups.
+  schedule: ""
+  # The name of an existing PersistentVolumeClaim for the backups.
+  claim: ""
+  # How many backups to keep. With 0, none is ever deleted.
+  keep: 0
+  # A backup that takes longer is cancelled, so that it does not block the next ones.
+  timeoutSeconds: 3600
+
+# With true, new pods mount their volumes but start no server, so that you can run "rafty restore" or "rafty recover".
+maintenance: false
+
+# How long a server may take to read its data and open its ports, before it is restarted.
+startupSeconds: 1800
+clusterDomain: cluster.local
+
+# More variables for the application, in the format of a container's "env".
+env: []
+podAnnotations: {}
+nodeSelector: {}
+tolerations: []
