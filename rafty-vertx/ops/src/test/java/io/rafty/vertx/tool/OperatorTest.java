@@ -212,7 +212,7 @@ class OperatorTest {
       shell.run("snapshot", "a", "--secret-file", client).fails(ExitCode.DENIED, "an operator's secret");
       variables.put("RAFTY_SECRET_FILE", "" + operator);
       shell.run("status", "-s", servers.address("a")).fails(ExitCode.UNAVAILABLE, "the port for clients");
-      shell.run("snapshot", "b").fails(ExitCode.UNAVAILABLE, "add its address for clients to --servers");
+      shell.run("snapshot", "b").fails(ExitCode.UNAVAILABLE, "reaches its port for clients to --servers");
       shell.run("snapshot", "-s", a + ",127.0.0.1:" + servers.server("b").actualClientPort()).ends(ExitCode.OK);
       shell.run("backup", temp.resolve("secret.backup")).ends(ExitCode.OK);
     }
