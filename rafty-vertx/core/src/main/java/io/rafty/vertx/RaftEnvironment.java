@@ -1,7 +1,7 @@
 package io.rafty.vertx;
 
-import io.rafty.vertx.http.PeerAddress;
 import io.rafty.vertx.input.Settings;
+import io.rafty.vertx.options.Addresses;
 import java.io.File;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -32,8 +32,8 @@ import java.util.TreeMap;
  * <tr><td>{@code RAFTY_WEB_PORT}</td><td>See {@link #webPort()}</td><td>8080</td></tr>
  * </table>
  *
- * <p>Values are read as {@link Settings} reads them. An empty variable counts as not set, and causes a warning in the
- * log. The server reads the files with keys and secrets again every minute.
+ * <p>Values are read as {@link Settings} reads them. An empty variable counts as not set, and causes one of the
+ * {@link #warnings()}. The server reads the files with keys and secrets again every minute.
  */
 public final class RaftEnvironment {
 
@@ -67,8 +67,10 @@ public final class RaftEnvironment {
   private static final long RELOAD_MILLIS = 60_000;
 
   private final Map<String, String> values;
+  private final List<String> warnings;
 
-  private RaftEnvironment(Map<String, String> values) {
+  private RaftEnvironment(Map<String, String> values, List<String> warnings) {
+    this.warnings = warnings;
     this.values = Map.copyOf(values);
   }
 
@@ -98,14 +100,18 @@ public final class RaftEnvironment {
         read(settings, name).ifPresent(value -> values.put(name, value));
       }
     }
-    return new RaftEnvironment(values);
+    return new RaftEnvironment(values, NAMES.stream()
+      .filter(name -> !overrides.containsKey(name) && settings.emptyNames(name).contains(name))
+      .map(name -> name + " is empty, so it counts as not set").toList());
+  }
+
+  /** A line for each variable that is empty, which is often a mistake in a script. Print or log these lines. */
+  public List<String> warnings() {
+    return warnings;
   }
 
   private static Optional<String> read(Settings settings, String name) {
     settings.refuseMisspelt(name, MISTAKES.getOrDefault(name, List.of()));
-    if (settings.emptyNames(name).contains(name)) {
-      System.getLogger("io.rafty.vertx").log(System.Logger.Level.WARNING, name + " is empty, so it counts as not set");
-    }
     // The id or folder of an existing server may contain a space or quotes, so the server decides if that is a mistake.
     return name.equals(ID) || name.equals(DATA) ? settings.exact(name) : settings.text(name);
   }
@@ -155,11 +161,15 @@ public final class RaftEnvironment {
 
   private List<String> peers() {
     List<String> peers = Settings.list(value(PEERS).orElse(""));
-    peers.stream().filter(peer -> PeerAddress.of(peer).isEmpty()).findFirst().ifPresent(peer -> {
+    peers.stream().filter(peer -> !isAddress(peer)).findFirst().ifPresent(peer -> {
       throw new IllegalArgumentException(PEERS + " names '" + peer + "'; allowed: host:port, several separated by"
         + " commas");
     });
     return peers;
+  }
+
+  private static boolean isAddress(String text) {
+    return Addresses.parse(text).filter(parts -> parts.port() >= 1 && parts.port() <= MAX_PORT).isPresent();
   }
 
   private SecurityOptions security() {

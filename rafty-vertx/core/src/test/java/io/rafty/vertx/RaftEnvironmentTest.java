@@ -8,8 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.logging.Logger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
@@ -104,14 +102,8 @@ class RaftEnvironmentTest {
 
   @Test
   void anEmptyVariableIsIgnoredWithAWarning() {
-    Logger logger = Logger.getLogger("io.rafty.vertx");
-    List<String> logged = new CopyOnWriteArrayList<>();
-    logger.setFilter(entry -> logged.add(entry.getLevel() + " " + entry.getMessage()));
-    try {
-      assertFalse(with("RAFTY_TLS", "").options().getSecurity().isTls());
-    } finally {
-      logger.setFilter(null);
-    }
-    assertTrue(logged.contains("WARNING RAFTY_TLS is empty, so it counts as not set"), logged::toString);
+    RaftEnvironment environment = with("RAFTY_TLS", "");
+    assertFalse(environment.options().getSecurity().isTls());
+    assertEquals(List.of("RAFTY_TLS is empty, so it counts as not set"), environment.warnings());
   }
 }

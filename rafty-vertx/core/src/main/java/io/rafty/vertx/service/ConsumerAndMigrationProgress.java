@@ -2,7 +2,6 @@ package io.rafty.vertx.service;
 
 import io.rafty.vertx.service.json.Json;
 import io.rafty.vertx.service.json.TypeSerializer;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -21,8 +20,7 @@ record ConsumerAndMigrationProgress(Map<String, Long> consumers, Set<Integer> mi
 
   static final ConsumerAndMigrationProgress NONE =
     new ConsumerAndMigrationProgress(Map.of(), Set.of(), Optional.empty());
-  static final TypeSerializer SHAPE =
-    new ServiceTypeMetadata(true, List.of()).newShapes().of(ConsumerAndMigrationProgress.class);
+  static final TypeSerializer SHAPE = ServiceTypeMetadata.ofLibrary(ConsumerAndMigrationProgress.class);
 
   /**
    * A migration in progress.
@@ -34,7 +32,7 @@ record ConsumerAndMigrationProgress(Map<String, Long> consumers, Set<Integer> mi
    */
   record Migration(int version, String source, String after, Set<String> locked, @Since(1) Optional<String> afterPart) {
 
-    static final TypeSerializer SHAPE = new ServiceTypeMetadata(true, List.of()).newShapes().of(Migration.class);
+    static final TypeSerializer SHAPE = ServiceTypeMetadata.ofLibrary(Migration.class);
 
     /** Omits an empty {@code afterPart}, so that the digest is that of releases without this field. */
     TypeSerializer.Rules rules() {

@@ -33,8 +33,7 @@ final class ReplicatedServiceMetadata {
   /** The same with {@link ConsumerAndMigrationProgress}. */
   static final int NEWEST_FORMAT = 3;
 
-  static final TypeSerializer SERIALIZER =
-    new ServiceTypeMetadata(true, List.of()).newShapes().of(ReplicatedServiceMetadata.class);
+  static final TypeSerializer SERIALIZER = ServiceTypeMetadata.ofLibrary(ReplicatedServiceMetadata.class);
 
   /** About what an event takes in the heap besides its text. */
   private static final long EVENT_OVERHEAD_BYTES = 100;

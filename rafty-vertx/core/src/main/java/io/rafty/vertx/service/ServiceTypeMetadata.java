@@ -1,6 +1,7 @@
 package io.rafty.vertx.service;
 
 import io.rafty.vertx.service.json.SerializationSettings;
+import io.rafty.vertx.service.json.TypeSerializer;
 import io.rafty.vertx.service.json.TypeSerializers;
 import io.rafty.vertx.service.state.StateStore;
 import java.lang.reflect.AnnotatedElement;
@@ -24,6 +25,11 @@ record ServiceTypeMetadata(boolean isReplaying, List<ValueCodec> codecs) impleme
   /** For commands, results and events, and for the state of {@code Service.of}. */
   TypeSerializers newShapes() {
     return new TypeSerializers(this, isReplaying ? TypeSerializers.Extension.NONE : CellSerializer.EXTENSION);
+  }
+
+  /** The serializer of a class of the library, whose fields may have {@link Since}. */
+  static TypeSerializer ofLibrary(Class<?> type) {
+    return new ServiceTypeMetadata(true, List.of()).newShapes().of(type);
   }
 
   /** Throws an {@link IllegalArgumentException} if changes of that state could not be replicated. */

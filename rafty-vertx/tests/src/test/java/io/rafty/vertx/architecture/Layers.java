@@ -104,8 +104,6 @@ final class Layers {
     new Row(".(RaftNode|RaftVerticle|RaftGroups) .cluster.internal.HttpHost", PARTS),
     new Row(".RaftGroups", ".groups.(GroupCoordinator|DeployedGroup|ServerHealthConditions)"),
     new Row(".health.RaftMonitoring", WEB + ".http.Routes .metrics.RaftMeters(Options)? io.micrometer.."),
-    // checks the addresses of peers
-    new Row(".RaftEnvironment", ".http.PeerAddress"),
     // they report on the keys of a node, and wait for its next heartbeat
     new Row(".http.KeyReloader .status.Diagnosis", ".node.loop.LocalNode .node.(Env|LogLines)"),
     // they log what an application or its operator must correct

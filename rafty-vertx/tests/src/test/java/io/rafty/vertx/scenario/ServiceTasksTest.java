@@ -192,7 +192,7 @@ class ServiceTasksTest {
     assertEquals(500, cluster.await(notes().raiseIds(500)));
     assertEquals(500, cluster.await(notes().raiseIds(3)));
     deploy(numbering);
-    assertEquals(501, cluster.await(notes().request(new Next())));
+    assertEquals(501, cluster.await(numbering.on(leader()).request(new Next())));
   }
 
   @Test
