@@ -149,7 +149,8 @@ class ClusteredApplicationTest {
   private Pod start(int httpPort) throws IOException {
     List<String> command = new ArrayList<>(List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
       "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xmx128m", "-Duser.language=en"));
-    Path jars = Files.writeString(folder.resolve("lib.options"),
+    // a new file, since a process that is starting may still be reading the previous file
+    Path jars = Files.writeString(Files.createTempFile(folder, "lib", ".options"),
       "-cp \"" + System.getProperty("java.class.path") + "\"");
     container.getJsonArray("command").stream().skip(1).forEach(word -> command.add(word.toString()
       .replace(at(container, "volumeMounts").getString("mountPath") + "/", folder + "/")
