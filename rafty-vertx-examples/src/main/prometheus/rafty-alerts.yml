@@ -154,6 +154,27 @@ groups:
           description: >-
             Enlarge the disk or delete other files, but none in the data folder. The server stops when its disk is full.
 
+      # The groups of a server share its quota.
+      - alert: RaftyStateAlmostFull
+        expr: max by (job, node) (rafty_conditions{kind=~"quota-nearly-full|heap-low"}) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: >-
+            Server {{ $labels.node }} of {{ $labels.job }} is running out of heap for its state.
+          description: >-
+            Delete data, or restart the servers one at a time with a larger heap.
+
+      - alert: RaftyStateFull
+        expr: max by (job, node) (rafty_conditions{kind="quota-full"}) > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: >-
+            Server {{ $labels.node }} of {{ $labels.job }} has reached the quota for its state.
+          description: >-
+            Delete data, or restart the servers one at a time with a larger heap.
+
       - alert: RaftyDiskStalled
         expr: rafty_disk_stalled == 1
         for: 1m

@@ -289,6 +289,30 @@ tests:
                 Enlarge the disk or delete other files, but none in the data folder. The server stops when its disk is
                 full.
 
+  - name: a state that is nearly full warns, and a full state is critical
+    interval: 1m
+    input_series:
+      - series: 'rafty_conditions{job="rafty", group="default", node="a", kind="quota-nearly-full"}'
+        values: 1x9 0x9
+      - series: 'rafty_conditions{job="rafty", group="default", node="a", kind="quota-full"}'
+        values: 0x9 1x9
+    alert_rule_test:
+      - {alertname: RaftyStateFull, eval_time: 9m, exp_alerts: []}
+      - alertname: RaftyStateAlmostFull
+        eval_time: 5m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: rafty, node: a}
+            exp_annotations:
+              summary: "Server a of rafty is running out of heap for its state."
+              description: "Delete data, or restart the servers one at a time with a larger heap."
+      - alertname: RaftyStateFull
+        eval_time: 11m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: rafty, node: a}
+            exp_annotations:
+              summary: "Server a of rafty has reached the quota for its state."
+              description: "Delete data, or restart the servers one at a time with a larger heap."
+
   - name: a stalled disk is reported
     interval: 1m
     input_series:

@@ -37,6 +37,7 @@ public final class RaftOptions {
   /** Of {@link #getCommitNoticeDelay()}. */ public static final long DEFAULT_COMMIT_NOTICE_DELAY = 10;
   /** Of {@link #getMaxPendingRequests()}. */ public static final int DEFAULT_MAX_PENDING_REQUESTS = 65_536;
   /** Of {@link #getMaxPendingBytes()}. */ public static final long DEFAULT_MAX_PENDING_BYTES = 64L << 20;
+  /** Of {@link #getMaxStateBytes()}. */ public static final long DEFAULT_MAX_STATE_BYTES = 1L << 40;
   /** Of {@link #getTailBytes()}. */ public static final long DEFAULT_TAIL_BYTES = 16L << 20;
   /** Of {@link #getSegmentBytes()}. */ public static final int DEFAULT_SEGMENT_BYTES = 16 << 20;
   /** Of {@link #getDiskCheckInterval()}. */ public static final long DEFAULT_DISK_CHECK_INTERVAL = 86_400_000;
@@ -70,6 +71,7 @@ public final class RaftOptions {
   private long commitNoticeDelay = DEFAULT_COMMIT_NOTICE_DELAY;
   private int maxPendingRequests = DEFAULT_MAX_PENDING_REQUESTS;
   private long maxPendingBytes = DEFAULT_MAX_PENDING_BYTES;
+  private long maxStateBytes = DEFAULT_MAX_STATE_BYTES;
   private long tailBytes = DEFAULT_TAIL_BYTES;
   private int segmentBytes = DEFAULT_SEGMENT_BYTES;
   private long diskCheckInterval = DEFAULT_DISK_CHECK_INTERVAL;
@@ -157,6 +159,7 @@ public final class RaftOptions {
     commitNoticeDelay = table.millis("commitNoticeDelay", from.commitNoticeDelay, 0, 1000);
     maxPendingRequests = table.integer("maxPendingRequests", from.maxPendingRequests, 1, 1 << 24);
     maxPendingBytes = table.bytes("maxPendingBytes", from.maxPendingBytes, 1024, 1L << 40);
+    maxStateBytes = table.bytes("maxStateBytes", from.maxStateBytes, 0, 1L << 40);
     tailBytes = table.bytes("tailBytes", from.tailBytes, 0, 1L << 40);
     priority = table.integer("priority", from.priority, 0, 1000);
     maxVoters = table.integer("maxVoters", from.maxVoters, 0, 99);
@@ -402,6 +405,19 @@ public final class RaftOptions {
   /** Sets {@link #getMaxPendingBytes()}. */
   public RaftOptions setMaxPendingBytes(long maxPendingBytes) {
     this.maxPendingBytes = maxPendingBytes;
+    return this;
+  }
+
+  /**
+   * The quota for the estimated heap of all services and key-value stores in this process; 0 for none. While a voter is
+   * at its quota, commands that would make the state larger are rejected. The default is lowered to fit the heap.
+   */
+  public long getMaxStateBytes() {
+    return maxStateBytes;
+  }
+  /** Sets {@link #getMaxStateBytes()}. */
+  public RaftOptions setMaxStateBytes(long maxStateBytes) {
+    this.maxStateBytes = maxStateBytes;
     return this;
   }
 

@@ -15,7 +15,7 @@ public final class RejectedException extends RaftException {
     NOT_LEADER,
     /** The request was forwarded too often while the leader changed: retry a little later. */
     TOO_MANY_HOPS,
-    /** A limit on requests, bytes or connections is reached: retry a little later, and more slowly. */
+    /** A limit is reached, or the data is unavailable for now: {@link #overloadCause()} tells what helps. */
     OVERLOADED,
     /** The command is larger than {@link RaftOptions#getMaxCommandBytes()}. */
     TOO_LARGE,
@@ -65,6 +65,7 @@ public final class RejectedException extends RaftException {
 
   private final Reason reason;
   private final String leaderId;
+  private final String overloadCause;
 
   /**
    * A rejection that names the leader.
@@ -72,7 +73,18 @@ public final class RejectedException extends RaftException {
    * @param leaderId the id of the leader, which the caller can ask instead; empty if it is not known
    */
   public RejectedException(Reason reason, String message, String leaderId) {
+    this(reason, message, leaderId, "");
+  }
+
+  /**
+   * A rejection with a cause.
+   *
+   * @param overloadCause ignored unless the reason is {@link Reason#OVERLOADED}; empty for {@link OverloadCause#LOAD}
+   */
+  public RejectedException(Reason reason, String message, String leaderId, String overloadCause) {
     super(message);
+    this.overloadCause = reason != Reason.OVERLOADED ? "" : overloadCause.isEmpty() ? OverloadCause.LOAD
+      : overloadCause;
     this.reason = Objects.requireNonNull(reason, "reason");
     this.leaderId = Objects.requireNonNull(leaderId, "leaderId");
     fillInStackTrace();
@@ -81,6 +93,21 @@ public final class RejectedException extends RaftException {
   /** A rejection that names no leader. */
   public RejectedException(Reason reason, String message) {
     this(reason, message, Member.NO_ID);
+  }
+
+  /** A rejection with the reason {@link Reason#OVERLOADED}, and a value of {@link OverloadCause}. */
+  public static RejectedException overloaded(String cause, String message) {
+    return new RejectedException(Reason.OVERLOADED, message, Member.NO_ID, cause);
+  }
+
+  /** For {@link Reason#OVERLOADED}, a value of {@link OverloadCause}; empty for any other reason. */
+  public String overloadCause() {
+    return overloadCause;
+  }
+
+  /** True if there are too many requests, so that backing off helps. */
+  public boolean isCausedByLoad() {
+    return OverloadCause.LOAD.equals(overloadCause);
   }
 
   /** The reason for the rejection. */

@@ -326,7 +326,7 @@ final class Call {
 
   private RejectedException rejected(Reason reason, String what) {
     return new RejectedException(reason, (message.isCommand() ? "the command " : "the read ") + what + attempts(),
-      latest.map(RejectedException::leaderId).orElse(""));
+      latest.map(RejectedException::leaderId).orElse(""), latest.map(RejectedException::overloadCause).orElse(""));
   }
 
   private String attempts() {

@@ -1,6 +1,7 @@
 package io.rafty.vertx.client;
 
 import io.rafty.vertx.CommandFailedException;
+import io.rafty.vertx.OverloadCause;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.RejectedException.Reason;
 import io.rafty.vertx.UnknownOutcomeException;
@@ -92,8 +93,9 @@ final class HttpResponses {
     Optional<Reason> reason = reason(status, error);
     if (reason.isPresent()) {
       Optional<String> leader = Optional.of(text(json, "leaderAddress")).filter(address -> !address.isEmpty());
-      return new Failed(new RejectedException(reason.get(), what, text(json, "leader")), true,
-        PERMANENT.contains(reason.get()), leader, pause);
+      String cause = text(json, "cause");
+      return new Failed(new RejectedException(reason.get(), what, text(json, "leader"), cause), true,
+        PERMANENT.contains(reason.get()) || cause.equals(OverloadCause.QUOTA), leader, pause);
     }
     if (!message.isCommand() && error.equals("FAILED")) {
       return permanent(status == 501 ? new UnsupportedOperationException(what) : new QueryFailedException(what));

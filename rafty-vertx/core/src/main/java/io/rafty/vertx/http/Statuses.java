@@ -162,7 +162,7 @@ public final class Statuses {
     }
     leader(failure, state).filter(Statuses::isHeaderValue).ifPresent(id -> response.putHeader(LEADER_HEADER, id));
     response.setStatusCode(answer.status).putHeader(HttpHeaderNames.CONTENT_TYPE, HttpHeaderValues.APPLICATION_JSON);
-    boolean overloaded = failure instanceof RejectedException rejected && rejected.reason() == Reason.OVERLOADED;
+    boolean overloaded = failure instanceof RejectedException rejected && rejected.isCausedByLoad();
     end(context, body(failure, state), overloaded ? BodyRejectionThrottle.ALL.delay(context.request()) : 0);
   }
 
@@ -182,6 +182,8 @@ public final class Statuses {
     JsonObject body = new JsonObject().put("error", Answer.to(failure).error).put("reason", reason(failure));
     if (failure instanceof CommandFailedException refusal && !refusal.code().isEmpty()) {
       body.put("code", refusal.code());
+    } else if (failure instanceof RejectedException rejected && !rejected.overloadCause().isEmpty()) {
+      body.put("cause", rejected.overloadCause());
     }
     leader(failure, state).ifPresent(leader -> {
       body.put("leader", leader);

@@ -1,9 +1,11 @@
 package io.rafty.vertx.kv;
 
 import io.rafty.vertx.ChunkSource;
+import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.StateMachine;
 import io.rafty.vertx.kv.KvResult.Status;
 import io.rafty.vertx.kv.Values.Versioned;
+import io.rafty.vertx.transaction.MeasuredStateMachine;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.Optional;
@@ -13,9 +15,11 @@ import java.util.Optional;
  * grow, and are the same on every server. A command that cannot be read changes nothing, and its result is {@link
  * Status#BAD_COMMAND}: a committed command must never stop a server.
  */
-public final class KeyValueStateMachine implements StateMachine {
+@SuppressWarnings("exports") // only a node uses the second interface
+public final class KeyValueStateMachine implements StateMachine, MeasuredStateMachine {
 
-  private final Values values = new Values();
+  private Values values = new Values();
+  private boolean restoring;
 
   private KeyValueStateMachine() {
   }
@@ -40,6 +44,19 @@ public final class KeyValueStateMachine implements StateMachine {
     return values.size();
   }
 
+  /** An estimate of the heap that the keys and values take. Call this on the node's context only. */
+  @Override
+  public long heapBytes() {
+    return values.heapBytes();
+  }
+
+  /** Whether a command would add a key, or store a longer value. Call this on the node's context only. */
+  @Override
+  public boolean growsWith(Buffer command) {
+    return decode(command).filter(put -> put.operation() == KvCommand.Operation.PUT && put.value().length()
+      > values.get(put.key()).map(old -> old.value().length()).orElse(-1)).isPresent();
+  }
+
   @Override
   public Future<Buffer> apply(long index, Buffer command) {
     return Future.succeededFuture(KvResult.CODEC.encode(apply(index, decode(command))));
@@ -48,6 +65,10 @@ public final class KeyValueStateMachine implements StateMachine {
   /** Answers a {@link KvCommand.Operation#GET}. The result of anything else is {@link Status#BAD_COMMAND}. */
   @Override
   public Future<Buffer> query(Buffer query) {
+    if (restoring) {
+      return Future.failedFuture(new RejectedException(RejectedException.Reason.STOPPED, "this server is restoring a"
+        + " snapshot, and has no state until that completes: send the request to another server"));
+    }
     Optional<KvCommand> readable = decode(query).filter(command -> command.operation() == KvCommand.Operation.GET);
     return Future.succeededFuture(KvResult.CODEC.encode(apply(0, readable)));
   }
@@ -58,10 +79,14 @@ public final class KeyValueStateMachine implements StateMachine {
     return Future.succeededFuture(Optional.of(KvSnapshot.of(values)));
   }
 
+  /** Releases the old values first, so that the heap never holds two states. After a failure, the node stops. */
   @Override
   public Future<Void> restore(long index, ChunkSource chunks) {
+    restoring = true;
+    values.clear();
     return KvSnapshot.read(chunks).map(read -> {
-      values.replace(read);
+      values = read;
+      restoring = false;
       return null;
     });
   }

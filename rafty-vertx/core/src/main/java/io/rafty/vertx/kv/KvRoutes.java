@@ -1,6 +1,7 @@
 package io.rafty.vertx.kv;
 
 import io.netty.handler.codec.http.HttpHeaderNames;
+import io.rafty.vertx.OverloadCause;
 import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.ReplicatedMachine;
@@ -124,7 +125,7 @@ public final class KvRoutes {
   private Future<KvResult> readAndWrite(RoutingContext context, ETagPrecondition condition,
                                         LongFunction<KvCommand> ofVersion, int attempts) {
     if (attempts == 0) {
-      return Future.failedFuture(new RejectedException(RejectedException.Reason.OVERLOADED, "the key has changed "
+      return Future.failedFuture(RejectedException.overloaded(OverloadCause.CONFLICT, "the key has changed "
         + ATTEMPTS + " times while its condition was checked: retry a little later"));
     }
     return read(context).map(KvResult::version).compose(version ->

@@ -6,8 +6,6 @@ import io.vertx.core.buffer.Buffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentMap;
 import java.util.function.Supplier;
 
 /**
@@ -63,20 +61,20 @@ final class KvSnapshot {
   }
 
   /** Reads all values. Fails with {@link IllegalArgumentException} if the snapshot is not complete and valid. */
-  static Future<ConcurrentMap<String, Values.Versioned>> read(ChunkSource chunks) {
+  static Future<Values> read(ChunkSource chunks) {
     Parser parser = new Parser();
     return chunks.forEach(parser::take).map(done -> parser.whole());
   }
 
   private static final class Parser {
 
-    private final ConcurrentMap<String, Values.Versioned> values = new ConcurrentHashMap<>();
+    private final Values values = new Values();
     private Buffer rest = Buffer.buffer();
     private boolean begun;
     private boolean ended;
 
     /** The values, after the last chunk. */
-    private ConcurrentMap<String, Values.Versioned> whole() {
+    private Values whole() {
       if (!ended) {
         throw broken("it ends too early");
       }
@@ -136,8 +134,8 @@ final class KvSnapshot {
         return 0;
       }
       int valueAt = at + 16 + key;
-      values.put(bytes.getString(at + 4, at + 4 + key, "UTF-8"),
-        new Values.Versioned(bytes.getLong(at + 4 + key), bytes.getBuffer(valueAt, valueAt + value)));
+      values.set(bytes.getString(at + 4, at + 4 + key, "UTF-8"),
+        Optional.of(new Values.Versioned(bytes.getLong(at + 4 + key), bytes.getBuffer(valueAt, valueAt + value))));
       return 16 + key + value;
     }
   }

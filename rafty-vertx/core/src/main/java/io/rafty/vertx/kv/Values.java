@@ -1,5 +1,6 @@
 package io.rafty.vertx.kv;
 
+import io.rafty.vertx.options.ObjectSizes;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayDeque;
 import java.util.Iterator;
@@ -39,12 +40,27 @@ final class Values {
     }
   }
 
+  /** The node of the hash map, its slots, and the version. */
+  private static final long ENTRY_BYTES =
+    ObjectSizes.object(3, 4) + 2L * ObjectSizes.REFERENCE + ObjectSizes.object(1, 12);
+
   /** Concurrent only because its iterators allow changes. */
   private ConcurrentMap<String, Versioned> values = new ConcurrentHashMap<>();
   /** Values that the current snapshot still needs, although they were replaced or removed. */
   private Queue<Map.Entry<String, Versioned>> old = new ArrayDeque<>();
   private int snapshot;
   private boolean reading;
+  private long heapBytes;
+
+  /** An estimate of the heap that an entry takes. */
+  static long heapBytes(String key, Buffer value) {
+    return ENTRY_BYTES + ObjectSizes.string(key) + ObjectSizes.buffer(value.length());
+  }
+
+  /** The same for all entries. */
+  long heapBytes() {
+    return heapBytes;
+  }
 
   Optional<Versioned> get(String key) {
     return Optional.ofNullable(values.get(key));
@@ -54,6 +70,8 @@ final class Values {
   void set(String key, Optional<Versioned> value) {
     value.ifPresent(now -> now.snapshot = snapshot);
     Versioned before = value.isPresent() ? values.put(key, value.get()) : values.remove(key);
+    heapBytes += (value.isPresent() ? heapBytes(key, value.get().value) : 0)
+      - (before == null ? 0 : heapBytes(key, before.value));
     if (reading && before != null && before.snapshot != snapshot) {
       before.snapshot = snapshot;
       old.add(Map.entry(key, before));
@@ -90,9 +108,10 @@ final class Values {
     old = new ArrayDeque<>();
   }
 
-  /** Replaces all values. */
-  void replace(ConcurrentMap<String, Versioned> others) {
+  /** Removes all values. */
+  void clear() {
     endSnapshot();
-    values = others;
+    values = new ConcurrentHashMap<>();
+    heapBytes = 0;
   }
 }

@@ -5,13 +5,15 @@ import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.UnknownOutcomeException;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.DecodeException;
+import io.vertx.core.json.JsonObject;
 import java.util.Objects;
 
 /**
  * The result of a {@link CommandRequest}: one of three outcomes.
  *
  * @param outcome  the outcome
- * @param result   the answer; empty unless the outcome is {@link Outcome#RESULT}
+ * @param result   the body: the answer for {@link Outcome#RESULT}, and otherwise empty or a JSON object with details
  * @param reason   the reason for a rejection; otherwise {@link RejectedException.Reason#NONE}
  * @param message  a description of the failure; empty if there is a result
  * @param leaderId the server to ask instead, or {@link Member#NO_ID}
@@ -46,7 +48,9 @@ public record CommandResponse(Outcome outcome, Buffer result, RejectedException.
   /** The response to a request that failed: rejected for a {@link RejectedException}, unknown for any other failure. */
   public static CommandResponse failure(Throwable failure) {
     if (failure instanceof RejectedException rejected) {
-      return new CommandResponse(Outcome.REJECTED, Buffer.buffer(), rejected.reason(), rejected.getMessage(),
+      Buffer details = rejected.overloadCause().isEmpty() || rejected.isCausedByLoad() ? Buffer.buffer()
+        : JsonObject.of("cause", rejected.overloadCause()).toBuffer();
+      return new CommandResponse(Outcome.REJECTED, details, rejected.reason(), rejected.getMessage(),
         rejected.leaderId());
     }
     return new CommandResponse(Outcome.UNKNOWN, Buffer.buffer(), RejectedException.Reason.NONE,
@@ -57,8 +61,17 @@ public record CommandResponse(Outcome outcome, Buffer result, RejectedException.
   public Future<Buffer> toFuture() {
     return switch (outcome) {
       case RESULT -> Future.succeededFuture(result);
-      case REJECTED -> Future.failedFuture(new RejectedException(reason, message, leaderId));
+      case REJECTED -> Future.failedFuture(new RejectedException(reason, message, leaderId, overloadCause()));
       case UNKNOWN -> Future.failedFuture(new UnknownOutcomeException(message));
     };
+  }
+
+  private String overloadCause() {
+    try {
+      return result.length() > 0 && new JsonObject(result).getValue("cause") instanceof String cause ? cause : "";
+    } catch (DecodeException unreadable) {
+      // the rejection itself is certain
+      return "";
+    }
   }
 }

@@ -8,6 +8,7 @@ import io.vertx.core.Vertx;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
@@ -43,6 +44,21 @@ public interface Env {
   /** The bytes of the heap that default limits must fit. A simulation has no limit, so it is the same everywhere. */
   default long heap() {
     return Long.MAX_VALUE;
+  }
+
+  /** The bytes of the heap that were in use after the last garbage collection; 0 if that is unknown. */
+  default long heapAfterCollection() {
+    return 0;
+  }
+
+  /** The sum of the estimated states of all nodes in this process. A node asks once. */
+  default AtomicLong stateBytes() {
+    return new AtomicLong();
+  }
+
+  /** Runs a short task once per second on another thread, even while the node's thread is blocked. */
+  default Timer watch(Runnable task) {
+    return () -> { };
   }
 
   /** True if called on the node's thread. */

@@ -16,12 +16,18 @@ import io.vertx.core.spi.tracing.SpanKind;
 import io.vertx.core.spi.tracing.TagExtractor;
 import io.vertx.core.spi.tracing.VertxTracer;
 import io.vertx.core.tracing.TracingPolicy;
+import java.lang.management.ManagementFactory;
+import java.lang.management.MemoryPoolMXBean;
+import java.lang.management.MemoryType;
+import java.lang.management.MemoryUsage;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
@@ -46,6 +52,8 @@ final class VertxEnv implements Env {
     }
   };
 
+  private static final AtomicLong STATE_BYTES = new AtomicLong();
+
   private final Vertx vertx;
   private final ContextInternal context;
   private final RandomGenerator random = new SplittableRandom();
@@ -63,6 +71,22 @@ final class VertxEnv implements Env {
   @Override
   public long heap() {
     return HeapShare.heap();
+  }
+
+  @Override
+  public long heapAfterCollection() {
+    return ManagementFactory.getMemoryPoolMXBeans().stream().filter(pool -> pool.getType() == MemoryType.HEAP)
+      .map(MemoryPoolMXBean::getCollectionUsage).filter(Objects::nonNull).mapToLong(MemoryUsage::getUsed).sum();
+  }
+
+  @Override
+  public AtomicLong stateBytes() {
+    return STATE_BYTES;
+  }
+
+  @Override
+  public Timer watch(Runnable task) {
+    return Watchdog.add(task);
   }
 
   @Override

@@ -67,8 +67,8 @@ abstract sealed class AbstractServiceStateMachine<S, E> implements StateMachine
       StrictRequestValidator.ofCommand(service.isTransactional()));
   }
 
-  /** Runs the handler of a request. */
-  Buffer guarded(Supplier<Buffer> handler) {
+  /** Runs the handler of a query. */
+  Buffer guarded(String name, Buffer query, Supplier<Buffer> handler) {
     return handler.get();
   }
 
@@ -134,7 +134,8 @@ abstract sealed class AbstractServiceStateMachine<S, E> implements StateMachine
       Moment now = new Moment(Math.max(clusterMillis, ledger.time()), ledger.version(), ledger.lastChange());
       TypeSerializer.View view = AllFieldsQueryMarker.asksForAllFields(bytes) ? TypeSerializer.View.STORED
         : TypeSerializer.View.REDACTED;
-      return Future.succeededFuture(guarded(() -> service.answer(state(), query, now, view)));
+      return Future.succeededFuture(guarded(query.getClass().getSimpleName(), bytes,
+        () -> service.answer(state(), query, now, view)));
     });
   }
 

@@ -3,6 +3,7 @@ package io.rafty.vertx.service;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A command that every service of {@link Service#create} has. It is a JSON object with one field, whose name has a dot,
@@ -25,11 +26,17 @@ sealed interface BuiltInCommand {
     if (json.size() == 1 && json.getValue(RemoveConsumer.NAME) instanceof String consumer) {
       return Optional.of(new RemoveConsumer(consumer));
     } else if (json.size() == 1 && json.containsKey(RaiseIds.NAME)) {
-      Object floor = json.getValue(RaiseIds.NAME);
-      return Optional.of(new RaiseIds(floor instanceof Integer || floor instanceof Long ? ((Number) floor).longValue()
-        : -1));
+      return Optional.of(new RaiseIds(wholeNumber(json.getValue(RaiseIds.NAME))));
+    } else if (json.size() == 1 && json.getValue(SkipEvent.NAME) instanceof JsonObject skip) {
+      return Optional.of(new SkipEvent(skip.getValue("consumer") instanceof String name ? name : "",
+        wholeNumber(skip.getValue("event"))));
     }
     return Optional.empty();
+  }
+
+  /** -1 for any other value. */
+  private static long wholeNumber(@Nullable Object value) {
+    return value instanceof Integer || value instanceof Long ? ((Number) value).longValue() : -1;
   }
 
   private static boolean beginsWithPrefix(Buffer bytes) {
@@ -53,6 +60,24 @@ sealed interface BuiltInCommand {
     @Override
     public Buffer encode() {
       return JsonObject.of(NAME, consumer).toBuffer();
+    }
+  }
+
+  /** Moves a consumer past its next event. */
+  record SkipEvent(String consumer, long event) implements BuiltInCommand, Command<Boolean> {
+
+    private static final String NAME = PREFIX + "skipEvent";
+
+    public SkipEvent {
+      EventConsumerTracker.requireName(consumer);
+      if (event < 1) {
+        throw new IllegalArgumentException("the number of an event must be a whole number, 1 or more");
+      }
+    }
+
+    @Override
+    public Buffer encode() {
+      return JsonObject.of(NAME, JsonObject.of("consumer", consumer, "event", event)).toBuffer();
     }
   }
 

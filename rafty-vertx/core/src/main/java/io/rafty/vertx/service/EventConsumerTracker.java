@@ -15,6 +15,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
@@ -36,6 +37,7 @@ final class EventConsumerTracker<E> {
   private final Map<String, Long> handled = new HashMap<>();
   /** For each consumer, completes when its last call has returned its Future. */
   private final Map<String, Future<?>> invocations = new HashMap<>();
+  private final Map<String, InterruptibleCall<?>> workerCalls = new HashMap<>();
   private final Map<String, Future<?>> latestCalls = new HashMap<>();
   /** The commands whose rejection has made a consumer fail. A call may end on any thread. */
   private final Set<Class<?>> neededCommands = ConcurrentHashMap.newKeySet();
@@ -66,15 +68,35 @@ final class EventConsumerTracker<E> {
       .<ServiceMetadataChange>map(ServiceMetadataChange.AddConsumer::new).toList();
   }
 
-  /**
-   * Whether the backlog is too full for the events of a command, counting {@code evaluatedBytes} of events that are not
-   * applied yet. A command that a running consumer needs gets twice the limit, since the consumer could otherwise never
-   * finish its event and shrink the backlog.
-   */
-  boolean rejects(Command<?> command, ReplicatedServiceMetadata ledger, long evaluatedBytes) {
-    long bytes = ledger.backlogBytes() + evaluatedBytes;
-    return bytes >= maxBacklogBytes && (bytes / 2 >= maxBacklogBytes || !neededCommands.contains(command.getClass())
-      || latestCalls.values().stream().allMatch(Future::isComplete));
+  /** Whether a backlog of so many bytes has reached that multiple of its limit. */
+  boolean isFull(long bytes, int multiple) {
+    return bytes / multiple >= maxBacklogBytes;
+  }
+
+  /** True if a running consumer may need this command to finish its event, and so to shrink the backlog. */
+  boolean needs(Command<?> command) {
+    return neededCommands.contains(command.getClass()) && !latestCalls.values().stream().allMatch(Future::isComplete);
+  }
+
+  List<PendingEvent> pendingEvents(ReplicatedServiceMetadata ledger) {
+    return ledger.positions().consumers().entrySet().stream().filter(stored -> stored.getValue() < ledger.lastChange())
+      .map(stored -> new PendingEvent(stored.getKey(), stored.getValue() + 1, ledger.lastChange() - stored.getValue(),
+        ledger.event(stored.getValue() + 1))).toList();
+  }
+
+  /** The effect that skips one event; empty if the consumer is past it. Throws unless it is the next event. */
+  Optional<ServiceMetadataChange> skip(String name, long event, ReplicatedServiceMetadata ledger) {
+    Long stored = ledger.positions().consumers().get(name);
+    if (stored == null) {
+      throw new CommandFailedException(404, "", "there is no consumer '" + name + "'; the consumers are "
+        + ledger.positions().consumers().keySet());
+    }
+    long next = Math.max(stored, handled.getOrDefault(name, 0L)) + 1;
+    if (event > next || event > ledger.lastChange()) {
+      throw new CommandFailedException(409, "", "the consumer '" + name + "' " + (next > ledger.lastChange()
+        ? "has handled all events" : "is at event " + next) + ", so event " + event + " cannot be skipped");
+    }
+    return event < next ? Optional.empty() : Optional.of(new ServiceMetadataChange.Consumed(name, event));
   }
 
   /** The effects that replicate the progress of the consumers on this server. */
@@ -113,17 +135,25 @@ final class EventConsumerTracker<E> {
   /** Calls the consumer on a worker thread. On an event loop, a blocking consumer would stall each leader in turn. */
   Future<?> call(String name, String event, String idempotencyKey) {
     if (!invocations.getOrDefault(name, Future.succeededFuture()).isComplete()) {
-      return Future.failedFuture(new IllegalStateException("the consumer's previous call has not returned yet"));
+      interrupt(name);
+      return Future.failedFuture(new IllegalStateException("the consumer's previous call has not returned, although its"
+        + " thread was interrupted: give its blocking calls a timeout"));
     }
     E decoded = decode(event);
-    Callable<Future<?>> invoke = () -> Objects.requireNonNull(Objects.requireNonNull(service.consumers().get(name))
-      .handle(decoded, idempotencyKey), "it has returned null, not a Future");
+    InterruptibleCall<Future<?>> invoke = new InterruptibleCall<>(() -> Objects.requireNonNull(
+      Objects.requireNonNull(service.consumers().get(name)).handle(decoded, idempotencyKey),
+      "it has returned null, not a Future"));
+    workerCalls.put(name, invoke);
     Context context = Vertx.currentContext();
     Future<Future<?>> returned = context != null ? context.executeBlocking(invoke, false) : invokeHere(invoke);
     invocations.put(name, returned);
     Future<?> call = returned.compose(Future::mapEmpty);
     latestCalls.put(name, call);
     return call.andThen(end -> OverloadRejectionCause.in(end.cause()).ifPresent(neededCommands::add));
+  }
+
+  void interrupt(String name) {
+    Optional.ofNullable(workerCalls.get(name)).ifPresent(InterruptibleCall::interrupt);
   }
 
   private static Future<Future<?>> invokeHere(Callable<Future<?>> invoke) {

@@ -64,7 +64,8 @@ final class HttpResponseWriter {
         default -> Optional.empty();
       };
     } else if (failure instanceof RejectedException rejected) {
-      return reason(rejected).map(why -> new RejectedException(rejected.reason(), why, rejected.leaderId()));
+      return reason(rejected).map(why -> new RejectedException(rejected.reason(), why, rejected.leaderId(),
+        rejected.overloadCause()));
     } else if (failure instanceof InvalidInputException invalid) {
       return Optional.of(invalid.status() == 400 ? new MalformedMessageException(invalid.forCallers())
         : new HttpException(invalid.status(), invalid.forCallers()));

@@ -1,14 +1,17 @@
 package io.rafty.vertx.service;
 
 import io.rafty.vertx.CommandFailedException;
-import io.rafty.vertx.RejectedException;
+import io.rafty.vertx.OverloadCause;
+import io.rafty.vertx.service.TimerQueue.Due;
 import io.rafty.vertx.service.json.UnknownJsonNameException;
 import io.rafty.vertx.service.state.EarlyMoveException;
 import io.rafty.vertx.service.state.StateStore;
+import io.rafty.vertx.service.state.StatementLimitError;
 import io.rafty.vertx.service.state.UnreadableValueException;
 import io.rafty.vertx.service.state.UnstorableException;
 import io.rafty.vertx.transaction.CommandHandlerOutcome;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.JsonObject;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -16,8 +19,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs command handlers on the leader, and turns their changes into the writes of log entries. Each evaluation is
@@ -27,14 +32,6 @@ final class LeaderCommandExecutor<S, E> {
 
   private static final Buffer NO_RESULT = Buffer.buffer();
 
-  /** Distinct from {@link RejectedException}, which is treated as a bug if a handler throws it. */
-  private static final class RetryLater extends RuntimeException {
-
-    private RetryLater(String why) {
-      super(why, null, false, false);
-    }
-  }
-
   private enum Use { COMMAND, ENCODING, QUERY }
 
   private final Service<S, E> service;
@@ -42,23 +39,27 @@ final class LeaderCommandExecutor<S, E> {
   private final ReplicatedServiceMetadata ledger;
   private final EventConsumerTracker<E> consumers;
   private final StateMigrationRunner<S, E> migrations;
+  private final HandlerRunner handlers;
+  private final TransactionAdmission admission;
   /** Undoes the evaluations' changes to the ledger, in reverse order. */
   private final Deque<Runnable> ledgerUndo = new ArrayDeque<>();
-  /** The size of the events that the evaluations have emitted, if consumers will need them. */
-  private long eventBytes;
 
   LeaderCommandExecutor(Service<S, E> service, StateStore store, ReplicatedServiceMetadata ledger,
-                        EventConsumerTracker<E> consumers, StateMigrationRunner<S, E> migrations) {
+                        EventConsumerTracker<E> consumers, StateMigrationRunner<S, E> migrations,
+                        HandlerRunner handlers) {
     this.service = service;
     this.store = store;
     this.ledger = ledger;
     this.consumers = consumers;
     this.migrations = migrations;
+    this.handlers = handlers;
+    this.admission = new TransactionAdmission(store, ledger, consumers, handlers);
   }
 
   /** Called before each evaluation. */
   void advance(long clusterMillis) {
     if (ledgerUndo.isEmpty()) {
+      ledger.timerQueue().beginBatch();
       long lastId = ledger.lastId();
       long time = ledger.time();
       ledgerUndo.push(() -> ledger.reset(lastId, time));
@@ -66,23 +67,30 @@ final class LeaderCommandExecutor<S, E> {
     ledger.advance(clusterMillis);
   }
 
-  /** Evaluates a command. For a scheduled command, {@code timer} is its key. */
-  CommandHandlerOutcome command(Supplier<Command<?>> decoder, Optional<String> timer, int maxBytes) {
+  /**
+   * Evaluates a command.
+   *
+   * @param request what identifies it
+   * @param timer null unless it is a scheduled command
+   */
+  CommandHandlerOutcome command(Supplier<Command<?>> decoder, Supplier<Buffer> request, @Nullable Due timer,
+                                int maxBytes) {
     int mark = store.mark();
     long lastId = ledger.lastId();
     String name = "a command";
     try {
       Command<?> command = decoder.get();
       name = command.getClass().getSimpleName();
-      return command instanceof BuiltInCommand builtIn ? runBuiltIn(builtIn) : run(command, timer, maxBytes);
+      return command instanceof BuiltInCommand builtIn ? runBuiltIn(builtIn) : run(command, request, timer, maxBytes);
     } catch (Throwable thrown) {
       undo(mark, lastId);
-      if (thrown instanceof RetryLater) {
-        return retryLater(timer, String.valueOf(thrown.getMessage()));
-      } else if (thrown instanceof EarlyMoveException || (timer.isPresent() && needsOtherCode(thrown))) {
-        return retryLater(timer, thrown.getMessage() + ": retry when the upgrade is finished");
+      if (thrown instanceof RetryLater later) {
+        return retryLater(timer, later);
+      } else if (thrown instanceof EarlyMoveException || (timer != null && needsOtherCode(thrown))) {
+        return retryLater(timer, new RetryLater(OverloadCause.UPGRADE, thrown.getMessage()
+          + (thrown instanceof UnreadableValueException ? "" : ": retry when the upgrade is finished")));
       }
-      return failed(name, timer, thrown);
+      return failed(name, Optional.ofNullable(timer).map(Due::key), thrown);
     }
   }
 
@@ -93,9 +101,14 @@ final class LeaderCommandExecutor<S, E> {
   }
 
   /** Rejects a command, or postpones a timer. */
-  CommandHandlerOutcome retryLater(Optional<String> timer, String why) {
-    timer.ifPresent(ledger::postpone);
-    return CommandHandlerOutcome.rejected(new RejectedException(RejectedException.Reason.OVERLOADED, why));
+  CommandHandlerOutcome retryLater(@Nullable Due timer, RetryLater later) {
+    if (timer != null) {
+      TimerQueue queue = ledger.timerQueue();
+      long millis = handlers.takeMillis();
+      later.written().ifPresentOrElse(written -> queue.limit(timer, later.why(), written, ledger.time(), millis),
+        () -> queue.postpone(timer, later.why(), ledger.time(), millis));
+    }
+    return CommandHandlerOutcome.rejected(later.toRejection());
   }
 
   private boolean isUpgrading() {
@@ -112,41 +125,54 @@ final class LeaderCommandExecutor<S, E> {
       boolean had = ledger.positions().consumers().containsKey(removal.consumer());
       return CommandHandlerOutcome.succeeded(Buffer.buffer(Boolean.toString(had)),
         writesOf(List.of(consumers.remove(removal.consumer()))), List.of());
+    } else if (command instanceof BuiltInCommand.SkipEvent skip) {
+      List<ServiceMetadataChange> effects = consumers.skip(skip.consumer(), skip.event(), ledger).stream().toList();
+      return CommandHandlerOutcome.succeeded(JsonObject.of("skipped", !effects.isEmpty()).toBuffer(),
+        writesOf(effects), List.of());
     }
     long before = ledger.lastId();
     ledger.reset(Math.max(before, ((BuiltInCommand.RaiseIds) command).floor()), ledger.time());
     return CommandHandlerOutcome.succeeded(Buffer.buffer(Long.toString(ledger.lastId())),
-      applyOnTrial(store.mark(), encode(store.mark(), before, List.of(), Integer.MAX_VALUE)), List.of());
+      applyOnTrial(store.mark(), encode(store.mark(), before, List.of(), Integer.MAX_VALUE), false,
+        effects -> { }), List.of());
   }
 
   private Step<E> newStep(boolean scheduled) {
-    return new Step<>(service, ledger, scheduled, isUpgrading() ? store.warnings()::discarded : null);
+    return new Step<>(service, ledger, scheduled, isUpgrading() ? store.warnings()::discarded : null,
+      store.statementLimit());
   }
 
-  private CommandHandlerOutcome run(Command<?> command, Optional<String> timer, int maxBytes) {
+  private CommandHandlerOutcome run(Command<?> command, Supplier<Buffer> request, @Nullable Due timer, int maxBytes) {
     int mark = store.mark();
     long lastId = ledger.lastId();
-    Step<E> step = newStep(timer.isPresent());
-    timer.ifPresent(step::cancel);
+    Step<E> step = newStep(timer != null);
+    if (timer != null) {
+      step.cancel(timer.key());
+    }
     Object state = store.state();
+    List<ServiceMetadataChange> effects = step.effects();
     Buffer result;
     try {
-      result = store.handle(() -> guarded(Use.COMMAND, () -> service.apply(state, command, step)));
+      result = handlers.run(store.statementLimit(), command.getClass().getSimpleName(), request, () ->
+        store.handle(() -> guarded(Use.COMMAND, () ->
+          store.locks().watch(admission.outdatedFor(command, timer), () -> service.apply(state, command, step)))));
+    } catch (CommandFailedException refusal) {
+      // expired data may be the reason for the refusal
+      store.undo(mark);
+      admission.checkOutdated(mark, List.of());
+      throw refusal;
     } finally {
       step.end();
     }
-    List<ServiceMetadataChange> effects = step.effects();
-    // a rejected timer would be lost
-    if (timer.isEmpty() && keepsEvents(effects) && consumers.rejects(command, ledger, eventBytes)) {
-      throw new RetryLater(
-        "the backlog of events that consumers have not handled has reached its memory limit: retry later. The leader's"
-        + " condition consumer-behind shows which consumer is behind");
-    }
-    Buffer logged = timer.isPresent() ? NO_RESULT : result;
+    admission.checkOutdated(mark, effects);
+    admission.checkBacklog(mark, command, timer != null, effects);
+    Buffer logged = timer != null ? NO_RESULT : result;
     // encoding copies a collection that the handler has stored in a second place
     byte[] writes = guarded(Use.ENCODING, () -> encode(mark, lastId, effects, maxBytes - logged.length()));
     store.checkEntry(writes);
-    return CommandHandlerOutcome.succeeded(logged, applyOnTrial(mark, writes),
+    applyOnTrial(mark, writes, timer != null,
+      decoded -> admission.checkQuota(mark, timer != null || consumers.needs(command), decoded));
+    return CommandHandlerOutcome.succeeded(logged, writes,
       store.warnings().isEmpty() ? List.of() : warnings("the handler of " + command.getClass().getSimpleName()));
   }
 
@@ -169,56 +195,60 @@ final class LeaderCommandExecutor<S, E> {
       use == Use.ENCODING ? Set.of() : migrations.unfilled(store, ledger), work, locked -> {
         String why = locked ? "the request uses data that is being migrated to version " + migrating + ": retry later"
           : "the request reads data that a migration fills once all members are upgraded: retry later";
-        return use == Use.QUERY ? new RejectedException(RejectedException.Reason.OVERLOADED, why) : new RetryLater(why);
+        RetryLater later = new RetryLater(locked ? OverloadCause.MIGRATION : OverloadCause.UPGRADE, why);
+        return use == Use.QUERY ? later.toRejection() : later;
       });
   }
 
   /** Runs the handler of a query. */
-  Buffer query(Supplier<Buffer> handler) {
+  Buffer query(String name, Buffer request, Supplier<Buffer> handler) {
     try {
-      return guarded(Use.QUERY, handler);
-    } catch (UnreadableValueException e) {
+      return handlers.run(store.statementLimit(), name, () -> request, () -> guarded(Use.QUERY, handler));
+    } catch (UnreadableValueException | StatementLimitError e) {
       throw new CommandFailedException(CommandFailedException.HANDLER_FAILED,
-        "the query has failed: " + e.getMessage());
+        "the query " + name + " has failed: " + e.getMessage());
     }
-  }
-
-  private boolean keepsEvents(List<ServiceMetadataChange> effects) {
-    return consumers.exist(ledger) && effects.stream().anyMatch(ServiceMetadataChange.Emit.class::isInstance);
   }
 
   /** Encodes the writes since a mark. */
   private byte[] encode(int mark, long lastId, List<ServiceMetadataChange> effects, int maxBytes) {
     return EncodedWrites.encode(store, mark, AbstractServiceStateMachine.rules(ledger), isUpgrading(),
-      ledger.lastId() == lastId ? 0 : ledger.lastId(), !keepsEvents(effects) ? effects
+      ledger.lastId() == lastId ? 0 : ledger.lastId(), !admission.keepsEvents(effects) ? effects
         : Stream.concat(consumers.registrations(ledger).stream(), effects.stream()).toList(), maxBytes);
   }
 
-  /** Replaces the writes since a mark by their decoded form, which is what every server will apply. */
-  private byte[] applyOnTrial(int mark, byte[] writes) {
+  /**
+   * Replaces the writes since a mark by their decoded form, which is what every server will apply.
+   *
+   * @param check may throw before the effects are applied
+   */
+  private byte[] applyOnTrial(int mark, byte[] writes, boolean byTimer, Consumer<List<ServiceMetadataChange>> check) {
     store.undo(mark);
     List<ServiceMetadataChange> decoded = EncodedWrites.apply(writes, store, ledger);
     store.endTrial(mark);
-    decoded.forEach(this::tryEffect);
+    check.accept(decoded);
+    decoded.forEach(effect -> tryEffect(effect, byTimer));
     return writes;
   }
 
   private byte[] writesOf(List<ServiceMetadataChange> effects) {
-    return applyOnTrial(store.mark(), encode(store.mark(), ledger.lastId(), effects, Integer.MAX_VALUE));
+    return applyOnTrial(store.mark(), encode(store.mark(), ledger.lastId(), effects, Integer.MAX_VALUE), false,
+      decoded -> { });
   }
 
   /** Handlers cannot see events or consumers, so only timers and migrations are changed on trial. */
-  private void tryEffect(ServiceMetadataChange effect) {
+  private void tryEffect(ServiceMetadataChange effect, boolean byTimer) {
     if (effect instanceof ServiceMetadataChange.Emit emit) {
-      eventBytes += consumers.exist(ledger) ? ReplicatedServiceMetadata.weight(emit.event()) : 0;
+      admission.emitted(emit.event());
     } else if (effect instanceof ServiceMetadataChange.Migrating || effect instanceof ServiceMetadataChange.Migrated) {
       ConsumerAndMigrationProgress before = ledger.positions();
       ledgerUndo.push(() -> ledger.positions(before, service.keptBytes()));
       effect.applyTo(ledger, service.keptBytes());
-    } else if (effect instanceof ServiceMetadataChange.Schedule || effect instanceof ServiceMetadataChange.Cancel) {
-      String key = effect instanceof ServiceMetadataChange.Schedule schedule
-        ? schedule.key() : ((ServiceMetadataChange.Cancel) effect)
-        .key();
+    } else if (effect.timerKey().isPresent()) {
+      String key = effect.timerKey().get();
+      if (effect instanceof ServiceMetadataChange.Schedule schedule) {
+        ledger.timerQueue().scheduling(new Due(schedule.due(), key), byTimer);
+      }
       Optional<ReplicatedServiceMetadata.Timer> old = ledger.timer(key);
       ledgerUndo.push(() -> old.ifPresentOrElse(timer -> ledger.schedule(key, timer.due(), timer.command()),
         () -> ledger.cancel(key)));
@@ -237,7 +267,8 @@ final class LeaderCommandExecutor<S, E> {
         String.valueOf(tooNew.getMessage()))), writes, Optional.empty());
     }
     // hide the exception's message: it may contain sensitive data, and the caller may be untrusted
-    String why = thrown instanceof UnstorableException ? thrown.getMessage() : "the leader has logged the exception";
+    String why = thrown instanceof UnstorableException || thrown instanceof StatementLimitError ? thrown.getMessage()
+      : "the leader has logged the exception";
     String origin = timer.map(key -> ", scheduled as '" + AbstractServiceStateMachine.shown(key) + "',").orElse("");
     return new CommandHandlerOutcome(NO_RESULT,
       Optional.of(new CommandFailedException(CommandFailedException.HANDLER_FAILED,
@@ -259,7 +290,7 @@ final class LeaderCommandExecutor<S, E> {
         return CommandHandlerOutcome.succeeded(NO_RESULT, migrate(progress, maxBytes, hasTime), warnings(name));
       } catch (Throwable thrown) {
         undo(mark, lastId);
-        if (!migrations.shrinkStep()) {
+        if (isFinal(thrown) || !migrations.shrinkStep()) {
           String what = "the migration to version " + migrations.current(ledger);
           bug = Optional.of(new CommandHandlerOutcome.Bug(what, thrown, false));
           migrations.failed(ledger, thrown);
@@ -269,21 +300,28 @@ final class LeaderCommandExecutor<S, E> {
     return new CommandHandlerOutcome(NO_RESULT, Optional.empty(), writesOf(progress), bug);
   }
 
+  /** True if a smaller step of a migration would fail too. */
+  private static boolean isFinal(Throwable thrown) {
+    return thrown instanceof RetryLater || (thrown instanceof StatementLimitError stop && stop.isTimeout());
+  }
+
   private byte[] migrate(List<ServiceMetadataChange> progress, int maxBytes, BooleanSupplier hasTime) {
     int mark = store.mark();
     long lastId = ledger.lastId();
     Step<E> step = newStep(true);
     List<ServiceMetadataChange> effects = new ArrayList<>(progress);
     try {
-      effects.add(store.handle(() -> migrations.step(store, ledger, step, hasTime)));
+      effects.add(handlers.run(store.statementLimit(), "the migration to version " + migrations.current(ledger),
+        () -> Buffer.buffer(ledger.positions().running().toString()),
+        () -> store.handle(() -> migrations.step(store, ledger, step, hasTime))));
     } finally {
       step.end();
     }
-    // exempt from the backlog limit, since a consumer may be waiting for the collections that the migration locks
     effects.addAll(step.effects());
+    admission.checkBacklogOfMigration(mark, effects);
     byte[] writes = encode(mark, lastId, effects, maxBytes);
     store.checkEntry(writes);
-    applyOnTrial(mark, writes);
+    applyOnTrial(mark, writes, false, decoded -> admission.checkQuota(mark, true, decoded));
     migrations.succeeded(writes.length, maxBytes);
     return writes;
   }
@@ -291,7 +329,7 @@ final class LeaderCommandExecutor<S, E> {
   /** Undoes all evaluations. */
   void discard() {
     store.undo(0);
-    eventBytes = 0;
+    admission.discard();
     while (!ledgerUndo.isEmpty()) {
       ledgerUndo.pop().run();
     }

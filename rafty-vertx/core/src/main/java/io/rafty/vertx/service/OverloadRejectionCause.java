@@ -26,8 +26,8 @@ final class OverloadRejectionCause extends RuntimeException {
   static Throwable mark(Throwable failure, Command<?> command) {
     // a copy, since several requests may share a rejection
     return failure instanceof RejectedException rejected && rejected.reason() == RejectedException.Reason.OVERLOADED
-      ? new RejectedException(rejected.reason(), String.valueOf(rejected.getMessage()), rejected.leaderId())
-        .initCause(new OverloadRejectionCause(command.getClass())) : failure;
+      ? new RejectedException(rejected.reason(), String.valueOf(rejected.getMessage()), rejected.leaderId(),
+        rejected.overloadCause()).initCause(new OverloadRejectionCause(command.getClass())) : failure;
   }
 
   /** The class of the command whose rejection has caused a failure. */

@@ -133,7 +133,7 @@ final class ReplayingServiceStateMachine<S, E> extends AbstractServiceStateMachi
   }
 
   private Buffer run(Command<?> command, boolean scheduled) {
-    Step<E> step = new Step<>(service, ledger, scheduled, null);
+    Step<E> step = new Step<>(service, ledger, scheduled, null, null);
     Buffer result = service.apply(state, command, step);
     step.effects().forEach(effect -> effect.applyTo(ledger, service.keptBytes()));
     return result;

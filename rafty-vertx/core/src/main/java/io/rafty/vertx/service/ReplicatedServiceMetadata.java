@@ -2,6 +2,7 @@ package io.rafty.vertx.service;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.rafty.vertx.ChangePage;
+import io.rafty.vertx.options.ObjectSizes;
 import io.rafty.vertx.service.json.Schema;
 import io.rafty.vertx.service.json.TypeSerializer;
 import io.rafty.vertx.service.state.PointInTimeMapReader;
@@ -9,14 +10,11 @@ import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
-import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -37,6 +35,8 @@ final class ReplicatedServiceMetadata {
 
   /** About what an event takes in the heap besides its text. */
   private static final long EVENT_OVERHEAD_BYTES = 100;
+  /** A timer is a record and an entry in each of two trees. */
+  private static final long TIMER_OVERHEAD_BYTES = 2 * (ObjectSizes.object(1, 8) + ObjectSizes.object(5, 1));
   private static final int PAGE_BYTES = 64 << 10;
 
   record Timer(long due, String command) {
@@ -44,15 +44,6 @@ final class ReplicatedServiceMetadata {
 
   /** The cluster that has emitted the events up to a number, unless an earlier origin covers them. */
   record Origin(String cluster, long lastEvent) {
-  }
-
-  private record Due(long at, String key) {
-
-    private static final Comparator<Due> ORDER = Comparator.comparingLong(Due::at).thenComparing(Due::key);
-
-    private long hash() {
-      return mix(mix(0, at), key.hashCode());
-    }
   }
 
   private int format = REPLAYING_FORMAT;
@@ -73,14 +64,13 @@ final class ReplicatedServiceMetadata {
   private List<Origin> origins = List.of();
   /** The latest events; the last has the number {@link #lastChange}. */
   private final transient RetainedEventBuffer events = new RetainedEventBuffer();
-  private final transient NavigableSet<Due> order = new TreeSet<>(Due.ORDER);
-  /** The timers that could not run on this server. They are not in {@link #order}. */
-  private final transient NavigableSet<Due> postponed = new TreeSet<>(Due.ORDER);
+  private final transient TimerQueue queue = new TimerQueue();
   private transient ConsumerAndMigrationProgress positions = ConsumerAndMigrationProgress.NONE;
   /** The weight of the events that some consumer has not handled. */
   private transient long backlogBytes;
   private transient long changeBytes;
   private transient long timerHash;
+  private transient long timerBytes;
   private transient Optional<Frozen> frozen = Optional.empty();
 
   /** The ledger as it was when a snapshot began; {@code numbers} has neither timers nor events. */
@@ -132,8 +122,7 @@ final class ReplicatedServiceMetadata {
 
   /** Builds what a snapshot lacks. */
   ReplicatedServiceMetadata restored() {
-    timers.forEach((key, timer) -> order.add(new Due(timer.due(), key)));
-    timerHash = order.stream().mapToLong(Due::hash).sum();
+    timers.forEach(this::added);
     changes.values().forEach(this::load);
     changes.clear();
     return this;
@@ -200,9 +189,29 @@ final class ReplicatedServiceMetadata {
 
   void schedule(String key, long due, String command) {
     cancel(key);
-    timers.put(key, new Timer(due, command));
-    order.add(new Due(due, key));
-    timerHash += new Due(due, key).hash();
+    Timer timer = new Timer(due, command);
+    timers.put(key, timer);
+    added(key, timer);
+  }
+
+  private void added(String key, Timer timer) {
+    queue.add(new TimerQueue.Due(timer.due, key));
+    timerHash += hash(key, timer);
+    timerBytes += heapBytes(key, timer.command);
+  }
+
+  private static long hash(String key, Timer timer) {
+    return mix(mix(0, timer.due), key.hashCode());
+  }
+
+  /** An estimate of the heap that a timer takes. */
+  static long heapBytes(String key, String command) {
+    return TIMER_OVERHEAD_BYTES + ObjectSizes.string(key) + ObjectSizes.string(command);
+  }
+
+  /** The same for all timers. */
+  long timerBytes() {
+    return timerBytes;
   }
 
   Optional<Timer> cancel(String key) {
@@ -210,10 +219,10 @@ final class ReplicatedServiceMetadata {
       frozen.get().timers.beforeWrite(timers, key);
     }
     Optional<Timer> timer = Optional.ofNullable(timers.remove(key));
-    timer.map(known -> new Due(known.due(), key)).ifPresent(due -> {
-      order.remove(due);
-      postponed.remove(due);
-      timerHash -= due.hash();
+    timer.ifPresent(known -> {
+      queue.remove(new TimerQueue.Due(known.due, key));
+      timerHash -= hash(key, known);
+      timerBytes -= heapBytes(key, known.command);
     });
     return timer;
   }
@@ -227,27 +236,23 @@ final class ReplicatedServiceMetadata {
     return Optional.ofNullable(key == null ? timers.firstEntry() : timers.higherEntry(key));
   }
 
-  /** Lets a timer wait until {@link #resumeTimers}, or until it is scheduled again. */
-  void postpone(String key) {
-    Due due = new Due(timer(key).orElseThrow().due(), key);
-    order.remove(due);
-    postponed.add(due);
+  TimerQueue timerQueue() {
+    return queue;
   }
 
   /** Called when a reason to postpone timers has ended. */
   void resumeTimers() {
-    order.addAll(postponed);
-    postponed.clear();
+    queue.resume();
   }
 
-  /** The time of the earliest timer that need not wait. */
+  /** When a timer should run next. */
   Optional<Long> nextDue() {
-    return order.isEmpty() ? Optional.empty() : Optional.of(order.first().at);
+    return Optional.of(queue.nextDue()).filter(due -> due != Long.MAX_VALUE);
   }
 
-  /** The key of that timer, if it is due. */
+  /** The key of the timer that is due. */
   Optional<String> dueKey() {
-    return order.isEmpty() || order.first().at > time ? Optional.empty() : Optional.of(order.first().key);
+    return Optional.ofNullable(queue.next(time, time)).map(TimerQueue.Due::key);
   }
 
   ConsumerAndMigrationProgress positions() {

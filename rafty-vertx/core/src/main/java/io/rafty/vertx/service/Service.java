@@ -12,13 +12,16 @@ import io.rafty.vertx.service.json.TypeSerializers;
 import io.rafty.vertx.service.state.StateStore;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -130,23 +133,26 @@ public final class Service<S, E> {
     SortedMap<Integer, StateMigrationRunner.Definition<S, E>> migrations) {
   }
 
+  private record Limits(long keptBytes, OptionalLong statementMillis) {
+  }
+
   private final Types<S> types;
   private final RequestHandlerRegistry<Applier<S, Object, Object, E>> commands;
   private final RequestHandlerRegistry<Answerer<S, Object, Object>> queries;
   private final Tasks<S, E> tasks;
   private final int version;
-  private final long keptBytes;
+  private final Limits limits;
   private final List<String> warnings;
 
   private Service(Types<S> types, RequestHandlerRegistry<Applier<S, Object, Object, E>> commands,
-    RequestHandlerRegistry<Answerer<S, Object, Object>> queries, Tasks<S, E> tasks, int version, long keptBytes,
+    RequestHandlerRegistry<Answerer<S, Object, Object>> queries, Tasks<S, E> tasks, int version, Limits limits,
     List<String> warnings) {
     this.types = types;
     this.commands = commands;
     this.queries = queries;
     this.tasks = tasks;
     this.version = version;
-    this.keptBytes = keptBytes;
+    this.limits = limits;
     this.warnings = warnings;
   }
 
@@ -157,7 +163,8 @@ public final class Service<S, E> {
     Types<S> types = new Types<>(Objects.requireNonNull(name, "name"), state, stateShape, shapes.newest(),
       ResultOrEventType.of(events, shapes), declared);
     return new Service<>(types, RequestHandlerRegistry.none(), RequestHandlerRegistry.none(),
-      new Tasks<>(Map.of(), new TreeMap<>()), shapes.newest(), DEFAULT_KEPT_BYTES, List.copyOf(shapes.warnings()));
+      new Tasks<>(Map.of(), new TreeMap<>()), shapes.newest(), new Limits(DEFAULT_KEPT_BYTES, OptionalLong.empty()),
+      List.copyOf(shapes.warnings()));
   }
 
   /** Creates a service without events: see {@link #create(String, Class, Class)}. */
@@ -240,7 +247,7 @@ public final class Service<S, E> {
 
   private Service<S, E> with(RequestHandlerRegistry<Applier<S, Object, Object, E>> allCommands,
     RequestHandlerRegistry<Answerer<S, Object, Object>> allQueries, TypeSerializers added) {
-    return new Service<>(types, allCommands, allQueries, tasks, Math.max(version, added.newest()), keptBytes,
+    return new Service<>(types, allCommands, allQueries, tasks, Math.max(version, added.newest()), limits,
       Stream.concat(warnings.stream(), added.warnings().stream()).distinct().toList());
   }
 
@@ -266,7 +273,7 @@ public final class Service<S, E> {
     if (more.put(EventConsumerTracker.requireName(name), Objects.requireNonNull(handler, "handler")) != null) {
       throw new IllegalArgumentException("there are two consumers named '" + name + "': rename the new consumer");
     }
-    return new Service<>(types, commands, queries, new Tasks<>(more, tasks.migrations), version, keptBytes, warnings);
+    return new Service<>(types, commands, queries, new Tasks<>(more, tasks.migrations), version, limits, warnings);
   }
 
   /**
@@ -314,7 +321,7 @@ public final class Service<S, E> {
         + " unique version, starting at 1. One deployment may raise the version by several steps");
     }
     return new Service<>(types, commands, queries, new Tasks<>(tasks.consumers, more), Math.max(version, inVersion),
-      keptBytes, warnings);
+      limits, warnings);
   }
 
   void requireTransactions(String feature) {
@@ -329,7 +336,7 @@ public final class Service<S, E> {
    * is for changes that add no type or field.
    */
   public Service<S, E> version(int atLeast) {
-    return new Service<>(types, commands, queries, tasks, Math.max(version, atLeast), keptBytes, warnings);
+    return new Service<>(types, commands, queries, tasks, Math.max(version, atLeast), limits, warnings);
   }
 
   /** Returns the service's {@link StateMachine#machineVersion()}; 0 by default. */
@@ -346,7 +353,23 @@ public final class Service<S, E> {
     if (bytes < 1) {
       throw new IllegalArgumentException("keepChanges is " + bytes + " bytes; allowed: 1 or more");
     }
-    return new Service<>(types, commands, queries, tasks, version, bytes, warnings);
+    return new Service<>(types, commands, queries, tasks, version, new Limits(bytes, limits.statementMillis), warnings);
+  }
+
+  /**
+   * Returns a copy of this service with another limit for the time of one command, query, timer or step of a migration.
+   * By default, the limit is the node's {@code requestTimeout}. A handler that exceeds the limit fails at its next use
+   * of the state. No other request runs meanwhile, so a limit below the election timeout also avoids an election.
+   *
+   * @throws IllegalStateException if the service was created with {@code Service.of}
+   */
+  public Service<S, E> statementLimit(Duration limit) {
+    requireTransactions("statement limit");
+    if (limit.compareTo(Duration.ofMillis(1)) < 0) {
+      throw new IllegalArgumentException("statementLimit is " + limit + "; allowed: 1 ms or more");
+    }
+    return new Service<>(types, commands, queries, tasks, version,
+      new Limits(limits.keptBytes, OptionalLong.of(TimeUnit.MILLISECONDS.convert(limit))), warnings);
   }
 
   /** The name of the application. */
@@ -467,6 +490,11 @@ public final class Service<S, E> {
   }
 
   long keptBytes() {
-    return keptBytes;
+    return limits.keptBytes;
+  }
+
+  /** Empty if the node's {@code requestTimeout} is the limit. */
+  OptionalLong statementMillis() {
+    return limits.statementMillis;
   }
 }

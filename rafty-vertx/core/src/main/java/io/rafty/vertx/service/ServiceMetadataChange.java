@@ -20,6 +20,12 @@ sealed interface ServiceMetadataChange {
   /** The name, followed by the arguments. */
   List<Object> operation();
 
+  /** The key of the timer that this change sets or removes. */
+  default Optional<String> timerKey() {
+    return Optional.ofNullable(this instanceof Schedule schedule ? schedule.key()
+      : this instanceof Cancel cancel ? cancel.key() : null);
+  }
+
   /** Reads the arguments that follow a name; empty if that is not the name of an effect. */
   static Optional<ServiceMetadataChange> read(String name, JsonParser in) throws IOException {
     return Optional.ofNullable(switch (name) {

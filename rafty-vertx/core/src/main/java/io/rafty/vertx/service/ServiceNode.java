@@ -16,9 +16,11 @@ import io.rafty.vertx.transaction.AllFieldsQueryMarker;
 import io.rafty.vertx.transaction.RejectionBeforeEncoding;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.JsonObject;
 import io.vertx.core.streams.ReadStream;
 import io.vertx.ext.web.RoutingContext;
 import io.vertx.ext.web.handler.HttpException;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
@@ -230,6 +232,30 @@ public final class ServiceNode<E> {
     service.requireTransactions("consumers");
     return machine.request(new BuiltInCommand.RemoveConsumer(name).encode())
       .map(had -> Boolean.valueOf(had.toString()));
+  }
+
+  /**
+   * Returns the next event of each consumer that has unhandled events.
+   *
+   * @throws IllegalStateException for a service of {@code Service.of}
+   */
+  public Future<List<PendingEvent>> pendingEvents() {
+    service.requireTransactions("consumers");
+    return machine.read(PendingEvent.QUERY).map(PendingEvent::decode);
+  }
+
+  /**
+   * Makes a consumer give up on the event at which it is stuck. The event is never passed to that consumer again. Fails
+   * with a {@link CommandFailedException} if the consumer has not reached that event.
+   *
+   * @param number the number from {@link #pendingEvents()}, so that a repeated call skips no further event
+   * @return false if the consumer was already past that event
+   * @throws IllegalStateException for a service of {@code Service.of}
+   */
+  public Future<Boolean> skipEvent(String consumer, long number) {
+    service.requireTransactions("consumers");
+    return machine.request(new BuiltInCommand.SkipEvent(consumer, number).encode())
+      .map(result -> new JsonObject(result).getBoolean("skipped"));
   }
 
   /**

@@ -4,6 +4,7 @@ import io.rafty.vertx.safecalls.ExceptionSafeCalls;
 import io.rafty.vertx.service.state.CollectionTraversal;
 import io.rafty.vertx.service.state.EntryTooLargeException;
 import io.rafty.vertx.service.state.StateStore;
+import io.rafty.vertx.service.state.StatementLimitError;
 import io.rafty.vertx.service.state.UnstorableException;
 import io.rafty.vertx.transaction.PendingConsumerAndMigrationWork;
 import java.util.Collection;
@@ -193,8 +194,11 @@ final class StateMigrationRunner<S, E> {
     String why = cause instanceof EntryTooLargeException ? "the writes for one element are too large for the option"
       + " maxCommandBytes: visit the collection within that element part by part, by passing a function for the parts"
       + " to Service.migration, or raise the option on all servers"
-      : cause instanceof UnstorableException ? String.valueOf(cause.getMessage()) : cause.getClass().getName();
-    failure =
-      Optional.of(new Failure(ledger.positions().running(), current(ledger), why, ledger.time() + RETRY_DELAY_MILLIS));
+      : cause instanceof UnstorableException || cause instanceof StatementLimitError || cause instanceof RetryLater
+        ? String.valueOf(cause.getMessage()) : cause.getClass().getName();
+    // each retry of an endless loop would cost an election
+    boolean retries = !(cause instanceof StatementLimitError stop && stop.isTimeout());
+    failure = Optional.of(new Failure(ledger.positions().running(), current(ledger), why,
+      retries ? ledger.time() + RETRY_DELAY_MILLIS : Long.MAX_VALUE));
   }
 }

@@ -6,6 +6,7 @@ import io.rafty.vertx.service.json.ObjectSerializer;
 import io.rafty.vertx.service.json.TypeSerializer;
 import io.rafty.vertx.service.json.UnknownJsonNameException;
 import io.rafty.vertx.service.json.ValueHooks;
+import io.rafty.vertx.service.state.StatementLimit;
 import io.rafty.vertx.service.state.UnstorableException;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
@@ -26,6 +27,7 @@ public final class Step<E> {
 
   /** Longer than the cluster time can count. */
   private static final Duration MAX_DELAY = Duration.ofMillis(1L << 48);
+  private static final long EFFECT_OVERHEAD_BYTES = 100;
 
   private final Service<?, E> service;
   private final ReplicatedServiceMetadata ledger;
@@ -33,12 +35,15 @@ public final class Step<E> {
   private final List<ServiceMetadataChange> effects = new ArrayList<>();
   /** Null unless a transaction is running while this code has a higher version than the cluster. */
   private final @Nullable Consumer<String> discarded;
+  /** Null for {@code Service.of}. */
+  private final @Nullable StatementLimit limit;
   private boolean ended;
 
   /** A command that a scheduled command schedules is never due immediately, which prevents an endless loop. */
   Step(Service<?, E> service, ReplicatedServiceMetadata ledger, boolean scheduled,
-       @Nullable Consumer<String> discarded) {
+       @Nullable Consumer<String> discarded, @Nullable StatementLimit limit) {
     this.discarded = discarded;
+    this.limit = limit;
     this.service = service;
     this.ledger = ledger;
     this.minDelayMillis = scheduled ? 1 : 0;
@@ -116,6 +121,9 @@ public final class Step<E> {
         throw UnstorableException.naming(what + value.getClass().getSimpleName(), e);
       }
     }
+    if (limit != null) {
+      limit.allocating(json.length());
+    }
     return Optional.of(json);
   }
 
@@ -134,12 +142,17 @@ public final class Step<E> {
 
   private void add(ServiceMetadataChange effect) {
     requireRunning();
+    if (limit != null) {
+      limit.allocating(EFFECT_OVERHEAD_BYTES);
+    }
     effects.add(effect);
   }
 
   private void requireRunning() {
     if (ended) {
       throw new IllegalStateException("this Step belongs to a command that has ended: use it only within the handler");
+    } else if (limit != null) {
+      limit.count();
     }
   }
 

@@ -2,6 +2,7 @@ package io.rafty.vertx.service;
 
 import io.rafty.vertx.ChunkSource;
 import io.rafty.vertx.Codec;
+import io.rafty.vertx.OverloadCause;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.safecalls.ExceptionSafeCalls;
 import io.rafty.vertx.service.json.Schema;
@@ -10,10 +11,12 @@ import io.rafty.vertx.service.state.BrokenKeyException;
 import io.rafty.vertx.service.state.StateStore;
 import io.rafty.vertx.service.state.UnreadableValueException;
 import io.rafty.vertx.transaction.CommandHandlerOutcome;
+import io.rafty.vertx.transaction.HandlerLimits;
 import io.rafty.vertx.transaction.IncompatibleCodeException;
 import io.rafty.vertx.transaction.LeaderExecutedStateMachine;
 import io.rafty.vertx.transaction.PendingConsumerAndMigrationWork;
 import io.rafty.vertx.transaction.SchemaStatus;
+import io.rafty.vertx.transaction.TimerStatus;
 import io.rafty.vertx.transaction.UnreadableData;
 import io.rafty.vertx.transaction.WrongStateMachineKindException;
 import io.vertx.core.Future;
@@ -33,6 +36,7 @@ final class TransactionalServiceStateMachine<S, E> extends AbstractServiceStateM
 
   private final EventConsumerTracker<E> consumers;
   private final StateMigrationRunner<S, E> migrations;
+  private final HandlerRunner handlers;
   private final SchemaCheck schemaCheck;
   private SchemaStatus schemaStatus;
   private PendingWorkCheck pendingWork;
@@ -45,6 +49,8 @@ final class TransactionalServiceStateMachine<S, E> extends AbstractServiceStateM
   private boolean conversionAllowed;
   private boolean converted;
   private boolean restoring;
+  /** The arrival of the command for which {@link #hasDueTimer} was called last. */
+  private long commandArrivedAt = Long.MAX_VALUE;
   /** Caches the last decoded command, since the leader validates a command just before evaluating it. */
   private @Nullable Buffer checkedBytes;
   private @Nullable Command<?> checkedCommand;
@@ -53,11 +59,12 @@ final class TransactionalServiceStateMachine<S, E> extends AbstractServiceStateM
     super(service);
     this.consumers = new EventConsumerTracker<>(service);
     this.migrations = new StateMigrationRunner<>(service);
+    this.handlers = new HandlerRunner(service);
     this.schemaCheck = new SchemaCheck(service);
     this.schemaStatus = schemaCheck.compare(Optional.empty());
     this.pendingWork = new PendingWorkCheck(service, ledger, consumers);
     this.store = service.newStore();
-    this.evaluator = new LeaderCommandExecutor<>(service, store, ledger, consumers, migrations);
+    this.evaluator = new LeaderCommandExecutor<>(service, store, ledger, consumers, migrations, handlers);
   }
 
   private void replaceState(StateStore nextStore, ReplicatedServiceMetadata nextLedger) {
@@ -67,7 +74,7 @@ final class TransactionalServiceStateMachine<S, E> extends AbstractServiceStateM
     if (detectsChangedCopies) {
       store.detectChangedCopies();
     }
-    evaluator = new LeaderCommandExecutor<>(service, store, ledger, consumers, migrations);
+    evaluator = new LeaderCommandExecutor<>(service, store, ledger, consumers, migrations, handlers);
   }
 
   @Override
@@ -152,14 +159,43 @@ final class TransactionalServiceStateMachine<S, E> extends AbstractServiceStateM
   }
 
   @Override
-  Buffer guarded(Supplier<Buffer> handler) {
-    return evaluator.query(handler);
+  Buffer guarded(String name, Buffer query, Supplier<Buffer> handler) {
+    return evaluator.query(name, query, handler);
   }
 
   @Override
-  public boolean hasDueTimer(long clusterMillis) {
+  public Future<Buffer> query(long clusterMillis, Buffer bytes) {
+    return !PendingEvent.QUERY.equals(bytes) ? super.query(clusterMillis, bytes) : ExceptionSafeCalls.call(() -> {
+      requireState();
+      return Future.succeededFuture(PendingEvent.encode(consumers.pendingEvents(ledger)));
+    });
+  }
+
+  @Override
+  public void useLimits(HandlerLimits limits) {
+    handlers.use(limits);
+  }
+
+  @Override
+  public long heapBytes() {
+    return store.heapBytes() + ledger.timerBytes();
+  }
+
+  @Override
+  public boolean releaseDeleted() {
+    return store.releaseRemoved();
+  }
+
+  @Override
+  public boolean hasDueTimer(long clusterMillis, long arrivedAt) {
     long now = Math.max(clusterMillis, ledger.time());
-    return migrations.isFirstStepDue(ledger, now) || ledger.nextDue().orElse(Long.MAX_VALUE) <= now;
+    commandArrivedAt = arrivedAt < clusterMillis ? arrivedAt : now;
+    return migrations.isFirstStepDue(ledger, now) || ledger.timerQueue().next(now, commandArrivedAt) != null;
+  }
+
+  @Override
+  public TimerStatus timerStatus(long clusterMillis) {
+    return ledger.timerQueue().status(Math.max(clusterMillis, ledger.time()));
   }
 
   @Override
@@ -169,12 +205,14 @@ final class TransactionalServiceStateMachine<S, E> extends AbstractServiceStateM
     if (command.isPresent() ? NOTHING.equals(command.get()) : migrations.isFirstStepDue(ledger, ledger.time())) {
       return evaluator.background(maxBytes, hasTime);
     } else if (command.isPresent()) {
-      return evaluator.command(() -> takeDecoded(command.get()), Optional.empty(), maxBytes);
+      return evaluator.command(() -> takeDecoded(command.get()), command::get, null, maxBytes);
     }
-    Optional<String> timer = ledger.dueKey();
-    return pendingWork.decodeTimer(timer.orElseThrow())
-      .map(scheduled -> evaluator.command(() -> scheduled, timer, maxBytes))
-      .orElseGet(() -> evaluator.retryLater(timer, "this code cannot read the scheduled command"));
+    TimerQueue.Due timer = Objects.requireNonNull(
+      ledger.timerQueue().next(ledger.time(), Math.min(ledger.time(), commandArrivedAt)));
+    return pendingWork.decodeTimer(timer.key())
+      .map(scheduled -> evaluator.command(() -> scheduled, () -> Buffer.buffer(timer.toString()), timer, maxBytes))
+      .orElseGet(() -> evaluator.retryLater(timer,
+        new RetryLater(OverloadCause.UPGRADE, "this code cannot read the scheduled command")));
   }
 
   @Override
@@ -194,6 +232,11 @@ final class TransactionalServiceStateMachine<S, E> extends AbstractServiceStateM
   @Override
   public Future<?> consume(String consumer, long number, String idempotencyKey) {
     return consumers.call(consumer, ledger.event(number), idempotencyKey);
+  }
+
+  @Override
+  public void interruptConsumer(String consumer) {
+    consumers.interrupt(consumer);
   }
 
   @Override

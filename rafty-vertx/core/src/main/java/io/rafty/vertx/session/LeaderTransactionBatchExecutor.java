@@ -46,10 +46,10 @@ public final class LeaderTransactionBatchExecutor implements AutoCloseable {
     this.maxBytes = maxCommandBytes - TransactionEntry.MAX_OVERHEAD_BYTES;
   }
 
-  /** True if a scheduled command must come before the next command for that state machine. */
-  public boolean hasDueTimer(String machine) {
+  /** True if a scheduled command must come before a command that has waited for timers for so many milliseconds. */
+  public boolean hasDueTimer(String machine, long waitedMillis) {
     StateMachineProgress slot = sessions.machines().get(machine);
-    return slot.acceptsVersion() && slot.transactions().hasDueTimer(time);
+    return slot.acceptsVersion() && slot.transactions().hasDueTimer(time, time - waitedMillis);
   }
 
   /** Evaluates that scheduled command, as the entry at {@code index}. */

@@ -80,6 +80,25 @@ public interface RaftMeasurements {
   default void consumerLag(String machine, String consumer, long events) {
   }
 
+  /**
+   * The estimated heap of the services and key-value stores. Called often, if the node has such a state machine.
+   *
+   * @param nodeBytes the estimate for this node
+   * @param processBytes the estimate for all nodes of this process, to which the quota applies
+   * @param quotaBytes the quota; 0 if there is none
+   */
+  default void stateSize(long nodeBytes, long processBytes, long quotaBytes) {
+  }
+
+  /**
+   * The timers of a {@code Service} that should have run. Called often; both numbers are 0 unless this server leads.
+   *
+   * @param postponed the number of timers that could not run, and will be tried again
+   * @param lateMillis how long the earliest other timer has been due
+   */
+  default void timersWaiting(String machine, int postponed, long lateMillis) {
+  }
+
   /** The node has handled an event. Called often: at least whenever a timer of the node fires. */
   default void turned(NodeVitals vitals) {
   }

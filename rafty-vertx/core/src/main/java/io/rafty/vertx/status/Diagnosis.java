@@ -98,12 +98,13 @@ public final class Diagnosis {
   }
 
   /**
-   * {@link ClusterStatus#toJson()} with {@code attention}, {@code settled}, {@code situation}, {@code action}, {@code
-   * title}, and {@code about} if the next step is that of a server. Each server also has {@code action} and {@code
-   * findings}. Monitoring, in the manual, describes these fields.
+   * {@link ClusterStatus#toJson()} with {@code attention}, {@code settled}, {@code steady}, {@code situation}, {@code
+   * action}, {@code title}, and {@code about} if the next step is that of a server. Each server also has {@code action}
+   * and {@code findings}. Monitoring, in the manual, describes these fields.
    */
   public JsonObject toJson() {
     JsonObject json = status.toJson().put("attention", needsAttention()).put("settled", isSettled())
+      .put("steady", verdict.isSteady())
       .put("situation", verdict.outcome().situation().name().toLowerCase(Locale.ROOT).replace('_', '-'))
       .put("action", verdict.action()).put("title", wording.title());
     verdict.outcome().advised().ifPresent(id -> json.put("about", id));

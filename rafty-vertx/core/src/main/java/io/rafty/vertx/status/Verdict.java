@@ -105,7 +105,12 @@ final class Verdict {
 
   /** True if there is nothing to wait for. A learner that is not a spare is about to get its vote. */
   boolean isSettled() {
-    return !needsAttention() && !configuration.joint() && advice.keySet().stream().allMatch(id ->
+    return !needsAttention() && isSteady();
+  }
+
+  /** The same apart from the findings. */
+  boolean isSteady() {
+    return outcome.situation.isRoutine() && !configuration.joint() && advice.keySet().stream().allMatch(id ->
       survey.condition(id) == Condition.WELL || (survey.condition(id) == Condition.STANDBY
         && (survey.isReadReplica(id) || configuration.enoughVoters(survey.report(id).orElseThrow().maxVoters()))));
   }

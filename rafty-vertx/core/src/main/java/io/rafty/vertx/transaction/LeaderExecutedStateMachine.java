@@ -13,13 +13,27 @@ import java.util.function.Supplier;
  * A state machine whose handlers run only on the leader. The log carries their outcomes and writes instead of the
  * commands, and the state changes only when those are applied. All methods are called on the node's thread.
  */
-public interface LeaderExecutedStateMachine extends StateMachine {
+public interface LeaderExecutedStateMachine extends StateMachine, MeasuredStateMachine {
 
   /** A node calls this first. If the call never arrives, the state machine has been wrapped, and fails when used. */
   void attach();
 
-  /** Whether a scheduled command or the first step of a migration is due at that time, after the evaluations so far. */
-  boolean hasDueTimer(long clusterMillis);
+  /** Sets the limits for handlers and queries. */
+  void useLimits(HandlerLimits limits);
+
+  /**
+   * Whether a scheduled command or the first step of a migration is due at that time, after the evaluations so far.
+   *
+   * @param arrivedAt the cluster time at which the next command has arrived. It does not wait for a later timer that
+   *                  another timer has scheduled
+   */
+  boolean hasDueTimer(long clusterMillis, long arrivedAt);
+
+  /** Not called during a batch of evaluations. */
+  TimerStatus timerStatus(long clusterMillis);
+
+  /** Releases some of the memory of deleted data, and returns true if more is left. Not called during a batch. */
+  boolean releaseDeleted();
 
   /**
    * Runs the handler of a command on the applied state and the writes of the evaluations so far. Throws only if the
@@ -71,6 +85,9 @@ public interface LeaderExecutedStateMachine extends StateMachine {
 
   /** Passes an event to a consumer. The Future may complete on any thread. */
   Future<?> consume(String consumer, long number, String idempotencyKey);
+
+  /** Interrupts the thread of that consumer's call, if the call has not returned its Future yet. */
+  void interruptConsumer(String consumer);
 
   /** Records that the consumer has handled that event. A later entry replicates its position. */
   void consumed(String consumer, long number);

@@ -77,6 +77,14 @@ final class Replica<S> {
     return outcome;
   }
 
+  /** The estimate once all deleted data is released. */
+  long settledHeapBytes() {
+    for (boolean more = true; more; ) {
+      more = machine.releaseDeleted();
+    }
+    return machine.heapBytes();
+  }
+
   ChunkSource beginSnapshot() {
     return done(machine.snapshot()).orElseThrow();
   }

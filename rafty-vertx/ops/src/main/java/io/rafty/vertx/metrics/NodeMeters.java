@@ -20,7 +20,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 
 /** The meters of a node, except those of its peers. */
@@ -41,7 +41,7 @@ final class NodeMeters {
   private final DistributionSummary writeEntries;
   private final DistributionSummary writeBytes;
   private final Map<String, Timer> requests = new ConcurrentHashMap<>();
-  private final Map<List<String>, AtomicLong> consumerLags = new ConcurrentHashMap<>();
+  private final Map<List<Object>, AtomicReference<Number>> reported = new ConcurrentHashMap<>();
   private final Set<String> conditionKinds = ConcurrentHashMap.newKeySet();
   private volatile List<NodeCondition> counted = List.of();
   private volatile NodeVitals vitals;
@@ -192,12 +192,32 @@ final class NodeMeters {
   }
 
   void consumerLag(String machine, String consumer, long events) {
-    consumerLags.computeIfAbsent(List.of(machine, consumer), first -> {
-      AtomicLong lag = new AtomicLong();
-      meters.gauge("rafty.consumer.lag", "", "Events of a service that a consumer has not handled yet", lag::get,
-        "machine", machine, "consumer", consumer);
-      return lag;
-    }).set(events);
+    set("rafty.consumer.lag", "", "Events of a service that a consumer has not handled yet", events, "machine", machine,
+      "consumer", consumer);
+  }
+
+  void stateSize(long nodeBytes, long processBytes, long quotaBytes) {
+    set("rafty.state.size", "bytes", "Estimated heap of the services and key-value stores of the node", nodeBytes);
+    set("rafty.quota.used", "bytes", "Estimated heap of all services and key-value stores of the process",
+      processBytes);
+    set("rafty.quota.limit", "bytes", "The quota for the estimated heap of the process, 0 if there is none",
+      quotaBytes);
+  }
+
+  void timersWaiting(String machine, int postponed, long lateMillis) {
+    set("rafty.timers.postponed", "", "Timers of a service that could not run on this leader, and will be tried again",
+      postponed, "machine", machine);
+    set("rafty.timers.delay", "seconds", "How long the next timer of a service has been due on this leader",
+      lateMillis / 1000.0, "machine", machine);
+  }
+
+  /** Sets a gauge, which exists from its first value on. */
+  private void set(String name, String unit, String description, Number value, String... tags) {
+    reported.computeIfAbsent(List.of(name, List.of(tags)), first -> {
+      AtomicReference<Number> latest = new AtomicReference<>(value);
+      meters.gauge(name, unit, description, latest::get, tags);
+      return latest;
+    }).set(value);
   }
 
   void turned(NodeVitals now) {

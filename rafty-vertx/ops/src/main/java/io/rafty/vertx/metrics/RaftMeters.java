@@ -152,6 +152,20 @@ public final class RaftMeters implements AutoCloseable {
     }
 
     @Override
+    public void stateSize(long nodeBytes, long processBytes, long quotaBytes) {
+      if (!over) {
+        own.stateSize(nodeBytes, processBytes, quotaBytes);
+      }
+    }
+
+    @Override
+    public void timersWaiting(String machine, int postponed, long lateMillis) {
+      if (!over) {
+        own.timersWaiting(machine, postponed, lateMillis);
+      }
+    }
+
+    @Override
     public void consumerLag(String machine, String consumer, long events) {
       if (!over) {
         own.consumerLag(machine, consumer, events);

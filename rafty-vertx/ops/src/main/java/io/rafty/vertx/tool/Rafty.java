@@ -13,6 +13,7 @@ import io.rafty.vertx.tool.folder.MigrateCommand;
 import io.rafty.vertx.tool.folder.VerifyCommand;
 import io.rafty.vertx.tool.recovery.RecoverCommand;
 import io.rafty.vertx.tool.remote.AddCommand;
+import io.rafty.vertx.tool.remote.ConsumersCommand;
 import io.rafty.vertx.tool.remote.Deadline;
 import io.rafty.vertx.tool.remote.LeadCommand;
 import io.rafty.vertx.tool.remote.MembersCommand;
@@ -106,8 +107,9 @@ public final class Rafty {
   private static List<?> commands(ToolContext context, String name) {
     List<?> all = List.of(new StatusCommand(context), new MembersCommand(context), new AddCommand(context),
       new RemoveCommand(context), new LeadCommand(context), new SnapshotCommand(context), new SkipCommand(context),
-      new RepairCommand(context), new BackupCommand(context), new RestoreCommand(context), new VerifyCommand(context),
-      new LogCommand(context), new RecoverCommand(context), new MigrateCommand(context), new CompletionCommand());
+      new ConsumersCommand(context), new RepairCommand(context), new BackupCommand(context),
+      new RestoreCommand(context), new VerifyCommand(context), new LogCommand(context), new RecoverCommand(context),
+      new MigrateCommand(context), new CompletionCommand());
     List<?> named = all.stream().filter(command -> !(command instanceof CompletionCommand)
       && command.getClass().getAnnotation(Command.class).name().equals(name)).toList();
     return named.isEmpty() ? all : named;

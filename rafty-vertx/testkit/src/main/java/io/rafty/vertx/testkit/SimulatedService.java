@@ -2,9 +2,11 @@ package io.rafty.vertx.testkit;
 
 import io.rafty.vertx.sim.SimEnv;
 import io.rafty.vertx.transaction.CommandHandlerOutcome;
+import io.rafty.vertx.transaction.HandlerLimits;
 import io.rafty.vertx.transaction.LeaderExecutedStateMachine;
 import io.rafty.vertx.transaction.PendingConsumerAndMigrationWork;
 import io.rafty.vertx.transaction.SchemaStatus;
+import io.rafty.vertx.transaction.TimerStatus;
 import io.rafty.vertx.transaction.UnreadableData;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -52,8 +54,8 @@ final class SimulatedService extends SimulatedStateMachine implements LeaderExec
   }
 
   @Override
-  public boolean hasDueTimer(long clusterMillis) {
-    return get("the timers", own -> own.hasDueTimer(clusterMillis));
+  public boolean hasDueTimer(long clusterMillis, long arrivedAt) {
+    return get("the timers", own -> own.hasDueTimer(clusterMillis, arrivedAt));
   }
 
   @Override
@@ -86,6 +88,31 @@ final class SimulatedService extends SimulatedStateMachine implements LeaderExec
   public void applyWrites(long clusterMillis, byte[] writes, boolean distinctKeys) {
     simulation.saw(clusterMillis);
     run("applying the writes of a command", own -> own.applyWrites(clusterMillis, writes, distinctKeys));
+  }
+
+  @Override
+  public void useLimits(HandlerLimits limits) {
+    run("useLimits()", own -> own.useLimits(limits));
+  }
+
+  @Override
+  public long heapBytes() {
+    return get("the size of the state", LeaderExecutedStateMachine::heapBytes);
+  }
+
+  @Override
+  public boolean releaseDeleted() {
+    return get("releasing deleted data", LeaderExecutedStateMachine::releaseDeleted);
+  }
+
+  @Override
+  public TimerStatus timerStatus(long clusterMillis) {
+    return get("the status of the timers", own -> own.timerStatus(clusterMillis));
+  }
+
+  @Override
+  public void interruptConsumer(String consumer) {
+    run("interrupting a consumer", own -> own.interruptConsumer(consumer));
   }
 
   @Override

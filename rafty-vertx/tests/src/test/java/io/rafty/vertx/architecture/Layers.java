@@ -19,7 +19,8 @@ import java.util.stream.Stream;
 final class Layers {
 
   private static final String API = ".* .spi.* .message.* .status.* .input.. .quorum.* .entries.* .safecalls.* "
-    + ".conditions.* .options.(Addresses|FixedLimits|HeapShare|HostNames|UnexpandedShellSyntaxDetector) ";
+    + ".conditions.* .options.(Addresses|FixedLimits|HeapShare|HostNames|ObjectSizes|StateQuotaSizes"
+    + "|UnexpandedShellSyntaxDetector) ";
   private static final String JDK = "java.. javax.. ";
   private static final String VERTX = "io.vertx.core.. ";
   private static final String BASE = API + JDK + VERTX + ".eventloop.* ";
@@ -70,16 +71,16 @@ final class Layers {
     new Row(".server.*", BASE + PARTS + HEADERS + ".http.link.PeerLimits .groups.ServerHealthConditions"),
     new Row(".service.*", BASE + WEB + ".service.. .transaction.* .http.* .http.events.* .node.Env "
       + "com.fasterxml.jackson.core.*"),
-    new Row(".service.state.*", JDK + VERTX + ".service.json.* .CommandFailedException "
+    new Row(".service.state.*", JDK + VERTX + ".service.json.* .CommandFailedException .options.ObjectSizes "
       + "com.fasterxml.jackson.core.."),
-    new Row(".service.json.*", JDK + VERTX + ".Printable com.fasterxml.jackson.core.."),
+    new Row(".service.json.*", JDK + VERTX + ".Printable .options.ObjectSizes com.fasterxml.jackson.core.."),
     new Row(".groups.*", BASE + ".node.(Env|LogLines) .node.loop.LocalNode .log.* .http.GroupName "
       + ".protocol.raft.DerivedProtocolTimeout"),
-    new Row(".kv.*", BASE + WEB + HEADERS + ".http.*"),
+    new Row(".kv.*", BASE + WEB + HEADERS + ".http.* .transaction.MeasuredStateMachine"),
     new Row(".client.*", JDK + VERTX + HEADERS + ".http.* .node.Env .options.* .service.* "
       + ".transaction.AllFieldsQueryMarker .(Codec"
-      + "|CommandFailedException|MemberRole|RaftNode|RaftOptions|RejectedException|SecurityOptions|StateMachines"
-      + "|UnknownOutcomeException)"),
+      + "|CommandFailedException|MemberRole|OverloadCause|RaftNode|RaftOptions|RejectedException|SecurityOptions"
+      + "|StateMachines|UnknownOutcomeException)"),
     new Row(".shared.*", BASE + ".shared.. .node.Env .http.Statuses .log.InMemorySnapshots .options.*"),
     new Row(".cluster.internal.group.*", CLUSTER + ".node.repair.DataFolderRepairOperations"),
     new Row(".cluster.internal.directory.*", CLUSTER),
@@ -119,7 +120,7 @@ final class Layers {
     // rafty log
     new Row("..(LogCommand|LogEntryFormatter)", ".log.journal.ReadOnlyLogEntryReader .session.CommandEntryForDisplay"),
     // loggers, the tracer, and the end of a context
-    new Row(".node.VertxEnv", "java.io.PrintStream io.vertx.core.internal.logging.Logger* "
+    new Row(".node.VertxEnv", "java.io.PrintStream java.lang.management.* io.vertx.core.internal.logging.Logger* "
       + "io.vertx.core.internal.(ContextInternal|PromiseInternal|CloseFuture)"),
     new Row("..Sidecar", "io.vertx.core.internal..(VertxInternal|ContextInternal|VertxBootstrap|CloseFuture"
       + "|NameResolver) io.netty..(EventLoopGroup|Future)"),

@@ -39,7 +39,8 @@ class FaultyApplicationTest {
   /** A node calls these only through another method, or only for an application or a service that causes it. */
   private static final Set<String> UNCALLED = Set.of("DiskStateMachine.open", "ChunkSource.forEach",
     "ChunkSource.forEachWhile", "ChunkSource.toFolder", "Codec.encode", "Codec.decode",
-    "RaftMeasurements.handlerFailed", "RaftMeasurements.writeDiscarded", "RaftMeasurements.consumerLag");
+    "RaftMeasurements.handlerFailed", "RaftMeasurements.writeDiscarded", "RaftMeasurements.consumerLag",
+    "RaftMeasurements.stateSize", "RaftMeasurements.timersWaiting");
   /** The methods of a peer whose failure changes nothing. */
   private static final Set<String> HINTS = Set.of("warmUp", "heardFrom", "onFailing");
   private static final long ENOUGH_MILLIS = 25_000;

@@ -39,6 +39,12 @@ class ServiceDaysTest {
     BackgroundRun.run(seed, Plant.NONE);
   }
 
+  @ParameterizedTest
+  @MethodSource("transactionSeeds")
+  void noApplicationExhaustsItsCluster(int seed) {
+    ExhaustionRun.run(seed, Plant.NONE);
+  }
+
   static IntStream transactionSeeds() {
     return IntStream.range(0, Integer.getInteger("rafty.sim.service.seeds", Depth.of(1, 6, 100)));
   }

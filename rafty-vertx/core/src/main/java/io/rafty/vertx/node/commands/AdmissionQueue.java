@@ -1,5 +1,6 @@
 package io.rafty.vertx.node.commands;
 
+import io.rafty.vertx.OverloadCause;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.RejectedException.Reason;
 import io.rafty.vertx.node.NodeContext;
@@ -38,6 +39,9 @@ final class AdmissionQueue {
   /** The last entry that this server has evaluated. */
   private long lastTerm;
   private long lastIndex;
+  /** When the last batch began that had no time for a command after its timers. */
+  private long timersLeftAt = Long.MIN_VALUE;
+  private boolean lastWasTimer;
 
   AdmissionQueue(NodeContext context, RaftCore core, HandlerFailureReporter failures, LeaderAppendBatch batch,
                  OverloadGuard overloadGuard) {
@@ -146,11 +150,12 @@ final class AdmissionQueue {
           batch.reject(queue.remove().command, rejection.get());
         } else if ((!overdue && !batch.hasRoom()) || (transactional
           && (!current || entries == MAX_ENTRIES || bytes >= MAX_BYTES || (entries > 0 && context.now() >= end)))) {
+          timersLeftAt = entries > 0 && lastWasTimer ? now : timersLeftAt;
           return;
         } else if (!batch.admits(next.command)) {
           queue.remove();
         } else if (transactional) {
-          bytes += evaluate(evaluations);
+          bytes += evaluate(now, evaluations);
           entries++;
         } else {
           batch.add(queue.remove().command.envelope(), next.command.handler());
@@ -160,9 +165,11 @@ final class AdmissionQueue {
   }
 
   /** Evaluates a due timer or else the first command, and returns the size of its entry. */
-  private int evaluate(LeaderTransactionBatchExecutor evaluations) {
+  private int evaluate(long now, LeaderTransactionBatchExecutor evaluations) {
     String machine = queue.element().command.envelope().machine();
-    if (evaluations.hasDueTimer(machine)) {
+    long since = queue.element().since;
+    lastWasTimer = evaluations.hasDueTimer(machine, since <= timersLeftAt ? now - since : 0);
+    if (lastWasTimer) {
       LeaderTransactionBatchExecutor.Evaluated timer = evaluations.scheduled(machine, batch.nextIndex());
       Optional<CommandHandlerOutcome.Bug> bug = timer.bug();
       List<CommandHandlerOutcome.Warning> warnings = timer.warnings();
@@ -196,6 +203,9 @@ final class AdmissionQueue {
     if (transactional && !context.machine().commandCheck().hasOpened(core.term())) {
       return Optional.of(new RejectedException(Reason.NO_LEADER,
         "the leader is still applying its log: retry a little later"));
+    } else if (transactional && lastWasTimer && waiting.since <= timersLeftAt) {
+      return Optional.of(RejectedException.overloaded(OverloadCause.TIMERS, "the timers that were due when the command"
+        + " arrived have not all run after " + (now - waiting.since) + " ms: retry later"));
     }
     return overloadGuard.expired(now - waiting.since, waiting.command.envelope());
   }

@@ -12,6 +12,7 @@ import io.rafty.vertx.node.NodeLoopParticipant;
 import io.rafty.vertx.node.PendingReplies;
 import io.rafty.vertx.node.RequestLimits;
 import io.rafty.vertx.node.RequestLimits.Priority;
+import io.rafty.vertx.node.limits.StateQuota;
 import io.rafty.vertx.node.peers.Peers;
 import io.rafty.vertx.options.HeapShare;
 import io.rafty.vertx.protocol.RaftCore;
@@ -65,7 +66,7 @@ public final class CommandRouter implements NodeLoopParticipant, RequestTable.Pe
   /** {@code busyLeaders} counts the nodes of this server that wait for a commit. */
   public CommandRouter(NodeContext context, RaftCore core, RequestLimits limits, ApplyStopwatch stopwatch,
                        PendingReplies replies, Peers peers, AtomicInteger busyLeaders,
-                       HandlerFailureReporter failures) {
+                       HandlerFailureReporter failures, StateQuota quota) {
     this.context = context;
     this.options = context.options();
     this.machine = context.machine();
@@ -77,7 +78,7 @@ public final class CommandRouter implements NodeLoopParticipant, RequestTable.Pe
       new Proposals(Math.max(options.getMaxCommandBytes(), HeapShare.largestMessage(context.env().heap())));
     this.overloadGuard = new OverloadGuard(options, stopwatch, machine::isUrgent);
     this.batcher = new CommandBatcher(busyLeaders, options, new FsyncSharingCommandDelay(context.env()));
-    this.batch = new LeaderAppendBatch(context, core, limits, overloadGuard, proposals);
+    this.batch = new LeaderAppendBatch(context, core, limits, overloadGuard, proposals, quota);
     this.queue = new AdmissionQueue(context, core, failures, batch, overloadGuard);
     this.operations = new RequestTable(StateMachines.UNNAMED, context, limits, this);
     this.readIndexes = new RequestTable(StateMachines.UNNAMED, context, limits, this);

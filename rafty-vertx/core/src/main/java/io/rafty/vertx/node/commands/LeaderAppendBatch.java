@@ -5,6 +5,7 @@ import io.rafty.vertx.RejectedException.Reason;
 import io.rafty.vertx.eventloop.LargeDataWorkThrottle;
 import io.rafty.vertx.node.NodeContext;
 import io.rafty.vertx.node.RequestLimits;
+import io.rafty.vertx.node.limits.StateQuota;
 import io.rafty.vertx.protocol.RaftCore;
 import io.rafty.vertx.protocol.raft.Invariant;
 import io.rafty.vertx.session.Answer;
@@ -26,6 +27,7 @@ final class LeaderAppendBatch {
   private final RequestLimits limits;
   private final OverloadGuard overloadGuard;
   private final Proposals proposals;
+  private final StateQuota quota;
   private BooleanSupplier postponed = () -> false;
   private List<Envelope> admitted = List.of();
   /** Callers may act on a rejection at once, so they get it when the log is in order again. */
@@ -38,13 +40,14 @@ final class LeaderAppendBatch {
   private long bytesInPass;
 
   LeaderAppendBatch(NodeContext context, RaftCore core, RequestLimits limits, OverloadGuard overloadGuard,
-                    Proposals proposals) {
+                    Proposals proposals, StateQuota quota) {
     this.context = context;
     this.machine = context.machine();
     this.core = core;
     this.limits = limits;
     this.overloadGuard = overloadGuard;
     this.proposals = proposals;
+    this.quota = quota;
   }
 
   void postponeWhile(BooleanSupplier starting) {
@@ -60,6 +63,7 @@ final class LeaderAppendBatch {
     waiting = core.uncommittedBytes();
     admitted = new ArrayList<>(expectedSize);
     rejections = new ArrayList<>();
+    quota.update(beganAt);
   }
 
   long time() {
@@ -100,6 +104,7 @@ final class LeaderAppendBatch {
       core.admit();
       overloadGuard.admitToCommit(now, core.term(), waiting, envelope);
       limits.admitEntry(envelope, waiting);
+      quota.admit(envelope);
       countBytes(envelope.length());
       Optional<Answer> refusal = refusal(envelope);
       if (refusal.isPresent()) {

@@ -1,5 +1,6 @@
 package io.rafty.vertx.node.commands;
 
+import io.rafty.vertx.OverloadCause;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.RejectedException.Reason;
@@ -402,6 +403,7 @@ public final class RequestTable {
       case CHANGE_IN_PROGRESS -> request.kind == Kind.CHANGE;
       // after an election, all requests that waited for a leader reach it at once; a late retry would time out
       case OVERLOADED -> request.waits && request.attempts > 1
+        && !((RejectedException) failure).overloadCause().equals(OverloadCause.QUOTA)
         && request.deadline - env.now() > options.getRequestTimeout() / 2;
       default -> false;
     };
@@ -620,7 +622,7 @@ public final class RequestTable {
     void end(Throwable failure) {
       if (!over()) {
         if (kind == Kind.COMMAND && (failure instanceof RejectedException rejected
-          ? rejected.reason() == Reason.OVERLOADED : env.now() >= deadline)) {
+          ? rejected.isCausedByLoad() : env.now() >= deadline)) {
           limits.recordOverload();
         }
         release().fail(failure);

@@ -92,6 +92,14 @@ public final class Instrumentation {
     tell(RaftMeasurements::writeDiscarded);
   }
 
+  public void stateSize(long nodeBytes, long processBytes, long quotaBytes) {
+    tell(to -> to.stateSize(nodeBytes, processBytes, quotaBytes));
+  }
+
+  public void timersWaiting(String machine, int postponed, long lateMillis) {
+    tell(to -> to.timersWaiting(machine, postponed, lateMillis));
+  }
+
   public void consumerLag(String machine, String consumer, long events) {
     tell(to -> to.consumerLag(machine, consumer, events));
   }

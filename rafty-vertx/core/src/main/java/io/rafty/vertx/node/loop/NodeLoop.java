@@ -23,6 +23,8 @@ import io.rafty.vertx.node.events.Announcer;
 import io.rafty.vertx.node.events.Inspection;
 import io.rafty.vertx.node.events.Instrumentation;
 import io.rafty.vertx.node.events.NodeEventPublisher;
+import io.rafty.vertx.node.limits.HandlerMonitor;
+import io.rafty.vertx.node.limits.StateQuota;
 import io.rafty.vertx.node.machine.AppliedIndexPersister;
 import io.rafty.vertx.node.machine.Applier;
 import io.rafty.vertx.node.machine.ConsumerAndMigrationDriver;
@@ -98,8 +100,9 @@ final class NodeLoop {
     this.peers = new Peers(context, core, peerCache, instrumentation, announcer.conditions(), hosting.idleLeaders(),
       this::tick);
     this.events = new NodeEventPublisher(context, core, announcer);
+    StateQuota quota = new StateQuota(context, core, announcer.conditions(), instrumentation, inspection);
     this.commands = new CommandRouter(context, core, limits, stopwatch, replies, peers, hosting.busyLeaders(),
-      new HandlerFailureReporter(context, instrumentation, announcer.conditions()));
+      new HandlerFailureReporter(context, instrumentation, announcer.conditions()), quota);
     this.reads = new Reads(context, core, limits, commands);
     this.snapshots = new SnapshotCoordinator(context, core, replies, peers, events, beginning.snapshot());
     this.repair = new DiskDamageRepair(context, core, snapshots, reads, announcer, beginning.repair());
@@ -110,7 +113,8 @@ final class NodeLoop {
     this.farewell = new Farewell(context, core, commands);
     NodeLoopParticipant store = this::store;
     this.features = new NodeLoopParticipant[] {peers, store, snapshots, repair, replies, applier, marks, commands,
-      reads, events, farewell};
+      reads, quota, new HandlerMonitor(context, core, announcer.conditions(), instrumentation, quota,
+        commands::timeForQueries), events, farewell};
     this.forEntries = new NodeLoopParticipant[] {peers, store, replies, applier, commands, events::publishIndexes};
     inspection.show(report -> report.put("lagging", new JsonArray(core.lagging()))
       .put("setBack", new JsonArray(core.setBack())).put("newLeader", core.isNewLeader())

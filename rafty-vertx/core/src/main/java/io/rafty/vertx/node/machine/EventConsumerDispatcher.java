@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
 
 /** Passes events to one consumer on the leader, one call at a time. Retries each event until the call succeeds. */
 final class EventConsumerDispatcher {
@@ -31,6 +32,8 @@ final class EventConsumerDispatcher {
   private final Runnable ended;
   /** True from the decision to call until the next call may begin. */
   private boolean busy;
+  /** Null unless a failed call waits for its retry. */
+  private Env.@Nullable Timer backoff;
   private long busyMillis;
   private long event;
   private long firstCallAt;
@@ -49,9 +52,14 @@ final class EventConsumerDispatcher {
 
   /** Starts the next call, if possible. Application code never runs within a turn of the node. */
   void look(boolean leading, PendingConsumerAndMigrationWork.ConsumerState state) {
-    if (busy) {
+    if (backoff != null && leading && state.next() != event) {
+      // an operator has skipped the event
+      backoff.cancel();
+      backoff = null;
+    } else if (busy) {
       return;
     }
+    busy = false;
     long next = leading ? state.next() : 0;
     if (next != event) {
       event = next;
@@ -80,8 +88,10 @@ final class EventConsumerDispatcher {
     ExceptionSafeCalls.call(() -> machine.consume(name, event, idempotencyKey.apply(event)).mapEmpty())
       .onComplete(done -> outcome.tryComplete(), outcome::tryFail);
     busyMillis += context.now() - began;
-    Env.Timer timeout = outcome.future().isComplete() ? () -> { } : context.after(CALL_TIMEOUT_MILLIS, () ->
-      outcome.tryFail(new TimeoutException("its Future has not completed within " + CALL_TIMEOUT_MILLIS + " ms")));
+    Env.Timer timeout = outcome.future().isComplete() ? () -> { } : context.after(CALL_TIMEOUT_MILLIS, () -> {
+      outcome.tryFail(new TimeoutException("its Future has not completed within " + CALL_TIMEOUT_MILLIS + " ms"));
+      machine.interruptConsumer(name);
+    });
     context.back(outcome.future(), (done, cause) -> {
       timeout.cancel();
       if (cause == null) {
@@ -99,11 +109,12 @@ final class EventConsumerDispatcher {
         cause);
     }
     failure = Optional.of(cause);
-    context.after(retryDelay, this::release);
+    backoff = context.after(retryDelay, this::release);
     retryDelay = Math.min(MAX_RETRY_DELAY_MILLIS, 2 * retryDelay);
   }
 
   private void release() {
+    backoff = null;
     busy = false;
     ended.run();
   }
@@ -125,7 +136,7 @@ final class EventConsumerDispatcher {
     } else if (event > 0 && context.now() - firstCallAt >= REPORT_AFTER_MILLIS) {
       return "the consumer '" + name + "' " + failure.map(cause -> "keeps failing at event " + event + " ("
         + cause.getClass().getName() + ")").orElse("has not finished event " + event) + ": check the system that it"
-        + " calls, and the log of this server" + backlog;
+        + " calls, and the log of this server. 'rafty consumers' shows the event, and can skip it" + backlog;
     }
     return backlog.isEmpty() ? "" : "the consumer '" + name + "' is too slow: check the system that it calls" + backlog;
   }

@@ -2,6 +2,7 @@ package io.rafty.vertx.node.snapshots;
 
 import io.rafty.vertx.NodeFailedException;
 import io.rafty.vertx.NodeVitals.SnapshotTransfer;
+import io.rafty.vertx.OverloadCause;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.message.InstallSnapshot;
 import io.rafty.vertx.message.InstallSnapshotResponse;
@@ -232,7 +233,7 @@ public final class SnapshotCoordinator implements NodeLoopParticipant {
   /** Fails the waiting requests, which may be repeated later. */
   public void refuseRequests(String why) {
     if (requested()) {
-      taker.failRequests(new RejectedException(RejectedException.Reason.OVERLOADED, why));
+      taker.failRequests(RejectedException.overloaded(OverloadCause.UPGRADE, why));
     }
   }
 

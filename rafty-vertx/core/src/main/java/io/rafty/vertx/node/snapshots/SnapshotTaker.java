@@ -1,8 +1,8 @@
 package io.rafty.vertx.node.snapshots;
 
 import io.rafty.vertx.ChunkSource;
+import io.rafty.vertx.OverloadCause;
 import io.rafty.vertx.RejectedException;
-import io.rafty.vertx.RejectedException.Reason;
 import io.rafty.vertx.node.NodeContext;
 import io.rafty.vertx.node.snapshots.SnapshotStoreLock.State;
 import io.rafty.vertx.protocol.RaftCore;
@@ -265,7 +265,8 @@ final class SnapshotTaker {
   }
 
   private void giveUp(Throwable cause) {
-    failRequests(new RejectedException(Reason.OVERLOADED, "a snapshot could not be taken: " + cause.getMessage()));
+    failRequests(RejectedException.overloaded(OverloadCause.SNAPSHOT,
+      "a snapshot could not be taken: " + cause.getMessage()));
     owner.storeFailed("a snapshot could not be taken", cause);
     writers.release();
   }
@@ -273,7 +274,7 @@ final class SnapshotTaker {
   /** Taking a snapshot changes no state, so the node continues. All servers may fail at the same entry. */
   private void machineFailed(Throwable cause) {
     String why = "the state machine failed with " + cause;
-    failRequests(new RejectedException(Reason.OVERLOADED, "a snapshot could not be taken: " + why));
+    failRequests(RejectedException.overloaded(OverloadCause.SNAPSHOT, "a snapshot could not be taken: " + why));
     owner.warn("a snapshot could not be taken", why);
     writers.release();
   }

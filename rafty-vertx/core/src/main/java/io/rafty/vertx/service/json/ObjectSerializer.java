@@ -26,6 +26,7 @@ public final class ObjectSerializer implements TypeSerializer {
     private final TypeSerializer shape;
     private final int since;
     private final ValueClasses valueClasses;
+    private final int primitiveBytes;
     private int index;
 
     Part(String label, ClassLayout.Property property, JsonNames names, TypeSerializer shape, int since,
@@ -36,6 +37,14 @@ public final class ObjectSerializer implements TypeSerializer {
       this.shape = shape;
       this.since = since;
       this.valueClasses = valueClasses;
+      Class<?> type = property.field().getType();
+      this.primitiveBytes = !type.isPrimitive() ? 0 : type == long.class || type == double.class ? Long.BYTES
+        : type == int.class || type == float.class ? Integer.BYTES : Short.BYTES;
+    }
+
+    /** About the bytes of a primitive field; 0 for a reference. */
+    int primitiveBytes() {
+      return primitiveBytes;
     }
 
     /** The class and the field, for messages. */

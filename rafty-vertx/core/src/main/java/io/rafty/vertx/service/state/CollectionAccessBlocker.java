@@ -32,6 +32,7 @@ public final class CollectionAccessBlocker {
   private final StateStore store;
   /** The restriction that the running handler has violated. */
   private StoredCollection.Access touched = StoredCollection.Access.OPEN;
+  private boolean usedWatched;
 
   CollectionAccessBlocker(StateStore store) {
     this.store = store;
@@ -103,8 +104,33 @@ public final class CollectionAccessBlocker {
     throw rejection.apply(touched == StoredCollection.Access.LOCKED);
   }
 
-  RuntimeException touched(StoredCollection.Access access) {
+  /** Runs a handler, and records for {@link #hasUsedWatched} whether it uses one of these collections. */
+  public <T> T watch(Set<String> paths, Supplier<T> handler) {
+    usedWatched = false;
+    if (paths.isEmpty()) {
+      return handler.get();
+    }
+    List<StoredCollection> watched = outermost().stream().filter(each -> paths.contains(each.path))
+      .map(Outermost::collection).filter(each -> each.access == StoredCollection.Access.OPEN).toList();
+    watched.forEach(each -> each.access = StoredCollection.Access.WATCHED);
+    try {
+      return handler.get();
+    } finally {
+      watched.forEach(each -> each.access = StoredCollection.Access.OPEN);
+    }
+  }
+
+  public boolean hasUsedWatched() {
+    return usedWatched;
+  }
+
+  /** Throws unless the collection is only watched. */
+  void touched(StoredCollection.Access access) {
+    if (access == StoredCollection.Access.WATCHED) {
+      usedWatched = true;
+      return;
+    }
     touched = access;
-    return new LockedException();
+    throw new LockedException();
   }
 }

@@ -20,11 +20,12 @@ final class ElementTransfer {
 
   /** Runs code of the library that reads the views. It gets the stored objects themselves. */
   <T> T directly(Supplier<T> reader) {
+    boolean before = direct;
     direct = true;
     try {
       return reader.get();
     } finally {
-      direct = false;
+      direct = before;
     }
   }
 

@@ -439,6 +439,7 @@ final class MapView extends AbstractMap<Object, Object> implements NavigableMap<
 
     @Override
     public boolean hasNext() {
+      stored.shape.store().statementLimit().count();
       return iterator.hasNext();
     }
 

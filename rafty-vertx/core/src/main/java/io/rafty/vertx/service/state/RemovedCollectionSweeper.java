@@ -12,16 +12,19 @@ final class RemovedCollectionSweeper {
   }
 
   private final CollectionsById ids;
+  private final StateSize size;
   private final Deque<Elements> pending = new ArrayDeque<>();
 
-  RemovedCollectionSweeper(CollectionsById ids) {
+  RemovedCollectionSweeper(CollectionsById ids, StateSize size) {
     this.ids = ids;
+    this.size = size;
   }
 
   void add(StoredCollection removed) {
     removed.owner = null;
     removed.slot = null;
     ids.remove(removed);
+    size.removed(removed);
     add(removed.shape, removed.elements());
   }
 
@@ -32,8 +35,8 @@ final class RemovedCollectionSweeper {
     }
   }
 
-  /** Visits at most {@code steps} elements. */
-  void sweep(int steps) {
+  /** Visits at most {@code steps} elements, and returns true if more are left. */
+  boolean sweep(int steps) {
     for (int step = 0; step < steps && !pending.isEmpty(); step++) {
       Elements next = pending.element();
       if (!next.rest.hasNext()) {
@@ -49,5 +52,6 @@ final class RemovedCollectionSweeper {
         });
       }
     }
+    return !pending.isEmpty();
   }
 }

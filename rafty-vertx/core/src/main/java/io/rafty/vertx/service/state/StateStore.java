@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -33,6 +34,7 @@ public final class StateStore {
 
   private static final long ROOT_ID = 1;
   private static final int MIN_SWEEP_PER_ENTRY = 1000;
+  private static final int SWEEP_PER_TASK = 10_000;
   private static final ValueHooks ON_TRIAL = new ValueHooks() {
     @Override
     public boolean rejectsChange() {
@@ -44,7 +46,9 @@ public final class StateStore {
   @Nullable StoredMap interrupted;
 
   private final CollectionsById ids = new CollectionsById();
-  private final RemovedCollectionSweeper sweeper = new RemovedCollectionSweeper(ids);
+  private final StateSize size = new StateSize(this);
+  private final StatementLimit statementLimit = new StatementLimit();
+  private final RemovedCollectionSweeper sweeper = new RemovedCollectionSweeper(ids, size);
   private final RemovedFieldCollectionIds removedFields = new RemovedFieldCollectionIds();
   private final MutableKeyCopier elementCopies = new MutableKeyCopier(this);
   private final CollectionAccessBlocker locks = new CollectionAccessBlocker(this);
@@ -94,6 +98,7 @@ public final class StateStore {
     StoredListOrQueue cell = (StoredListOrQueue) rootShape.create(ROOT_ID, Objects.requireNonNull(state));
     attachElements(cell);
     ids.add(cell);
+    size.added(cell);
     unreadable.loaded(cell);
     return cell;
   }
@@ -232,7 +237,18 @@ public final class StateStore {
     }
   }
 
+  /** Stops the running handler or query if it takes too long, or writes too much. */
+  public StatementLimit statementLimit() {
+    return statementLimit;
+  }
+
+  /** Called before a write, which does not happen if this throws. */
   void record(CollectionChange write) {
+    if (committing) {
+      size.writing(write);
+    } else if (handlerThread != null) {
+      statementLimit.writing(write);
+    }
     undoLog.add(write);
   }
 
@@ -333,7 +349,7 @@ public final class StateStore {
    */
   public void endTrial(int mark) {
     List<CollectionChange> writes = writesSince(mark);
-    place(writes);
+    place(writes, placed -> { });
     Set<StoredCollection> checked = new HashSet<>();
     for (CollectionChange write : writes) {
       for (StoredCollection changed = write.target(); !isRoot(changed) && changed.isLive() && checked.add(changed);
@@ -388,7 +404,7 @@ public final class StateStore {
     distinctKeys = true;
     List<CollectionChange> writes = writesSince(0);
     unreadable.committed(writes);
-    List<StoredCollection> removed = place(writes);
+    List<StoredCollection> removed = place(writes, size::added);
     undoLog.clear();
     removed.forEach(sweeper::add);
     for (CollectionChange write : writes) {
@@ -402,7 +418,7 @@ public final class StateStore {
   /**
    * Sets the owner of each collection that the writes have stored. Returns the collections that have left the state.
    */
-  private List<StoredCollection> place(List<CollectionChange> writes) {
+  private List<StoredCollection> place(List<CollectionChange> writes, Consumer<StoredCollection> live) {
     boolean nests = false;
     for (CollectionChange write : writes) {
       nests |= write.target().shape.isNesting();
@@ -421,6 +437,7 @@ public final class StateStore {
     for (StoredCollection placed : places.keySet()) {
       if (placed.isLive()) {
         NestingLimit.placed(placed, !committing);
+        live.accept(placed);
       }
     }
     return places.keySet().stream().filter(collection -> collection.owner == null).toList();
@@ -448,6 +465,36 @@ public final class StateStore {
       collection.attach(places.get(0).owner(), places.get(0).slot());
       ids.add(collection);
     }
+  }
+
+  // Memory
+
+  StateSize size() {
+    return size;
+  }
+
+  /** An estimate of the heap that the committed state retains. */
+  public long heapBytes() {
+    return size.total();
+  }
+
+  /** Releases a few more of the removed collections, and returns true if more are left. Not during an evaluation. */
+  public boolean releaseRemoved() {
+    return sweeper.sweep(SWEEP_PER_TASK);
+  }
+
+  /** Whether the entry on trial that began at a mark makes the state larger: see {@link StateSize#grows}. */
+  public boolean grows(int mark, long otherBytes, boolean exactly) {
+    return size.grows(writesSince(mark), otherBytes, exactly);
+  }
+
+  /** True if the handler that began at a mark has written, and has only removed elements. */
+  public boolean hasOnlyRemoved(int mark) {
+    List<CollectionChange> writes = writesSince(mark);
+    return !writes.isEmpty() && writes.stream().allMatch(write -> switch (write.operation()) {
+      case REMOVE, DELETE, DELETE_ALL, CLEAR -> true;
+      case PUT, SET, INSERT -> false;
+    });
   }
 
   // JSON
@@ -507,6 +554,7 @@ public final class StateStore {
    */
   public void restore(JsonParser in, long restoredNextId, TypeSerializer.Rules rules) throws IOException {
     restoring = true;
+    size.reset();
     converting = restoredNextId == 0;
     nextId = Math.max(nextId, restoredNextId);
     root = rootOf(Json.next(in, stateShape(), rules.with(converting ? ValueHooks.LOSSLESS : unreadable)));
@@ -540,6 +588,7 @@ public final class StateStore {
         nested.attach(owner, slot);
         owner.height = Math.max(owner.height, nested.height + 1);
         ids.add(nested);
+        size.added(nested);
       }));
     }
   }

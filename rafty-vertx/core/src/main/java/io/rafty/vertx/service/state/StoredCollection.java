@@ -23,6 +23,8 @@ abstract sealed class StoredCollection permits StoredMap, StoredListOrQueue {
     OPEN,
     /** The collection is empty until a migration fills it, so any result of a read would be wrong. */
     WRITE_ONLY,
+    /** The handler may use the collection, but the use is recorded. */
+    WATCHED,
     LOCKED
   }
 
@@ -48,6 +50,8 @@ abstract sealed class StoredCollection permits StoredMap, StoredListOrQueue {
   int height;
   /** The number of the last snapshot that has finished with this collection. */
   int doneInSnapshot;
+  /** Its part of the {@link StateSize}; 0 unless it is in the committed state. */
+  long bytes;
   Access access = Access.OPEN;
 
   StoredCollection(StateCollectionSerializer shape, long id) {
@@ -66,14 +70,16 @@ abstract sealed class StoredCollection permits StoredMap, StoredListOrQueue {
   }
 
   final void requireUnlocked() {
-    if (access == Access.LOCKED) {
-      throw shape.store().locks().touched(access);
+    shape.store().statementLimit().count();
+    if (access != Access.OPEN && access != Access.WRITE_ONLY) {
+      shape.store().locks().touched(access);
     }
   }
 
   final void requireReadable() {
+    shape.store().statementLimit().count();
     if (access != Access.OPEN) {
-      throw shape.store().locks().touched(access);
+      shape.store().locks().touched(access);
     }
   }
 

@@ -48,7 +48,9 @@ final class StoredMap extends StoredCollection {
   /** A put that is never undone and moves no collection, and so needs neither an undo record nor the previous value. */
   void putForGood(Object key, @Nullable Object value) {
     saveForSnapshot(key);
-    entries.put(key, value);
+    int size = entries.size();
+    Object old = entries.put(key, value);
+    shape.store().size().put(this, key, value, entries.size() == size ? old : CollectionChange.ABSENT);
   }
 
   /** Returns the previous value, or {@link CollectionChange#ABSENT}. */

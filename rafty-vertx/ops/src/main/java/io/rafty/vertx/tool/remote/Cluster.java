@@ -3,6 +3,7 @@ package io.rafty.vertx.tool.remote;
 import io.rafty.vertx.Configuration;
 import io.rafty.vertx.Member;
 import io.rafty.vertx.MembershipChange;
+import io.rafty.vertx.StateMachines;
 import io.rafty.vertx.http.PeerAddress;
 import io.rafty.vertx.options.Addresses;
 import io.rafty.vertx.options.FixedLimits;
@@ -316,11 +317,21 @@ public final class Cluster {
    * @param check the command that shows whether the change was made
    */
   <T> T change(String route, JsonObject body, Function<JsonObject, T> reader, String check) {
+    return outcome(post(route, StateMachines.UNNAMED, body), reader, check);
+  }
+
+  /** Sends a request for a state machine, and repeats it while it is rejected for a temporary reason. */
+  Reply post(String route, String machine, JsonObject body) {
     Deadline deadline = new Deadline(timeout);
-    Reply reply = contact.server.post(route, members().clusterId(), body, timeout);
+    Reply reply = contact.server.machine(machine).post(route, members().clusterId(), body, timeout);
     while (reply.temporary() && deadline.allowsRetry()) {
-      reply = again().contact.server.post(route, id(), body, timeout);
+      reply = again().contact.server.machine(machine).post(route, id(), body, timeout);
     }
+    return reply;
+  }
+
+  /** Reads the reply to a change; {@code check} is as for {@link #change}. */
+  static <T> T outcome(Reply reply, Function<JsonObject, T> reader, String check) {
     if (reply.rejected()) {
       throw reply.failure();
     }

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -67,6 +68,15 @@ record Overview(ExitCode code, String headline, String next, Table table, JsonOb
       }
     }
     return new Overview(code, headline, step, table, json.put("next", step).put("askedDirectly", outside));
+  }
+
+  /** Succeeds if only findings of these kinds need attention, and none of them reduces the fault tolerance. */
+  Overview ignoring(Set<String> kinds) {
+    boolean passes = code == ExitCode.DEGRADED && !kinds.isEmpty() && json.getBoolean("steady", false)
+      && servers(json).stream().flatMap(server -> server.getJsonArray("findings").stream()).map(JsonObject.class::cast)
+        .allMatch(finding -> !finding.getBoolean("attention")
+          || (kinds.contains(finding.getString("kind")) && !finding.getBoolean("reducesFaultTolerance")));
+    return passes ? new Overview(ExitCode.OK, headline, next, table, json) : this;
   }
 
   /** What {@code --wait} waits for. While the cluster works it gives no advice: a restart looks like a failure. */

@@ -2,6 +2,7 @@ package io.rafty.vertx.tool.remote;
 
 import io.rafty.vertx.http.ClusterGate;
 import io.rafty.vertx.http.GroupName;
+import io.rafty.vertx.http.MachineName;
 import io.rafty.vertx.http.PeerAddress;
 import io.rafty.vertx.tool.terminal.ExitCode;
 import io.rafty.vertx.tool.terminal.ToolException;
@@ -50,6 +51,12 @@ public record Server(boolean tls, PeerAddress address, Consumer<HttpURLConnectio
     } catch (IllegalArgumentException e) {
       throw new ToolException(ExitCode.USAGE, e.getMessage(), e);
     }
+  }
+
+  /** This server, with commands and queries going to the state machine of that name. */
+  Server machine(String name) {
+    return name.isEmpty() ? this
+      : new Server(tls, address, credentials.andThen(request -> request.setRequestProperty(MachineName.HEADER, name)));
   }
 
   public CompletableFuture<Reply> get(String route, Duration timeout) {

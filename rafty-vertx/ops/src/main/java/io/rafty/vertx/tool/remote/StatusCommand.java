@@ -8,7 +8,9 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
@@ -31,6 +33,10 @@ public final class StatusCommand implements Callable<Integer> {
 
   @Option(names = {"-w", "--wait"}, description = "wait until all servers run and have caught up, or for --timeout")
   private boolean wait;
+
+  @Option(names = "--ignore", paramLabel = "CONDITION", split = ",",
+    description = "succeed in spite of these conditions, such as quota-full, while you deploy their fix")
+  private Set<String> ignored = new TreeSet<>();
 
   @Mixin
   private Format format = new Format();
@@ -74,7 +80,7 @@ public final class StatusCommand implements Callable<Integer> {
     }
   }
 
-  private static Overview ask(List<Server> servers, Duration timeout) {
+  private Overview ask(List<Server> servers, Duration timeout) {
     try {
       return ofCluster(servers, timeout);
     } catch (Cluster.HasGroups groups) {
@@ -82,18 +88,19 @@ public final class StatusCommand implements Callable<Integer> {
     }
   }
 
-  private static Overview ofCluster(List<Server> servers, Duration timeout) {
+  private Overview ofCluster(List<Server> servers, Duration timeout) {
     Cluster cluster = Cluster.find(servers, timeout);
     Overview overview = read(cluster);
     // a server that was cut off a moment ago still names a leader
     return overview.code() == ExitCode.UNAVAILABLE && cluster.contact().inTouch() ? read(cluster.again()) : overview;
   }
 
-  private static Overview read(Cluster cluster) {
-    return cluster.read("/status/cluster", json -> Overview.of(json).with(cluster.othersWithNotes()));
+  private Overview read(Cluster cluster) {
+    return cluster.read("/status/cluster", json -> Overview.of(json).with(cluster.othersWithNotes()))
+      .ignoring(ignored);
   }
 
-  private static Overview ofGroups(Cluster.HasGroups groups, Duration timeout) {
+  private Overview ofGroups(Cluster.HasGroups groups, Duration timeout) {
     ExecutorService threads = Executors.newFixedThreadPool(GROUPS_AT_ONCE);
     Map<String, CompletableFuture<Overview>> pending = new TreeMap<>();
     groups.names.forEach(name -> pending.put(name, CompletableFuture.supplyAsync(() -> {

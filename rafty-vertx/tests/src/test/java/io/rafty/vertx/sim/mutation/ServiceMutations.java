@@ -3,6 +3,7 @@ package io.rafty.vertx.sim.mutation;
 import static io.rafty.vertx.sim.mutation.Mutation.edit;
 
 import io.rafty.vertx.scenario.BackgroundRun;
+import io.rafty.vertx.scenario.ExhaustionRun;
 import io.rafty.vertx.scenario.ServiceRun;
 import io.rafty.vertx.scenario.TransactionRun;
 import java.util.List;
@@ -35,6 +36,14 @@ final class ServiceMutations {
         "session/SessionMachine", "entry.predecessor() != slot.lastTransaction()", "false", TransactionRun.OUTCOMES)
         .by(TransactionRun::run),
       edit("A failed call of a consumer counts as handled", "Consumers", "node/machine/EventConsumerDispatcher",
-        "if (cause == null) {", "if (true) {", BackgroundRun.CONSUMED).by(BackgroundRun::run));
+        "if (cause == null) {", "if (true) {", BackgroundRun.CONSUMED).by(BackgroundRun::run),
+      edit("A command waits for the timers that timers schedule", "Timers", "service/TimerQueue",
+        "first(chained, arrivedAt)", "first(chained, now)", ExhaustionRun.COMMANDS).by(ExhaustionRun::run),
+      edit("A timer that the code cannot read is deleted", "Timers", "service/TransactionalServiceStateMachine",
+        ".orElseGet(() -> evaluator.retryLater(timer,", ".or(() -> Optional.of(evaluator.command(() -> null,"
+          + " Buffer::buffer, timer, maxBytes))).orElseGet(() -> evaluator.retryLater(timer,", ExhaustionRun.TIMERS)
+        .by(ExhaustionRun::run),
+      edit("A command uses data whose timers are postponed", "Timers", "service/TimerQueue",
+        "outdated.addAll(written);", "", ExhaustionRun.EXPIRY).by(ExhaustionRun::run));
   }
 }

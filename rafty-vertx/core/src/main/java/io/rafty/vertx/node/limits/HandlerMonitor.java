@@ -1,0 +1,158 @@
+package io.rafty.vertx.node.limits;
+
+import io.rafty.vertx.conditions.HealthConditionKind;
+import io.rafty.vertx.conditions.HealthConditions;
+import io.rafty.vertx.node.Env;
+import io.rafty.vertx.node.LogLines;
+import io.rafty.vertx.node.NodeContext;
+import io.rafty.vertx.node.NodeLoopParticipant;
+import io.rafty.vertx.node.events.Instrumentation;
+import io.rafty.vertx.options.StateQuotaSizes;
+import io.rafty.vertx.protocol.RaftCore;
+import io.rafty.vertx.protocol.raft.Ready;
+import io.rafty.vertx.transaction.HandlerLimits;
+import io.rafty.vertx.transaction.TimerStatus;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.LongSupplier;
+
+/** Gives the services of a node their limits, and reports handlers that are slow and timers that are late. */
+public final class HandlerMonitor implements HandlerLimits, NodeLoopParticipant {
+
+  private static final long MIN_SLOW_MILLIS = 100;
+  /** The first handlers of a process are slow because their code is being loaded. */
+  private static final int COLD_HANDLERS = 16;
+  private static final long COLD_SLOW_MILLIS = 250;
+  private static final long WARNING_INTERVAL_MILLIS = 10_000;
+  private static final long STILL_RUNNING_MILLIS = 2000;
+  /** A timer is reported if it is still late after this time, so a jump of the clock is not reported. */
+  private static final long CONFIRM_LATE_MILLIS = 1000;
+
+  private final NodeContext context;
+  private final RaftCore core;
+  private final HealthConditions conditions;
+  private final Instrumentation instrumentation;
+  private final StateQuota quota;
+  private final LongSupplier clusterTime;
+  private final long slowMillis;
+  private final long maxWriteBytes;
+  private final Env.Timer watch;
+  /** Empty unless a handler runs. The watchdog reads these two. */
+  private final AtomicReference<String> running = new AtomicReference<>("");
+  private final AtomicLong runningSince = new AtomicLong();
+  /** Used only by the watchdog. */
+  private long reportedSince = Long.MIN_VALUE;
+  private final Map<String, Long> warnedAt = new HashMap<>();
+  private final Map<String, Long> lateSince = new HashMap<>();
+  private long handlers;
+
+  public HandlerMonitor(NodeContext context, RaftCore core, HealthConditions conditions,
+                        Instrumentation instrumentation, StateQuota quota, LongSupplier clusterTime) {
+    this.context = context;
+    this.core = core;
+    this.conditions = conditions;
+    this.instrumentation = instrumentation;
+    this.quota = quota;
+    this.clusterTime = clusterTime;
+    this.slowMillis = Math.max(MIN_SLOW_MILLIS, context.options().getHeartbeatInterval());
+    this.maxWriteBytes = StateQuotaSizes.handlerWrites(context.env().heap());
+    this.watch = context.machines().transactional().isEmpty() ? () -> { } : context.env().watch(this::reportIfStuck);
+    context.machines().transactional().values().forEach(machine -> machine.useLimits(this));
+  }
+
+  @Override
+  public long now() {
+    return context.now();
+  }
+
+  @Override
+  public long maxMillis() {
+    return context.options().getRequestTimeout();
+  }
+
+  @Override
+  public long maxWriteBytes() {
+    return maxWriteBytes;
+  }
+
+  @Override
+  public long headroom(boolean withReserve) {
+    return quota.headroom(withReserve);
+  }
+
+  @Override
+  public String whyFull() {
+    return quota.whyFull();
+  }
+
+  @Override
+  public void began(String name, long now) {
+    runningSince.lazySet(now);
+    running.lazySet(name);
+  }
+
+  @Override
+  public void ended(String name, long millis) {
+    running.lazySet("");
+    if (millis <= (++handlers <= COLD_HANDLERS ? Math.max(COLD_SLOW_MILLIS, slowMillis) : slowMillis)) {
+      return;
+    }
+    long now = context.now();
+    if (now - warnedAt.getOrDefault(name, now - WARNING_INTERVAL_MILLIS) >= WARNING_INTERVAL_MILLIS) {
+      warnedAt.put(name, now);
+      context.lines().advise("the handler of " + name + " blocked the event loop for " + millis + " ms, which delays"
+        + " all requests and can cause elections. Unless the whole process was paused, let it read less of the state:"
+        + " use a map with the right key, return one page at a time, or split a command into several");
+    }
+  }
+
+  /** Called by the watchdog. A loop that never uses the state cannot be stopped, and logs nothing else. */
+  private void reportIfStuck() {
+    String name = running.get();
+    long since = runningSince.get();
+    if (!name.isEmpty() && since != reportedSince && context.now() - since >= STILL_RUNNING_MILLIS) {
+      reportedSince = since;
+      LogLines.advise(context.env(), context.options().getNodeId(), "the handler of " + name + " is still running"
+        + " after " + (context.now() - since) + " ms, and blocks this server. If it does not end, correct its code");
+    }
+  }
+
+  @Override
+  public void turn(Ready ready) {
+  }
+
+  @Override
+  public void tick(long now) {
+    context.machines().transactional().forEach((name, machine) -> report(now, name,
+      core.isLeader() && core.appliedState().failedAt() == 0 && context.machine().commandCheck().hasOpened(core.term())
+        ? machine.timerStatus(clusterTime.getAsLong()) : new TimerStatus(0, 0, "")));
+  }
+
+  private void report(long now, String machine, TimerStatus timers) {
+    instrumentation.timersWaiting(machine, timers.postponed(), timers.lateMillis());
+    long maxLateMillis = context.options().getRequestTimeout() / 2;
+    if (timers.lateMillis() <= maxLateMillis) {
+      lateSince.remove(machine);
+    } else {
+      lateSince.putIfAbsent(machine, now);
+    }
+    set(HealthConditionKind.TIMERS_LATE, machine, now - lateSince.getOrDefault(machine, now) < CONFIRM_LATE_MILLIS ? ""
+      : "timers are more than " + maxLateMillis + " ms late, so commands that wait for them are rejected: schedule"
+        + " fewer timers for the same time, or make their handlers faster");
+    set(HealthConditionKind.TIMERS_POSTPONED, machine, timers.postponed() == 0 ? ""
+      : "timers are postponed, and will be tried again: " + timers.why());
+  }
+
+  private void set(HealthConditionKind kind, String machine, String detail) {
+    if (!conditions.detail(kind, machine).equals(detail)) {
+      conditions.set(kind, machine, detail);
+    }
+  }
+
+  @Override
+  public void abandon(String why) {
+    watch.cancel();
+  }
+}

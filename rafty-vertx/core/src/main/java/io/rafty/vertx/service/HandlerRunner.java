@@ -1,0 +1,96 @@
+package io.rafty.vertx.service;
+
+import io.rafty.vertx.service.state.StatementLimit;
+import io.rafty.vertx.service.state.StatementLimitError;
+import io.rafty.vertx.transaction.HandlerLimits;
+import io.vertx.core.buffer.Buffer;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.UUID;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+
+/**
+ * Runs the handlers and queries of a service under the statement limit. A handler that had to be stopped is not run
+ * again: it has probably cost this server its leadership, so its failure was not logged, and its request will return.
+ */
+final class HandlerRunner {
+
+  private static final int MAX_REMEMBERED = 1024;
+  /** The same request may end in time once the state has changed. */
+  private static final long REMEMBER_MILLIS = 10 * 60_000;
+
+  private final Service<?, ?> service;
+  /** When each request was stopped, the oldest first. */
+  private final Map<UUID, Long> stopped = new LinkedHashMap<>();
+  private HandlerLimits limits = HandlerLimits.DEFAULT;
+  private final LongSupplier clock = () -> limits.now();
+  private long lastMillis;
+
+  HandlerRunner(Service<?, ?> service) {
+    this.service = service;
+  }
+
+  void use(HandlerLimits ofNode) {
+    limits = ofNode;
+  }
+
+  HandlerLimits limits() {
+    return limits;
+  }
+
+  /**
+   * Runs a handler, and throws a {@link StatementLimitError} if it is stopped.
+   *
+   * @param request what identifies the request, timer or step
+   */
+  <T> T run(StatementLimit limit, String name, Supplier<Buffer> request, Supplier<T> handler) {
+    long began = limits.now();
+    if (!stopped.isEmpty()) {
+      stopped.values().removeIf(at -> began - at > REMEMBER_MILLIS);
+      if (stopped.containsKey(idOf(name, request))) {
+        throw new StatementLimitError("this server had to stop the same request, because it took too long, and does not"
+          + " run it again for 10 minutes: look for an endless loop, or split the work into several requests", true);
+      }
+    }
+    limits.began(name, began);
+    limit.begin(clock, began, service.statementMillis().orElseGet(limits::maxMillis), limits.maxWriteBytes());
+    T result;
+    try {
+      result = handler.get();
+    } catch (Throwable thrown) {
+      end(limit, name, request, began);
+      throw thrown;
+    }
+    end(limit, name, request, began);
+    return result;
+  }
+
+  private void end(StatementLimit limit, String name, Supplier<Buffer> request, long began) {
+    StatementLimitError error = limit.end();
+    long now = limits.now();
+    lastMillis = now - began;
+    limits.ended(name, lastMillis);
+    if (error == null) {
+      return;
+    }
+    if (error.isTimeout()) {
+      stopped.put(idOf(name, request), now);
+      if (stopped.size() > MAX_REMEMBERED) {
+        stopped.remove(stopped.keySet().iterator().next());
+      }
+    }
+    throw error;
+  }
+
+  /** Returns and forgets how long the last handler has taken. */
+  long takeMillis() {
+    long millis = lastMillis;
+    lastMillis = 0;
+    return millis;
+  }
+
+  private static UUID idOf(String name, Supplier<Buffer> request) {
+    return UUID.nameUUIDFromBytes(Buffer.buffer(name).appendBuffer(request.get()).getBytes());
+  }
+}

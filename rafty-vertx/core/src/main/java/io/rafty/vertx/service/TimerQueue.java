@@ -1,0 +1,179 @@
+package io.rafty.vertx.service;
+
+import io.rafty.vertx.transaction.TimerStatus;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.NavigableSet;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides which timer runs next. Only the times are replicated: whether a timer is postponed, or was scheduled by
+ * another timer, is known only to the leader that has found it out. A new leader finds it out again.
+ */
+final class TimerQueue {
+
+  /** A timer that waits for a limit is tried often, because commands that use its collections wait too. */
+  private static final long FIRST_LIMIT_DELAY_MILLIS = 100;
+  private static final long MAX_LIMIT_DELAY_MILLIS = 1000;
+  private static final long FIRST_PASS_DELAY_MILLIS = 1000;
+  private static final long MAX_PASS_DELAY_MILLIS = 30_000;
+  /** A slice of retries ends after so many failures or milliseconds. */
+  private static final int FAILURES_PER_SLICE = 256;
+  private static final long MILLIS_PER_SLICE = 2;
+  /** The pause after failed retries is this multiple of their duration. */
+  private static final long PAUSE_PER_MILLI = 20;
+
+  record Due(long at, String key) {
+
+    private static final Comparator<Due> ORDER = Comparator.comparingLong(Due::at).thenComparing(Due::key);
+  }
+
+  private final NavigableSet<Due> ready = new TreeSet<>(Due.ORDER);
+  /** Scheduled by timers. These could keep a command waiting forever. */
+  private final NavigableSet<Due> chained = new TreeSet<>(Due.ORDER);
+  /** Waiting for room in the backlog or the quota. Only the first is tried, so that they keep their order. */
+  private final NavigableSet<Due> limited = new TreeSet<>(Due.ORDER);
+  /** Waiting for other code, a version or a migration. They are tried in passes, a slice at a time. */
+  private final NavigableSet<Due> postponed = new TreeSet<>(Due.ORDER);
+  private final List<NavigableSet<Due>> all = List.of(ready, chained, limited, postponed);
+  /** What the timers of the last batch have scheduled. It is added again when that batch is applied. */
+  private final Set<Due> scheduledByTimers = new HashSet<>();
+  /** The collections that the {@link #limited} timers would change. */
+  private final Set<String> outdated = new TreeSet<>();
+  private String whyLimited = "";
+  private String whyPostponed = "";
+  private long limitRetryAt;
+  private long limitDelay;
+  private long passRetryAt;
+  private long passDelay;
+  /** The last timer that the current pass has tried; null before the first. */
+  private @Nullable Due lastTried;
+  private int sliceFailures;
+  private long sliceMillis;
+
+  void add(Due timer) {
+    (scheduledByTimers.contains(timer) ? chained : ready).add(timer);
+  }
+
+  void remove(Due timer) {
+    for (int i = 0; i < all.size() && !all.get(i).remove(timer); ) {
+      i++;
+    }
+  }
+
+  /** Called before a batch of evaluations, when the previous batch has been applied. */
+  void beginBatch() {
+    scheduledByTimers.clear();
+  }
+
+  /** Called before an evaluation adds that timer. */
+  void scheduling(Due timer, boolean byTimer) {
+    if (byTimer) {
+      scheduledByTimers.add(timer);
+    } else {
+      scheduledByTimers.remove(timer);
+    }
+  }
+
+  /** The timer that must run at {@code now}, before a command that has arrived at {@code arrivedAt}. */
+  @Nullable Due next(long now, long arrivedAt) {
+    Due next = earlier(first(ready, now), first(chained, arrivedAt));
+    next = limitRetryAt <= arrivedAt ? earlier(next, first(limited, now)) : next;
+    if (next != null || postponed.isEmpty() || passRetryAt > arrivedAt) {
+      return next;
+    }
+    Due retry = lastTried == null ? null : postponed.higher(lastTried);
+    return retry == null ? postponed.first() : retry;
+  }
+
+  private static @Nullable Due first(NavigableSet<Due> timers, long until) {
+    return timers.isEmpty() || timers.first().at > until ? null : timers.first();
+  }
+
+  private static @Nullable Due earlier(@Nullable Due left, @Nullable Due right) {
+    return left == null || (right != null && Due.ORDER.compare(right, left) < 0) ? right : left;
+  }
+
+  /** When a timer should run or be tried again; {@link Long#MAX_VALUE} if there is no timer. */
+  long nextDue() {
+    return Math.min(earliest(), Math.min(limited.isEmpty() ? Long.MAX_VALUE : limitRetryAt,
+      postponed.isEmpty() ? Long.MAX_VALUE : passRetryAt));
+  }
+
+  private long earliest() {
+    Due first = earlier(first(ready, Long.MAX_VALUE), first(chained, Long.MAX_VALUE));
+    return first == null ? Long.MAX_VALUE : first.at;
+  }
+
+  /** A timer has run for so many milliseconds, and needs other code, a version or the end of a migration. */
+  void postpone(Due timer, String why, long now, long millis) {
+    whyPostponed = why;
+    if (!postponed.contains(timer)) {
+      if (postponed.isEmpty()) {
+        passDelay = FIRST_PASS_DELAY_MILLIS;
+        passRetryAt = now + passDelay;
+        lastTried = null;
+      }
+      remove(timer);
+      postponed.add(timer);
+      return;
+    }
+    sliceMillis += millis;
+    lastTried = postponed.higher(timer) == null ? null : timer;
+    if (lastTried == null || ++sliceFailures == FAILURES_PER_SLICE || sliceMillis >= MILLIS_PER_SLICE) {
+      passDelay = lastTried == null ? Math.min(MAX_PASS_DELAY_MILLIS, 2 * passDelay) : passDelay;
+      passRetryAt = now + Math.max(lastTried == null ? passDelay : 0, PAUSE_PER_MILLI * (1 + sliceMillis));
+      sliceFailures = 0;
+      sliceMillis = 0;
+    }
+  }
+
+  /** A timer has run for so many milliseconds, and must wait for a limit before it changes these collections. */
+  void limit(Due timer, String why, Collection<String> written, long now, long millis) {
+    boolean retried = limited.contains(timer);
+    if (limited.isEmpty()) {
+      outdated.clear();
+    }
+    if (retried || limited.isEmpty()) {
+      whyLimited = why;
+      limitDelay = retried && limitDelay > 0 ? Math.min(MAX_LIMIT_DELAY_MILLIS, 2 * limitDelay)
+        : FIRST_LIMIT_DELAY_MILLIS;
+      limitRetryAt = now + Math.max(limitDelay, PAUSE_PER_MILLI * millis);
+    }
+    remove(timer);
+    limited.add(timer);
+    outdated.addAll(written);
+  }
+
+  boolean isLimited(Due timer) {
+    return limited.contains(timer);
+  }
+
+  boolean hasLimited() {
+    return !limited.isEmpty();
+  }
+
+  /** The collections that may contain expired data, because their timers wait for a limit. */
+  Set<String> outdatedCollections() {
+    return limited.isEmpty() ? Set.of() : outdated;
+  }
+
+  String whyLimited() {
+    return whyLimited;
+  }
+
+  /** Called when a reason to postpone timers has ended, so that commands wait for those timers again. */
+  void resume() {
+    ready.addAll(postponed);
+    postponed.clear();
+  }
+
+  TimerStatus status(long now) {
+    return new TimerStatus(Math.max(0, now - earliest()), limited.size() + postponed.size(),
+      !limited.isEmpty() ? whyLimited : postponed.isEmpty() ? "" : whyPostponed);
+  }
+}

@@ -1,0 +1,224 @@
+package io.rafty.vertx.service.state;
+
+import io.rafty.vertx.options.ObjectSizes;
+import io.rafty.vertx.service.json.TypeSerializer;
+import io.rafty.vertx.service.json.ValueSizes;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.IdentityHashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.ToLongBiFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The estimate of the heap that the collections of a state retain. Each live collection knows its own bytes, without
+ * those of the collections within it, so that neither a move nor a {@code clear()} has to visit any element.
+ */
+final class StateSize {
+
+  private static final long ENTRY = ObjectSizes.object(5, 1);
+  /** A buffer is up to half as large again as its content. */
+  private static final long SLOT = ObjectSizes.REFERENCE * 5L / 4;
+  private static final long ID = ObjectSizes.REFERENCE + 2;
+  private static final long MAP = ID + ObjectSizes.object(5, 32) + ObjectSizes.object(7, 8) + ObjectSizes.object(4, 0);
+  private static final long SET = MAP + ObjectSizes.object(1, 1);
+  private static final long LIST = ID + ObjectSizes.object(5, 44) + ObjectSizes.array(0) + ObjectSizes.object(1, 4);
+  /** A replacement counts as one of the same size if it differs by no more, as a number does when it gets boxed. */
+  private static final long SAME_SIZE_BYTES = 24;
+
+  private final StateStore store;
+  /** A live collection has its own estimate. Any other is immutable, and counts as a part of its element. */
+  private final ToLongBiFunction<TypeSerializer, Object> unlessLive = (shape, container) ->
+    ((StateCollectionSerializer) shape).stored(container) != null ? 0 : ofContent(shape, container, false);
+  private long total;
+
+  StateSize(StateStore store) {
+    this.store = store;
+  }
+
+  long total() {
+    return total;
+  }
+
+  void reset() {
+    total = 0;
+  }
+
+  /** A collection has become a part of the committed state, or has moved within it. */
+  void added(StoredCollection collection) {
+    if (collection.bytes == 0) {
+      change(collection, ownBytes(collection));
+    }
+  }
+
+  void removed(StoredCollection collection) {
+    change(collection, -collection.bytes);
+  }
+
+  /** Called before a committed write. A collection that the same entry has created is measured when it is added. */
+  void writing(CollectionChange write) {
+    if (write.target().bytes != 0) {
+      change(write.target(), delta(write));
+    }
+  }
+
+  /** The same for a put without an undo record. */
+  void put(StoredMap map, Object key, @Nullable Object value, @Nullable Object old) {
+    if (map.bytes != 0) {
+      change(map, deltaOfPut(map.shape, key, value, old));
+    }
+  }
+
+  private void change(StoredCollection collection, long bytes) {
+    collection.bytes += bytes;
+    total += bytes;
+  }
+
+  private long delta(CollectionChange write) {
+    StateCollectionSerializer shape = write.target().shape;
+    return switch (write.operation()) {
+      case PUT -> deltaOfPut(shape, write.key(), write.value(), write.old());
+      case REMOVE -> -ENTRY - ofKey(shape, write.key()) - ofElement(shape, write.old());
+      case SET -> ofElement(shape, write.value()) - ofElement(shape, write.old());
+      case INSERT -> SLOT + ofElement(shape, write.value());
+      case DELETE, DELETE_ALL -> {
+        long bytes = 0;
+        for (Iterator<@Nullable Object> removed = write.target().removedBy(write); removed.hasNext(); ) {
+          bytes -= SLOT + ofElement(shape, removed.next());
+        }
+        yield bytes;
+      }
+      case CLEAR -> Math.min(0, ofEmpty(shape) - write.target().bytes);
+    };
+  }
+
+  private long deltaOfPut(StateCollectionSerializer shape, Object key, @Nullable Object value, @Nullable Object old) {
+    return ofElement(shape, value)
+      + (old == CollectionChange.ABSENT ? ENTRY + ofKey(shape, key) : -ofElement(shape, old));
+  }
+
+  private long ofKey(StateCollectionSerializer shape, Object key) {
+    return ValueSizes.of(shape.key(), key, (nested, container) -> ofContent(nested, container, true));
+  }
+
+  private long ofElement(StateCollectionSerializer shape, @Nullable Object element) {
+    return shape.kind() == StateCollectionSerializer.Kind.SET ? 0 : ValueSizes.of(shape.element(), element, unlessLive);
+  }
+
+  private static long ofEmpty(StateCollectionSerializer shape) {
+    return switch (shape.kind()) {
+      case MAP -> MAP;
+      case SET -> SET;
+      case LIST, DEQUE, CELL -> LIST;
+    };
+  }
+
+  private long ownBytes(StoredCollection collection) {
+    long bytes = ofEmpty(collection.shape);
+    if (collection instanceof StoredMap map) {
+      for (Map.Entry<Object, @Nullable Object> entry : map.entries().entrySet()) {
+        bytes += deltaOfPut(map.shape, entry.getKey(), entry.getValue(), CollectionChange.ABSENT);
+      }
+      return bytes;
+    }
+    StoredListOrQueue list = (StoredListOrQueue) collection;
+    for (int index = 0; index < list.size(); index++) {
+      bytes += SLOT + ofElement(list.shape, list.get(index));
+    }
+    return bytes;
+  }
+
+  /** A collection within a key, or one that a constructor has copied or wrapped. */
+  private long ofContent(TypeSerializer type, Object container, boolean inKey) {
+    StateCollectionSerializer shape = (StateCollectionSerializer) type;
+    return store.transfer().directly(() -> {
+      long bytes = ofEmpty(shape) / 2;
+      if (container instanceof Map<?, ?> map) {
+        bytes += map.keySet().stream().mapToLong(key -> ofKey(shape, key)).sum();
+      }
+      for (Object element : shape.elementsOf(container)) {
+        bytes += (container instanceof List ? SLOT : ENTRY / 2) + (inKey || container instanceof Set
+          ? ValueSizes.of(shape.element(), element, (nested, inner) -> ofContent(nested, inner, true))
+          : ofElement(shape, element));
+      }
+      return bytes;
+    });
+  }
+
+  /** What a handler's write adds to the heap until it is undone. Its collections may still change, and count as 0. */
+  static long ofUndoRecord(CollectionChange write) {
+    StateCollectionSerializer shape = write.target().shape;
+    long bytes = 2 * ENTRY;
+    if (write.operation() == CollectionChange.Operation.PUT && write.old() == CollectionChange.ABSENT) {
+      bytes += ValueSizes.of(shape.key(), write.key(), (nested, container) -> 0);
+    }
+    if (write.value() == null || write.value() == write.old() || shape.kind() == StateCollectionSerializer.Kind.SET) {
+      return bytes;
+    }
+    // a new record usually shares most of its fields with the record that it replaces
+    Object shared = write.old() == CollectionChange.ABSENT || write.value() instanceof String ? null : write.old();
+    return bytes + Math.max(0, ValueSizes.of(shape.element(), write.value(), (nested, container) -> 0)
+      - ValueSizes.of(shape.element(), shared, (nested, container) -> 0));
+  }
+
+  /**
+   * Whether the writes of an entry on trial make the state larger.
+   *
+   * @param otherBytes what the entry adds outside the collections
+   * @param exactly false if a replacement of about the same size is no growth
+   */
+  boolean grows(List<CollectionChange> writes, long otherBytes, boolean exactly) {
+    long bytes = otherBytes;
+    Set<StoredCollection> seen = Collections.newSetFromMap(new IdentityHashMap<>());
+    Deque<StoredCollection> created = new ArrayDeque<>();
+    for (CollectionChange write : writes) {
+      long delta = delta(write);
+      boolean replaces = write.operation() == CollectionChange.Operation.SET
+        || (write.operation() == CollectionChange.Operation.PUT && write.old() != CollectionChange.ABSENT);
+      bytes += replaces && !exactly && delta <= SAME_SIZE_BYTES ? Math.min(0, delta) : delta;
+      forEachNested(write.target(), write.value(), created::add);
+    }
+    // a collection that the entry has moved still has its estimate
+    for (StoredCollection next = created.poll(); next != null; next = created.poll()) {
+      if (next.bytes == 0 && next.isLive() && seen.add(next)) {
+        bytes += ownBytes(next);
+        StoredCollection owner = next;
+        next.elements().forEachRemaining(element -> forEachNested(owner, element, created::add));
+      }
+    }
+    for (int i = 0; i < writes.size() && bytes > 0; i++) {
+      CollectionChange write = writes.get(i);
+      bytes = minusRemoved(bytes, write.target(), write.target().removedBy(write), seen);
+    }
+    return bytes > 0;
+  }
+
+  /** Subtracts the collections that have left the state with these elements, but stops once nothing is left. */
+  private long minusRemoved(long bytes, StoredCollection owner, Iterator<@Nullable Object> elements,
+                            Set<StoredCollection> seen) {
+    long left = bytes;
+    while (left > 0 && owner.shape.isNesting() && elements.hasNext()) {
+      List<StoredCollection> nested = new ArrayList<>();
+      forEachNested(owner, elements.next(), nested::add);
+      for (StoredCollection each : nested) {
+        if (!each.isLive() && seen.add(each)) {
+          left = minusRemoved(left - each.bytes, each, each.elements(), seen);
+        }
+      }
+    }
+    return left;
+  }
+
+  private static void forEachNested(StoredCollection owner, @Nullable Object element,
+                                    Consumer<StoredCollection> action) {
+    if (element != null && owner.shape.isNesting()) {
+      owner.shape.forEachNested(element, true, action);
+    }
+  }
+}

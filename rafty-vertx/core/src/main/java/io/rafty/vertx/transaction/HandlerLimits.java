@@ -1,0 +1,49 @@
+package io.rafty.vertx.transaction;
+
+import io.rafty.vertx.RaftOptions;
+import io.rafty.vertx.options.HeapShare;
+
+/** What a node allows the handlers of its services. All methods are called on the node's thread. */
+public interface HandlerLimits {
+
+  /** The limits of a state machine without a node. */
+  HandlerLimits DEFAULT = new HandlerLimits() {
+  };
+
+  /** The node's clock, in milliseconds. */
+  default long now() {
+    return 0;
+  }
+
+  /** How long a handler may run, unless its service has set another limit. */
+  default long maxMillis() {
+    return RaftOptions.DEFAULT_REQUEST_TIMEOUT;
+  }
+
+  /** How much memory the writes of one handler may take before they are encoded. */
+  default long maxWriteBytes() {
+    return HeapShare.AMPLE_BYTES;
+  }
+
+  /** The handler with that name begins at that time. */
+  default void began(String name, long now) {
+  }
+
+  /** That handler has ended, after so many milliseconds. */
+  default void ended(String name, long millis) {
+  }
+
+  /**
+   * By how many bytes the state may grow before a voter is full; 0 or less if a voter is full.
+   *
+   * @param withReserve true for timers, migrations and the commands of consumers
+   */
+  default long headroom(boolean withReserve) {
+    return Long.MAX_VALUE;
+  }
+
+  /** Says which voter is full, and what to do. */
+  default String whyFull() {
+    return "";
+  }
+}

@@ -1,0 +1,40 @@
+package io.rafty.vertx.service;
+
+import io.rafty.vertx.transaction.HandlerLimits;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Limits whose clock and headroom a test sets. */
+final class TestLimits implements HandlerLimits {
+
+  long now;
+  long headroom = Long.MAX_VALUE;
+  long headroomWithReserve = Long.MAX_VALUE;
+  final List<String> ended = new ArrayList<>();
+
+  static TestLimits of(Replica<?> server) {
+    TestLimits limits = new TestLimits();
+    server.machine.useLimits(limits);
+    return limits;
+  }
+
+  @Override
+  public long now() {
+    return now;
+  }
+
+  @Override
+  public long maxWriteBytes() {
+    return 1 << 20;
+  }
+
+  @Override
+  public void ended(String name, long millis) {
+    ended.add(name + " " + millis);
+  }
+
+  @Override
+  public long headroom(boolean withReserve) {
+    return withReserve ? headroomWithReserve : headroom;
+  }
+}
