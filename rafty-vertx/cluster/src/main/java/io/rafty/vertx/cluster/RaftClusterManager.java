@@ -122,6 +122,16 @@ public final class RaftClusterManager implements ClusterManager {
   }
 
   /**
+   * Problems that an operator should fix, but that do not make this node unready, such as a node with a wrong clock.
+   * The texts are for people, and may change.
+   *
+   * @return empty if there are none. Completes and fails as {@link #overview()} does
+   */
+  public Future<List<String>> warnings() {
+    return ask(node -> Future.succeededFuture(node.warnings()));
+  }
+
+  /**
    * The first hundred event bus addresses that begin with a prefix, sorted by name.
    *
    * @return completes and fails as {@link #overview()} does

@@ -11,6 +11,7 @@ import io.rafty.vertx.cluster.internal.directory.DataPlan;
 import io.rafty.vertx.cluster.internal.directory.Directory;
 import io.rafty.vertx.cluster.internal.directory.Registration;
 import io.rafty.vertx.cluster.internal.group.ApplicationIdentity;
+import io.rafty.vertx.cluster.internal.group.ClockReport;
 import io.rafty.vertx.cluster.internal.group.ClusterId;
 import io.rafty.vertx.cluster.internal.group.DiscoveryRollCallResponse;
 import io.rafty.vertx.cluster.internal.group.Fields;
@@ -47,7 +48,7 @@ class ClusterFormatTest {
         8, 9, 0, false, List.of("a.1")),
       new DiscoveryRollCallResponse.ReplicaInfo(DataGroup.NAME, ClusterId.parse("recovered"), 1, "a.2", "", 0, 1,
         0, false, List.of())),
-    Map.of(), List.of());
+    Map.of(), List.of(), Optional.empty());
 
   @Test
   void commandsSnapshotsAndRollCallsKeepTheirFormat() throws IOException {
@@ -72,11 +73,21 @@ class ClusterFormatTest {
   void aRollCallCarriesMissingNodesAndDeclarationsInOptionalFields() {
     DiscoveryRollCallResponse waiting = new DiscoveryRollCallResponse(PRESENCE.application(), "a", "10.0.0.2", true,
       false, false, DiscoveryRollCallResponse.LastCertainCluster.NEW,
-      PRESENCE.replicas(), Map.of("b", "b:7700", "closed", ""), List.of("c:7700"));
+      PRESENCE.replicas(), Map.of("b", "b:7700", "closed", ""), List.of("c:7700"), Optional.empty());
 
     assertEquals(PRESENCE.toJson().put("missing", JsonObject.of("b", "b:7700", "closed", ""))
       .put("declaredDead", JsonArray.of("c:7700")), waiting.toJson());
     assertEquals(waiting, DiscoveryRollCallResponse.of(Fields.of(waiting.toJson().toBuffer())));
+  }
+
+  @Test
+  void aRollCallCarriesTheClockInAnOptionalField() {
+    JsonObject json = PRESENCE.toJson().put("clock", JsonObject.of("wallClock", 17L, "tokenTime", 15L));
+
+    DiscoveryRollCallResponse read = DiscoveryRollCallResponse.of(Fields.of(json.toBuffer()));
+
+    assertEquals(Optional.of(new ClockReport(17, Optional.of(15L))), read.clock());
+    assertEquals(json, read.toJson());
   }
 
   private static Buffer snapshot(Directory directory) {

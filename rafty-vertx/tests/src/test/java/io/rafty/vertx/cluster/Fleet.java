@@ -51,6 +51,12 @@ final class Fleet {
   Consumer<SimNode> beforeClockRead = node -> { };
   /** The requests of the shared data's Raft group that are lost, while the directory's group works. */
   Predicate<PeerRequestType<?, ?>> lostDataRequests = kind -> false;
+  /** How many milliseconds the wall clock of the machine at an address is ahead; negative if it is behind. */
+  final Map<String, Long> clockErrors = new HashMap<>();
+  /** The addresses of nodes that neither send nor read clocks, like those of release 4a9f3a35. */
+  final Set<String> withoutClockReports = new HashSet<>();
+  /** Whether a node responds to every long poll, as a real node does. That slows the simulation down. */
+  boolean respondsToEveryPoll;
 
   /** The live nodes by address, the oldest first. */
   private final Map<String, SimNode> nodes = new LinkedHashMap<>();

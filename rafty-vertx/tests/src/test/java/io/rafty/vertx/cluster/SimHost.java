@@ -10,6 +10,7 @@ import io.rafty.vertx.StateMachines;
 import io.rafty.vertx.cluster.internal.directory.Directory;
 import io.rafty.vertx.cluster.internal.group.ApplicationIdentity;
 import io.rafty.vertx.cluster.internal.group.DiscoveryRollCallResponse;
+import io.rafty.vertx.cluster.internal.group.Fields;
 import io.rafty.vertx.cluster.internal.group.Host;
 import io.rafty.vertx.cluster.internal.group.Storage;
 import io.rafty.vertx.cluster.internal.shared.DataGroup;
@@ -27,6 +28,7 @@ import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Promise;
+import io.vertx.core.json.JsonObject;
 import java.net.ConnectException;
 import java.net.SocketException;
 import java.util.HashMap;
@@ -73,7 +75,7 @@ final class SimHost implements Host {
 
   @Override
   public long wallClock() {
-    return fleet.wallClock() + clockError;
+    return fleet.wallClock() + clockError + fleet.clockErrors.getOrDefault(owner.address, 0L);
   }
 
   @Override
@@ -118,14 +120,20 @@ final class SimHost implements Host {
     return call(address, there -> !there.id.equals(nodeId) ? Future.succeededFuture(presenceOf(there))
       : Future.future(answer -> {
         there.host.connections.future().onFailure(answer::tryFail);
-        if (there.host.watchers.add(owner.id)) {
+        if (there.host.watchers.add(owner.id) || fleet.respondsToEveryPoll) {
           there.host.env.schedule(Fleet.NODE_TIMEOUT / 2, () -> answer.tryComplete(presenceOf(there)));
         }
       }));
   }
 
   private DiscoveryRollCallResponse presenceOf(SimNode there) {
-    return there.manager.presence(fleet.callerHost(owner), false);
+    DiscoveryRollCallResponse response = there.manager.presence(fleet.callerHost(owner), false);
+    if (!fleet.withoutClockReports.contains(owner.address) && !fleet.withoutClockReports.contains(there.address)) {
+      return response;
+    }
+    JsonObject json = response.toJson();
+    json.remove("clock");
+    return DiscoveryRollCallResponse.of(Fields.of(json.toBuffer()));
   }
 
   /** As the operating system does when the process has ended. */

@@ -17,6 +17,7 @@ import io.rafty.vertx.cluster.internal.directory.Registration;
 import io.rafty.vertx.cluster.internal.directory.SplitBrainGuard;
 import io.rafty.vertx.cluster.internal.directory.View;
 import io.rafty.vertx.cluster.internal.group.ApplicationIdentity;
+import io.rafty.vertx.cluster.internal.group.ClockWarning;
 import io.rafty.vertx.cluster.internal.group.ClusterId;
 import io.rafty.vertx.cluster.internal.group.ClusterManagerExceptions;
 import io.rafty.vertx.cluster.internal.group.DiscoveryRollCallResponse;
@@ -59,6 +60,7 @@ public final class ClusterNode implements Group.Owner<Directory> {
   private final Reaper reaper;
   private final DataGroup data;
   private final HeldLockTracker locks;
+  private final ClockWarning clockWarning;
   private final Promise<Void> joined = Promise.promise();
   private Optional<Future<Void>> leaving = Optional.empty();
   private boolean left;
@@ -90,6 +92,7 @@ public final class ClusterNode implements Group.Owner<Directory> {
     this.reaper = new Reaper(self, this::expel);
     this.data = new DataGroup(self, enrollment::listedAt, certainty, this::changed);
     this.locks = new HeldLockTracker(host, data::current, data::locksBarredFor);
+    this.clockWarning = new ClockWarning(self);
   }
 
   public Self self() {
@@ -162,6 +165,9 @@ public final class ClusterNode implements Group.Owner<Directory> {
     group.replica().filter(own -> own.hasMajority() && own.node().state().isLeader()).ifPresent(this::expelReplaced);
     adviseOnTwoNodes();
     reportDoubt();
+    if (listedSince.isPresent()) {
+      clockWarning.tick();
+    }
   }
 
   /** Only if the reason stays the same for a while: most doubts end with the next roll call. */
@@ -346,7 +352,7 @@ public final class ClusterNode implements Group.Owner<Directory> {
     return new DiscoveryRollCallResponse(ApplicationIdentity.of(options), self.id(), callerHost, !left, self.durable(),
       data.holdsOtherData(), certainty.lastCertainCluster(), Stream.concat(group.seat().stream(), data.seat().stream())
       .map(seat -> olderRelease ? seat.forOlderRelease(certainty.isGathering()) : seat).toList(),
-      self.fates().lastMissing(), self.fates().declaredDead());
+      self.fates().lastMissing(), self.fates().declaredDead(), Optional.of(self.tokenFloor().report()));
   }
 
   public Future<Void> addRegistration(String address, RegistrationInfo info) {
@@ -437,6 +443,11 @@ public final class ClusterNode implements Group.Owner<Directory> {
         members.isVoter(node.enrolled().memberId()), node.registrations().size())).toList();
     return new ClusterOverview(options.getClusterName(), self.id(), trouble(), nodes, view.addresses().count(),
       isolations);
+  }
+
+  /** Problems that do not make this node unready. */
+  public List<String> warnings() {
+    return clockWarning.current().stream().toList();
   }
 
   /** Succeeds within the leave timeout. If the others have not learned of it by then, they take this node for dead. */

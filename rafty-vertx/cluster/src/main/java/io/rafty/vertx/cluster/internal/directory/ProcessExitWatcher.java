@@ -46,7 +46,8 @@ public final class ProcessExitWatcher {
 
   private Future<?> ask(String nodeId, String address) {
     boolean gone = view.isGone(nodeId);
-    Future<DiscoveryRollCallResponse> response = (gone ? host.ask(address) : host.watch(address, nodeId))
+    Future<DiscoveryRollCallResponse> response = self.clocks()
+      .observe(address, gone ? host.ask(address) : host.watch(address, nodeId))
       .andThen((remote, failure) -> {
         if (failure == null) {
           self.fates().onResponse(address, remote, 0);

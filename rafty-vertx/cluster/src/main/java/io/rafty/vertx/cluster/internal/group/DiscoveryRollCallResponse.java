@@ -16,11 +16,12 @@ import java.util.Optional;
  * @param durable whether the node has a data folder
  * @param aside whether the node holds different shared data than its cluster, and so does not replicate the cluster's
  * @param missing see {@link DeadNodeDetector#lastMissing()}
+ * @param clock empty from a node of release 4a9f3a35 or before
  */
 public record DiscoveryRollCallResponse(ApplicationIdentity application, String nodeId, String callerHost,
                                         boolean founds, boolean durable, boolean aside, LastCertainCluster lastCertain,
                                         List<ReplicaInfo> replicas, Map<String, String> missing,
-                                        List<String> declaredDead) {
+                                        List<String> declaredDead, Optional<ClockReport> clock) {
 
   /** For a node whose cluster is in doubt: the status of its last cluster that was not in doubt. */
   public enum LastCertainCluster {
@@ -122,7 +123,7 @@ public record DiscoveryRollCallResponse(ApplicationIdentity application, String 
   /** The response to a node of another application, which reveals nothing else. */
   public static DiscoveryRollCallResponse forOtherApplication(ApplicationIdentity masked) {
     return new DiscoveryRollCallResponse(masked, "", "", false, false, false, LastCertainCluster.NEW, List.of(),
-      Map.of(), List.of());
+      Map.of(), List.of(), Optional.empty());
   }
 
   /** Returns why the node is ignored; empty if it belongs to this application. */
@@ -153,6 +154,7 @@ public record DiscoveryRollCallResponse(ApplicationIdentity application, String 
     if (!missing.isEmpty() || !declaredDead.isEmpty()) {
       json.put("missing", new JsonObject(Map.copyOf(missing))).put("declaredDead", new JsonArray(declaredDead));
     }
+    clock.ifPresent(report -> json.put("clock", report.toJson()));
     return aside ? json.put("aside", true) : json;
   }
 
@@ -163,6 +165,7 @@ public record DiscoveryRollCallResponse(ApplicationIdentity application, String 
       json.flag("durable"), json.has("aside") && json.flag("aside"),
       json.has("standing") ? LastCertainCluster.valueOf(json.text("standing")) : LastCertainCluster.NEW,
       json.list("seats", ReplicaInfo::of), json.has("missing") ? json.object("missing").textsByName() : Map.of(),
-      json.has("declaredDead") ? json.texts("declaredDead") : List.of());
+      json.has("declaredDead") ? json.texts("declaredDead") : List.of(),
+      json.has("clock") ? Optional.of(ClockReport.of(json.object("clock"))) : Optional.empty());
   }
 }

@@ -22,7 +22,7 @@ public interface Host {
 
   Env env();
 
-  /** Milliseconds since 1970. Only used between clusters: for their age, and to order their fencing tokens. */
+  /** Milliseconds since 1970. Orders clusters by age, and their fencing tokens: see {@link TokenFloor}. */
   long wallClock();
 
   /** The port that this node listens on. */

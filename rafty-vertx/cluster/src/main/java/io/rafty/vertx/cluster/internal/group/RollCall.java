@@ -38,7 +38,7 @@ public record RollCall(long begin, Set<String> asked, Map<String, DiscoveryRollC
     RollCall roll = new RollCall(begin, addresses, new TreeMap<>(), new TreeSet<>(), new TreeMap<>(),
       new TreeSet<>(addresses));
     Promise<Void> decided = Promise.promise();
-    Future<?> all = Future.join(addresses.stream().map(address -> host.ask(address).andThen((presence, failure) -> {
+    Future<?> all = Future.join(addresses.stream().map(address -> ask(self, address).andThen((presence, failure) -> {
       if (failure == null || failure instanceof RejectedException || ListenAndAdvertisedAddress.isLoopback(address)
         || self.binding().onLoopback()) {
         roll.silent.remove(address);
@@ -58,6 +58,10 @@ public record RollCall(long begin, Set<String> asked, Map<String, DiscoveryRollC
     return host.atMost(timing.answer(), decided.future().compose(soon -> host.atMost(timing.tick(), all)))
       .map(over -> new RollCall(begin, addresses, new TreeMap<>(roll.answers), Set.copyOf(roll.strangers),
         new TreeMap<>(roll.refusals), new TreeSet<>(roll.silent)));
+  }
+
+  private static Future<DiscoveryRollCallResponse> ask(Self self, String address) {
+    return self.clocks().observe(address, self.host().ask(address));
   }
 
   public Stream<ReplicaInfo> seats(String group) {

@@ -18,6 +18,8 @@ public final class Self {
   private final Host host;
   private final RaftClusterOptions options;
   private final DeadNodeDetector fates;
+  private final PeerClocks clocks;
+  private final TokenFloor tokenFloor;
   private volatile String address;
   private boolean addressInUse;
   private Optional<String> foreignAddress = Optional.empty();
@@ -27,6 +29,8 @@ public final class Self {
     this.host = host;
     this.options = options;
     this.fates = new DeadNodeDetector(this);
+    this.clocks = new PeerClocks(this);
+    this.tokenFloor = new TokenFloor(this);
     this.address = new ListenAndAdvertisedAddress(options).knownHost()
       .map(name -> HostNames.address(name, publicPort())).orElse("");
   }
@@ -45,6 +49,14 @@ public final class Self {
 
   public DeadNodeDetector fates() {
     return fates;
+  }
+
+  public PeerClocks clocks() {
+    return clocks;
+  }
+
+  public TokenFloor tokenFloor() {
+    return tokenFloor;
   }
 
   private int publicPort() {

@@ -3,6 +3,7 @@ package io.rafty.vertx.cluster.internal.shared;
 import io.rafty.vertx.cluster.internal.group.ClusterId;
 import io.rafty.vertx.cluster.internal.group.Replica;
 import io.rafty.vertx.cluster.internal.group.Self;
+import io.rafty.vertx.cluster.internal.group.TokenFloor;
 import io.rafty.vertx.shared.RaftSharedData;
 import io.rafty.vertx.shared.SharedDataOptions;
 import io.vertx.core.Future;
@@ -26,6 +27,9 @@ final class SharedDataSession {
   private final long locksFrom;
   private Replica<?> replica;
   private Future<Void> tokensRaised;
+  /** True while the tokens may be far below this node's clock, because other clocks have disagreed with it. */
+  private boolean belowOwnClock;
+  private Future<Void> lateRaise = Future.succeededFuture();
 
   /** {@code opened} is called when the data has become usable. */
   SharedDataSession(Self self, Replica<?> first, Runnable opened) {
@@ -38,7 +42,7 @@ final class SharedDataSession {
       options.setHolderName(self.id() + " at " + self.address());
     }
     this.data = RaftSharedData.acrossNodes(self.host().env(), () -> replica.node(), options);
-    this.tokensRaised = raiseTokens();
+    this.tokensRaised = open();
     long lease = options.getLeaseMillis();
     this.locksFrom = self.host().env().now() + cluster.gap()
       .map(gap -> Math.min(lease, gap + lease + MAX_CLOCK_SKEW_MILLIS - self.host().wallClock())).orElse(0L);
@@ -79,15 +83,25 @@ final class SharedDataSession {
   }
 
   void tick() {
-    tokensRaised = tokensRaised.failed() ? raiseTokens() : tokensRaised;
+    tokensRaised = tokensRaised.failed() ? open() : tokensRaised;
+    // The other clocks may have been the wrong ones. The data stays usable meanwhile.
+    if (tokensRaised.succeeded() && (lateRaise.failed()
+      || lateRaise.succeeded() && belowOwnClock && self.tokenFloor().isOwnClockConfirmed())) {
+      lateRaise = raiseTokens();
+    }
+  }
+
+  private Future<Void> open() {
+    return raiseTokens().onSuccess(done -> self.host().env().execute(opened));
   }
 
   /**
-   * Raises the fencing tokens to the wall clock. An external database remembers the tokens of earlier clusters, from
+   * Raises the fencing tokens to the time of day. An external database remembers the tokens of earlier clusters, from
    * before a full outage or from the other side of a partition, and would otherwise reject all lock holders.
    */
   private Future<Void> raiseTokens() {
-    return data.raiseTokens(self.host().wallClock() * TOKENS_PER_MILLI)
-      .onSuccess(done -> self.host().env().execute(opened));
+    TokenFloor.Choice floor = self.tokenFloor().choose();
+    belowOwnClock = floor.belowOwnClock();
+    return data.raiseTokens(floor.time() * TOKENS_PER_MILLI);
   }
 }

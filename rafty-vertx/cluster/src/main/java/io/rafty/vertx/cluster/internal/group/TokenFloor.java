@@ -1,0 +1,69 @@
+package io.rafty.vertx.cluster.internal.group;
+
+import java.util.Optional;
+
+/**
+ * Chooses the time to which this node raises the fencing tokens. A time that is too early can make tokens decrease now.
+ * One that is too late makes them decrease after the next full outage.
+ *
+ * <p>The <i>token time</i> is the latest floor that this node has chosen or heard of, plus most of the time that has
+ * elapsed since. It outruns the tokens but no correct clock, so it matters only where clocks are wrong. It lasts as
+ * long as any node does, also where the log loses entries.
+ */
+public final class TokenFloor {
+
+  /** The token time advances at this fraction of the monotonic clock's rate, which leaves room for drift. */
+  private static final double RATE = 0.9;
+
+  /**
+   * A time for the floor, in milliseconds since 1970.
+   *
+   * @param belowOwnClock true if this node's clock is far ahead of that time
+   */
+  public record Choice(long time, boolean belowOwnClock) {
+  }
+
+  private record Anchor(long time, long monotonic) {
+  }
+
+  private final Self self;
+  private Optional<Anchor> anchor = Optional.empty();
+
+  TokenFloor(Self self) {
+    this.self = self;
+  }
+
+  /**
+   * Chooses this node's clock if it agrees with the median of all clocks, and otherwise the median; but never less than
+   * the token time. If the clocks are split in half, the earlier half is enough where there is a token time. Without
+   * one, only the later half is sure to exceed the tokens of earlier clusters.
+   */
+  public Choice choose() {
+    ClockComparison clocks = self.clocks().compareWithLastHeard();
+    long median = anchor.isPresent() ? clocks.lowerMedian() : clocks.upperMedian();
+    long time = advanceTo(ClockComparison.agree(clocks.own(), median) ? clocks.own() : median);
+    return new Choice(time, clocks.own() - time > ClockComparison.TOLERANCE_MILLIS);
+  }
+
+  /** True if a majority of the clocks, and not only this node's own, agrees with this node's clock. */
+  public boolean isOwnClockConfirmed() {
+    ClockComparison clocks = self.clocks().compare();
+    return clocks.majorityAgreesWith(clocks.own());
+  }
+
+  public ClockReport report() {
+    return new ClockReport(self.host().wallClock(), tokenTime());
+  }
+
+  /** Returns the token time, which is now at least the given time. */
+  long advanceTo(long time) {
+    return tokenTime().filter(current -> current >= time).orElseGet(() -> {
+      anchor = Optional.of(new Anchor(time, self.host().env().now()));
+      return time;
+    });
+  }
+
+  private Optional<Long> tokenTime() {
+    return anchor.map(last -> last.time + (long) (RATE * (self.host().env().now() - last.monotonic)));
+  }
+}
