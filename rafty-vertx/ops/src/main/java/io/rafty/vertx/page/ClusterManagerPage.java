@@ -102,6 +102,7 @@ public final class ClusterManagerPage {
     PageFile.guarded(context);
     Future<JsonObject> state = !turns.tryAcquire() ? Future.failedFuture("too many requests at once: retry later")
       : manager.overview().compose(cluster -> manager.addresses(prefix).map(listed -> json(cluster, listed)))
+        .compose(json -> manager.warnings().map(warnings -> json.put("warnings", warnings)))
         .andThen(end -> turns.release());
     state.onComplete(context::json, failure -> Statuses.fail(context, new HttpException(503, failure.getMessage())));
   }

@@ -111,6 +111,7 @@ class ClusterManagerPageTest {
     Buffer all = await(web.get(port, "127.0.0.1", "/cluster/state").send()).body();
     assertTrue(all.length() < 12_000, all::toString);
     assertEquals(100_000, all.toJsonObject().getInteger("addresses"));
+    assertTrue(all.toJsonObject().getJsonArray("warnings").isEmpty());
     assertEquals(100, all.toJsonObject().getJsonArray("listed").size());
     assertEquals(11, await(web.get(port, "127.0.0.1", "/cluster/state?prefix=user.7777").send()).bodyAsJsonObject()
       .getJsonArray("listed").size());
