@@ -85,8 +85,8 @@ final class SharedDataSession {
   void tick() {
     tokensRaised = tokensRaised.failed() ? open() : tokensRaised;
     // The other clocks may have been the wrong ones. The data stays usable meanwhile.
-    if (tokensRaised.succeeded() && (lateRaise.failed()
-      || lateRaise.succeeded() && belowOwnClock && self.tokenFloor().isOwnClockConfirmed())) {
+    boolean due = lateRaise.failed() || (belowOwnClock && self.tokenFloor().isOwnClockConfirmed());
+    if (due && tokensRaised.succeeded() && lateRaise.isComplete()) {
       lateRaise = raiseTokens();
     }
   }
