@@ -103,12 +103,12 @@ class ValuesAsSentTest {
   }
 
   @Test
-  void theKeysOfBodiesAndResponsesHaveNoEscapesOfTheLibrary() {
+  void aKeyThatOnlyLooksEscapedIsReadAsSent() {
     HttpForm<Keys> form = HttpForm.create(Keys.class);
     Keys keys = form.body("{'object':{'\\uffff0041':1},'map':{'\\uffff0041':1}}");
     String key = (char) 0xFFFF + "0041";
     assertEquals(new Keys(JsonObject.of(key, 1), Map.of(key, 1)), keys);
     assertEquals(keys, form.command(form.stored(keys)));
-    assertEquals("{'object':{'" + key + "':1},'map':{'" + key + "':1}}", form.response(keys));
+    assertEquals(keys, form.body(form.response(keys)));
   }
 }

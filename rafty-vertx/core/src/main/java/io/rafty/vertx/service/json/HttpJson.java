@@ -32,9 +32,7 @@ public final class HttpJson {
     if (shape.contains(HttpJson::renamesOrHides)) {
       return stored -> Json.encode(shape, Json.decode(shape, stored, STORED), HTTP);
     }
-    boolean differs = shape.contains(TypeSerializer::differsInHttp);
-    boolean hasKeys = shape.contains(each -> each instanceof MapSerializer || each instanceof VertxJsonSerializer);
-    return stored -> differs || (hasKeys && MapSerializer.mayHaveEscapes(stored)) ? convert(shape, stored) : stored;
+    return shape.contains(TypeSerializer::differsInHttp) ? stored -> convert(shape, stored) : stored -> stored;
   }
 
   private static boolean renamesOrHides(TypeSerializer shape) {
@@ -97,7 +95,7 @@ public final class HttpJson {
   private void object(@Nullable TypeSerializer shape, boolean isEntry) throws IOException {
     out.writeStartObject();
     while (in.nextToken() != JsonToken.END_OBJECT) {
-      String name = MapSerializer.unescaped(in.currentName(), STORED);
+      String name = in.currentName();
       in.nextToken();
       if (shape instanceof MapSerializer map) {
         out.writeFieldName(!isEntry && map.key() instanceof ScalarSerializer key && key.differsInHttp()

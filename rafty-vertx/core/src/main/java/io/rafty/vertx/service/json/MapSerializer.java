@@ -3,7 +3,6 @@ package io.rafty.vertx.service.json;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
-import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -31,30 +30,20 @@ record MapSerializer(TypeSerializer key, TypeSerializer element, KeyOrder order,
   private static final char ESCAPE = 0xFFFF;
   private static final Pattern UNREADABLE = Pattern.compile("[\\p{Cs}\\x{FFFF}]");
   private static final Pattern ESCAPED = Pattern.compile("\\x{FFFF}([0-9a-f]{4})");
+  private static final Pattern ESCAPED_IN_HTTP = Pattern.compile("\\x{FFFF}(ffff|d[89a-f][0-9a-f]{2})");
   static final String KEY = "key";
   private static final String VALUE = "value";
   private static final String ENTRY = "an object with a key and a value";
 
-  /** The key as it is written. Request bodies and responses have no escapes other than those of JSON. */
-  static String escaped(String key, Rules rules) {
-    return rules.view() == View.HTTP ? key
-      : UNREADABLE.matcher(key).replaceAll(found -> ESCAPE + Integer.toHexString(found.group().charAt(0)));
+  /** The key as it is written, also in responses. */
+  static String escaped(String key) {
+    return UNREADABLE.matcher(key).replaceAll(found -> ESCAPE + Integer.toHexString(found.group().charAt(0)));
   }
 
+  /** In a request body, only the escapes that a response can contain are escapes. */
   static String unescaped(String key, Rules rules) {
-    return rules.view() == View.HTTP || key.indexOf(ESCAPE) < 0 ? key : ESCAPED.matcher(key)
+    return key.indexOf(ESCAPE) < 0 ? key : (rules.view() == View.HTTP ? ESCAPED_IN_HTTP : ESCAPED).matcher(key)
       .replaceAll(found -> Matcher.quoteReplacement(Character.toString(Integer.parseInt(found.group(1), 16))));
-  }
-
-  /** False if no key in that stored JSON is escaped. */
-  static boolean mayHaveEscapes(Buffer json) {
-    for (int i = 0; i + 2 < json.length(); i++) {
-      // the escape in UTF-8
-      if (json.getByte(i) == (byte) 0xEF && json.getShort(i + 1) == (short) 0xBFBF) {
-        return true;
-      }
-    }
-    return false;
   }
 
   private boolean keepsOrder(Rules rules) {
@@ -81,7 +70,7 @@ record MapSerializer(TypeSerializer key, TypeSerializer element, KeyOrder order,
     if (key instanceof StringFormSerializer text) {
       out.writeStartObject();
       for (Map.Entry<?, ?> each : all.entrySet()) {
-        out.writeFieldName(escaped(text.text(each.getKey(), rules), rules));
+        out.writeFieldName(escaped(text.text(each.getKey(), rules)));
         element.write(out, each.getValue(), rules);
       }
       out.writeEndObject();

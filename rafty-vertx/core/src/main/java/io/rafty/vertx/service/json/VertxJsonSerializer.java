@@ -56,7 +56,7 @@ record VertxJsonSerializer(boolean isArray, boolean replaying) implements TypeSe
     } else if (node instanceof JsonObject object) {
       out.writeStartObject();
       for (String name : sorted ? new TreeSet<>(object.fieldNames()) : object.fieldNames()) {
-        out.writeFieldName(MapSerializer.escaped(name, rules));
+        out.writeFieldName(MapSerializer.escaped(name));
         writeNode(out, object.getValue(name), sorted, rules, depth + 1);
       }
       out.writeEndObject();
