@@ -2,9 +2,9 @@ package io.rafty.vertx.kill;
 
 import io.rafty.vertx.kv.KeyValueStateMachine;
 import io.rafty.vertx.kv.KvCommand;
+import io.rafty.vertx.service.Command;
 import io.rafty.vertx.service.Service;
 import io.rafty.vertx.service.Step;
-import io.rafty.vertx.service.Command;
 import io.rafty.vertx.transaction.LeaderExecutedStateMachine;
 import io.rafty.vertx.transaction.MeasuredStateMachine;
 import io.vertx.core.buffer.Buffer;
