@@ -7,7 +7,6 @@ import io.vertx.core.buffer.Buffer;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.UUID;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -24,7 +23,6 @@ final class HandlerRunner {
   /** When each request was stopped, the oldest first. */
   private final Map<UUID, Long> stopped = new LinkedHashMap<>();
   private HandlerLimits limits = HandlerLimits.DEFAULT;
-  private final LongSupplier clock = () -> limits.now();
   private long lastMillis;
 
   HandlerRunner(Service<?, ?> service) {
@@ -54,7 +52,7 @@ final class HandlerRunner {
       }
     }
     limits.began(name, began);
-    limit.begin(clock, began, service.statementMillis().orElseGet(limits::maxMillis), limits.maxWriteBytes());
+    limit.begin(limits::now, began, service.statementMillis().orElseGet(limits::maxMillis), limits.maxWriteBytes());
     T result;
     try {
       result = handler.get();

@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /** Gives the services of a node their limits, and reports handlers that are slow and timers that are late. */
 public final class HandlerMonitor implements HandlerLimits, NodeLoopParticipant {
@@ -39,8 +40,8 @@ public final class HandlerMonitor implements HandlerLimits, NodeLoopParticipant 
   private final long slowMillis;
   private final long maxWriteBytes;
   private final Env.Timer watch;
-  /** Empty unless a handler runs. The watchdog reads these two. */
-  private final AtomicReference<String> running = new AtomicReference<>("");
+  /** Null unless a handler runs. The watchdog reads these two. */
+  private final AtomicReference<@Nullable String> running = new AtomicReference<>();
   private final AtomicLong runningSince = new AtomicLong();
   /** Used only by the watchdog. */
   private long reportedSince = Long.MIN_VALUE;
@@ -95,7 +96,7 @@ public final class HandlerMonitor implements HandlerLimits, NodeLoopParticipant 
 
   @Override
   public void ended(String name, long millis) {
-    running.lazySet("");
+    running.lazySet(null);
     if (millis <= (++handlers <= COLD_HANDLERS ? Math.max(COLD_SLOW_MILLIS, slowMillis) : slowMillis)) {
       return;
     }
@@ -112,7 +113,7 @@ public final class HandlerMonitor implements HandlerLimits, NodeLoopParticipant 
   private void reportIfStuck() {
     String name = running.get();
     long since = runningSince.get();
-    if (!name.isEmpty() && since != reportedSince && context.now() - since >= STILL_RUNNING_MILLIS) {
+    if (name != null && since != reportedSince && context.now() - since >= STILL_RUNNING_MILLIS) {
       reportedSince = since;
       LogLines.advise(context.env(), context.options().getNodeId(), "the handler of " + name + " is still running"
         + " after " + (context.now() - since) + " ms, and blocks this server. If it does not end, correct its code");

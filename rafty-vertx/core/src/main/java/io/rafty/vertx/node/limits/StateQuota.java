@@ -126,7 +126,7 @@ public final class StateQuota implements NodeLoopParticipant {
     }
     QuotaUsage usage = usage();
     instrumentation.stateSize(usage.nodeBytes(), usage.processBytes(), limit);
-    boolean full = limit > 0 && exceeds(HealthConditionKind.QUOTA_FULL, usage.processBytes(), limit);
+    boolean full = limit > 0 && exceeds(HealthConditionKind.QUOTA_FULL, usage.processBytes(), (double) limit);
     report(HealthConditionKind.QUOTA_FULL, full, () -> "the state has reached its quota of " + mebibytes(limit)
       + (context.options().isReadReplica() ? ", and keeps growing on this read replica"
         : ", so commands that would make it larger are rejected") + REMEDY);

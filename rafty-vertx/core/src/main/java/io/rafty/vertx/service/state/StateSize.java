@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.function.ToLongBiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,7 +24,7 @@ final class StateSize {
   private static final long ENTRY = ObjectSizes.object(5, 1);
   /** A buffer is up to half as large again as its content. */
   private static final long SLOT = ObjectSizes.REFERENCE * 5L / 4;
-  private static final long ID = ObjectSizes.REFERENCE + 2;
+  private static final long ID = ObjectSizes.REFERENCE + 2L;
   private static final long MAP = ID + ObjectSizes.object(5, 32) + ObjectSizes.object(7, 8) + ObjectSizes.object(4, 0);
   private static final long SET = MAP + ObjectSizes.object(1, 1);
   private static final long LIST = ID + ObjectSizes.object(5, 44) + ObjectSizes.array(0) + ObjectSizes.object(1, 4);
@@ -33,9 +32,6 @@ final class StateSize {
   private static final long SAME_SIZE_BYTES = 24;
 
   private final StateStore store;
-  /** A live collection has its own estimate. Any other is immutable, and counts as a part of its element. */
-  private final ToLongBiFunction<TypeSerializer, Object> unlessLive = (shape, container) ->
-    ((StateCollectionSerializer) shape).stored(container) != null ? 0 : ofContent(shape, container, false);
   private long total;
 
   StateSize(StateStore store) {
@@ -108,7 +104,13 @@ final class StateSize {
   }
 
   private long ofElement(StateCollectionSerializer shape, @Nullable Object element) {
-    return shape.kind() == StateCollectionSerializer.Kind.SET ? 0 : ValueSizes.of(shape.element(), element, unlessLive);
+    return shape.kind() == StateCollectionSerializer.Kind.SET ? 0
+      : ValueSizes.of(shape.element(), element, this::unlessLive);
+  }
+
+  /** A live collection has its own estimate. Any other is immutable, and counts as a part of its element. */
+  private long unlessLive(TypeSerializer shape, Object container) {
+    return ((StateCollectionSerializer) shape).stored(container) != null ? 0 : ofContent(shape, container, false);
   }
 
   private static long ofEmpty(StateCollectionSerializer shape) {
