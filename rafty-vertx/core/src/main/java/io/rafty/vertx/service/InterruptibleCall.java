@@ -1,12 +1,18 @@
 package io.rafty.vertx.service;
 
+import java.util.Objects;
 import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /** A call on a worker thread. Its interruption never reaches the next task of that thread. */
 final class InterruptibleCall<T> implements Callable<T> {
 
+  private enum State { WAITING, RUNNING, INTERRUPTING, ENDED }
+
   private final Callable<T> work;
+  private final AtomicReference<State> state = new AtomicReference<>(State.WAITING);
+  /** Both are published by the changes of the state. */
   private @Nullable Thread thread;
   private boolean interrupted;
 
@@ -16,33 +22,31 @@ final class InterruptibleCall<T> implements Callable<T> {
 
   @Override
   public T call() throws Exception {
-    begin();
+    thread = Thread.currentThread();
+    if (!state.compareAndSet(State.WAITING, State.RUNNING)) {
+      throw new InterruptedException("no worker thread was free in time");
+    }
     try {
       return work.call();
     } finally {
-      end();
-    }
-  }
-
-  private synchronized void begin() throws InterruptedException {
-    if (interrupted) {
-      throw new InterruptedException("no worker thread was free in time");
-    }
-    thread = Thread.currentThread();
-  }
-
-  private synchronized void end() {
-    thread = null;
-    if (interrupted) {
-      Thread.interrupted();
+      while (!state.compareAndSet(State.RUNNING, State.ENDED)) {
+        Thread.onSpinWait();
+      }
+      if (interrupted) {
+        Thread.interrupted();
+      }
     }
   }
 
   /** May be called repeatedly, and from any thread. A call that has not begun is never made. */
-  synchronized void interrupt() {
-    interrupted = true;
-    if (thread != null) {
-      thread.interrupt();
+  void interrupt() {
+    if (!state.compareAndSet(State.WAITING, State.ENDED) && state.compareAndSet(State.RUNNING, State.INTERRUPTING)) {
+      try {
+        interrupted = true;
+        Objects.requireNonNull(thread).interrupt();
+      } finally {
+        state.set(State.RUNNING);
+      }
     }
   }
 }
