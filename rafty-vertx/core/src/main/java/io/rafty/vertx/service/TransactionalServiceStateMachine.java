@@ -216,6 +216,16 @@ final class TransactionalServiceStateMachine<S, E> extends AbstractServiceStateM
   }
 
   @Override
+  public void endBatch() {
+    evaluator.discard();
+  }
+
+  @Override
+  public boolean hasEvaluations() {
+    return false;
+  }
+
+  @Override
   public void discardEvaluations() {
     evaluator.discard();
   }

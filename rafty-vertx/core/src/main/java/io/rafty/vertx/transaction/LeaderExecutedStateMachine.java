@@ -11,7 +11,7 @@ import java.util.function.Supplier;
 
 /**
  * A state machine whose handlers run only on the leader. The log carries their outcomes and writes instead of the
- * commands, and the state changes only when those are applied. All methods are called on the node's thread.
+ * commands, and readers see a change only once it is applied. All methods are called on the node's thread.
  */
 public interface LeaderExecutedStateMachine extends StateMachine, MeasuredStateMachine {
 
@@ -45,7 +45,19 @@ public interface LeaderExecutedStateMachine extends StateMachine, MeasuredStateM
    */
   CommandHandlerOutcome evaluate(long clusterMillis, Optional<Buffer> command, int maxBytes, BooleanSupplier hasTime);
 
-  /** Undoes all evaluations. Called before the end of the event loop task that made them. */
+  /**
+   * Called before the end of the event loop task that made evaluations. Their writes may stay in the state until their
+   * entries are applied, but only later handlers see them.
+   */
+  void endBatch();
+
+  /**
+   * True if there are evaluations whose entries are not applied, and their writes are still in the state. If they are
+   * not, for example after a query, the next batch must wait until those entries are applied.
+   */
+  boolean hasEvaluations();
+
+  /** Undoes and forgets the evaluations whose entries are not applied. */
   void discardEvaluations();
 
   /**

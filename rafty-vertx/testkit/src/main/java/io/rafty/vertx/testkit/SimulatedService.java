@@ -80,8 +80,18 @@ final class SimulatedService extends SimulatedStateMachine implements LeaderExec
   }
 
   @Override
+  public void endBatch() {
+    run("the end of a batch", LeaderExecutedStateMachine::endBatch);
+  }
+
+  @Override
+  public boolean hasEvaluations() {
+    return get("the evaluations in flight", LeaderExecutedStateMachine::hasEvaluations);
+  }
+
+  @Override
   public void discardEvaluations() {
-    run("the end of a batch", LeaderExecutedStateMachine::discardEvaluations);
+    run("undoing the evaluations", LeaderExecutedStateMachine::discardEvaluations);
   }
 
   @Override

@@ -1,55 +1,48 @@
 package io.rafty.vertx.node.commands;
 
-import io.rafty.vertx.OverloadCause;
 import io.rafty.vertx.RejectedException;
-import io.rafty.vertx.RejectedException.Reason;
 import io.rafty.vertx.node.NodeContext;
 import io.rafty.vertx.protocol.RaftCore;
 import io.rafty.vertx.session.Answer;
-import io.rafty.vertx.session.LeaderTransactionBatchExecutor;
-import io.rafty.vertx.transaction.CommandHandlerOutcome;
 import io.vertx.core.Completable;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The commands of a leader that cannot enter its log yet, in their order. They wait while the log has enough work for
- * the state machine, and between the passes of the event loop if they are large. Transactions also wait until the
- * previous batch is applied, because their handlers run before the log, on a state that has all earlier entries.
+ * the state machine, and between the passes of the event loop if they are large. The commands of a
+ * {@link CommandEvaluator} also wait until that is ready.
  */
 final class AdmissionQueue {
 
-  private static final int MAX_ENTRIES = 4096;
-  private static final int MAX_BYTES = 2 << 20;
-  /** The handlers of a batch get this fraction of the heartbeat interval, so that heartbeats go out in time. */
-  private static final int BATCHES_PER_HEARTBEAT = 5;
-
   private final NodeContext context;
   private final RaftCore core;
-  private final HandlerFailureReporter failures;
   private final LeaderAppendBatch batch;
   private final OverloadGuard overloadGuard;
   private final ResentCommandDeduplicator resent = new ResentCommandDeduplicator();
   private final Deque<Waiting> queue = new ArrayDeque<>();
   /** Commands whose entries were void, in their order. They come before the queue. */
   private final Deque<Waiting> voided = new ArrayDeque<>();
-  /** The last entry that this server has evaluated. */
-  private long lastTerm;
-  private long lastIndex;
-  /** When the last batch began that had no time for a command after its timers. */
-  private long timersLeftAt = Long.MIN_VALUE;
-  private boolean lastWasTimer;
+  private @Nullable CommandEvaluator evaluator;
 
-  AdmissionQueue(NodeContext context, RaftCore core, HandlerFailureReporter failures, LeaderAppendBatch batch,
-                 OverloadGuard overloadGuard) {
+  AdmissionQueue(NodeContext context, RaftCore core, LeaderAppendBatch batch, OverloadGuard overloadGuard) {
     this.context = context;
     this.core = core;
-    this.failures = failures;
     this.batch = batch;
     this.overloadGuard = overloadGuard;
+  }
+
+  void evaluateWith(CommandEvaluator ofServices) {
+    evaluator = ofServices;
+  }
+
+  private CommandEvaluator evaluator() {
+    return Objects.requireNonNull(evaluator);
   }
 
   int size() {
@@ -82,7 +75,7 @@ final class AdmissionQueue {
   }
 
   private boolean hasTransactions() {
-    return !context.machines().transactional().isEmpty();
+    return evaluator().evaluatesAny();
   }
 
   private Waiting oldest() {
@@ -106,21 +99,16 @@ final class AdmissionQueue {
   /** True if a waiting command can go on, or must be rejected. */
   boolean isDue(long now) {
     return size() > 0 && (!core.isLeader() || now >= deadline()
-      || (batch.hasRoom() && (!hasTransactions() || isStateCurrent())));
+      || (batch.hasRoom() && (!hasTransactions() || canEvaluate())));
   }
 
-  /** A failed state machine counts too: it lets the commands be rejected at once. */
-  private boolean isStateCurrent() {
-    return core.appliedState().failedAt() > 0 || (context.machine().commandCheck().hasOpened(core.term())
-      && (lastTerm != core.term() || core.lastApplied() >= lastIndex));
+  /** The rest of a void batch is still to come, and must not overtake. */
+  private boolean canEvaluate() {
+    return evaluator().isReady() && (voided.isEmpty() || evaluator().isCaughtUp());
   }
 
   long deadline() {
     return size() == 0 ? Long.MAX_VALUE : oldest().since + maxWaitMillis();
-  }
-
-  void tick(long now) {
-    failures.tick(now);
   }
 
   /** Adds the commands to the batch that can go on now. */
@@ -128,86 +116,55 @@ final class AdmissionQueue {
     if (size() == 0) {
       return;
     }
-    boolean current = isStateCurrent();
-    // the rest of a void batch is still to come, and must not overtake
-    while (!voided.isEmpty() && (current || now >= deadline())) {
+    while (!voided.isEmpty() && (evaluator().isCaughtUp() || now >= deadline())) {
       queue.addFirst(voided.removeLast());
     }
-    long end = now + Math.max(1, context.options().getHeartbeatInterval() / BATCHES_PER_HEARTBEAT);
-    long bytes = 0;
-    int entries = 0;
-    try (LeaderTransactionBatchExecutor evaluations =
-      new LeaderTransactionBatchExecutor(context.machine(), batch.time(),
-      context.options().getMaxCommandBytes(), () -> context.now() < end)) {
-      while (!queue.isEmpty() && voided.isEmpty()) {
-        Waiting next = queue.element();
-        boolean transactional = context.machines().isTransactional(next.command.envelope().machine());
-        long waited = now - next.since;
-        boolean overdue =
-          waited >= maxWaitMillis() || (batch.hasRoom() && overloadGuard.wouldTimeOut(waited, batch.backlog()));
-        Optional<RejectedException> rejection = overdue ? waitedTooLong(now, next, transactional) : Optional.empty();
-        if (rejection.isPresent()) {
-          batch.reject(queue.remove().command, rejection.get());
-        } else if ((!overdue && !batch.hasRoom()) || (transactional
-          && (!current || entries == MAX_ENTRIES || bytes >= MAX_BYTES || (entries > 0 && context.now() >= end)))) {
-          timersLeftAt = entries > 0 && lastWasTimer ? now : timersLeftAt;
-          return;
-        } else if (!batch.admits(next.command)) {
-          queue.remove();
-        } else if (transactional) {
-          bytes += evaluate(now, evaluations);
-          entries++;
-        } else {
-          batch.add(queue.remove().command.envelope(), next.command.handler());
-        }
+    try {
+      boolean more = voided.isEmpty();
+      while (more && !queue.isEmpty()) {
+        more = releaseFirst(now);
       }
+    } finally {
+      evaluator().endBatch();
     }
   }
 
-  /** Evaluates a due timer or else the first command, and returns the size of its entry. */
-  private int evaluate(long now, LeaderTransactionBatchExecutor evaluations) {
-    String machine = queue.element().command.envelope().machine();
-    long since = queue.element().since;
-    lastWasTimer = evaluations.hasDueTimer(machine, since <= timersLeftAt ? now - since : 0);
-    if (lastWasTimer) {
-      LeaderTransactionBatchExecutor.Evaluated timer = evaluations.scheduled(machine, batch.nextIndex());
-      Optional<CommandHandlerOutcome.Bug> bug = timer.bug();
-      List<CommandHandlerOutcome.Warning> warnings = timer.warnings();
-      return timer.rejection().isPresent() ? 0 : add(timer, (answer, failure) -> {
-        if (failure == null && answer != Answer.VOID) {
-          bug.ifPresent(own -> failures.failed(machine, own));
-          failures.warn(warnings);
-        }
-      });
+  /** Returns false if the first command must wait. */
+  private boolean releaseFirst(long now) {
+    Waiting first = queue.element();
+    boolean evaluated = evaluator().evaluates(first.command.envelope().machine());
+    long waited = now - first.since;
+    boolean overdue =
+      waited >= maxWaitMillis() || (batch.hasRoom() && overloadGuard.wouldTimeOut(waited, batch.backlog()));
+    Optional<RejectedException> rejection = overdue ? waitedTooLong(now, first, evaluated) : Optional.empty();
+    if (rejection.isPresent()) {
+      batch.reject(queue.remove().command, rejection.get());
+    } else if ((!overdue && !batch.hasRoom()) || (evaluated && !evaluator().isReady())) {
+      return false;
+    } else if (!batch.admits(first.command)) {
+      queue.remove();
+    } else if (evaluated) {
+      evaluate(now, first);
+    } else {
+      batch.add(queue.remove().command.envelope(), first.command.handler());
     }
-    Waiting first = queue.remove();
-    LeaderTransactionBatchExecutor.Evaluated command = evaluations.command(first.command.envelope(), batch.nextIndex());
-    if (command.rejection().isPresent()) {
-      batch.reject(first.command, command.rejection().get());
-      return 0;
-    }
-    first.bug = command.bug();
-    first.warnings = command.warnings();
-    return add(command, first);
+    return true;
   }
 
-  private int add(LeaderTransactionBatchExecutor.Evaluated evaluated, Completable<Answer> handler) {
-    lastTerm = core.term();
-    lastIndex = batch.nextIndex();
-    batch.add(evaluated.entry(), handler);
-    return evaluated.entry().length();
+  private void evaluate(long now, Waiting first) {
+    try {
+      if (evaluator().evaluate(now, first.command.envelope(), first.since, first, batch)) {
+        queue.remove();
+      }
+    } catch (RejectedException later) {
+      batch.reject(queue.remove().command, later);
+    }
   }
 
-  /** Empty for an urgent command, which enters the log however full that is. No transaction is urgent. */
-  private Optional<RejectedException> waitedTooLong(long now, Waiting waiting, boolean transactional) {
-    if (transactional && !context.machine().commandCheck().hasOpened(core.term())) {
-      return Optional.of(new RejectedException(Reason.NO_LEADER,
-        "the leader is still applying its log: retry a little later"));
-    } else if (transactional && lastWasTimer && waiting.since <= timersLeftAt) {
-      return Optional.of(RejectedException.overloaded(OverloadCause.TIMERS, "the timers that were due when the command"
-        + " arrived have not all run after " + (now - waiting.since) + " ms: retry later"));
-    }
-    return overloadGuard.expired(now - waiting.since, waiting.command.envelope());
+  /** Empty for an urgent command, which enters the log however full that is. No evaluated command is urgent. */
+  private Optional<RejectedException> waitedTooLong(long now, Waiting waiting, boolean evaluated) {
+    return (evaluated ? evaluator().whyDelayed(now, waiting.since) : Optional.<RejectedException>empty())
+      .or(() -> overloadGuard.expired(now - waiting.since, waiting.command.envelope()));
   }
 
   /** A command, which also receives the answer to its entry. */
@@ -215,8 +172,6 @@ final class AdmissionQueue {
 
     private final CommandBatcher.Command command;
     private final long since;
-    private Optional<CommandHandlerOutcome.Bug> bug = Optional.empty();
-    private List<CommandHandlerOutcome.Warning> warnings = List.of();
 
     private Waiting(CommandBatcher.Command command, long since) {
       this.command = command;
@@ -229,13 +184,9 @@ final class AdmissionQueue {
       if (answer == Answer.VOID) {
         voided.add(this);
         context.wakeForEntries();
-        return;
+      } else {
+        command.handler().complete(answer, failure);
       }
-      if (failure == null) {
-        bug.ifPresent(failures::commandFailed);
-        failures.warn(warnings);
-      }
-      command.handler().complete(answer, failure);
     }
   }
 }

@@ -65,8 +65,7 @@ public final class CommandRouter implements NodeLoopParticipant, RequestTable.Pe
 
   /** {@code busyLeaders} counts the nodes of this server that wait for a commit. */
   public CommandRouter(NodeContext context, RaftCore core, RequestLimits limits, ApplyStopwatch stopwatch,
-                       PendingReplies replies, Peers peers, AtomicInteger busyLeaders,
-                       HandlerFailureReporter failures, StateQuota quota) {
+                       PendingReplies replies, Peers peers, AtomicInteger busyLeaders, StateQuota quota) {
     this.context = context;
     this.options = context.options();
     this.machine = context.machine();
@@ -79,7 +78,7 @@ public final class CommandRouter implements NodeLoopParticipant, RequestTable.Pe
     this.overloadGuard = new OverloadGuard(options, stopwatch, machine::isUrgent);
     this.batcher = new CommandBatcher(busyLeaders, options, new FsyncSharingCommandDelay(context.env()));
     this.batch = new LeaderAppendBatch(context, core, limits, overloadGuard, proposals, quota);
-    this.queue = new AdmissionQueue(context, core, failures, batch, overloadGuard);
+    this.queue = new AdmissionQueue(context, core, batch, overloadGuard);
     this.operations = new RequestTable(StateMachines.UNNAMED, context, limits, this);
     this.readIndexes = new RequestTable(StateMachines.UNNAMED, context, limits, this);
   }
@@ -236,6 +235,11 @@ public final class CommandRouter implements NodeLoopParticipant, RequestTable.Pe
     return clusterTime.estimate(context.now() + context.env().skipped(), machine.commands(), machine.time());
   }
 
+  /** Sets what turns the commands of services into entries. Called before the first command. */
+  public void evaluateWith(CommandEvaluator evaluator) {
+    queue.evaluateWith(evaluator);
+  }
+
   /** Sets when this leader cannot take commands yet, because a new cluster does not know its versions. */
   public void postponeWhile(BooleanSupplier starting) {
     batch.postponeWhile(starting);
@@ -357,7 +361,6 @@ public final class CommandRouter implements NodeLoopParticipant, RequestTable.Pe
   @Override
   public void tick(long now) {
     proposals.expire(now);
-    queue.tick(now);
   }
 
   @Override

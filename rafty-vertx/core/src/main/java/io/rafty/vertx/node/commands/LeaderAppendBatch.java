@@ -19,7 +19,7 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
 /** The commands that a leader puts into its log in one turn. Each is admitted or rejected behind those before it. */
-final class LeaderAppendBatch {
+public final class LeaderAppendBatch {
 
   private final NodeContext context;
   private final SessionMachine machine;
@@ -66,11 +66,13 @@ final class LeaderAppendBatch {
     quota.update(beganAt);
   }
 
-  long time() {
+  /** The cluster time of its entries. */
+  public long time() {
     return time;
   }
 
-  long nextIndex() {
+  /** The index of the entry that is added next. */
+  public long nextIndex() {
     return index + 1;
   }
 
@@ -139,7 +141,7 @@ final class LeaderAppendBatch {
   }
 
   /** Adds the next entry; {@code handler} gets its answer. */
-  void add(Envelope envelope, Completable<Answer> handler) {
+  public void add(Envelope envelope, Completable<Answer> handler) {
     admitted.add(envelope.stamp(time));
     proposals.add(++index, core.term(), now + context.options().getRequestTimeout(), handler);
     overloadGuard.appended(now, core.term(), index, waiting, waiting + LogEntry.OVERHEAD + envelope.length());

@@ -88,11 +88,12 @@ public final class StateQuota implements NodeLoopParticipant {
   }
 
   /** See {@link HandlerLimits#headroom}. */
-  long headroom(boolean withReserve) {
+  public long headroom(boolean withReserve) {
     return voters.headroom(withReserve);
   }
 
-  String whyFull() {
+  /** The message for a rejection. */
+  public String whyFull() {
     return "the state has reached its quota on server '" + voters.fullest() + "', so it cannot grow" + REMEDY;
   }
 

@@ -1,2 +1,2 @@
-/** The limits that keep an application from exhausting a node: the quota of the state, and the time of a handler. */
+/** The quota, which keeps the state of an application from exhausting a node. */
 package io.rafty.vertx.node.limits;

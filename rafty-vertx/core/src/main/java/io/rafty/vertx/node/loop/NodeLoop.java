@@ -18,21 +18,18 @@ import io.rafty.vertx.node.NodeLoopParticipant;
 import io.rafty.vertx.node.PendingReplies;
 import io.rafty.vertx.node.RequestLimits;
 import io.rafty.vertx.node.commands.CommandRouter;
-import io.rafty.vertx.node.commands.HandlerFailureReporter;
 import io.rafty.vertx.node.events.Announcer;
 import io.rafty.vertx.node.events.Inspection;
 import io.rafty.vertx.node.events.Instrumentation;
 import io.rafty.vertx.node.events.NodeEventPublisher;
-import io.rafty.vertx.node.limits.HandlerMonitor;
 import io.rafty.vertx.node.limits.StateQuota;
 import io.rafty.vertx.node.machine.AppliedIndexPersister;
 import io.rafty.vertx.node.machine.Applier;
-import io.rafty.vertx.node.machine.ConsumerAndMigrationDriver;
-import io.rafty.vertx.node.machine.StoredDataMonitor;
 import io.rafty.vertx.node.peers.PeerCache;
 import io.rafty.vertx.node.peers.Peers;
 import io.rafty.vertx.node.reads.Reads;
 import io.rafty.vertx.node.repair.DiskDamageRepair;
+import io.rafty.vertx.node.services.Services;
 import io.rafty.vertx.node.snapshots.SnapshotCoordinator;
 import io.rafty.vertx.protocol.RaftCore;
 import io.rafty.vertx.protocol.raft.Ready;
@@ -101,20 +98,17 @@ final class NodeLoop {
       this::tick);
     this.events = new NodeEventPublisher(context, core, announcer);
     StateQuota quota = new StateQuota(context, core, announcer.conditions(), instrumentation, inspection);
-    this.commands = new CommandRouter(context, core, limits, stopwatch, replies, peers, hosting.busyLeaders(),
-      new HandlerFailureReporter(context, instrumentation, announcer.conditions()), quota);
+    this.commands = new CommandRouter(context, core, limits, stopwatch, replies, peers, hosting.busyLeaders(), quota);
     this.reads = new Reads(context, core, limits, commands);
     this.snapshots = new SnapshotCoordinator(context, core, replies, peers, events, beginning.snapshot());
     this.repair = new DiskDamageRepair(context, core, snapshots, reads, announcer, beginning.repair());
-    this.applier = new Applier(context, core, stopwatch, commands, reads, snapshots, events, inspection,
-      context.machines().transactional().keySet().stream().map(name ->
-        new ConsumerAndMigrationDriver(context, core, commands, announcer.conditions(), instrumentation, name))
-          .toList(), new StoredDataMonitor(context, core, announcer.conditions()));
+    Services services =
+      new Services(context, core, commands, snapshots, quota, announcer.conditions(), instrumentation, inspection);
+    this.applier = new Applier(context, core, stopwatch, commands, reads, snapshots, events, inspection, services);
     this.farewell = new Farewell(context, core, commands);
     NodeLoopParticipant store = this::store;
-    this.features = new NodeLoopParticipant[] {peers, store, snapshots, repair, replies, applier, marks, commands,
-      reads, quota, new HandlerMonitor(context, core, announcer.conditions(), instrumentation, quota,
-        commands::timeForQueries), events, farewell};
+    this.features = new NodeLoopParticipant[] {peers, store, snapshots, repair, replies, applier, services, marks,
+      commands, reads, quota, events, farewell};
     this.forEntries = new NodeLoopParticipant[] {peers, store, replies, applier, commands, events::publishIndexes};
     inspection.show(report -> report.put("lagging", new JsonArray(core.lagging()))
       .put("setBack", new JsonArray(core.setBack())).put("newLeader", core.isNewLeader())

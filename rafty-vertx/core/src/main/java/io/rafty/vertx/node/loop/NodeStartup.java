@@ -17,6 +17,7 @@ import io.rafty.vertx.node.peers.ClusterCheck;
 import io.rafty.vertx.node.peers.PeerCache;
 import io.rafty.vertx.node.repair.ApprovedRepair;
 import io.rafty.vertx.node.repair.StartupRepair;
+import io.rafty.vertx.node.services.ServiceStartupSteps;
 import io.rafty.vertx.node.snapshots.Restore;
 import io.rafty.vertx.safecalls.ExceptionSafeCalls;
 import io.rafty.vertx.spi.AppliedMark;

@@ -13,6 +13,7 @@ import io.rafty.vertx.node.commands.Proposals;
 import io.rafty.vertx.node.events.Inspection;
 import io.rafty.vertx.node.events.NodeEventPublisher;
 import io.rafty.vertx.node.reads.Reads;
+import io.rafty.vertx.node.services.Services;
 import io.rafty.vertx.node.snapshots.SnapshotCoordinator;
 import io.rafty.vertx.protocol.RaftCore;
 import io.rafty.vertx.protocol.raft.Invariant;
@@ -60,10 +61,8 @@ public final class Applier implements NodeLoopParticipant {
   private final ReplicaDivergenceDetector check;
   private final AlarmScheduler alarms;
   private final StateMachineUpgradeDetector survey;
-  private final UnsavableStateCheck saveCheck;
-  private final StoredDataMonitor storedData;
+  private final Services services;
   private final WaitingEventReaders feed;
-  private final List<ConsumerAndMigrationDriver> serviceTasks;
   private final ApplyStopwatch stopwatch;
   private final SessionMachine.Boundary batchEnds;
   private final ExceptionSafeCalls.ForEntry<EncodedEntryRange, Answer> applyOne;
@@ -84,8 +83,7 @@ public final class Applier implements NodeLoopParticipant {
   private boolean slowWrites = true;
 
   public Applier(NodeContext context, RaftCore core, ApplyStopwatch stopwatch, CommandRouter commands, Reads reads,
-                 SnapshotCoordinator snapshots, NodeEventPublisher events, Inspection inspection,
-                 List<ConsumerAndMigrationDriver> serviceTasks, StoredDataMonitor storedData) {
+                 SnapshotCoordinator snapshots, NodeEventPublisher events, Inspection inspection, Services services) {
     this.context = context;
     this.core = core;
     this.localResults = new ForwardedCommandResultCache(context, core, commands, inspection);
@@ -99,11 +97,9 @@ public final class Applier implements NodeLoopParticipant {
     this.digests = new StateDigests(context);
     this.check = new ReplicaDivergenceDetector(context, core, digests, inspection, events, failedMachine, snapshots);
     this.alarms = new AlarmScheduler(context, core, commands);
-    this.survey = new StateMachineUpgradeDetector(context, core, commands, inspection);
-    this.saveCheck = new UnsavableStateCheck(context, snapshots);
+    this.survey = new StateMachineUpgradeDetector(context, core, services.schemas(), inspection);
     this.feed = new WaitingEventReaders(context, core, commands, reads);
-    this.serviceTasks = serviceTasks;
-    this.storedData = storedData;
+    this.services = services;
     this.appliedTo = core.lastApplied();
     this.applyOne = context.machine()::apply;
     this.batchEnds = (run, index) -> failedMachine.parts(index) || digests.dueBefore(run, index);
@@ -148,10 +144,8 @@ public final class Applier implements NodeLoopParticipant {
     alarms.tick(now);
     survey.tick(now);
     if (!busy) {
-      saveCheck.tick(now);
+      services.tickBetweenCommands(now);
     }
-    serviceTasks.forEach(ConsumerAndMigrationDriver::look);
-    storedData.tick();
     feed.tick(now);
   }
 
@@ -215,17 +209,12 @@ public final class Applier implements NodeLoopParticipant {
 
   /** Between two batches, the state stands still for snapshots and digests. */
   private void endBatch() {
-    if (context.machines().outdated().isPresent() || (storedData.mayFindSchema() && !snapshots.isNeeded())) {
+    if (context.machines().outdated().isPresent() || (services.mayFindSchema() && !snapshots.isNeeded())) {
       // a snapshot would make it permanent if this code has misread the data
       return;
     }
-    Optional<String> objection = storedData.objectionToSnapshots();
-    if (objection.isPresent() && storedData.isSettled()) {
-      snapshots.refuseRequests(objection.get() + ", so the previous code could not read a snapshot of this server: ask"
-        + " another server, or retry when the deployment is finished or rolled back");
-    }
-    if (context.machines().isAheadOf(core.lastApplied()) || (objection.isPresent() && !snapshots.isNeededForSkip())
-      || !pausesFor(snapshots.takeIfDue(appliedBytes))) {
+    if ((services.objectsToSnapshots() && !snapshots.isNeededForSkip())
+      || context.machines().isAheadOf(core.lastApplied()) || !pausesFor(snapshots.takeIfDue(appliedBytes))) {
       pausesFor(digests.takeIfIdle(appliedTo));
     }
   }
@@ -276,7 +265,7 @@ public final class Applier implements NodeLoopParticipant {
       busy = false;
       feed.serve();
       failIfOutdated();
-      storedData.applied();
+      services.applied();
       advance();
     }
   }
@@ -438,8 +427,7 @@ public final class Applier implements NodeLoopParticipant {
     failIfOutdated();
     alarms.look();
     survey.look();
-    storedData.applied();
-    serviceTasks.forEach(ConsumerAndMigrationDriver::look);
+    services.applied();
     feed.serve();
     endBatch();
     if (appliedTo < core.applicable()) {

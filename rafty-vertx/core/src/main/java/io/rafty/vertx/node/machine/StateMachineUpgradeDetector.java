@@ -2,8 +2,8 @@ package io.rafty.vertx.node.machine;
 
 import io.rafty.vertx.Member;
 import io.rafty.vertx.node.NodeContext;
-import io.rafty.vertx.node.commands.CommandRouter;
 import io.rafty.vertx.node.events.Inspection;
+import io.rafty.vertx.node.services.SchemaAgreement;
 import io.rafty.vertx.protocol.RaftCore;
 import io.rafty.vertx.safecalls.ExceptionSafeCalls;
 import io.rafty.vertx.session.Machines;
@@ -37,12 +37,12 @@ final class StateMachineUpgradeDetector {
   private long surveyedTerm;
   private long notedAt;
 
-  StateMachineUpgradeDetector(NodeContext context, RaftCore core, CommandRouter commands, Inspection inspection) {
+  StateMachineUpgradeDetector(NodeContext context, RaftCore core, SchemaAgreement schemas, Inspection inspection) {
     this.context = context;
     this.core = core;
     this.machines = context.machines();
     this.inspection = inspection;
-    this.schemas = new SchemaAgreement(context, core, commands, inspection);
+    this.schemas = schemas;
     this.names = machines.names().stream().filter(name -> machines.version(name) > 0).toList();
   }
 
@@ -123,10 +123,9 @@ final class StateMachineUpgradeDetector {
     JsonObject reached = new JsonObject();
     for (String name : names) {
       // the first configuration lists a witness as an ordinary voter
-      int lowest = reports.stream()
-        .filter(report -> report.succeeded() ? !report.result().containsKey("witness") : !ignoresSilent)
-        .mapToInt(report -> report.succeeded() ? version(report.result(), name) : 0)
-        .reduce(machines.version(name), Math::min);
+      int lowest = responses.stream()
+        .filter(each -> each.report().map(report -> !report.containsKey("witness")).orElse(!ignoresSilent))
+        .mapToInt(each -> each.version(name)).reduce(machines.version(name), Math::min);
       if (lowest > machines.reached(name) && !schemas.disputes(name, lowest, responses)) {
         reached.put(name, lowest);
       }
@@ -135,11 +134,5 @@ final class StateMachineUpgradeDetector {
     if (!reached.isEmpty() || !agreed.isEmpty()) {
       notedAt = core.note(context.now(), context.machine().commandCheck().upgradeData(reached, agreed));
     }
-  }
-
-  /** A release that does not report reached versions would ignore the record, and omit it from its snapshots. */
-  static int version(JsonObject report, String name) {
-    return report.containsKey("reachedVersions") && report.getValue("machineVersions") instanceof JsonObject all
-      && all.getValue(name) instanceof Integer version ? version : 0;
   }
 }

@@ -58,7 +58,7 @@ class ReadsTest {
     core.appliedState().appliedTo(1);
     return new Reads(context, core, limits, new CommandRouter(context, core, limits,
       new ApplyStopwatch(turns, options, warning -> { }), new PendingReplies(context, core), null,
-      new AtomicInteger(), null, null));
+      new AtomicInteger(), null));
   }
 
   /** Answers are sent only between two turns of the event loop: until then all of them are in memory. */

@@ -1,4 +1,4 @@
-package io.rafty.vertx.node.loop;
+package io.rafty.vertx.node.services;
 
 import io.rafty.vertx.ChunkSource;
 import io.rafty.vertx.ServerId;
@@ -16,19 +16,19 @@ import java.util.List;
 import java.util.Optional;
 
 /** The startup steps that keep {@code Service.of} and {@code Service.create} from reading each other's data. */
-final class ServiceStartupSteps {
+public final class ServiceStartupSteps {
 
   /** How many recent terms are searched. A service that occurs in none of them is checked at its first entry. */
   private static final int MAX_TERMS = 100;
 
   private final NodeContext context;
 
-  ServiceStartupSteps(NodeContext context) {
+  public ServiceStartupSteps(NodeContext context) {
     this.context = context;
   }
 
   /** Fails if the last leader that ran a service ran the other kind of service. A snapshot records its own kind. */
-  Future<Void> checkKinds(RecoveredLog log) {
+  public Future<Void> checkKinds(RecoveredLog log) {
     List<TermRun> runs = log.termRuns();
     return checkKinds(context.machine().kinds().services(), runs.subList(Math.max(0, runs.size() - MAX_TERMS),
       runs.size()));
@@ -47,7 +47,7 @@ final class ServiceStartupSteps {
   /**
    * Only a restored server that has never led may convert: no other server has, or will write, data of the old kind.
    */
-  void allowConversion(RecoveredLog log, Optional<SnapshotMeta> snapshot) {
+  public void allowConversion(RecoveredLog log, Optional<SnapshotMeta> snapshot) {
     HardState state = log.hardState();
     boolean allowed = state.clusterId().contains(HardState.successorSuffix(""))
       && state.votedFor().equals(ServerId.NONE) && snapshot.filter(meta -> log.lastIndex() <= meta.lastIncludedIndex()
@@ -56,7 +56,7 @@ final class ServiceStartupSteps {
   }
 
   /** Replaces a converted snapshot before the node runs, so that no member and no later start gets the old one. */
-  Future<Void> storeConverted(Optional<SnapshotMeta> snapshot) {
+  public Future<Void> storeConverted(Optional<SnapshotMeta> snapshot) {
     Collection<LeaderExecutedStateMachine> machines = context.machines().transactional().values();
     machines.forEach(machine -> machine.allowConversion(false));
     if (snapshot.isEmpty() || machines.stream().noneMatch(LeaderExecutedStateMachine::hasConverted)) {

@@ -1,4 +1,4 @@
-package io.rafty.vertx.node.machine;
+package io.rafty.vertx.node.services;
 
 import io.rafty.vertx.node.NodeContext;
 import io.rafty.vertx.node.snapshots.SnapshotCoordinator;

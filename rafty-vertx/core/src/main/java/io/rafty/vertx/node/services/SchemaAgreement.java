@@ -1,4 +1,4 @@
-package io.rafty.vertx.node.machine;
+package io.rafty.vertx.node.services;
 
 import io.rafty.vertx.Member;
 import io.rafty.vertx.MemberRole;
@@ -20,7 +20,7 @@ import java.util.stream.Stream;
  * have the same schema. If its code can write what the recorded code cannot read, it must not serve before that. It
  * then hands leadership to a healthy voter with the recorded code or, if there is none, records its schema anyway.
  */
-final class SchemaAgreement {
+public final class SchemaAgreement {
 
   private static final String FIELD = "schemas";
   private static final String ID = "id";
@@ -29,7 +29,14 @@ final class SchemaAgreement {
   private static final int MAX_POSTPONEMENTS = 20;
 
   /** A member, and its report unless it did not respond. */
-  record Response(Member member, Optional<JsonObject> report) {
+  public record Response(Member member, Optional<JsonObject> report) {
+
+    /** A release that does not report reached versions would ignore the record, and omit it from its snapshots. */
+    public int version(String name) {
+      return report.filter(given -> given.containsKey("reachedVersions"))
+        .map(given -> given.getValue("machineVersions") instanceof JsonObject all
+          && all.getValue(name) instanceof Integer version ? version : 0).orElse(0);
+    }
   }
 
   private final NodeContext context;
@@ -62,7 +69,7 @@ final class SchemaAgreement {
   }
 
   /** True if the schema of some service is not recorded. Called for each command, so it allocates nothing. */
-  boolean isOpen() {
+  public boolean isOpen() {
     for (int i = 0; i < names.size(); i++) {
       if (!own(names.get(i)).isRecorded()) {
         return true;
@@ -72,7 +79,7 @@ final class SchemaAgreement {
   }
 
   /** True if this code can write what the recorded code cannot read. */
-  boolean isUnversioned() {
+  public boolean isUnversioned() {
     for (int i = 0; i < names.size(); i++) {
       if (own(names.get(i)).unversioned().isPresent()) {
         return true;
@@ -82,7 +89,7 @@ final class SchemaAgreement {
   }
 
   /** Returns true if this leader must not record anything now. It may then have begun a handover. */
-  boolean postpones(List<Response> responses) {
+  public boolean postpones(List<Response> responses) {
     postponements = term == core.term() ? postponements : 0;
     term = core.term();
     if (!isUnversioned() || postponements == MAX_POSTPONEMENTS) {
@@ -114,7 +121,7 @@ final class SchemaAgreement {
   }
 
   /** The schemas to record, by name. */
-  JsonObject toRecord(List<Response> responses, boolean ignoresSilent) {
+  public JsonObject toRecord(List<Response> responses, boolean ignoresSilent) {
     JsonObject schemas = new JsonObject();
     for (String name : names) {
       boolean agreed = responses.stream().allMatch(each -> each.report
@@ -130,12 +137,12 @@ final class SchemaAgreement {
    * True if the members with that version of a service do not have the same types. The recorded schema lacks what is
    * new in the version, so nothing would stop one of them from misreading it once the version is reached.
    */
-  boolean disputes(String name, int version, List<Response> responses) {
+  public boolean disputes(String name, int version, List<Response> responses) {
     if (!names.contains(name) || own(name).recordedId().isEmpty()) {
       return false;
     }
-    Stream<Object> others = responses.stream().flatMap(each -> each.report.stream())
-      .filter(report -> !report.containsKey("witness") && StateMachineUpgradeDetector.version(report, name) == version)
+    Stream<Object> others = responses.stream().filter(each -> each.version(name) == version)
+      .flatMap(each -> each.report.stream()).filter(report -> !report.containsKey("witness"))
       .map(report -> schemaIn(report, name).getValue(ID)).filter(Objects::nonNull);
     boolean disputed = Stream.concat(others, Stream.of(own(name).id())
       .filter(any -> context.machines().version(name) == version)).distinct().count() > 1;

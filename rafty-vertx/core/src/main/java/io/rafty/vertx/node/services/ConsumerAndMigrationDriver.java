@@ -1,4 +1,4 @@
-package io.rafty.vertx.node.machine;
+package io.rafty.vertx.node.services;
 
 import io.rafty.vertx.conditions.HealthConditionKind;
 import io.rafty.vertx.conditions.HealthConditions;
@@ -16,7 +16,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /** Drives the consumers and migrations of one service while this server leads, and reports on them. */
-public final class ConsumerAndMigrationDriver {
+final class ConsumerAndMigrationDriver {
 
   /** How often to check whether a failed migration may be retried. */
   private static final long MIGRATION_POLL_MILLIS = 1000;
@@ -39,8 +39,8 @@ public final class ConsumerAndMigrationDriver {
   private long progressAt;
 
   /** Creates the tasks of the state machine with that name. */
-  public ConsumerAndMigrationDriver(NodeContext context, RaftCore core, CommandRouter commands,
-                                    HealthConditions conditions, Instrumentation instrumentation, String name) {
+  ConsumerAndMigrationDriver(NodeContext context, RaftCore core, CommandRouter commands,
+                             HealthConditions conditions, Instrumentation instrumentation, String name) {
     this.context = context;
     this.core = core;
     this.commands = commands;

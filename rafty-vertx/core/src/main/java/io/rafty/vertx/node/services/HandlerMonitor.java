@@ -1,15 +1,14 @@
-package io.rafty.vertx.node.limits;
+package io.rafty.vertx.node.services;
 
 import io.rafty.vertx.conditions.HealthConditionKind;
 import io.rafty.vertx.conditions.HealthConditions;
 import io.rafty.vertx.node.Env;
 import io.rafty.vertx.node.LogLines;
 import io.rafty.vertx.node.NodeContext;
-import io.rafty.vertx.node.NodeLoopParticipant;
 import io.rafty.vertx.node.events.Instrumentation;
+import io.rafty.vertx.node.limits.StateQuota;
 import io.rafty.vertx.options.StateQuotaSizes;
 import io.rafty.vertx.protocol.RaftCore;
-import io.rafty.vertx.protocol.raft.Ready;
 import io.rafty.vertx.transaction.HandlerLimits;
 import io.rafty.vertx.transaction.TimerStatus;
 import java.util.HashMap;
@@ -20,7 +19,7 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Gives the services of a node their limits, and reports handlers that are slow and timers that are late. */
-public final class HandlerMonitor implements HandlerLimits, NodeLoopParticipant {
+final class HandlerMonitor implements HandlerLimits {
 
   private static final long MIN_SLOW_MILLIS = 100;
   /** The first handlers of a process are slow because their code is being loaded. */
@@ -49,8 +48,8 @@ public final class HandlerMonitor implements HandlerLimits, NodeLoopParticipant 
   private final Map<String, Long> lateSince = new HashMap<>();
   private long handlers;
 
-  public HandlerMonitor(NodeContext context, RaftCore core, HealthConditions conditions,
-                        Instrumentation instrumentation, StateQuota quota, LongSupplier clusterTime) {
+  HandlerMonitor(NodeContext context, RaftCore core, HealthConditions conditions,
+                 Instrumentation instrumentation, StateQuota quota, LongSupplier clusterTime) {
     this.context = context;
     this.core = core;
     this.conditions = conditions;
@@ -120,12 +119,7 @@ public final class HandlerMonitor implements HandlerLimits, NodeLoopParticipant 
     }
   }
 
-  @Override
-  public void turn(Ready ready) {
-  }
-
-  @Override
-  public void tick(long now) {
+  void tick(long now) {
     context.machines().transactional().forEach((name, machine) -> report(now, name,
       core.isLeader() && core.appliedState().failedAt() == 0 && context.machine().commandCheck().hasOpened(core.term())
         ? machine.timerStatus(clusterTime.getAsLong()) : new TimerStatus(0, 0, "")));
@@ -152,8 +146,7 @@ public final class HandlerMonitor implements HandlerLimits, NodeLoopParticipant 
     }
   }
 
-  @Override
-  public void abandon(String why) {
+  void close() {
     watch.cancel();
   }
 }

@@ -1,4 +1,4 @@
-package io.rafty.vertx.node.machine;
+package io.rafty.vertx.node.services;
 
 import io.rafty.vertx.conditions.HealthConditionKind;
 import io.rafty.vertx.conditions.HealthConditions;
@@ -13,7 +13,7 @@ import java.util.Objects;
 import java.util.Optional;
 
 /** Reports where the code of this server's services does not match their stored data, but can still serve requests. */
-public final class StoredDataMonitor {
+final class StoredDataMonitor {
 
   private static final long SEARCH_SLICE_MILLIS = 2;
 
@@ -28,7 +28,7 @@ public final class StoredDataMonitor {
   private boolean replayed;
   private boolean searchPending;
 
-  public StoredDataMonitor(NodeContext context, RaftCore core, HealthConditions conditions) {
+  StoredDataMonitor(NodeContext context, RaftCore core, HealthConditions conditions) {
     this.context = context;
     this.core = core;
     this.conditions = conditions;

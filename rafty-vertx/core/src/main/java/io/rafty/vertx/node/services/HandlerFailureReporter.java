@@ -1,4 +1,4 @@
-package io.rafty.vertx.node.commands;
+package io.rafty.vertx.node.services;
 
 import io.rafty.vertx.conditions.HealthConditionKind;
 import io.rafty.vertx.conditions.HealthConditions;
@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Set;
 
 /** Reports the exceptions and warnings of handlers as log messages and meters, once their entries are committed. */
-public final class HandlerFailureReporter {
+final class HandlerFailureReporter {
 
   /** A bug in a frequent command must not flood the log. The meter counts all failures. */
   private static final int STACK_TRACES_PER_SECOND = 10;
@@ -28,13 +28,13 @@ public final class HandlerFailureReporter {
   private long secondEnds = Long.MIN_VALUE;
   private int stackTraces;
 
-  public HandlerFailureReporter(NodeContext context, Instrumentation instrumentation, HealthConditions conditions) {
+  HandlerFailureReporter(NodeContext context, Instrumentation instrumentation, HealthConditions conditions) {
     this.context = context;
     this.instrumentation = instrumentation;
     this.conditions = conditions;
   }
 
-  void commandFailed(CommandHandlerOutcome.Bug bug) {
+  private void commandFailed(CommandHandlerOutcome.Bug bug) {
     instrumentation.handlerFailed();
     long now = context.now();
     if (now >= secondEnds) {
