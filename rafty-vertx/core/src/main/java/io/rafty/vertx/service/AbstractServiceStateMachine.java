@@ -22,6 +22,7 @@ import java.io.IOException;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.function.Supplier;
 import java.util.function.ToLongBiFunction;
 
@@ -111,7 +112,13 @@ abstract sealed class AbstractServiceStateMachine<S, E> implements StateMachine
 
   @Override
   public Optional<Alarm> nextAlarm() {
-    return ledger.nextDue().map(due -> new Alarm(due, NOTHING));
+    long due = Math.min(earliestTimer(), ledger.timerQueue().nextRetry());
+    return due == Long.MAX_VALUE ? Optional.empty() : Optional.of(new Alarm(due, NOTHING));
+  }
+
+  /** The time of the first committed timer that is not postponed; {@link Long#MAX_VALUE} if there is none. */
+  long earliestTimer() {
+    return ledger.timerQueue().earliest(Set.of());
   }
 
   @Override

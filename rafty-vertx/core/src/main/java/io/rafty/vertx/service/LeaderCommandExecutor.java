@@ -5,28 +5,27 @@ import io.rafty.vertx.OverloadCause;
 import io.rafty.vertx.service.TimerQueue.Due;
 import io.rafty.vertx.service.json.UnknownJsonNameException;
 import io.rafty.vertx.service.state.EarlyMoveException;
+import io.rafty.vertx.service.state.StateChange;
 import io.rafty.vertx.service.state.StateStore;
 import io.rafty.vertx.service.state.StatementLimitError;
 import io.rafty.vertx.service.state.UnreadableValueException;
 import io.rafty.vertx.service.state.UnstorableException;
 import io.rafty.vertx.transaction.CommandHandlerOutcome;
+import io.rafty.vertx.transaction.PendingConsumerAndMigrationWork;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs command handlers on the leader, and turns their changes into the writes of log entries. Each evaluation is
- * applied tentatively ("on trial"), so that the next evaluation sees it, until {@link #discard} undoes them all.
+ * Runs command handlers on the leader, and turns their changes into the writes of log entries. Each evaluation
+ * joins the {@link PendingEvaluations}, so that the next evaluation sees it.
  */
 final class LeaderCommandExecutor<S, E> {
 
@@ -41,30 +40,44 @@ final class LeaderCommandExecutor<S, E> {
   private final StateMigrationRunner<S, E> migrations;
   private final HandlerRunner handlers;
   private final TransactionAdmission admission;
-  /** Undoes the evaluations' changes to the ledger, in reverse order. */
-  private final Deque<Runnable> ledgerUndo = new ArrayDeque<>();
+  private final PendingEvaluations pending;
+  /** True if a migration was unfinished during this batch. */
+  private boolean migrating;
 
   LeaderCommandExecutor(Service<S, E> service, StateStore store, ReplicatedServiceMetadata ledger,
                         EventConsumerTracker<E> consumers, StateMigrationRunner<S, E> migrations,
-                        HandlerRunner handlers) {
+                        HandlerRunner handlers, PendingEvaluations pending) {
     this.service = service;
     this.store = store;
     this.ledger = ledger;
     this.consumers = consumers;
     this.migrations = migrations;
     this.handlers = handlers;
-    this.admission = new TransactionAdmission(store, ledger, consumers, handlers);
+    this.pending = pending;
+    this.admission = new TransactionAdmission(store, ledger, consumers, handlers, pending);
   }
 
   /** Called before each evaluation. */
   void advance(long clusterMillis) {
-    if (ledgerUndo.isEmpty()) {
-      ledger.timerQueue().beginBatch();
-      long lastId = ledger.lastId();
-      long time = ledger.time();
-      ledgerUndo.push(() -> ledger.reset(lastId, time));
+    pending.advance(clusterMillis);
+    migrating |= migrations.current(ledger) > 0;
+  }
+
+  /** The status reads the collections during a migration, and while a value is unreadable. No write stays then. */
+  void endBatch() {
+    pending.endBatch();
+    if (migrating || store.unreadable().mayExist()) {
+      pending.committedState();
     }
-    ledger.advance(clusterMillis);
+    migrating = false;
+  }
+
+  Optional<PendingConsumerAndMigrationWork.MigrationState> migrationState() {
+    return migrations.state(store, ledger);
+  }
+
+  Optional<UnreadableValueException> unreadableValue() {
+    return store.unreadable().find();
   }
 
   /**
@@ -132,9 +145,8 @@ final class LeaderCommandExecutor<S, E> {
     }
     long before = ledger.lastId();
     ledger.reset(Math.max(before, ((BuiltInCommand.RaiseIds) command).floor()), ledger.time());
-    return CommandHandlerOutcome.succeeded(Buffer.buffer(Long.toString(ledger.lastId())),
-      applyOnTrial(store.mark(), encode(store.mark(), before, List.of(), Integer.MAX_VALUE), false,
-        effects -> { }), List.of());
+    return CommandHandlerOutcome.succeeded(Buffer.buffer(Long.toString(ledger.lastId())), writesOf(before, List.of()),
+      List.of());
   }
 
   private Step<E> newStep(boolean scheduled) {
@@ -168,10 +180,12 @@ final class LeaderCommandExecutor<S, E> {
     admission.checkBacklog(mark, command, timer != null, effects);
     Buffer logged = timer != null ? NO_RESULT : result;
     // encoding copies a collection that the handler has stored in a second place
-    byte[] writes = guarded(Use.ENCODING, () -> encode(mark, lastId, effects, maxBytes - logged.length()));
+    List<ServiceMetadataChange> all = withRegistrations(effects);
+    byte[] writes = guarded(Use.ENCODING, () -> encode(mark, lastId, all, maxBytes - logged.length()));
     store.checkEntry(writes);
-    applyOnTrial(mark, writes, timer != null,
-      decoded -> admission.checkQuota(mark, timer != null || consumers.needs(command), decoded));
+    StateChange change = putOnTrial(mark, writes);
+    admission.checkQuota(mark, timer != null || consumers.needs(command), all);
+    pending.add(writes, change, all, timer != null, consumers.exist(ledger));
     return CommandHandlerOutcome.succeeded(logged, writes,
       store.warnings().isEmpty() ? List.of() : warnings("the handler of " + command.getClass().getSimpleName()));
   }
@@ -187,13 +201,13 @@ final class LeaderCommandExecutor<S, E> {
 
   /** Throws a rejection if the work uses a collection that is being migrated, or reads one that is not filled yet. */
   private <T> T guarded(Use use, Supplier<T> work) {
-    int migrating = migrations.current(ledger);
-    if (migrating == 0 && !isUpgrading()) {
+    int version = migrations.current(ledger);
+    if (version == 0 && !isUpgrading()) {
       return work.get();
     }
-    return store.locks().guard(migrating == 0 ? Set.of() : migrations.locked(store, ledger, use == Use.QUERY),
+    return store.locks().guard(version == 0 ? Set.of() : migrations.locked(store, ledger, use == Use.QUERY),
       use == Use.ENCODING ? Set.of() : migrations.unfilled(store, ledger), work, locked -> {
-        String why = locked ? "the request uses data that is being migrated to version " + migrating + ": retry later"
+        String why = locked ? "the request uses data that is being migrated to version " + version + ": retry later"
           : "the request reads data that a migration fills once all members are upgraded: retry later";
         RetryLater later = new RetryLater(locked ? OverloadCause.MIGRATION : OverloadCause.UPGRADE, why);
         return use == Use.QUERY ? later.toRejection() : later;
@@ -210,50 +224,37 @@ final class LeaderCommandExecutor<S, E> {
     }
   }
 
+  /** No consumer of this code may miss an event. */
+  private List<ServiceMetadataChange> withRegistrations(List<ServiceMetadataChange> effects) {
+    return !admission.keepsEvents(effects) ? effects
+      : Stream.concat(consumers.registrations(ledger).stream(), effects.stream()).toList();
+  }
+
   /** Encodes the writes since a mark. */
   private byte[] encode(int mark, long lastId, List<ServiceMetadataChange> effects, int maxBytes) {
     return EncodedWrites.encode(store, mark, AbstractServiceStateMachine.rules(ledger), isUpgrading(),
-      ledger.lastId() == lastId ? 0 : ledger.lastId(), !admission.keepsEvents(effects) ? effects
-        : Stream.concat(consumers.registrations(ledger).stream(), effects.stream()).toList(), maxBytes);
+      ledger.lastId() == lastId ? 0 : ledger.lastId(), effects, maxBytes);
   }
 
-  /**
-   * Replaces the writes since a mark by their decoded form, which is what every server will apply.
-   *
-   * @param check may throw before the effects are applied
-   */
-  private byte[] applyOnTrial(int mark, byte[] writes, boolean byTimer, Consumer<List<ServiceMetadataChange>> check) {
-    store.undo(mark);
-    List<ServiceMetadataChange> decoded = EncodedWrites.apply(writes, store, ledger);
-    store.endTrial(mark);
-    check.accept(decoded);
-    decoded.forEach(effect -> tryEffect(effect, byTimer));
-    return writes;
+  /** Makes sure that the writes since a mark are what every server gets when it decodes them. */
+  private StateChange putOnTrial(int mark, byte[] writes) {
+    if (!store.isUnchangedByDecoding(mark, ledger.version())) {
+      store.undo(mark);
+      EncodedWrites.apply(writes, store, ledger);
+    }
+    return store.endTrial(mark);
   }
 
   private byte[] writesOf(List<ServiceMetadataChange> effects) {
-    return applyOnTrial(store.mark(), encode(store.mark(), ledger.lastId(), effects, Integer.MAX_VALUE), false,
-      decoded -> { });
+    return writesOf(ledger.lastId(), effects);
   }
 
-  /** Handlers cannot see events or consumers, so only timers and migrations are changed on trial. */
-  private void tryEffect(ServiceMetadataChange effect, boolean byTimer) {
-    if (effect instanceof ServiceMetadataChange.Emit emit) {
-      admission.emitted(emit.event());
-    } else if (effect instanceof ServiceMetadataChange.Migrating || effect instanceof ServiceMetadataChange.Migrated) {
-      ConsumerAndMigrationProgress before = ledger.positions();
-      ledgerUndo.push(() -> ledger.positions(before, service.keptBytes()));
-      effect.applyTo(ledger, service.keptBytes());
-    } else if (effect.timerKey().isPresent()) {
-      String key = effect.timerKey().get();
-      if (effect instanceof ServiceMetadataChange.Schedule schedule) {
-        ledger.timerQueue().scheduling(new Due(schedule.due(), key), byTimer);
-      }
-      Optional<ReplicatedServiceMetadata.Timer> old = ledger.timer(key);
-      ledgerUndo.push(() -> old.ifPresentOrElse(timer -> ledger.schedule(key, timer.due(), timer.command()),
-        () -> ledger.cancel(key)));
-      effect.applyTo(ledger, service.keptBytes());
-    }
+  /** Evaluates an entry that changes no collection. {@code lastId} is the last id before it. */
+  private byte[] writesOf(long lastId, List<ServiceMetadataChange> effects) {
+    int mark = store.mark();
+    byte[] writes = encode(mark, lastId, effects, Integer.MAX_VALUE);
+    pending.add(writes, store.endTrial(mark), effects, false, false);
+    return writes;
   }
 
   /** A timer is removed even if its command fails, or it would be due forever. */
@@ -319,19 +320,13 @@ final class LeaderCommandExecutor<S, E> {
     }
     effects.addAll(step.effects());
     admission.checkBacklogOfMigration(mark, effects);
-    byte[] writes = encode(mark, lastId, effects, maxBytes);
+    List<ServiceMetadataChange> all = withRegistrations(effects);
+    byte[] writes = encode(mark, lastId, all, maxBytes);
     store.checkEntry(writes);
-    applyOnTrial(mark, writes, false, decoded -> admission.checkQuota(mark, true, decoded));
+    StateChange change = putOnTrial(mark, writes);
+    admission.checkQuota(mark, true, all);
+    pending.add(writes, change, all, false, consumers.exist(ledger));
     migrations.succeeded(writes.length, maxBytes);
     return writes;
-  }
-
-  /** Undoes all evaluations. */
-  void discard() {
-    store.undo(0);
-    admission.discard();
-    while (!ledgerUndo.isEmpty()) {
-      ledgerUndo.pop().run();
-    }
   }
 }

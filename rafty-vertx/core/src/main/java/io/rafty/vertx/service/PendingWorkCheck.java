@@ -50,8 +50,7 @@ final class PendingWorkCheck {
   }
 
   /** Decodes the command of a timer. If that fails, the timer is reported, and the result is empty. */
-  Optional<Command<?>> decodeTimer(String key) {
-    ReplicatedServiceMetadata.Timer timer = ledger.timer(key).orElseThrow();
+  Optional<Command<?>> decodeTimer(String key, ReplicatedServiceMetadata.Timer timer) {
     try {
       return Optional.of((Command<?>) Objects.requireNonNull(Json.decode(service.commandShape(),
         Buffer.buffer(timer.command()),
@@ -74,10 +73,10 @@ final class PendingWorkCheck {
       unreadableTimer = Optional.empty();
     }
     while (!timersChecked && unreadableTimer.isEmpty() && hasTime.getAsBoolean()) {
-      Optional<String> key = ledger.timerAfter(lastCheckedTimer).map(Map.Entry::getKey);
-      key.ifPresent(this::decodeTimer);
-      timersChecked = key.isEmpty();
-      lastCheckedTimer = key.orElse(null);
+      Optional<Map.Entry<String, ReplicatedServiceMetadata.Timer>> next = ledger.timerAfter(lastCheckedTimer);
+      next.ifPresent(timer -> decodeTimer(timer.getKey(), timer.getValue()));
+      timersChecked = next.isEmpty();
+      lastCheckedTimer = next.map(Map.Entry::getKey).orElse(null);
     }
     boolean eventsChecked = searchEvents(hasTime);
     return new UnreadableData(unreadableTimer.map(UnreadableTimer::report).or(() -> unreadableEvent),

@@ -122,7 +122,10 @@ final class ReplicatedServiceMetadata {
 
   /** Builds what a snapshot lacks. */
   ReplicatedServiceMetadata restored() {
-    timers.forEach(this::added);
+    timers.forEach((key, timer) -> {
+      queue.add(new TimerQueue.Due(timer.due, key), false);
+      count(key, timer, 1);
+    });
     changes.values().forEach(this::load);
     changes.clear();
     return this;
@@ -189,15 +192,26 @@ final class ReplicatedServiceMetadata {
 
   void schedule(String key, long due, String command) {
     cancel(key);
-    Timer timer = new Timer(due, command);
-    timers.put(key, timer);
-    added(key, timer);
+    storeTimer(key, new Timer(due, command));
+    queue.add(new TimerQueue.Due(due, key), false);
   }
 
-  private void added(String key, Timer timer) {
-    queue.add(new TimerQueue.Due(timer.due, key));
-    timerHash += hash(key, timer);
-    timerBytes += heapBytes(key, timer.command);
+  /** Sets or removes a timer without changing the queue, and returns the timer that had the key. */
+  @Nullable Timer storeTimer(String key, @Nullable Timer timer) {
+    if (frozen.isPresent()) {
+      frozen.get().timers.beforeWrite(timers, key);
+    }
+    Timer old = timer == null ? timers.remove(key) : timers.put(key, timer);
+    count(key, old, -1);
+    count(key, timer, 1);
+    return old;
+  }
+
+  private void count(String key, @Nullable Timer timer, int sign) {
+    if (timer != null) {
+      timerHash += sign * hash(key, timer);
+      timerBytes += sign * heapBytes(key, timer.command);
+    }
   }
 
   private static long hash(String key, Timer timer) {
@@ -215,15 +229,8 @@ final class ReplicatedServiceMetadata {
   }
 
   Optional<Timer> cancel(String key) {
-    if (frozen.isPresent()) {
-      frozen.get().timers.beforeWrite(timers, key);
-    }
-    Optional<Timer> timer = Optional.ofNullable(timers.remove(key));
-    timer.ifPresent(known -> {
-      queue.remove(new TimerQueue.Due(known.due, key));
-      timerHash -= hash(key, known);
-      timerBytes -= heapBytes(key, known.command);
-    });
+    Optional<Timer> timer = Optional.ofNullable(storeTimer(key, null));
+    timer.ifPresent(known -> queue.remove(new TimerQueue.Due(known.due, key)));
     return timer;
   }
 
@@ -243,11 +250,6 @@ final class ReplicatedServiceMetadata {
   /** Called when a reason to postpone timers has ended. */
   void resumeTimers() {
     queue.resume();
-  }
-
-  /** When a timer should run next. */
-  Optional<Long> nextDue() {
-    return Optional.of(queue.nextDue()).filter(due -> due != Long.MAX_VALUE);
   }
 
   /** The key of the timer that is due. */

@@ -1,6 +1,7 @@
 package io.rafty.vertx.service;
 
 import io.rafty.vertx.StateMachine;
+import io.rafty.vertx.safecalls.ExceptionSafeCalls;
 import io.rafty.vertx.service.json.Json;
 import io.rafty.vertx.service.json.ObjectSerializer;
 import io.rafty.vertx.service.json.TypeSerializer;
@@ -116,7 +117,9 @@ public final class Step<E> {
     if (service.isTransactional()) {
       // its readers come when the command can no longer fail
       try {
-        Json.decode(shape, Buffer.buffer(json), rules.with(ValueHooks.UNCHANGED));
+        if (!ExceptionSafeCalls.value(() -> shape.isUnchangedByJson(value, version()), false)) {
+          Json.decode(shape, Buffer.buffer(json), rules.with(ValueHooks.UNCHANGED));
+        }
       } catch (RuntimeException e) {
         throw UnstorableException.naming(what + value.getClass().getSimpleName(), e);
       }

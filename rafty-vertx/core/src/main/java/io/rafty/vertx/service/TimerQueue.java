@@ -3,7 +3,6 @@ package io.rafty.vertx.service;
 import io.rafty.vertx.transaction.TimerStatus;
 import java.util.Collection;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.Set;
@@ -40,8 +39,6 @@ final class TimerQueue {
   /** Waiting for other code, a version or a migration. They are tried in passes, a slice at a time. */
   private final NavigableSet<Due> postponed = new TreeSet<>(Due.ORDER);
   private final List<NavigableSet<Due>> all = List.of(ready, chained, limited, postponed);
-  /** What the timers of the last batch have scheduled. It is added again when that batch is applied. */
-  private final Set<Due> scheduledByTimers = new HashSet<>();
   /** The collections that the {@link #limited} timers would change. */
   private final Set<String> outdated = new TreeSet<>();
   private String whyLimited = "";
@@ -55,27 +52,13 @@ final class TimerQueue {
   private int sliceFailures;
   private long sliceMillis;
 
-  void add(Due timer) {
-    (scheduledByTimers.contains(timer) ? chained : ready).add(timer);
+  void add(Due timer, boolean byTimer) {
+    (byTimer ? chained : ready).add(timer);
   }
 
   void remove(Due timer) {
     for (int i = 0; i < all.size() && !all.get(i).remove(timer); ) {
       i++;
-    }
-  }
-
-  /** Called before a batch of evaluations, when the previous batch has been applied. */
-  void beginBatch() {
-    scheduledByTimers.clear();
-  }
-
-  /** Called before an evaluation adds that timer. */
-  void scheduling(Due timer, boolean byTimer) {
-    if (byTimer) {
-      scheduledByTimers.add(timer);
-    } else {
-      scheduledByTimers.remove(timer);
     }
   }
 
@@ -98,15 +81,24 @@ final class TimerQueue {
     return left == null || (right != null && Due.ORDER.compare(right, left) < 0) ? right : left;
   }
 
-  /** When a timer should run or be tried again; {@link Long#MAX_VALUE} if there is no timer. */
-  long nextDue() {
-    return Math.min(earliest(), Math.min(limited.isEmpty() ? Long.MAX_VALUE : limitRetryAt,
-      postponed.isEmpty() ? Long.MAX_VALUE : passRetryAt));
+  /** When a waiting timer should be tried again; {@link Long#MAX_VALUE} if no timer waits. */
+  long nextRetry() {
+    return Math.min(limited.isEmpty() ? Long.MAX_VALUE : limitRetryAt,
+      postponed.isEmpty() ? Long.MAX_VALUE : passRetryAt);
   }
 
-  private long earliest() {
-    Due first = earlier(first(ready, Long.MAX_VALUE), first(chained, Long.MAX_VALUE));
-    return first == null ? Long.MAX_VALUE : first.at;
+  /** The time of the first timer that is neither waiting nor ignored; {@link Long#MAX_VALUE} if there is none. */
+  long earliest(Set<String> ignoredKeys) {
+    return Math.min(earliest(ready, ignoredKeys), earliest(chained, ignoredKeys));
+  }
+
+  private static long earliest(NavigableSet<Due> timers, Set<String> ignoredKeys) {
+    for (Due timer : timers) {
+      if (!ignoredKeys.contains(timer.key)) {
+        return timer.at;
+      }
+    }
+    return Long.MAX_VALUE;
   }
 
   /** A timer has run for so many milliseconds, and needs other code, a version or the end of a migration. */
@@ -172,8 +164,8 @@ final class TimerQueue {
     postponed.clear();
   }
 
-  TimerStatus status(long now) {
-    return new TimerStatus(Math.max(0, now - earliest()), limited.size() + postponed.size(),
+  TimerStatus status(long lateMillis) {
+    return new TimerStatus(lateMillis, limited.size() + postponed.size(),
       !limited.isEmpty() ? whyLimited : postponed.isEmpty() ? "" : whyPostponed);
   }
 }

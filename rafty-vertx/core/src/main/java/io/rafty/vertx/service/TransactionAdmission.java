@@ -23,24 +23,15 @@ final class TransactionAdmission {
   private final ReplicatedServiceMetadata ledger;
   private final EventConsumerTracker<?> consumers;
   private final HandlerRunner handlers;
-  /** The size of the events that the evaluations have emitted, if consumers will need them. */
-  private long eventBytes;
+  private final PendingEvaluations pending;
 
   TransactionAdmission(StateStore store, ReplicatedServiceMetadata ledger, EventConsumerTracker<?> consumers,
-                       HandlerRunner handlers) {
+                       HandlerRunner handlers, PendingEvaluations pending) {
     this.store = store;
     this.ledger = ledger;
     this.consumers = consumers;
     this.handlers = handlers;
-  }
-
-  void emitted(String event) {
-    eventBytes += consumers.exist(ledger) ? ReplicatedServiceMetadata.weight(event) : 0;
-  }
-
-  /** The evaluations were undone. */
-  void discard() {
-    eventBytes = 0;
+    this.pending = pending;
   }
 
   boolean keepsEvents(List<ServiceMetadataChange> effects) {
@@ -64,7 +55,7 @@ final class TransactionAdmission {
   }
 
   private boolean replacesLimitedTimer(ServiceMetadataChange effect) {
-    return effect.timerKey().flatMap(key -> ledger.timer(key).map(timer -> new Due(timer.due(), key)))
+    return effect.timerKey().flatMap(key -> pending.timers().timer(key).map(timer -> new Due(timer.due(), key)))
       .filter(ledger.timerQueue()::isLimited).isPresent();
   }
 
@@ -72,7 +63,7 @@ final class TransactionAdmission {
   void checkBacklog(int mark, Command<?> command, boolean isTimer, List<ServiceMetadataChange> effects) {
     // timers may have filled the room that a consumer needs
     int allowedBacklogs = isTimer ? 2 : !consumers.needs(command) ? 1 : ledger.timerQueue().hasLimited() ? 3 : 2;
-    if (keepsEvents(effects) && consumers.isFull(ledger.backlogBytes() + eventBytes, allowedBacklogs)) {
+    if (keepsEvents(effects) && consumers.isFull(ledger.backlogBytes() + pending.eventBytes(), allowedBacklogs)) {
       throw atLimit(mark, OverloadCause.CONSUMER, BACKLOG_FULL + ". The leader's condition consumer-behind shows which"
         + " consumer is behind");
     }
@@ -80,7 +71,7 @@ final class TransactionAdmission {
 
   /** A consumer may be waiting for the collections that a migration locks, so only the heap limits its events. */
   void checkBacklogOfMigration(int mark, List<ServiceMetadataChange> effects) {
-    long bytes = ledger.backlogBytes() + eventBytes;
+    long bytes = ledger.backlogBytes() + pending.eventBytes();
     if (keepsEvents(effects) && consumers.isFull(bytes, 2) && bytes >= handlers.limits().headroom(true)) {
       throw atLimit(mark, OverloadCause.CONSUMER, BACKLOG_FULL + ", and the quota has no room for more: fix the"
         + " consumer, or restart the servers with a larger heap");
@@ -107,7 +98,7 @@ final class TransactionAdmission {
       effect.timerKey().ifPresent(key -> after.put(key, effect instanceof ServiceMetadataChange.Schedule schedule
         ? ReplicatedServiceMetadata.heapBytes(key, schedule.command()) : 0));
     }
-    return after.entrySet().stream().mapToLong(each -> each.getValue() - ledger.timer(each.getKey())
+    return after.entrySet().stream().mapToLong(each -> each.getValue() - pending.timers().timer(each.getKey())
       .map(old -> ReplicatedServiceMetadata.heapBytes(each.getKey(), old.command())).orElse(0L)).sum();
   }
 

@@ -43,7 +43,7 @@ final class TransactionalServiceStateMachine<S, E> extends AbstractServiceStateM
   private Supplier<String> clusterId = () -> "";
   private boolean detectsChangedCopies;
   private boolean hadUnreadableValues;
-  private StateStore store;
+  private PendingEvaluations evaluations;
   private LeaderCommandExecutor<S, E> evaluator;
   private boolean attached;
   private boolean conversionAllowed;
@@ -63,24 +63,25 @@ final class TransactionalServiceStateMachine<S, E> extends AbstractServiceStateM
     this.schemaCheck = new SchemaCheck(service);
     this.schemaStatus = schemaCheck.compare(Optional.empty());
     this.pendingWork = new PendingWorkCheck(service, ledger, consumers);
-    this.store = service.newStore();
-    this.evaluator = new LeaderCommandExecutor<>(service, store, ledger, consumers, migrations, handlers);
+    StateStore store = service.newStore();
+    this.evaluations = new PendingEvaluations(store, ledger, service.keptBytes());
+    this.evaluator = new LeaderCommandExecutor<>(service, store, ledger, consumers, migrations, handlers, evaluations);
   }
 
-  private void replaceState(StateStore nextStore, ReplicatedServiceMetadata nextLedger) {
-    store = nextStore;
+  private void replaceState(StateStore store, ReplicatedServiceMetadata nextLedger) {
     ledger = nextLedger;
     pendingWork = new PendingWorkCheck(service, ledger, consumers);
     if (detectsChangedCopies) {
       store.detectChangedCopies();
     }
-    evaluator = new LeaderCommandExecutor<>(service, store, ledger, consumers, migrations, handlers);
+    evaluations = new PendingEvaluations(store, ledger, service.keptBytes());
+    evaluator = new LeaderCommandExecutor<>(service, store, ledger, consumers, migrations, handlers, evaluations);
   }
 
   @Override
   Object state() {
     requireState();
-    return store.state();
+    return evaluations.committedState().state();
   }
 
   private void requireState() {
@@ -96,6 +97,7 @@ final class TransactionalServiceStateMachine<S, E> extends AbstractServiceStateM
   @Override
   long checksumOfState(ToLongBiFunction<TypeSerializer, Object> checksum) {
     requireState();
+    StateStore store = evaluations.committedState();
     return store.serialize(state -> checksum.applyAsLong(store.stateShape(), state));
   }
 
@@ -133,10 +135,12 @@ final class TransactionalServiceStateMachine<S, E> extends AbstractServiceStateM
   @Override
   public void versionReached(int version) {
     requireVersion(version);
+    // the new version may decode the same writes differently
+    evaluations.discard();
     ledger.version(version);
     ledger.resumeTimers();
     if (version == service.version()) {
-      store.removedFields().forget();
+      evaluations.committedState().removedFields().forget();
     }
   }
 
@@ -178,12 +182,12 @@ final class TransactionalServiceStateMachine<S, E> extends AbstractServiceStateM
 
   @Override
   public long heapBytes() {
-    return store.heapBytes() + ledger.timerBytes();
+    return evaluations.heapBytes();
   }
 
   @Override
   public boolean releaseDeleted() {
-    return store.releaseRemoved();
+    return evaluations.releaseRemoved();
   }
 
   @Override
@@ -195,7 +199,12 @@ final class TransactionalServiceStateMachine<S, E> extends AbstractServiceStateM
 
   @Override
   public TimerStatus timerStatus(long clusterMillis) {
-    return ledger.timerQueue().status(Math.max(clusterMillis, ledger.time()));
+    return ledger.timerQueue().status(Math.max(0, Math.max(clusterMillis, ledger.time()) - earliestTimer()));
+  }
+
+  @Override
+  long earliestTimer() {
+    return evaluations.timers().earliestCommitted();
   }
 
   @Override
@@ -209,7 +218,7 @@ final class TransactionalServiceStateMachine<S, E> extends AbstractServiceStateM
     }
     TimerQueue.Due timer = Objects.requireNonNull(
       ledger.timerQueue().next(ledger.time(), Math.min(ledger.time(), commandArrivedAt)));
-    return pendingWork.decodeTimer(timer.key())
+    return pendingWork.decodeTimer(timer.key(), evaluations.timers().timer(timer.key()).orElseThrow())
       .map(scheduled -> evaluator.command(() -> scheduled, () -> Buffer.buffer(timer.toString()), timer, maxBytes))
       .orElseGet(() -> evaluator.retryLater(timer,
         new RetryLater(OverloadCause.UPGRADE, "this code cannot read the scheduled command")));
@@ -217,17 +226,17 @@ final class TransactionalServiceStateMachine<S, E> extends AbstractServiceStateM
 
   @Override
   public void endBatch() {
-    evaluator.discard();
+    evaluator.endBatch();
   }
 
   @Override
   public boolean hasEvaluations() {
-    return false;
+    return evaluations.hasWritesInState();
   }
 
   @Override
   public void discardEvaluations() {
-    evaluator.discard();
+    evaluations.discard();
   }
 
   @Override
@@ -235,7 +244,7 @@ final class TransactionalServiceStateMachine<S, E> extends AbstractServiceStateM
     if (ledger.positions().consumers().isEmpty() && migrations.current(ledger) == 0) {
       return PendingConsumerAndMigrationWork.NONE;
     }
-    return new PendingConsumerAndMigrationWork(consumers.states(ledger), migrations.state(store, ledger),
+    return new PendingConsumerAndMigrationWork(consumers.states(ledger), evaluator.migrationState(),
       migrations.isStepDue(ledger, Math.max(clusterMillis, ledger.time())) || !consumers.progress(ledger).isEmpty());
   }
 
@@ -284,7 +293,7 @@ final class TransactionalServiceStateMachine<S, E> extends AbstractServiceStateM
 
   @Override
   public UnreadableData findUnreadable(BooleanSupplier hasTime) {
-    Optional<UnreadableValueException> value = store.unreadable().find();
+    Optional<UnreadableValueException> value = evaluator.unreadableValue();
     if (hadUnreadableValues && value.isEmpty()) {
       ledger.resumeTimers();
     }
@@ -301,22 +310,15 @@ final class TransactionalServiceStateMachine<S, E> extends AbstractServiceStateM
   @Override
   public void detectChangedCopies() {
     detectsChangedCopies = true;
-    store.detectChangedCopies();
+    evaluations.committedState().detectChangedCopies();
   }
 
   @Override
   public void applyWrites(long clusterMillis, byte[] writes, boolean distinctKeys) {
-    ledger.advance(clusterMillis);
-    store.beginCommit(distinctKeys);
-    List<ServiceMetadataChange> effects;
     try {
-      effects = EncodedWrites.apply(writes, store, ledger);
+      evaluations.apply(clusterMillis, writes, distinctKeys);
     } catch (BrokenKeyException e) {
       throw incompatible(e);
-    }
-    store.commit(writes.length);
-    for (ServiceMetadataChange effect : effects) {
-      effect.applyTo(ledger, service.keptBytes());
     }
   }
 
@@ -328,7 +330,8 @@ final class TransactionalServiceStateMachine<S, E> extends AbstractServiceStateM
   public Future<Optional<ChunkSource>> snapshot() {
     return ExceptionSafeCalls.call(() -> {
       requireState();
-      return Future.succeededFuture(Optional.of(ServiceStateSnapshot.begin(ledger, store, clusterId.get())));
+      return Future.succeededFuture(
+        Optional.of(ServiceStateSnapshot.begin(ledger, evaluations.committedState(), clusterId.get())));
     });
   }
 
@@ -350,7 +353,7 @@ final class TransactionalServiceStateMachine<S, E> extends AbstractServiceStateM
   public Future<Void> restore(long index, ChunkSource chunks) {
     requireAttached();
     restoring = true;
-    store.closeSnapshot();
+    evaluations.committedState().closeSnapshot();
     replaceState(service.newStore(), new ReplicatedServiceMetadata());
     StateStore next = service.newStore();
     boolean mayConvert = conversionAllowed;

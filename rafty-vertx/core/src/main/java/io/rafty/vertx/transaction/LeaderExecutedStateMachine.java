@@ -32,7 +32,7 @@ public interface LeaderExecutedStateMachine extends StateMachine, MeasuredStateM
   /** Not called during a batch of evaluations. */
   TimerStatus timerStatus(long clusterMillis);
 
-  /** Releases some of the memory of deleted data, and returns true if more is left. Not called during a batch. */
+  /** Releases some of the memory of deleted data, and returns true if more is left. */
   boolean releaseDeleted();
 
   /**

@@ -72,7 +72,7 @@ final class Replica<S> {
   }
 
   CommandHandlerOutcome apply(CommandHandlerOutcome outcome) {
-    machine.discardEvaluations();
+    machine.endBatch();
     machine.applyWrites(time, outcome.writes(), true);
     return outcome;
   }

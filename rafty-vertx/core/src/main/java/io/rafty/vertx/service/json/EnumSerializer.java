@@ -47,6 +47,12 @@ final class EnumSerializer implements StringFormSerializer {
   }
 
   @Override
+  public boolean isUnchangedByJson(Object value, int version) {
+    Constant constant = constants.get(((Enum<?>) value).ordinal());
+    return constant.value == value && constant.since <= version;
+  }
+
+  @Override
   public int compare(Object one, Object other) {
     return Integer.compare(((Enum<?>) one).ordinal(), ((Enum<?>) other).ordinal());
   }

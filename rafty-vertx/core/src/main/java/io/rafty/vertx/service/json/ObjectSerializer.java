@@ -474,6 +474,25 @@ public final class ObjectSerializer implements TypeSerializer {
     return created;
   }
 
+  /** Only a record has no state besides its stored fields. */
+  @Override
+  public boolean isUnchangedByJson(Object value, int version) {
+    if (!(value instanceof Record) || value.getClass() != type()) {
+      return false;
+    }
+    @Nullable Object[] values = new Object[parts.size()];
+    for (int i = 0; i < values.length; i++) {
+      Part part = parts.get(i);
+      Object field = part.get(value);
+      if (part.since > version
+        || !(field == null ? part.shape instanceof ScalarSerializer : part.shape.isUnchangedByJson(field, version))) {
+        return false;
+      }
+      values[i] = field;
+    }
+    return rereadCheck.keeps(values, create(values));
+  }
+
   private Object create(@Nullable Object[] values) {
     if (!setsFields) {
       return layout.construct(values);

@@ -75,6 +75,12 @@ record OptionalSerializer(TypeSerializer element, String field, boolean replayin
   }
 
   @Override
+  public boolean isUnchangedByJson(Object value, int version) {
+    Object content = content(value);
+    return content == null || (!(element instanceof OptionalSerializer) && element.isUnchangedByJson(content, version));
+  }
+
+  @Override
   public int newest() {
     return element.newest();
   }

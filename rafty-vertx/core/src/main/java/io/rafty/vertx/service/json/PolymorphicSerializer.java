@@ -110,6 +110,12 @@ public final class PolymorphicSerializer implements TypeSerializer {
   }
 
   @Override
+  public boolean isUnchangedByJson(Object value, int version) {
+    Kind kind = kindOf(value);
+    return kind.since <= version && kind.shape.isUnchangedByJson(value, version);
+  }
+
+  @Override
   public Object isolate(Object value) {
     return kindOf(value).shape.isolate(value);
   }

@@ -74,6 +74,17 @@ final class RereadCheck {
     encodingChecks += before == null ? 0 : 1;
   }
 
+  /** True if the record has exactly these values. An {@code equals} of the application may overlook a difference. */
+  boolean keeps(@Nullable Object[] values, Object record) {
+    for (int i = 0; i < values.length; i++) {
+      Object kept = parts.get(i).get(record);
+      if (kept != values[i] && !(parts.get(i).shape() instanceof ScalarSerializer && Objects.equals(values[i], kept))) {
+        return false;
+      }
+    }
+    return true;
+  }
+
   /** For a copy of an array or a queue, which has no {@code equals}. */
   private boolean hasSameContent(int index, @Nullable Object given, @Nullable Object kept) {
     return json(index, given, TypeSerializer.Rules.LENIENT).equals(json(index, kept, TypeSerializer.Rules.LENIENT))

@@ -283,6 +283,13 @@ record ScalarSerializer(Class<?> type, Function<String, Object> parser, Function
   }
 
   @Override
+  public boolean isUnchangedByJson(Object value, int version) {
+    return copier == null && value.getClass() == type && (type == String.class || type == Long.class
+      || type == Integer.class || type == Boolean.class || type == UUID.class
+      || parser.apply(format.apply(value)).equals(value));
+  }
+
+  @Override
   public boolean isMutableValue() {
     return copier != null;
   }

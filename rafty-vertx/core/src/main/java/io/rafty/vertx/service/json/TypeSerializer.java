@@ -122,6 +122,14 @@ public interface TypeSerializer {
     return value;
   }
 
+  /**
+   * True if writing and reading the value in that version would certainly return an immutable value that cannot be told
+   * from it. Calls constructors as a reader would, and lets their exceptions pass.
+   */
+  default boolean isUnchangedByJson(Object value, int version) {
+    return false;
+  }
+
   /** The order of keys that are not {@code Comparable}. It depends only on what is stored. */
   int compare(Object one, Object other);
 

@@ -5,10 +5,14 @@ import java.util.Deque;
 import java.util.Iterator;
 import org.jspecify.annotations.Nullable;
 
-/** Releases the ids of removed collections a few at a time, so that removing a large collection causes no pause. */
+/**
+ * Releases the ids of removed collections a few at a time, so that removing a large collection causes no pause. It
+ * gets only what committed entries have removed, and no later entry can change whether a collection belongs to that.
+ */
 final class RemovedCollectionSweeper {
 
-  private record Elements(StateCollectionSerializer shape, Iterator<@Nullable Object> rest) {
+  /** Former elements of a collection. A nested collection is still theirs if it was attached before that epoch. */
+  record Elements(StoredCollection owner, long beforeEpoch, Iterator<@Nullable Object> rest) {
   }
 
   private final CollectionsById ids;
@@ -25,14 +29,13 @@ final class RemovedCollectionSweeper {
     removed.slot = null;
     ids.remove(removed);
     size.removed(removed);
-    add(removed.shape, removed.elements());
+    if (removed.shape.isNesting()) {
+      add(new Elements(removed, Long.MAX_VALUE, removed.elements()));
+    }
   }
 
-  /** Adds the former elements of a collection. Their nested collections may have been moved elsewhere. */
-  void add(StateCollectionSerializer shape, Iterator<@Nullable Object> elements) {
-    if (shape.isNesting()) {
-      pending.push(new Elements(shape, elements));
-    }
+  void add(Elements elements) {
+    pending.push(elements);
   }
 
   /** Visits at most {@code steps} elements, and returns true if more are left. */
@@ -45,8 +48,8 @@ final class RemovedCollectionSweeper {
       }
       Object element = next.rest.next();
       if (element != null) {
-        next.shape.forEachNested(element, true, nested -> {
-          if (nested.owner != null && !nested.isLive()) {
+        next.owner.shape.forEachNested(element, true, nested -> {
+          if (nested.owner == next.owner && nested.ownerEpoch < next.beforeEpoch) {
             add(nested);
           }
         });

@@ -46,10 +46,15 @@ final class StateSize {
     total = 0;
   }
 
-  /** A collection has become a part of the committed state, or has moved within it. */
+  /** A restore has read a collection. */
   void added(StoredCollection collection) {
+    added(collection, ownBytes(collection));
+  }
+
+  /** A collection of so many bytes has become a part of the committed state, or has moved within it. */
+  void added(StoredCollection collection, long bytes) {
     if (collection.bytes == 0) {
-      change(collection, ownBytes(collection));
+      change(collection, bytes);
     }
   }
 
@@ -57,7 +62,7 @@ final class StateSize {
     change(collection, -collection.bytes);
   }
 
-  /** Called before a committed write. A collection that the same entry has created is measured when it is added. */
+  /** Counts a committed write. A collection that the same entry has created is measured when it is added. */
   void writing(CollectionChange write) {
     if (write.target().bytes != 0) {
       change(write.target(), delta(write));
@@ -121,7 +126,7 @@ final class StateSize {
     };
   }
 
-  private long ownBytes(StoredCollection collection) {
+  long ownBytes(StoredCollection collection) {
     long bytes = ofEmpty(collection.shape);
     if (collection instanceof StoredMap map) {
       for (Map.Entry<Object, @Nullable Object> entry : map.entries().entrySet()) {

@@ -11,13 +11,11 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -26,9 +24,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The state of one service on one server: a tree of collections, whose root is a cell with the application's record.
  *
- * <p>Only log entries change the state permanently. A handler writes to the same collections, but its writes are
- * encoded and then undone. The leader applies each encoded entry tentatively, so that the next handler sees exactly the
- * state that every server will have. It undoes these entries too before its event loop task ends.
+ * <p>Only log entries change the state permanently. A handler writes to the same collections. Its writes are encoded
+ * and, unless decoding would change nothing, replaced by their decoded form, so that the next handler sees exactly the
+ * state that every server will have. The entry is then "on trial", until it is committed or undone.
  */
 public final class StateStore {
 
@@ -57,8 +55,8 @@ public final class StateStore {
   private final HandlerWarnings warnings = new HandlerWarnings();
   private final SingleValueView.Type cells;
   private final StateCollectionSerializer rootShape;
-  /** Undoes the writes and placements that are not final, in reverse order. */
-  private final List<Runnable> undoLog = new ArrayList<>();
+  private final UndoLog undoLog = new UndoLog();
+  private final CollectionPlacer placer = new CollectionPlacer(this, ids, undoLog);
   private StoredListOrQueue root;
   private long nextId = ROOT_ID + 1;
   private NestedCollectionJsonWriter writer = NestedCollectionJsonWriter.PLAIN;
@@ -69,6 +67,8 @@ public final class StateStore {
   private boolean converting;
   private boolean committing;
   private boolean distinctKeys = true;
+  /** Whether the last entry that was encoded has each write of its handler as it is. */
+  private boolean encodedVerbatim;
   /** Of the last handler; null unless changed copies are detected. */
   private @Nullable ChangedCopyDetector changedCopies;
 
@@ -254,7 +254,7 @@ public final class StateStore {
 
   /** The position to which {@link #undo} can return. */
   public int mark() {
-    return undoLog.size();
+    return undoLog.mark();
   }
 
   /** Undoes everything since a mark. */
@@ -264,19 +264,16 @@ public final class StateStore {
       Objects.requireNonNull(interrupted).repair();
       interrupted = null;
     }
-    while (undoLog.size() > mark) {
-      undoLog.remove(undoLog.size() - 1).run();
-    }
+    undoLog.undo(mark);
+  }
+
+  /** Undoes all entries on trial. */
+  public void undoAll() {
+    undo(0);
   }
 
   List<CollectionChange> writesSince(int mark) {
-    List<CollectionChange> writes = new ArrayList<>(undoLog.size() - mark);
-    for (int i = mark; i < undoLog.size(); i++) {
-      if (undoLog.get(i) instanceof CollectionChange write) {
-        writes.add(write);
-      }
-    }
-    return writes;
+    return undoLog.writesSince(mark);
   }
 
   // Entries
@@ -294,10 +291,15 @@ public final class StateStore {
     nextId(nextId);
     writer = encoder;
     try {
-      encoder.encode(out, rules.in(TypeSerializer.View.EXACT), upgrading);
+      encodedVerbatim = encoder.encode(out, rules.in(TypeSerializer.View.EXACT), upgrading);
     } finally {
       writer = NestedCollectionJsonWriter.PLAIN;
     }
+  }
+
+  /** True if decoding the writes that were just encoded would change nothing, so that they can stay as they are. */
+  public boolean isUnchangedByDecoding(int mark, int version) {
+    return mark == mark() || (encodedVerbatim && WriteDecoder.changesNothing(writesSince(mark), version));
   }
 
   /** Names the map or set from which the handler that began at a mark has removed most keys, if these are many. */
@@ -347,16 +349,16 @@ public final class StateStore {
    * Ends the tentative entry whose writes began at a mark, and checks that a snapshot of the state can be restored.
    * {@link #undo} can still revert the entry.
    */
-  public void endTrial(int mark) {
-    List<CollectionChange> writes = writesSince(mark);
-    place(writes, placed -> { });
+  public StateChange endTrial(int mark) {
+    StateChange change = placer.place(mark, true);
     Set<StoredCollection> checked = new HashSet<>();
-    for (CollectionChange write : writes) {
+    for (CollectionChange write : change.writes) {
       for (StoredCollection changed = write.target(); !isRoot(changed) && changed.isLive() && checked.add(changed);
            changed = Objects.requireNonNull(changed.owner)) {
         checkConstructors(changed);
       }
     }
+    return change;
   }
 
   /** A restore passes the changed collection to the constructors of the records around it. */
@@ -376,7 +378,7 @@ public final class StateStore {
   }
 
   /**
-   * Begins an entry whose writes are final.
+   * Begins an entry whose writes are final. No entry may be on trial.
    *
    * @param withDistinctKeys false if its leader may have logged keys that tie, which must then be merged as it did
    */
@@ -398,73 +400,30 @@ public final class StateStore {
     return committing;
   }
 
-  /** Ends the entry that {@link #beginCommit} began. A larger entry releases more of the removed collections. */
-  public void commit(int entryBytes) {
+  /** Ends the entry that {@link #beginCommit} began. */
+  public void endCommit(int entryBytes) {
     committing = false;
     distinctKeys = true;
-    List<CollectionChange> writes = writesSince(0);
-    unreadable.committed(writes);
-    List<StoredCollection> removed = place(writes, size::added);
-    undoLog.clear();
-    removed.forEach(sweeper::add);
-    for (CollectionChange write : writes) {
-      if (write.operation() == CollectionChange.Operation.CLEAR) {
-        sweeper.add(write.target().shape, write.target().removedBy(write));
-      }
+    StateChange change = placer.place(0, false);
+    unreadable.committed(change.writes);
+    release(change, entryBytes);
+  }
+
+  /** Makes the oldest entry on trial permanent. */
+  public void commit(StateChange oldest, int entryBytes) {
+    for (int i = 0; i < oldest.writes.size(); i++) {
+      size.writing(oldest.writes.get(i));
     }
+    release(oldest, entryBytes);
+  }
+
+  /** Releases what a committed entry has replaced. A larger entry releases more of the removed collections. */
+  private void release(StateChange committed, int entryBytes) {
+    undoLog.dropOldest(committed.undoRecords);
+    committed.added.forEach(added -> size.added(added.collection(), added.bytes()));
+    committed.removed.forEach(sweeper::add);
+    committed.cleared.forEach(sweeper::add);
     sweeper.sweep(MIN_SWEEP_PER_ENTRY + entryBytes);
-  }
-
-  /**
-   * Sets the owner of each collection that the writes have stored. Returns the collections that have left the state.
-   */
-  private List<StoredCollection> place(List<CollectionChange> writes, Consumer<StoredCollection> live) {
-    boolean nests = false;
-    for (CollectionChange write : writes) {
-      nests |= write.target().shape.isNesting();
-    }
-    if (!nests) {
-      return List.of();
-    }
-    NestedCollectionMoveTracker placements = new NestedCollectionMoveTracker(this, writes, true);
-    Map<StoredCollection, List<NestedCollectionMoveTracker.Place>> places = new LinkedHashMap<>();
-    placements.affected().forEach(collection -> places.put(collection, placements.livePlaces(collection)));
-    for (StoredCollection cleared : placements.cleared()) {
-      undoLog.add(() -> cleared.epoch--);
-      cleared.epoch++;
-    }
-    places.forEach(this::move);
-    for (StoredCollection placed : places.keySet()) {
-      if (placed.isLive()) {
-        NestingLimit.placed(placed, !committing);
-        live.accept(placed);
-      }
-    }
-    return places.keySet().stream().filter(collection -> collection.owner == null).toList();
-  }
-
-  private void move(StoredCollection collection, List<NestedCollectionMoveTracker.Place> places) {
-    if (places.size() > 1) {
-      throw new UnstorableException("the constructor of a record puts " + collection.shape.field() + " into two"
-        + " fields: keep each argument in its own field");
-    }
-    StoredCollection owner = collection.owner;
-    Object slot = collection.slot;
-    int ownerEpoch = collection.ownerEpoch;
-    undoLog.add(() -> {
-      collection.owner = owner;
-      collection.slot = slot;
-      collection.ownerEpoch = ownerEpoch;
-      if (owner == null) {
-        ids.remove(collection);
-      }
-    });
-    if (places.isEmpty()) {
-      collection.owner = null;
-    } else {
-      collection.attach(places.get(0).owner(), places.get(0).slot());
-      ids.add(collection);
-    }
   }
 
   // Memory
@@ -478,7 +437,7 @@ public final class StateStore {
     return size.total();
   }
 
-  /** Releases a few more of the removed collections, and returns true if more are left. Not during an evaluation. */
+  /** Releases a few more of the removed collections, and returns true if more are left. */
   public boolean releaseRemoved() {
     return sweeper.sweep(SWEEP_PER_TASK);
   }

@@ -77,7 +77,7 @@ public final class UnreadableValues implements ValueHooks {
   }
 
   /** False if neither the state nor the entry that is being read has an unreadable value. */
-  boolean mayExist() {
+  public boolean mayExist() {
     return created != settled || !counts.isEmpty();
   }
 
@@ -112,7 +112,7 @@ public final class UnreadableValues implements ValueHooks {
     }
   }
 
-  /** Describes an unreadable value of the state, if there is one. Must not be called during an evaluation. */
+  /** Describes an unreadable value of the state, if there is one. No entry may be on trial if one exists. */
   public Optional<UnreadableValueException> find() {
     for (Iterator<Map.Entry<StoredCollection, Count>> all = counts.entrySet().iterator(); all.hasNext(); ) {
       Map.Entry<StoredCollection, Count> next = all.next();

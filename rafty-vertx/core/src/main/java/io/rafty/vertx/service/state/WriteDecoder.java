@@ -6,6 +6,7 @@ import io.rafty.vertx.service.json.Json;
 import io.rafty.vertx.service.json.TypeSerializer;
 import java.io.IOException;
 import java.util.BitSet;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -18,6 +19,38 @@ final class WriteDecoder {
     .collect(Collectors.toUnmodifiableMap(operation -> operation.text, operation -> operation));
 
   private WriteDecoder() {
+  }
+
+  /** True if decoding these writes would certainly succeed, and store values that cannot be told from theirs. */
+  static boolean changesNothing(List<CollectionChange> writes, int version) {
+    try {
+      for (int i = 0; i < writes.size(); i++) {
+        if (!changesNothing(writes.get(i), version)) {
+          return false;
+        }
+      }
+      return true;
+    } catch (RuntimeException rejected) {
+      // decoding reports it
+      return false;
+    }
+  }
+
+  private static boolean changesNothing(CollectionChange write, int version) {
+    StateCollectionSerializer type = write.target().shape;
+    boolean keyed = write.target() instanceof StoredMap && write.operation() != CollectionChange.Operation.CLEAR;
+    // only decoding finds two keys that a compareTo of the application merges
+    if (type.isNesting() || write.target().id == StoredCollection.NO_ID
+      || (keyed && !(type.order().isExact() && type.key().isUnchangedByJson(write.key(), version)))) {
+      return false;
+    }
+    boolean stores = switch (write.operation()) {
+      case PUT -> type.kind() == StateCollectionSerializer.Kind.MAP;
+      case SET, INSERT -> true;
+      case REMOVE, DELETE, DELETE_ALL, CLEAR -> false;
+    };
+    Object value = write.value();
+    return !stores || (value != null && type.element().isUnchangedByJson(value, version));
   }
 
   /** Applies one write. The parser is at its id, and then at the end of its array. */

@@ -40,11 +40,12 @@ final class WriteEncoder implements NestedCollectionJsonWriter {
     this.writes = writes;
   }
 
-  /** If {@code upgrading}, the rules may leave out new fields. */
-  void encode(JsonGenerator out, TypeSerializer.Rules rules, boolean upgrading) throws IOException {
+  /** Returns true if no write was dropped, merged or split. If {@code upgrading}, the rules may leave out fields. */
+  boolean encode(JsonGenerator out, TypeSerializer.Rules rules, boolean upgrading) throws IOException {
     TypeSerializer.Rules observed = upgrading
       ? rules.with(new DiscardedFields(writes, this::moves, store.warnings())) : rules;
-    for (CollectionChange write : NetWrites.of(writes)) {
+    List<CollectionChange> net = NetWrites.of(writes);
+    for (CollectionChange write : net) {
       if (write.target().id != StoredCollection.NO_ID) {
         try {
           encode(out, write, observed);
@@ -56,6 +57,7 @@ final class WriteEncoder implements NestedCollectionJsonWriter {
     if (mayShare) {
       SharedCollectionDetector.report(writes, moves(), store.warnings());
     }
+    return net.size() == writes.size();
   }
 
   private void encode(JsonGenerator out, CollectionChange write, TypeSerializer.Rules rules) throws IOException {

@@ -1,0 +1,172 @@
+package io.rafty.vertx.service;
+
+import io.rafty.vertx.service.state.StateChange;
+import io.rafty.vertx.service.state.StateStore;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.Deque;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Holds the state of a service, and the evaluations whose entries are not applied yet. Their writes stay in the state,
+ * so the leader neither undoes nor decodes them again, and the next batch need not wait.
+ *
+ * <p>Readers get the state only from {@link #committedState}. The {@link ReplicatedServiceMetadata} has only committed
+ * values, except for the ids, the time and the position of a migration during a batch.
+ */
+final class PendingEvaluations {
+
+  @SuppressWarnings("ArrayRecordComponent") // it is never compared
+  private record Evaluation(byte[] writes, StateChange change, List<ServiceMetadataChange> effects, long lastId,
+                            long time, long eventBytes) {
+  }
+
+  /** The committed values that a batch changes. */
+  private record Committed(long lastId, long time, ConsumerAndMigrationProgress positions) {
+  }
+
+  private final StateStore store;
+  private final ReplicatedServiceMetadata metadata;
+  private final long keptBytes;
+  private final PendingTimers timers;
+  /** The oldest first. Each has seen the applied state, and the evaluations before it. */
+  private final Deque<Evaluation> pending = new ArrayDeque<>();
+  /** Null except during a batch. */
+  private @Nullable Committed beforeBatch;
+  /** True if there are evaluations, but their writes are no longer in the state. */
+  private boolean withdrawn;
+  private long eventBytes;
+
+  PendingEvaluations(StateStore store, ReplicatedServiceMetadata metadata, long keptBytes) {
+    this.store = store;
+    this.metadata = metadata;
+    this.keptBytes = keptBytes;
+    this.timers = new PendingTimers(metadata);
+  }
+
+  /** Returns the state without any write that is not committed. This is the only method that withdraws them. */
+  StateStore committedState() {
+    if (beforeBatch != null) {
+      throw new IllegalStateException("the committed state cannot be read while a handler runs");
+    } else if (hasWritesInState()) {
+      store.undoAll();
+      withdrawn = true;
+    }
+    return store;
+  }
+
+  boolean hasWritesInState() {
+    return !withdrawn && !pending.isEmpty();
+  }
+
+  PendingTimers timers() {
+    return timers;
+  }
+
+  /** The size of the pending events that consumers will need. */
+  long eventBytes() {
+    return eventBytes;
+  }
+
+  /** Called before each evaluation. */
+  void advance(long clusterMillis) {
+    if (withdrawn) {
+      throw new IllegalStateException("a handler would not see the writes of " + pending.size() + " earlier entries");
+    } else if (beforeBatch == null) {
+      beforeBatch = new Committed(metadata.lastId(), metadata.time(), metadata.positions());
+      if (!pending.isEmpty()) {
+        metadata.reset(pending.getLast().lastId, Math.max(metadata.time(), pending.getLast().time));
+      }
+    }
+    metadata.advance(clusterMillis);
+  }
+
+  /**
+   * Adds an evaluation whose writes are on trial. Handlers cannot see events or consumers, so of its other effects only
+   * those on timers and migrations take place now.
+   */
+  void add(byte[] writes, StateChange change, List<ServiceMetadataChange> effects, boolean byTimer,
+           boolean hasConsumers) {
+    long bytes = 0;
+    for (ServiceMetadataChange effect : effects) {
+      if (effect instanceof ServiceMetadataChange.Emit emit) {
+        bytes += hasConsumers ? ReplicatedServiceMetadata.weight(emit.event()) : 0;
+      } else if (effect.timerKey().isPresent()) {
+        timers.add(effect.timerKey().get(), effect, byTimer);
+      } else if (effect instanceof ServiceMetadataChange.Migrating
+        || effect instanceof ServiceMetadataChange.Migrated) {
+        effect.applyTo(metadata, keptBytes);
+      }
+    }
+    eventBytes += bytes;
+    pending.add(new Evaluation(writes, change, effects, metadata.lastId(), metadata.time(), bytes));
+  }
+
+  /** Ends a batch, if there is one. The metadata then has its committed values again. */
+  @SuppressWarnings("ReferenceEquality") // each change creates new positions
+  void endBatch() {
+    Committed committed = beforeBatch;
+    beforeBatch = null;
+    if (committed != null) {
+      metadata.reset(committed.lastId, committed.time);
+      if (metadata.positions() != committed.positions) {
+        metadata.positions(committed.positions, keptBytes);
+      }
+    }
+  }
+
+  /** Applies a committed entry. The same bytes have the same effect on the same state, whoever has logged them. */
+  void apply(long clusterMillis, byte[] writes, boolean distinctKeys) {
+    Evaluation own = pending.peek();
+    if (own == null || !Arrays.equals(own.writes, writes)) {
+      discard();
+      metadata.advance(clusterMillis);
+      for (ServiceMetadataChange effect : decode(writes, distinctKeys)) {
+        effect.applyTo(metadata, keptBytes);
+      }
+      return;
+    }
+    metadata.reset(own.lastId, Math.max(metadata.time(), clusterMillis));
+    if (withdrawn) {
+      decode(writes, distinctKeys);
+    } else {
+      store.commit(own.change, writes.length);
+    }
+    pending.remove();
+    withdrawn &= !pending.isEmpty();
+    eventBytes -= own.eventBytes;
+    for (ServiceMetadataChange effect : own.effects) {
+      effect.timerKey().ifPresentOrElse(key -> timers.commit(key, effect), () -> effect.applyTo(metadata, keptBytes));
+    }
+  }
+
+  private List<ServiceMetadataChange> decode(byte[] writes, boolean distinctKeys) {
+    store.beginCommit(distinctKeys);
+    List<ServiceMetadataChange> effects = EncodedWrites.apply(writes, store, metadata);
+    store.endCommit(writes.length);
+    return effects;
+  }
+
+  /** Undoes and forgets all evaluations. */
+  void discard() {
+    endBatch();
+    if (!pending.isEmpty()) {
+      committedState();
+      timers.discard();
+      pending.clear();
+      withdrawn = false;
+      eventBytes = 0;
+    }
+  }
+
+  // The status, which is known without the committed state
+
+  long heapBytes() {
+    return store.heapBytes() + metadata.timerBytes();
+  }
+
+  boolean releaseRemoved() {
+    return store.releaseRemoved();
+  }
+}

@@ -1,0 +1,88 @@
+package io.rafty.vertx.service;
+
+import io.rafty.vertx.service.ReplicatedServiceMetadata.Timer;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The changes of timers that a leader has evaluated, and not applied yet. They are in the {@link TimerQueue}, which
+ * decides what the leader runs next. The timers in the {@link ReplicatedServiceMetadata} are always the committed ones.
+ */
+final class PendingTimers {
+
+  /** The pending changes of one key. */
+  private static final class Changes {
+    private @Nullable Timer committed;
+    private @Nullable Timer latest;
+    private int count;
+
+    private Changes(@Nullable Timer committed) {
+      this.committed = committed;
+      this.latest = committed;
+    }
+  }
+
+  private final ReplicatedServiceMetadata metadata;
+  private final TimerQueue queue;
+  private final Map<String, Changes> changes = new LinkedHashMap<>();
+
+  PendingTimers(ReplicatedServiceMetadata metadata) {
+    this.metadata = metadata;
+    this.queue = metadata.timerQueue();
+  }
+
+  /** The timer that the next handler sees. */
+  Optional<Timer> timer(String key) {
+    Changes changed = changes.get(key);
+    return changed == null ? metadata.timer(key) : Optional.ofNullable(changed.latest);
+  }
+
+  /** An evaluation has set or removed the timer with that key. */
+  void add(String key, ServiceMetadataChange effect, boolean byTimer) {
+    Changes changed = changes.computeIfAbsent(key, first -> new Changes(metadata.timer(key).orElse(null)));
+    Timer next = timerOf(effect);
+    replaceInQueue(key, changed.latest, next, byTimer);
+    changed.latest = next;
+    changed.count++;
+  }
+
+  /** The oldest change of that key is committed. */
+  void commit(String key, ServiceMetadataChange effect) {
+    Changes changed = Objects.requireNonNull(changes.get(key));
+    changed.committed = timerOf(effect);
+    metadata.storeTimer(key, changed.committed);
+    if (--changed.count == 0) {
+      changes.remove(key);
+    }
+  }
+
+  void discard() {
+    changes.forEach((key, changed) -> replaceInQueue(key, changed.latest, changed.committed, false));
+    changes.clear();
+  }
+
+  private static @Nullable Timer timerOf(ServiceMetadataChange effect) {
+    return effect instanceof ServiceMetadataChange.Schedule set ? new Timer(set.due(), set.command()) : null;
+  }
+
+  private void replaceInQueue(String key, @Nullable Timer old, @Nullable Timer next, boolean byTimer) {
+    if (old != null) {
+      queue.remove(new TimerQueue.Due(old.due(), key));
+    }
+    if (next != null) {
+      queue.add(new TimerQueue.Due(next.due(), key), byTimer);
+    }
+  }
+
+  /** The time of the first committed timer that is not postponed; {@link Long#MAX_VALUE} if there is none. */
+  long earliestCommitted() {
+    long earliest = queue.earliest(changes.keySet());
+    for (Changes changed : changes.values()) {
+      earliest = changed.committed == null ? earliest : Math.min(earliest, changed.committed.due());
+    }
+    return earliest;
+  }
+}

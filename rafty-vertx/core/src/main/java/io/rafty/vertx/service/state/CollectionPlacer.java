@@ -1,0 +1,84 @@
+package io.rafty.vertx.service.state;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Sets the owner of each collection that an entry has stored, moved or removed. */
+final class CollectionPlacer {
+
+  private final StateStore store;
+  private final CollectionsById ids;
+  private final UndoLog undoLog;
+
+  CollectionPlacer(StateStore store, CollectionsById ids, UndoLog undoLog) {
+    this.store = store;
+    this.ids = ids;
+    this.undoLog = undoLog;
+  }
+
+  /** Ends the entry whose writes began at a mark. If {@code checked}, throws if a collection is nested too deeply. */
+  StateChange place(int mark, boolean checked) {
+    StateChange change = new StateChange(undoLog.writesSince(mark));
+    boolean nests = false;
+    for (int i = 0; i < change.writes.size(); i++) {
+      nests |= change.writes.get(i).target().shape.isNesting();
+    }
+    if (nests) {
+      placeNested(change, checked);
+    }
+    change.undoRecords = undoLog.mark() - mark;
+    return change;
+  }
+
+  private void placeNested(StateChange change, boolean checked) {
+    NestedCollectionMoveTracker moves = new NestedCollectionMoveTracker(store, change.writes, true);
+    Map<StoredCollection, List<NestedCollectionMoveTracker.Place>> places = new LinkedHashMap<>();
+    moves.affected().forEach(collection -> places.put(collection, moves.livePlaces(collection)));
+    for (StoredCollection cleared : moves.cleared()) {
+      undoLog.add(() -> cleared.epoch--);
+      cleared.epoch++;
+    }
+    places.forEach(this::move);
+    for (StoredCollection placed : places.keySet()) {
+      if (placed.owner == null) {
+        change.removed.add(placed);
+      } else if (placed.isLive()) {
+        NestingLimit.placed(placed, checked);
+        if (placed.bytes == 0) {
+          change.added.add(new StateChange.Added(placed, store.size().ownBytes(placed)));
+        }
+      }
+    }
+    for (CollectionChange write : change.writes) {
+      StoredCollection target = write.target();
+      if (write.operation() == CollectionChange.Operation.CLEAR && target.shape.isNesting()) {
+        change.cleared.add(new RemovedCollectionSweeper.Elements(target, target.epoch, target.removedBy(write)));
+      }
+    }
+  }
+
+  private void move(StoredCollection collection, List<NestedCollectionMoveTracker.Place> places) {
+    if (places.size() > 1) {
+      throw new UnstorableException("the constructor of a record puts " + collection.shape.field() + " into two"
+        + " fields: keep each argument in its own field");
+    }
+    StoredCollection owner = collection.owner;
+    Object slot = collection.slot;
+    int ownerEpoch = collection.ownerEpoch;
+    undoLog.add(() -> {
+      collection.owner = owner;
+      collection.slot = slot;
+      collection.ownerEpoch = ownerEpoch;
+      if (owner == null) {
+        ids.remove(collection);
+      }
+    });
+    if (places.isEmpty()) {
+      collection.owner = null;
+    } else {
+      collection.attach(places.get(0).owner(), places.get(0).slot());
+      ids.add(collection);
+    }
+  }
+}
