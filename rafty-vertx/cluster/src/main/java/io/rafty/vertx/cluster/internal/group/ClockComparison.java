@@ -18,6 +18,10 @@ record ClockComparison(long own, Map<String, Long> others) {
     return Math.abs(one - other) <= TOLERANCE_MILLIS;
   }
 
+  long earliest() {
+    return sorted().get(0);
+  }
+
   /** Of an even number of clocks, the earlier of the two in the middle. */
   long lowerMedian() {
     return sorted().get(others.size() / 2);

@@ -63,6 +63,11 @@ public final class PeerClocks {
     return current.others().isEmpty() ? compare(Long.MAX_VALUE) : current;
   }
 
+  /** The earliest of this node's clock and the clocks of {@link #compareWithLastHeard()}. */
+  public long earliest() {
+    return compareWithLastHeard().earliest();
+  }
+
   private ClockComparison compare(long maxAge) {
     Moment now = now();
     Map<String, Long> others = new TreeMap<>();

@@ -87,6 +87,7 @@ public final class DataGroup implements Group.Owner<SharedStateMachine> {
   private final SharedDataCompactionTrigger refresh = new SharedDataCompactionTrigger();
   private final Deque<Caller> waiting = new ArrayDeque<>();
   private final SharedDataHandover handover;
+  private final LockPause lockPause;
   private Optional<SharedDataSession> access = Optional.empty();
   /** The origin of the data in the folder. */
   private Optional<String> stored = Optional.empty();
@@ -124,6 +125,7 @@ public final class DataGroup implements Group.Owner<SharedStateMachine> {
     this.group = new Group<>(NAME, self, durable, this);
     this.reaper = new Reaper(self, dead -> Future.succeededFuture());
     this.handover = new SharedDataHandover(self, group, directory);
+    this.lockPause = new LockPause(self);
     this.mark = ClusterId.newOrigin(host);
     this.nextResume = host.env().now();
     this.startsUntil = nextResume + self.options().getJoinTimeout();
@@ -248,7 +250,7 @@ public final class DataGroup implements Group.Owner<SharedStateMachine> {
 
   /** For how many more milliseconds no lock may be granted. */
   public long locksBarredFor() {
-    return access.map(SharedDataSession::locksBarredFor).orElse(0L);
+    return lockPause.remainingMillis();
   }
 
   /** Depends on the clock, so two calls in a row can have different results. */
@@ -352,7 +354,12 @@ public final class DataGroup implements Group.Owner<SharedStateMachine> {
       access = Optional.empty();
     }
     access = access.or(() -> own.filter(first -> first.established() && accepts(first.cluster()) && !aside)
-      .map(first -> new SharedDataSession(self, first, opened)));
+      .map(this::beginSession));
+  }
+
+  private SharedDataSession beginSession(Replica<SharedStateMachine> first) {
+    lockPause.begin(first.cluster());
+    return new SharedDataSession(self, first, opened);
   }
 
   private void follow(Replica<Directory> nodes) {

@@ -17,14 +17,10 @@ final class SharedDataSession {
   /** More than a cluster can use, but few enough that fencing tokens stay exact as JavaScript numbers. */
   private static final long TOKENS_PER_MILLI = 1000;
 
-  /** The wall clock skew up to which a node still recognizes a gap in the log as recent. */
-  private static final long MAX_CLOCK_SKEW_MILLIS = 60_000;
-
   private final Self self;
   private final ClusterId cluster;
   private final Runnable opened;
   private final RaftSharedData data;
-  private final long locksFrom;
   private Replica<?> replica;
   private Future<Void> tokensRaised;
   /** True while the tokens may be far below this node's clock, because other clocks have disagreed with it. */
@@ -43,14 +39,6 @@ final class SharedDataSession {
     }
     this.data = RaftSharedData.acrossNodes(self.host().env(), () -> replica.node(), options);
     this.tokensRaised = open();
-    long lease = options.getLeaseMillis();
-    this.locksFrom = self.host().env().now() + cluster.gap()
-      .map(gap -> Math.min(lease, gap + lease + MAX_CLOCK_SKEW_MILLIS - self.host().wallClock())).orElse(0L);
-  }
-
-  /** The milliseconds until all locks have expired that were granted or renewed in lost log entries. */
-  long locksBarredFor() {
-    return Math.max(0, locksFrom - self.host().env().now());
   }
 
   RaftSharedData data() {
