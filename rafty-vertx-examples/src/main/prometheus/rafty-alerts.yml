@@ -173,7 +173,8 @@ groups:
           summary: >-
             Server {{ $labels.node }} of {{ $labels.job }} has reached the quota for its state.
           description: >-
-            Delete data, or restart the servers one at a time with a larger heap.
+            If it is a voter, commands that add data are rejected. Delete data, or restart the servers one at a time
+            with a larger heap.
 
       - alert: RaftyDiskStalled
         expr: rafty_disk_stalled == 1

@@ -311,7 +311,7 @@ tests:
           - exp_labels: {severity: critical, job: rafty, node: a}
             exp_annotations:
               summary: "Server a of rafty has reached the quota for its state."
-              description: "Delete data, or restart the servers one at a time with a larger heap."
+              description: "If it is a voter, commands that add data are rejected. Delete data, or restart the servers one at a time with a larger heap."
 
   - name: a stalled disk is reported
     interval: 1m

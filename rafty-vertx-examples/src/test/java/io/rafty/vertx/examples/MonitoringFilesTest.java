@@ -72,6 +72,10 @@ class MonitoringFilesTest {
       ((LocalNode) nodes.get(0)).tell(HealthConditionKind.DAMAGED, "log", "it is damaged");
       ((LocalNode) nodes.get(0)).tell(HealthConditionKind.JOURNAL_DAMAGED, "", "it is damaged");
       ((LocalNode) nodes.get(0)).tell(HealthConditionKind.REPAIRED, "damage", "it was repaired");
+      for (HealthConditionKind kind : List.of(HealthConditionKind.QUOTA_FULL, HealthConditionKind.QUOTA_NEARLY_FULL,
+        HealthConditionKind.HEAP_LOW)) {
+        ((LocalNode) nodes.get(0)).tell(kind, "test", "the state is large");
+      }
       ((LocalNode) nodes.get(0)).certificate(0, false, "it expires soon");
       ((LocalNode) nodes.get(1)).certificate(0, true, "it has expired");
       percentiles = scrape(vertx, nodes, new RaftMetersOptions());
@@ -187,6 +191,7 @@ class MonitoringFilesTest {
       // a healthy cluster shows only one of them
       case "outcome" -> !exposed.isEmpty() && Stream.of(Outcome.values())
         .map(outcome -> outcome.name().toLowerCase(Locale.ROOT)).toList().containsAll(List.of(value.split("\\|")));
+      case "kind" -> Stream.of(value.split("\\|")).anyMatch(exposed::contains);
       default -> exposed.contains(value);
     };
   }

@@ -20,6 +20,11 @@ public final class StateQuotaSizes {
     return heap == Long.MAX_VALUE ? HeapShare.AMPLE_BYTES : Math.max(SMALL_HEAP_MARGIN, heap / 8);
   }
 
+  /** How far timers, and then the commands of consumers, may each exceed the limit of a service's backlog. */
+  public static long extraBacklog(long heap) {
+    return heap / 16;
+  }
+
   /** How far timers, migrations and the commands of consumers may exceed a quota. */
   public static long reserve(long heap, long quota) {
     return Math.min((long) (heap * RESERVE_SHARE), quota / 2);

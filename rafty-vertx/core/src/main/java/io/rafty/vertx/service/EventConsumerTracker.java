@@ -68,9 +68,9 @@ final class EventConsumerTracker<E> {
       .<ServiceMetadataChange>map(ServiceMetadataChange.AddConsumer::new).toList();
   }
 
-  /** Whether a backlog of so many bytes has reached that multiple of its limit. */
-  boolean isFull(long bytes, int multiple) {
-    return bytes / multiple >= maxBacklogBytes;
+  /** Whether a backlog has reached its limit, plus so many extra backlogs of at most {@code maxExtraBytes} each. */
+  boolean isFull(long bytes, int extraBacklogs, long maxExtraBytes) {
+    return bytes - extraBacklogs * Math.min(maxBacklogBytes, maxExtraBytes) >= maxBacklogBytes;
   }
 
   /** True if a running consumer may need this command to finish its event, and so to shrink the backlog. */

@@ -1,5 +1,6 @@
 package io.rafty.vertx.service;
 
+import io.rafty.vertx.OverloadCause;
 import io.rafty.vertx.service.state.StatementLimit;
 import io.rafty.vertx.service.state.StatementLimitError;
 import io.rafty.vertx.transaction.HandlerLimits;
@@ -12,16 +13,21 @@ import java.util.function.Supplier;
 /**
  * Runs the handlers and queries of a service under the statement limit. A handler that had to be stopped is not run
  * again: it has probably cost this server its leadership, so its failure was not logged, and its request will return.
+ * The same bug usually affects all timers of a type, so these are postponed after a few of them were stopped.
  */
 final class HandlerRunner {
 
   private static final int MAX_REMEMBERED = 1024;
   /** The same request may end in time once the state has changed. */
   private static final long REMEMBER_MILLIS = 10 * 60_000;
+  private static final int MAX_STOPPED_TIMERS_OF_A_TYPE = 2;
+
+  private record Stop(String name, boolean ofTimer, long at) {
+  }
 
   private final Service<?, ?> service;
-  /** When each request was stopped, the oldest first. */
-  private final Map<UUID, Long> stopped = new LinkedHashMap<>();
+  /** The requests that were stopped, the oldest first. */
+  private final Map<UUID, Stop> stopped = new LinkedHashMap<>();
   private HandlerLimits limits = HandlerLimits.DEFAULT;
   private long lastMillis;
 
@@ -42,11 +48,15 @@ final class HandlerRunner {
    *
    * @param request what identifies the request, timer or step
    */
-  <T> T run(StatementLimit limit, String name, Supplier<Buffer> request, Supplier<T> handler) {
+  <T> T run(StatementLimit limit, String name, boolean isTimer, Supplier<Buffer> request, Supplier<T> handler) {
     long began = limits.now();
     if (!stopped.isEmpty()) {
-      stopped.values().removeIf(at -> began - at > REMEMBER_MILLIS);
-      if (stopped.containsKey(idOf(name, request))) {
+      stopped.values().removeIf(stop -> began - stop.at > REMEMBER_MILLIS);
+      if (isTimer && stopped.values().stream().filter(stop -> stop.ofTimer && stop.name.equals(name)).count()
+        >= MAX_STOPPED_TIMERS_OF_A_TYPE) {
+        throw new RetryLater(OverloadCause.TIMERS, "the handler of " + name + " took too long for several timers, so"
+          + " this server runs no timer of that type for 10 minutes: look for an endless loop");
+      } else if (stopped.containsKey(idOf(name, request))) {
         throw new StatementLimitError("this server had to stop the same request, because it took too long, and does not"
           + " run it again for 10 minutes: look for an endless loop, or split the work into several requests", true);
       }
@@ -57,14 +67,14 @@ final class HandlerRunner {
     try {
       result = handler.get();
     } catch (Throwable thrown) {
-      end(limit, name, request, began);
+      end(limit, name, isTimer, request, began);
       throw thrown;
     }
-    end(limit, name, request, began);
+    end(limit, name, isTimer, request, began);
     return result;
   }
 
-  private void end(StatementLimit limit, String name, Supplier<Buffer> request, long began) {
+  private void end(StatementLimit limit, String name, boolean isTimer, Supplier<Buffer> request, long began) {
     StatementLimitError error = limit.end();
     long now = limits.now();
     lastMillis = now - began;
@@ -73,7 +83,7 @@ final class HandlerRunner {
       return;
     }
     if (error.isTimeout()) {
-      stopped.put(idOf(name, request), now);
+      stopped.put(idOf(name, request), new Stop(name, isTimer, now));
       if (stopped.size() > MAX_REMEMBERED) {
         stopped.remove(stopped.keySet().iterator().next());
       }

@@ -72,6 +72,12 @@ final class LeaderCommandExecutor<S, E> {
     migrating = false;
   }
 
+  /** The timer that must run at {@code now}, before a command that has arrived at {@code arrivedAt}. */
+  @Nullable Due nextTimer(long now, long arrivedAt) {
+    admission.resumeTimers();
+    return ledger.timerQueue().next(now, arrivedAt);
+  }
+
   Optional<PendingConsumerAndMigrationWork.MigrationState> migrationState() {
     return migrations.state(store, ledger);
   }
@@ -118,8 +124,11 @@ final class LeaderCommandExecutor<S, E> {
     if (timer != null) {
       TimerQueue queue = ledger.timerQueue();
       long millis = handlers.takeMillis();
-      later.written().ifPresentOrElse(written -> queue.limit(timer, later.why(), written, ledger.time(), millis),
-        () -> queue.postpone(timer, later.why(), ledger.time(), millis));
+      if (later.footprint().isPresent()) {
+        queue.limit(timer, later, ledger.time(), millis);
+      } else {
+        queue.postpone(timer, later.why(), ledger.time(), millis);
+      }
     }
     return CommandHandlerOutcome.rejected(later.toRejection());
   }
@@ -165,18 +174,20 @@ final class LeaderCommandExecutor<S, E> {
     List<ServiceMetadataChange> effects = step.effects();
     Buffer result;
     try {
-      result = handlers.run(store.statementLimit(), command.getClass().getSimpleName(), request, () ->
+      result = handlers.run(store.statementLimit(), command.getClass().getSimpleName(), timer != null, request, () ->
         store.handle(() -> guarded(Use.COMMAND, () ->
-          store.locks().watch(admission.outdatedFor(command, timer), () -> service.apply(state, command, step)))));
+          admission.watch(timer != null, () -> service.apply(state, command, step)))));
     } catch (CommandFailedException refusal) {
       // expired data may be the reason for the refusal
       store.undo(mark);
-      admission.checkOutdated(mark, List.of());
+      if (admission.checkOrder(mark, command, timer)) {
+        admission.requireDeletion(mark, List.of());
+      }
       throw refusal;
     } finally {
       step.end();
     }
-    admission.checkOutdated(mark, effects);
+    boolean mustDelete = admission.checkOrder(mark, command, timer);
     admission.checkBacklog(mark, command, timer != null, effects);
     Buffer logged = timer != null ? NO_RESULT : result;
     // encoding copies a collection that the handler has stored in a second place
@@ -184,6 +195,9 @@ final class LeaderCommandExecutor<S, E> {
     byte[] writes = guarded(Use.ENCODING, () -> encode(mark, lastId, all, maxBytes - logged.length()));
     store.checkEntry(writes);
     StateChange change = putOnTrial(mark, writes);
+    if (mustDelete) {
+      admission.requireDeletion(mark, all);
+    }
     admission.checkQuota(mark, timer != null || consumers.needs(command), all);
     pending.add(writes, change, all, timer != null, consumers.exist(ledger));
     return CommandHandlerOutcome.succeeded(logged, writes,
@@ -217,7 +231,7 @@ final class LeaderCommandExecutor<S, E> {
   /** Runs the handler of a query. */
   Buffer query(String name, Buffer request, Supplier<Buffer> handler) {
     try {
-      return handlers.run(store.statementLimit(), name, () -> request, () -> guarded(Use.QUERY, handler));
+      return handlers.run(store.statementLimit(), name, false, () -> request, () -> guarded(Use.QUERY, handler));
     } catch (UnreadableValueException | StatementLimitError e) {
       throw new CommandFailedException(CommandFailedException.HANDLER_FAILED,
         "the query " + name + " has failed: " + e.getMessage());
@@ -312,7 +326,7 @@ final class LeaderCommandExecutor<S, E> {
     Step<E> step = newStep(true);
     List<ServiceMetadataChange> effects = new ArrayList<>(progress);
     try {
-      effects.add(handlers.run(store.statementLimit(), "the migration to version " + migrations.current(ledger),
+      effects.add(handlers.run(store.statementLimit(), "the migration to version " + migrations.current(ledger), false,
         () -> Buffer.buffer(ledger.positions().running().toString()),
         () -> store.handle(() -> migrations.step(store, ledger, step, hasTime))));
     } finally {

@@ -1,5 +1,6 @@
 package io.rafty.vertx.service;
 
+import io.rafty.vertx.transaction.AllFieldsQueryMarker;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -15,7 +16,9 @@ import java.util.List;
  */
 public record PendingEvent(String consumer, long number, long backlog, String json) {
 
-  static final Buffer QUERY = Buffer.buffer("{\"" + BuiltInCommand.PREFIX + "pendingEvents\":{}}");
+  /** The stored events have their hidden fields, so the query must ask for all fields. */
+  static final Buffer QUERY =
+    AllFieldsQueryMarker.askingForAllFields(Buffer.buffer("{\"" + BuiltInCommand.PREFIX + "pendingEvents\":{}}"));
 
   private static final String FIELD = "pendingEvents";
 

@@ -10,28 +10,36 @@ import java.util.Optional;
  */
 final class RetryLater extends RuntimeException {
 
+  /** The paths of the collections that a transaction has read or changed, and of those that it has changed. */
+  record Footprint(List<String> used, List<String> written) {
+  }
+
   private final String overloadCause;
-  private final transient Optional<List<String>> written;
+  private final transient Optional<Footprint> footprint;
 
   /** For a transaction that needs a version, other code, or the end of a migration. */
   RetryLater(String overloadCause, String why) {
     this(overloadCause, why, Optional.empty());
   }
 
-  private RetryLater(String overloadCause, String why, Optional<List<String>> written) {
+  private RetryLater(String overloadCause, String why, Optional<Footprint> footprint) {
     super(why, null, false, false);
     this.overloadCause = overloadCause;
-    this.written = written;
+    this.footprint = footprint;
   }
 
-  /** For a transaction that needs room in the backlog or the quota, and would have changed these collections. */
-  static RetryLater atLimit(String overloadCause, String why, List<String> written) {
-    return new RetryLater(overloadCause, why, Optional.of(written));
+  /** For a transaction that needs room in the backlog or the quota, or must follow a timer that does. */
+  static RetryLater atLimit(String overloadCause, String why, Footprint footprint) {
+    return new RetryLater(overloadCause, why, Optional.of(footprint));
   }
 
   /** Empty unless the transaction waits for a limit. */
-  Optional<List<String>> written() {
-    return written;
+  Optional<Footprint> footprint() {
+    return footprint;
+  }
+
+  String overloadCause() {
+    return overloadCause;
   }
 
   String why() {

@@ -1,7 +1,7 @@
 package io.rafty.vertx.service;
 
+import io.rafty.vertx.OverloadCause;
 import io.rafty.vertx.transaction.TimerStatus;
-import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableSet;
@@ -39,8 +39,10 @@ final class TimerQueue {
   /** Waiting for other code, a version or a migration. They are tried in passes, a slice at a time. */
   private final NavigableSet<Due> postponed = new TreeSet<>(Due.ORDER);
   private final List<NavigableSet<Due>> all = List.of(ready, chained, limited, postponed);
-  /** The collections that the {@link #limited} timers would change. */
+  /** The collections that the {@link #limited} timers would change, and those that they would use in any way. */
   private final Set<String> outdated = new TreeSet<>();
+  private final Set<String> needed = new TreeSet<>();
+  private String limitCause = "";
   private String whyLimited = "";
   private String whyPostponed = "";
   private long limitRetryAt;
@@ -124,21 +126,34 @@ final class TimerQueue {
     }
   }
 
-  /** A timer has run for so many milliseconds, and must wait for a limit before it changes these collections. */
-  void limit(Due timer, String why, Collection<String> written, long now, long millis) {
+  /** A timer has run for so many milliseconds, and must wait for a limit. */
+  void limit(Due timer, RetryLater later, long now, long millis) {
     boolean retried = limited.contains(timer);
     if (limited.isEmpty()) {
       outdated.clear();
+      needed.clear();
     }
     if (retried || limited.isEmpty()) {
-      whyLimited = why;
+      whyLimited = later.why();
+      limitCause = later.overloadCause();
       limitDelay = retried && limitDelay > 0 ? Math.min(MAX_LIMIT_DELAY_MILLIS, 2 * limitDelay)
         : FIRST_LIMIT_DELAY_MILLIS;
       limitRetryAt = now + Math.max(limitDelay, PAUSE_PER_MILLI * millis);
     }
     remove(timer);
     limited.add(timer);
-    outdated.addAll(written);
+    outdated.addAll(later.footprint().orElseThrow().written());
+    needed.addAll(later.footprint().orElseThrow().used());
+  }
+
+  /** The {@link OverloadCause} for which the first limited timer waits. */
+  String limitCause() {
+    return limitCause;
+  }
+
+  /** Called when that limit has ended, so that no later timer or command overtakes the limited timers. */
+  void retryLimited() {
+    limitRetryAt = 0;
   }
 
   boolean isLimited(Due timer) {
@@ -149,9 +164,10 @@ final class TimerQueue {
     return !limited.isEmpty();
   }
 
-  /** The collections that may contain expired data, because their timers wait for a limit. */
-  Set<String> outdatedCollections() {
-    return limited.isEmpty() ? Set.of() : outdated;
+  /** True if a transaction would see data that limited timers have yet to change, or change data that they need. */
+  boolean conflictsWithLimited(RetryLater.Footprint transaction) {
+    return transaction.used().stream().anyMatch(outdated::contains)
+      || transaction.written().stream().anyMatch(needed::contains);
   }
 
   String whyLimited() {

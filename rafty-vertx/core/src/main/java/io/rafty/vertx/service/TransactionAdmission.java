@@ -7,7 +7,7 @@ import io.rafty.vertx.transaction.HandlerLimits;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,32 +38,63 @@ final class TransactionAdmission {
     return consumers.exist(ledger) && effects.stream().anyMatch(ServiceMetadataChange.Emit.class::isInstance);
   }
 
-  /** The collections that a command or timer must not use, because earlier timers have yet to change them. */
-  Set<String> outdatedFor(Command<?> command, @Nullable Due timer) {
-    // those timers may be waiting for this consumer
-    boolean exempt = timer == null ? consumers.needs(command) : ledger.timerQueue().isLimited(timer);
-    return exempt ? Set.of() : ledger.timerQueue().outdatedCollections();
+  private boolean isBacklogFull(int extraBacklogs) {
+    return consumers.isFull(ledger.backlogBytes() + pending.eventBytes(), extraBacklogs,
+      handlers.limits().maxExtraBacklogBytes());
   }
 
-  /** Throws if a handler has used such a collection, unless it has only deleted, or cancels a waiting timer. */
-  void checkOutdated(int mark, List<ServiceMetadataChange> effects) {
-    if (store.locks().hasUsedWatched() && !store.hasOnlyRemoved(mark)
-      && effects.stream().noneMatch(this::replacesLimitedTimer)) {
-      throw atLimit(mark, OverloadCause.TIMERS, "the command uses data that postponed timers have yet to change,"
-        + " because " + ledger.timerQueue().whyLimited());
+  private boolean isReserveUsedUp() {
+    return handlers.limits().headroom(true) <= 0;
+  }
+
+  /** Lets the timers that wait for a limit run first, if that limit has ended. */
+  void resumeTimers() {
+    TimerQueue queue = ledger.timerQueue();
+    if (queue.hasLimited()
+      && !(queue.limitCause().equals(OverloadCause.QUOTA) ? isReserveUsedUp() : isBacklogFull(1))) {
+      queue.retryLimited();
     }
   }
 
-  private boolean replacesLimitedTimer(ServiceMetadataChange effect) {
-    return effect.timerKey().flatMap(key -> pending.timers().timer(key).map(timer -> new Due(timer.due(), key)))
-      .filter(ledger.timerQueue()::isLimited).isPresent();
+  /** Runs a handler. If timers wait for a limit, or this timer may have to, it records the collections that it uses. */
+  <T> T watch(boolean isTimer, Supplier<T> handler) {
+    boolean watched = ledger.timerQueue().hasLimited() || (isTimer && (isBacklogFull(1) || isReserveUsedUp()));
+    return watched ? store.locks().watch(handler) : handler.get();
+  }
+
+  /**
+   * Throws if a handler has overtaken waiting timers whose collections it uses. So that a full cluster can free itself,
+   * returns true instead for a command that may still turn out to be a deletion.
+   */
+  boolean checkOrder(int mark, Command<?> command, @Nullable Due timer) {
+    TimerQueue queue = ledger.timerQueue();
+    // those timers may be waiting for this consumer
+    if (!queue.hasLimited() || (timer == null ? consumers.needs(command) : queue.isLimited(timer))
+      || !queue.conflictsWithLimited(footprint(mark))) {
+      return false;
+    } else if (timer != null || !isReserveUsedUp()) {
+      throw behindTimers(mark);
+    }
+    return true;
+  }
+
+  /** Throws unless the entry on trial makes the state smaller. */
+  void requireDeletion(int mark, List<ServiceMetadataChange> effects) {
+    if (store.grows(mark, timerGrowth(effects) + 1, true)) {
+      throw behindTimers(mark);
+    }
+  }
+
+  private RetryLater behindTimers(int mark) {
+    return atLimit(mark, OverloadCause.TIMERS, "postponed timers must first use the same data as this command, and"
+      + " they wait because " + ledger.timerQueue().whyLimited());
   }
 
   /** Throws if the events of a command or timer do not fit into the backlog. */
   void checkBacklog(int mark, Command<?> command, boolean isTimer, List<ServiceMetadataChange> effects) {
     // timers may have filled the room that a consumer needs
-    int allowedBacklogs = isTimer ? 2 : !consumers.needs(command) ? 1 : ledger.timerQueue().hasLimited() ? 3 : 2;
-    if (keepsEvents(effects) && consumers.isFull(ledger.backlogBytes() + pending.eventBytes(), allowedBacklogs)) {
+    int extraBacklogs = isTimer ? 1 : !consumers.needs(command) ? 0 : ledger.timerQueue().hasLimited() ? 2 : 1;
+    if (keepsEvents(effects) && isBacklogFull(extraBacklogs)) {
       throw atLimit(mark, OverloadCause.CONSUMER, BACKLOG_FULL + ". The leader's condition consumer-behind shows which"
         + " consumer is behind");
     }
@@ -72,7 +103,7 @@ final class TransactionAdmission {
   /** A consumer may be waiting for the collections that a migration locks, so only the heap limits its events. */
   void checkBacklogOfMigration(int mark, List<ServiceMetadataChange> effects) {
     long bytes = ledger.backlogBytes() + pending.eventBytes();
-    if (keepsEvents(effects) && consumers.isFull(bytes, 2) && bytes >= handlers.limits().headroom(true)) {
+    if (keepsEvents(effects) && isBacklogFull(1) && bytes >= handlers.limits().headroom(true)) {
       throw atLimit(mark, OverloadCause.CONSUMER, BACKLOG_FULL + ", and the quota has no room for more: fix the"
         + " consumer, or restart the servers with a larger heap");
     }
@@ -85,7 +116,7 @@ final class TransactionAdmission {
       return;
     }
     // as long as there is a reserve, a command may schedule the timers that delete its data
-    boolean exhausted = limits.headroom(true) <= 0;
+    boolean exhausted = isReserveUsedUp();
     long timerGrowth = timerGrowth(effects);
     if (store.grows(mark, exhausted ? timerGrowth : Math.min(0, timerGrowth), exhausted)) {
       throw atLimit(mark, OverloadCause.QUOTA, limits.whyFull());
@@ -103,6 +134,10 @@ final class TransactionAdmission {
   }
 
   private RetryLater atLimit(int mark, String cause, String why) {
-    return RetryLater.atLimit(cause, why, store.locks().writtenSince(mark));
+    return RetryLater.atLimit(cause, why, footprint(mark));
+  }
+
+  private RetryLater.Footprint footprint(int mark) {
+    return new RetryLater.Footprint(store.locks().used(), store.locks().writtenSince(mark));
   }
 }

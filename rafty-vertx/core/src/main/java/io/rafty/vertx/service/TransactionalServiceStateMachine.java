@@ -194,7 +194,7 @@ final class TransactionalServiceStateMachine<S, E> extends AbstractServiceStateM
   public boolean hasDueTimer(long clusterMillis, long arrivedAt) {
     long now = Math.max(clusterMillis, ledger.time());
     commandArrivedAt = arrivedAt < clusterMillis ? arrivedAt : now;
-    return migrations.isFirstStepDue(ledger, now) || ledger.timerQueue().next(now, commandArrivedAt) != null;
+    return migrations.isFirstStepDue(ledger, now) || evaluator.nextTimer(now, commandArrivedAt) != null;
   }
 
   @Override
@@ -217,7 +217,7 @@ final class TransactionalServiceStateMachine<S, E> extends AbstractServiceStateM
       return evaluator.command(() -> takeDecoded(command.get()), command::get, null, maxBytes);
     }
     TimerQueue.Due timer = Objects.requireNonNull(
-      ledger.timerQueue().next(ledger.time(), Math.min(ledger.time(), commandArrivedAt)));
+      evaluator.nextTimer(ledger.time(), Math.min(ledger.time(), commandArrivedAt)));
     return pendingWork.decodeTimer(timer.key(), evaluations.timers().timer(timer.key()).orElseThrow())
       .map(scheduled -> evaluator.command(() -> scheduled, () -> Buffer.buffer(timer.toString()), timer, maxBytes))
       .orElseGet(() -> evaluator.retryLater(timer,

@@ -25,6 +25,11 @@ public interface HandlerLimits {
     return HeapShare.AMPLE_BYTES;
   }
 
+  /** How far timers, and then the commands of consumers, may each exceed the limit of the backlog. */
+  default long maxExtraBacklogBytes() {
+    return HeapShare.AMPLE_BYTES;
+  }
+
   /** The handler with that name begins at that time. */
   default void began(String name, long now) {
   }

@@ -1,12 +1,12 @@
 package io.rafty.vertx.service;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import io.rafty.vertx.transaction.CommandHandlerOutcome;
 import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -128,6 +128,15 @@ class LimitedTimersTest {
   }
 
   @Test
+  void aCommandThatUsesOtherCollectionsPassesAWaitingTimer() {
+    leader.request(new Issue(1));
+    leader.request(new Flood());
+    pass(1000);
+    leader.request(new Purge(1));
+    assertEquals(1, leader.machine.timerStatus(now).postponed());
+  }
+
+  @Test
   void anExpiredTokenCannotBeRedeemed() {
     leader.request(new Issue(1));
     leader.request(new Flood());
@@ -138,9 +147,9 @@ class LimitedTimersTest {
   }
 
   @Test
-  void aPendingEventIsShownWithoutItsHiddenFields() {
+  void pendingEventsAreShownOnlyToAQueryThatAsksForHiddenFields() {
     leader.request(new Say("hello"));
-    String shown = Replica.done(leader.machine.query(now, PendingEvent.QUERY)).toString();
-    assertFalse(shown.contains("hidden"), shown);
+    assertTrue(Replica.done(leader.machine.query(now, PendingEvent.QUERY)).toString().contains("hidden"));
+    assertTrue(leader.machine.query(now, Buffer.buffer(PendingEvent.QUERY.toString().strip())).failed());
   }
 }

@@ -102,13 +102,46 @@ class StatementLimitTest {
   @Test
   void endlessWritesEventsAndTimersAreStopped() {
     List<BiConsumer<State, Step<String>>> writes = List.of((state, step) -> state.list.add(1),
-      (state, step) -> state.cell.update(count -> count + 1), (state, step) -> step.emit("x"),
+      (state, step) -> state.texts.put(state.texts.size() + 1, ""), (state, step) -> step.emit("x"),
       (state, step) -> state.texts.merge(1, "x".repeat(1000), String::concat), (state, step) -> step.cancel("x"));
     for (BiConsumer<State, Step<String>> write : writes) {
       service.assertFails((state, step) -> IntStream.range(0, 20_000).forEach(each -> write.accept(state, step)),
         "too much memory");
     }
     service.assertEverywhere("[1] {1=a}", state -> state.list + " " + state.texts);
+  }
+
+  @Test
+  void overwrittenValuesDoNotCountAsMemory() {
+    service.run(state -> IntStream.range(0, 100_000).forEach(each -> {
+      state.cell.update(count -> count + 1);
+      state.texts.put(each % 3, "v" + each);
+      if (each % 1000 == 500) {
+        state.texts.remove(2);
+        state.list.add(0, state.list.remove(0) + 1);
+      } else if (each == 50_000) {
+        state.texts.clear();
+      }
+    }));
+    String expected = "100000 [101] {0=v99999, 1=v99997, 2=v99998}";
+    service.assertEverywhere(expected, state -> state.cell.get() + " " + state.list + " " + state.texts);
+    service.assertFails((state, step) -> {
+      IntStream.range(0, 100_000).forEach(each -> state.texts.put(each % 5, "undone"));
+      throw new IllegalStateException();
+    }, "Run");
+    service.assertEverywhere(expected, state -> state.cell.get() + " " + state.list + " " + state.texts);
+  }
+
+  @Test
+  void timersOfATypeThatLoopsAreKeptAfterTwoWereStopped() {
+    service.run((state, step) -> IntStream.range(0, 100)
+      .forEach(each -> step.schedule("t" + each, Duration.ZERO, new ScriptedService.Run())));
+    service.script((state, step) -> loop(() -> !state.queue.isEmpty()));
+    while (service.leader.machine.hasDueTimer(0, 0)) {
+      service.leader.commitTimer();
+    }
+    assertTrue(limits.now < 2 * 5200, limits.now + " ms");
+    assertEquals(98, service.leader.machine.timerStatus(0).postponed());
   }
 
   @Test

@@ -1,5 +1,7 @@
 package io.rafty.vertx.tool;
 
+import static io.rafty.vertx.Waiting.await;
+import static io.rafty.vertx.Waiting.until;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.rafty.vertx.StateMachine;

@@ -44,8 +44,8 @@ class ArchitectureTest {
     JavaClasses library = new ClassFileImporter().withImportOption(file -> !file.contains("-info.class"))
       .importPaths(SourceFile.MODULES.stream()
         .map(module -> SourceFile.root().resolve("rafty-vertx/" + module + "/target/classes")).toList());
-    return Stream.of(Layers.rules(), Effects.rules(), Stream.of(Circles.rule())).flatMap(rules -> rules)
-      .map(rule -> dynamicTest(rule.getDescription(), () -> rule.check(library)));
+    return Stream.of(Layers.rules(), Effects.rules(), Isolation.rules(), Stream.of(Circles.rule()))
+      .flatMap(rules -> rules).map(rule -> dynamicTest(rule.getDescription(), () -> rule.check(library)));
   }
 
   @Test

@@ -1,8 +1,11 @@
 package io.rafty.vertx.scenario;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.rafty.vertx.OverloadCause;
+import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.Simulated;
 import io.rafty.vertx.service.Cell;
 import io.rafty.vertx.service.Command;
@@ -87,18 +90,23 @@ class LimitsEndTest {
   }
 
   @Test
-  void repeatingTimersCanBeStoppedIfOneRoundTakesLongerThanHalfTheRequestTimeout() {
+  void aLargerRequestTimeoutLetsACommandStopTimersWhoseRoundTakesTooLong() {
     cluster.limits(options -> options.setRequestTimeout(2_000)).start("a", "b", "c").run(5_000);
     IntStream.range(0, 6).forEach(part -> assertTrue(ended(new Plan(part * 5_000, 5_000)).succeeded()));
     cluster.run(19_000);
     cluster.network().weather(new Network.Weather(0, 0, 90_000, 100_000, 0));
     cluster.run(3_000);
 
-    Future<?> stop = ended(new Stop());
-    for (int attempt = 0; attempt < 8 && stop.failed(); attempt++) {
-      stop = ended(new Stop());
+    assertEquals(OverloadCause.TIMERS,
+      assertInstanceOf(RejectedException.class, ended(new Stop()).cause()).overloadCause());
+
+    for (SimServer server : cluster.servers()) {
+      server.kill();
+      server.options(options -> options.setRequestTimeout(20_000));
+      server.start();
+      cluster.run(4_000);
     }
 
-    assertEquals(Optional.empty(), Optional.ofNullable(stop.cause()));
+    assertEquals(Optional.empty(), Optional.ofNullable(ended(new Stop()).cause()));
   }
 }

@@ -116,7 +116,6 @@ class ServiceLimitsTest {
     assertEquals("", causeOf(NOTES.on(small.node()).request(new Ping())));
 
     restart(small, options -> options.setMaxStateBytes(0));
-    causeOf(NOTES.on(small.node()).request(new Ping()));
     assertEquals(5, fill(small, 5));
     assertEquals(List.of(), kinds(small));
   }

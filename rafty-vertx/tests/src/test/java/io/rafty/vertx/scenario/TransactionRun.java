@@ -13,6 +13,7 @@ import io.rafty.vertx.sim.Plant;
 import io.rafty.vertx.sim.SimCluster;
 import io.rafty.vertx.sim.SimServer;
 import io.rafty.vertx.sim.Violation;
+import io.rafty.vertx.spi.SnapshotStore;
 import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -33,6 +34,8 @@ public final class TransactionRun {
 
   public static final String OUTCOMES = "each outcome is final";
 
+  public static final String ISOLATION = "no reader sees an uncommitted write";
+
   private static final List<String> IDS = List.of("a", "b", "c");
   private static final Network.Weather STORM = new Network.Weather(0.05, 0, 200, 8000, 0.01);
   private static final String REFUSED = "REFUSED";
@@ -40,7 +43,11 @@ public final class TransactionRun {
   record Change(int id) implements Command<Seen> {
   }
 
-  record Look() implements Query<Seen> {
+  record Look() implements Query<View> {
+  }
+
+  /** What a query has seen, and how many commands had been applied. Each of them has emitted one event. */
+  record View(Seen seen, long events) {
   }
 
   record Done(int id, long seed) {
@@ -65,12 +72,14 @@ public final class TransactionRun {
   private final boolean shortSessions;
   private final List<Call> calls = new ArrayList<>();
   private final List<Seen> observed = new ArrayList<>();
+  private final List<View> uncommitted = new ArrayList<>();
   private final List<String> flaws = new ArrayList<>();
   private long highestPosition;
 
   private TransactionRun(long seed, Plant plant) {
     shortSessions = seed % 2 == 1;
     cluster = SimCluster.of(seed).plant(plant).unwrapped().limits(options -> options.setTailBytes(0)
+      .setLeaseReads(seed % 4 < 2)
       .setSessionTimeout(shortSessions ? 20 : 600_000).setSnapshots(options.getSnapshots().setLogBytes(20_000)));
     dice = cluster.world().split("transactions");
     client = service(0);
@@ -93,7 +102,7 @@ public final class TransactionRun {
         throw new CommandFailedException(REFUSED, before.position + " " + before.digest);
       }
       return Seen.of(tree);
-    }).query(Look.class, (tree, look, now) -> Seen.of(tree));
+    }).query(Look.class, (tree, look, now) -> new View(Seen.of(tree), now.lastChange()));
   }
 
   private void play() {
@@ -107,6 +116,9 @@ public final class TransactionRun {
         fault();
       }
       cluster.run(dice.nextInt(200));
+      if (!uncommitted.isEmpty()) {
+        throw new Violation(ISOLATION, "the state is not that of the applied commands in " + uncommitted);
+      }
     }
     repair();
     cluster.run(30_000);
@@ -120,8 +132,7 @@ public final class TransactionRun {
   private void act(SimServer server) {
     ServiceNode<Done> node = client.on(server.node());
     if (dice.nextInt(6) == 0) {
-      long after = highestPosition;
-      node.read(new Look()).onSuccess(seen -> observe(seen, after));
+      read(server, node);
       return;
     }
     boolean repeats = !shortSessions && calls.size() > 10 && dice.nextInt(3) == 0;
@@ -132,6 +143,23 @@ public final class TransactionRun {
     }
     (id % 2 == 0 ? node.request("key" + id, new Change(id)) : node.request(new Change(id)))
       .onComplete(seen -> succeeded(calls.get(id), seen), failure -> failed(id, failure));
+  }
+
+  private void read(SimServer server, ServiceNode<Done> node) {
+    long after = highestPosition;
+    switch (dice.nextInt(8)) {
+      case 0, 1 -> node.readLocal(new Look()).onSuccess(view -> observe(view, 0));
+      case 2 -> node.readStale(new Look(), 1000).onSuccess(view -> observe(view, 0));
+      case 3 -> server.node().snapshot().onSuccess(SnapshotStore.Reader::close);
+      default -> node.read(new Look()).onSuccess(view -> observe(view, after));
+    }
+  }
+
+  private void observe(View view, long atLeast) {
+    if (view.seen.position != view.events) {
+      uncommitted.add(view);
+    }
+    observe(view.seen, atLeast);
   }
 
   private void succeeded(Call call, Seen seen) {
@@ -211,7 +239,7 @@ public final class TransactionRun {
         : told.equals(result)), "command " + id + " got " + outcomes + ", but its effect is " + result);
     }
     for (SimServer server : cluster.servers()) {
-      Future<Seen> last = client.on(server.node()).readLocal(new Look());
+      Future<Seen> last = client.on(server.node()).readLocal(new Look()).map(View::seen);
       cluster.run(100);
       demand(Seen.of(model).equals(last.result()), server.id() + " ends with " + last);
     }

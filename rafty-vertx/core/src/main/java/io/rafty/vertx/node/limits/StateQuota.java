@@ -126,11 +126,15 @@ public final class StateQuota implements NodeLoopParticipant {
       releaseDeleted();
     }
     QuotaUsage usage = usage();
+    if (core.isLeader() && voters.headroom(false) <= 0) {
+      // the next command must not be rejected for a voter that has room again
+      voters.update(now, usage);
+    }
     instrumentation.stateSize(usage.nodeBytes(), usage.processBytes(), limit);
     boolean full = limit > 0 && exceeds(HealthConditionKind.QUOTA_FULL, usage.processBytes(), (double) limit);
     report(HealthConditionKind.QUOTA_FULL, full, () -> "the state has reached its quota of " + mebibytes(limit)
       + (context.options().isReadReplica() ? ", and keeps growing on this read replica"
-        : ", so commands that would make it larger are rejected") + REMEDY);
+        : ", so commands that would make it larger are rejected while this server is a voter") + REMEDY);
     report(HealthConditionKind.QUOTA_NEARLY_FULL, limit > 0 && !full
       && exceeds(HealthConditionKind.QUOTA_NEARLY_FULL, usage.processBytes(), NEARLY_FULL * limit),
       () -> "the state has reached 80% of its quota of " + mebibytes(limit) + REMEDY);

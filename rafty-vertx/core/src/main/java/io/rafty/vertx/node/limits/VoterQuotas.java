@@ -14,7 +14,7 @@ import java.util.TreeMap;
 
 /**
  * What a leader knows about the quotas of all voters. Their states grow as its own state does, so it rarely has to ask
- * them, and it asks only while it gets commands. A voter that does not respond keeps its last figures.
+ * them, and it asks only while it gets commands or a voter is full. A voter that does not respond keeps its figures.
  */
 final class VoterQuotas {
 

@@ -37,7 +37,7 @@ final class HandlerMonitor implements HandlerLimits {
   private final StateQuota quota;
   private final LongSupplier clusterTime;
   private final long slowMillis;
-  private final long maxWriteBytes;
+  private final long heap;
   private final Env.Timer watch;
   /** Null unless a handler runs. The watchdog reads these two. */
   private final AtomicReference<@Nullable String> running = new AtomicReference<>();
@@ -57,7 +57,7 @@ final class HandlerMonitor implements HandlerLimits {
     this.quota = quota;
     this.clusterTime = clusterTime;
     this.slowMillis = Math.max(MIN_SLOW_MILLIS, context.options().getHeartbeatInterval());
-    this.maxWriteBytes = StateQuotaSizes.handlerWrites(context.env().heap());
+    this.heap = context.env().heap();
     this.watch = context.machines().transactional().isEmpty() ? () -> { } : context.env().watch(this::reportIfStuck);
     context.machines().transactional().values().forEach(machine -> machine.useLimits(this));
   }
@@ -74,7 +74,12 @@ final class HandlerMonitor implements HandlerLimits {
 
   @Override
   public long maxWriteBytes() {
-    return maxWriteBytes;
+    return StateQuotaSizes.handlerWrites(heap);
+  }
+
+  @Override
+  public long maxExtraBacklogBytes() {
+    return StateQuotaSizes.extraBacklog(heap);
   }
 
   @Override
@@ -135,7 +140,8 @@ final class HandlerMonitor implements HandlerLimits {
     }
     set(HealthConditionKind.TIMERS_LATE, machine, now - lateSince.getOrDefault(machine, now) < CONFIRM_LATE_MILLIS ? ""
       : "timers are more than " + maxLateMillis + " ms late, so commands that wait for them are rejected: schedule"
-        + " fewer timers for the same time, or make their handlers faster");
+        + " fewer timers for the same time, or make their handlers faster. If no command gets through, restart the"
+        + " servers one at a time with a larger requestTimeout");
     set(HealthConditionKind.TIMERS_POSTPONED, machine, timers.postponed() == 0 ? ""
       : "timers are postponed, and will be tried again: " + timers.why());
   }

@@ -32,7 +32,7 @@ public final class CollectionAccessBlocker {
   private final StateStore store;
   /** The restriction that the running handler has violated. */
   private StoredCollection.Access touched = StoredCollection.Access.OPEN;
-  private boolean usedWatched;
+  private List<String> used = List.of();
 
   CollectionAccessBlocker(StateStore store) {
     this.store = store;
@@ -104,33 +104,32 @@ public final class CollectionAccessBlocker {
     throw rejection.apply(touched == StoredCollection.Access.LOCKED);
   }
 
-  /** Runs a handler, and records for {@link #hasUsedWatched} whether it uses one of these collections. */
-  public <T> T watch(Set<String> paths, Supplier<T> handler) {
-    usedWatched = false;
-    if (paths.isEmpty()) {
-      return handler.get();
-    }
-    List<StoredCollection> watched = outermost().stream().filter(each -> paths.contains(each.path))
-      .map(Outermost::collection).filter(each -> each.access == StoredCollection.Access.OPEN).toList();
-    watched.forEach(each -> each.access = StoredCollection.Access.WATCHED);
+  /** Runs a handler, and records for {@link #used} which collections it uses. */
+  public <T> T watch(Supplier<T> handler) {
+    List<Outermost> watched =
+      outermost().stream().filter(each -> each.collection.access == StoredCollection.Access.OPEN).toList();
+    watched.forEach(each -> each.collection.access = StoredCollection.Access.WATCHED);
     try {
       return handler.get();
     } finally {
-      watched.forEach(each -> each.access = StoredCollection.Access.OPEN);
+      used = watched.stream().filter(each -> each.collection.access == StoredCollection.Access.OPEN)
+        .map(Outermost::path).toList();
+      watched.forEach(each -> each.collection.access = StoredCollection.Access.OPEN);
     }
   }
 
-  public boolean hasUsedWatched() {
-    return usedWatched;
+  /** The paths of the collections that the last watched handler has read or changed. */
+  public List<String> used() {
+    return used;
   }
 
   /** Throws unless the collection is only watched. */
-  void touched(StoredCollection.Access access) {
-    if (access == StoredCollection.Access.WATCHED) {
-      usedWatched = true;
+  void touched(StoredCollection collection) {
+    if (collection.access == StoredCollection.Access.WATCHED) {
+      collection.access = StoredCollection.Access.OPEN;
       return;
     }
-    touched = access;
+    touched = collection.access;
     throw new LockedException();
   }
 }

@@ -119,7 +119,8 @@ final class NetWrites {
     };
   }
 
-  private static Map<Object, Span> newKeys(StoredCollection target) {
+  /** An empty map for the keys of that map, or for the index of a cell. */
+  static <V> Map<Object, V> newKeys(StoredCollection target) {
     return new TreeMap<>(target instanceof StoredMap ? target.shape.order().comparator() : null);
   }
 

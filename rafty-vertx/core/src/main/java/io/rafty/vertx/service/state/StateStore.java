@@ -45,7 +45,6 @@ public final class StateStore {
 
   private final CollectionsById ids = new CollectionsById();
   private final StateSize size = new StateSize(this);
-  private final StatementLimit statementLimit = new StatementLimit();
   private final RemovedCollectionSweeper sweeper = new RemovedCollectionSweeper(ids, size);
   private final RemovedFieldCollectionIds removedFields = new RemovedFieldCollectionIds();
   private final MutableKeyCopier elementCopies = new MutableKeyCopier(this);
@@ -56,11 +55,14 @@ public final class StateStore {
   private final SingleValueView.Type cells;
   private final StateCollectionSerializer rootShape;
   private final UndoLog undoLog = new UndoLog();
+  private final StatementLimit statementLimit = new StatementLimit(this::mergeOverwrites);
   private final CollectionPlacer placer = new CollectionPlacer(this, ids, undoLog);
   private StoredListOrQueue root;
   private long nextId = ROOT_ID + 1;
   private NestedCollectionJsonWriter writer = NestedCollectionJsonWriter.PLAIN;
   private @Nullable Thread handlerThread;
+  /** Only the writes after it may be merged, because a migration takes marks while its handler runs. */
+  private int lastMark;
   private @Nullable SnapshotWriter snapshot;
   private int snapshotNumber;
   private boolean restoring;
@@ -242,6 +244,10 @@ public final class StateStore {
     return statementLimit;
   }
 
+  private long mergeOverwrites() {
+    return undoLog.mergeOverwrites(Math.min(lastMark, undoLog.mark()));
+  }
+
   /** Called before a write, which does not happen if this throws. */
   void record(CollectionChange write) {
     if (committing) {
@@ -254,7 +260,8 @@ public final class StateStore {
 
   /** The position to which {@link #undo} can return. */
   public int mark() {
-    return undoLog.mark();
+    lastMark = undoLog.mark();
+    return lastMark;
   }
 
   /** Undoes everything since a mark. */
@@ -445,15 +452,6 @@ public final class StateStore {
   /** Whether the entry on trial that began at a mark makes the state larger: see {@link StateSize#grows}. */
   public boolean grows(int mark, long otherBytes, boolean exactly) {
     return size.grows(writesSince(mark), otherBytes, exactly);
-  }
-
-  /** True if the handler that began at a mark has written, and has only removed elements. */
-  public boolean hasOnlyRemoved(int mark) {
-    List<CollectionChange> writes = writesSince(mark);
-    return !writes.isEmpty() && writes.stream().allMatch(write -> switch (write.operation()) {
-      case REMOVE, DELETE, DELETE_ALL, CLEAR -> true;
-      case PUT, SET, INSERT -> false;
-    });
   }
 
   // JSON

@@ -13,6 +13,7 @@ public final class StatementLimit {
   /** So many writes are not measured, which spares ordinary commands the cost. */
   private static final int FREE_WRITES = 64;
 
+  private final LongSupplier compaction;
   /** Null while no handler runs. */
   private @Nullable LongSupplier clock;
   private @Nullable StatementLimitError stopped;
@@ -25,9 +26,12 @@ public final class StatementLimit {
   private long longestInterval;
   private long maxMillis;
   private long writes;
+  private long maxBytes;
   private long bytesLeft;
 
-  StatementLimit() {
+  /** Creates a limit; {@code compaction} frees some memory of the running handler, and returns the bytes. */
+  StatementLimit(LongSupplier compaction) {
+    this.compaction = compaction;
   }
 
   /** Called before a handler, which begins at {@code now} on that clock. */
@@ -42,6 +46,7 @@ public final class StatementLimit {
     longestInterval = 0;
     maxMillis = limitMillis;
     writes = 0;
+    maxBytes = limitBytes;
     bytesLeft = limitBytes;
   }
 
@@ -90,7 +95,12 @@ public final class StatementLimit {
   /** Counts memory that the handler retains until it ends. */
   public void allocating(long bytes) {
     bytesLeft -= bytes;
-    if (bytesLeft < 0 && clock != null) {
+    if (bytesLeft >= 0 || clock == null) {
+      return;
+    }
+    bytesLeft += stopped == null ? compaction.getAsLong() : 0;
+    // with less room, the compaction would soon be repeated
+    if (bytesLeft < maxBytes / 4) {
       throw stop(new StatementLimitError("it was stopped because its writes, events and timers take too much memory:"
         + " look for an endless loop, or split the command into several", false));
     }

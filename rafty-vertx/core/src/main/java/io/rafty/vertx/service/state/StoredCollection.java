@@ -23,7 +23,7 @@ abstract sealed class StoredCollection permits StoredMap, StoredListOrQueue {
     OPEN,
     /** The collection is empty until a migration fills it, so any result of a read would be wrong. */
     WRITE_ONLY,
-    /** The handler may use the collection, but the use is recorded. */
+    /** The handler may use the collection, and its first use makes it open. */
     WATCHED,
     LOCKED
   }
@@ -72,14 +72,14 @@ abstract sealed class StoredCollection permits StoredMap, StoredListOrQueue {
   final void requireUnlocked() {
     shape.store().statementLimit().count();
     if (access != Access.OPEN && access != Access.WRITE_ONLY) {
-      shape.store().locks().touched(access);
+      shape.store().locks().touched(this);
     }
   }
 
   final void requireReadable() {
     shape.store().statementLimit().count();
     if (access != Access.OPEN) {
-      shape.store().locks().touched(access);
+      shape.store().locks().touched(this);
     }
   }
 

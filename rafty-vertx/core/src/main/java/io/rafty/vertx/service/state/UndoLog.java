@@ -1,12 +1,18 @@
 package io.rafty.vertx.service.state;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** The records that undo the changes of a state which are not committed, the oldest first. */
 final class UndoLog {
 
-  private final List<Runnable> records = new ArrayList<>();
+  /** The memory of a longer log is released when it is undone. */
+  private static final int MAX_RETAINED_RECORDS = 1 << 16;
+
+  private final ArrayList<Runnable> records = new ArrayList<>();
   /** The records before this position belong to committed entries. */
   private int first;
 
@@ -20,9 +26,51 @@ final class UndoLog {
   }
 
   void undo(int mark) {
+    boolean shrinks = mark() - mark > MAX_RETAINED_RECORDS;
     while (mark() > mark) {
       records.remove(records.size() - 1).run();
     }
+    if (shrinks) {
+      records.trimToSize();
+    }
+  }
+
+  /** Merges the repeated writes of each key or cell since a mark, and returns about how many bytes that frees. */
+  long mergeOverwrites(int mark) {
+    Map<StoredCollection, Map<Object, Integer>> positions = new HashMap<>();
+    long freed = 0;
+    int end = first + mark;
+    for (int i = end; i < records.size(); i++) {
+      Runnable record = records.get(i);
+      Integer earlier = record instanceof CollectionChange write ? overwritten(write, end, positions) : null;
+      if (earlier == null) {
+        records.set(end++, record);
+        continue;
+      }
+      CollectionChange older = (CollectionChange) records.get(earlier);
+      CollectionChange newer = (CollectionChange) record;
+      CollectionChange merged =
+        new CollectionChange(older.operation(), older.target(), older.key(), newer.value(), older.old());
+      records.set(earlier, merged);
+      freed += StateSize.ofUndoRecord(older) + StateSize.ofUndoRecord(newer) - StateSize.ofUndoRecord(merged);
+    }
+    records.subList(end, records.size()).clear();
+    return freed;
+  }
+
+  /** The position of the write whose value this write replaces; null if there is none. */
+  private static @Nullable Integer overwritten(CollectionChange write, int position,
+                                               Map<StoredCollection, Map<Object, Integer>> positions) {
+    StoredCollection target = write.target();
+    if (write.operation() == CollectionChange.Operation.PUT
+      || target.shape.kind() == StateCollectionSerializer.Kind.CELL) {
+      return positions.computeIfAbsent(target, NetWrites::newKeys).putIfAbsent(write.key(), position);
+    } else if (write.operation() == CollectionChange.Operation.REMOVE && positions.containsKey(target)) {
+      positions.get(target).remove(write.key());
+    } else {
+      positions.remove(target);
+    }
+    return null;
   }
 
   List<CollectionChange> writesSince(int mark) {

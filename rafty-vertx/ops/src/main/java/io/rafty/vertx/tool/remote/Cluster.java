@@ -321,7 +321,7 @@ public final class Cluster {
   }
 
   /** Sends a request for a state machine, and repeats it while it is rejected for a temporary reason. */
-  Reply post(String route, String machine, JsonObject body) {
+  Reply post(String route, String machine, String body) {
     Deadline deadline = new Deadline(timeout);
     Reply reply = contact.server.machine(machine).post(route, members().clusterId(), body, timeout);
     while (reply.temporary() && deadline.allowsRetry()) {

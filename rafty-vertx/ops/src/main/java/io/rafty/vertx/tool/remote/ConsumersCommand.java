@@ -59,7 +59,8 @@ public final class ConsumersCommand implements Callable<Integer> {
   }
 
   private JsonArray pendingEvents(Cluster cluster) {
-    Reply reply = cluster.post("/query", machine, JsonObject.of("rafty.pendingEvents", new JsonObject()));
+    // the tab asks for hidden fields too
+    Reply reply = cluster.post("/query", machine, "\t{\"rafty.pendingEvents\":{}}");
     return reply.as(json -> json.getJsonArray("pendingEvents")).orElseThrow(() -> reply instanceof Reply.Answer answer
       && !Set.of(401, 403, 503).contains(answer.status())
       ? new ToolException(ExitCode.REFUSED, reply.server() + " has no consumers to show: they need Service.create and"
@@ -82,7 +83,7 @@ public final class ConsumersCommand implements Callable<Integer> {
 
   private void skip(Cluster cluster, String consumer, long event) {
     Reply reply = cluster.post("/command", machine,
-      JsonObject.of("rafty.skipEvent", JsonObject.of("consumer", consumer, "event", event)));
+      JsonObject.of("rafty.skipEvent", JsonObject.of("consumer", consumer, "event", event)).encode());
     if (reply instanceof Reply.Answer answer && (answer.status() == 404 || answer.status() == 409)) {
       throw new ToolException(ExitCode.REFUSED, answer.body().getValue("reason") + ". Nothing was changed; see 'rafty"
         + " consumers'");

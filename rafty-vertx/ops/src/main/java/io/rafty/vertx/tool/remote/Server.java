@@ -65,9 +65,13 @@ public record Server(boolean tls, PeerAddress address, Consumer<HttpURLConnectio
 
   /** Sends a request once. A server of another cluster rejects it. */
   Reply post(String route, String clusterId, JsonObject body, Duration timeout) {
+    return post(route, clusterId, body.encode(), timeout);
+  }
+
+  Reply post(String route, String clusterId, String body, Duration timeout) {
     AtomicBoolean sent = new AtomicBoolean();
     return within(timeout, sent, () -> {
-      byte[] bytes = body.encode().getBytes(StandardCharsets.UTF_8);
+      byte[] bytes = body.getBytes(StandardCharsets.UTF_8);
       HttpURLConnection connection = open(route, timeout);
       connection.setRequestProperty("Content-Type", "application/json");
       connection.setRequestProperty(ClusterGate.HEADER, clusterId);

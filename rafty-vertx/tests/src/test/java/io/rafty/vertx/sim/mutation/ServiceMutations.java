@@ -35,6 +35,8 @@ final class ServiceMutations {
       edit("A transaction takes effect although the sessions have dropped its predecessor", "Transactions",
         "session/SessionMachine", "entry.predecessor() != slot.lastTransaction()", "false", TransactionRun.OUTCOMES)
         .by(TransactionRun::run),
+      withoutWithdrawal("A query sees the writes of entries in flight", "evaluations.committedState().state();"),
+      withoutWithdrawal("A snapshot has the writes of entries in flight", "(ledger, evaluations.committedState(),"),
       edit("A failed call of a consumer counts as handled", "Consumers", "node/services/EventConsumerDispatcher",
         "if (cause == null) {", "if (true) {", BackgroundRun.CONSUMED).by(BackgroundRun::run),
       edit("A command waits for the timers that timers schedule", "Timers", "service/TimerQueue",
@@ -44,6 +46,14 @@ final class ServiceMutations {
           + " Buffer::buffer, timer, maxBytes))).orElseGet(() -> evaluator.retryLater(timer,", ExhaustionRun.TIMERS)
         .by(ExhaustionRun::run),
       edit("A command uses data whose timers are postponed", "Timers", "service/TimerQueue",
-        "outdated.addAll(written);", "", ExhaustionRun.EXPIRY).by(ExhaustionRun::run));
+        "outdated.addAll(later.footprint().orElseThrow().written());", "", ExhaustionRun.EXPIRY).by(ExhaustionRun::run));
+  }
+
+  private static Mutation withoutWithdrawal(String name, String code) {
+    return Mutation.edits(name, "Transactions", List.of(
+      new MutatedSources.Edit("service/PendingEvaluations", "boolean hasWritesInState() {",
+        "StateStore anyState() { return store; } boolean hasWritesInState() {"),
+      new MutatedSources.Edit("service/TransactionalServiceStateMachine", code,
+        code.replace("committedState", "anyState"))), TransactionRun.ISOLATION).by(TransactionRun::run);
   }
 }

@@ -1,0 +1,61 @@
+package io.rafty.vertx.architecture;
+
+import static com.tngtech.archunit.base.DescribedPredicate.describe;
+import static com.tngtech.archunit.lang.conditions.ArchConditions.be;
+import static com.tngtech.archunit.lang.conditions.ArchConditions.not;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.fields;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.methods;
+
+import com.tngtech.archunit.core.domain.JavaCodeUnit;
+import com.tngtech.archunit.core.domain.JavaMethod;
+import com.tngtech.archunit.lang.ArchRule;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** The writes of a leader's evaluations stay in the state of its service. These rules keep readers away from them. */
+final class Isolation {
+
+  private static final String SERVICE = Uses.ROOT + ".service.";
+  private static final String EVALUATIONS = SERVICE + "PendingEvaluations";
+  private static final String STORE = SERVICE + "state.StateStore";
+  private static final String WITHDRAWAL = "committedState";
+  /** The methods for consumers, the change feed, the status and alarms. */
+  private static final Set<String> OBSERVERS = Set.of("consume", "consumed", "clusterOfEvent", "backgroundWork",
+    "changesAfter", "heapBytes", "releaseDeleted", "timerStatus", "findUnreadable", "schemaStatus", "nextAlarm",
+    "earliestTimer");
+
+  private Isolation() {
+  }
+
+  static Stream<ArchRule> rules() {
+    return Stream.of(
+      methods().that(describe("undo all entries on trial", (JavaMethod method) -> method.getMethodCallsFromSelf()
+          .stream().anyMatch(call -> call.getTargetOwner().getName().equals(STORE)
+            && call.getName().equals("undoAll"))))
+        .should().haveFullName(EVALUATIONS + "." + WITHDRAWAL + "()").as("one method withdraws the evaluations"),
+      methods().that().haveRawReturnType(STORE).and().areDeclaredInClassesThat().haveNameMatching(
+          SERVICE + "(PendingEvaluations|LeaderCommandExecutor|TransactionAdmission|\\w+StateMachine)")
+        .should().haveName(WITHDRAWAL).as("only that method returns the state"),
+      fields().that().haveRawType(STORE).and().areDeclaredInClassesThat().resideInAPackage(Uses.ROOT + ".service")
+        .should().bePrivate().andShould().beDeclaredInClassesThat().haveNameMatching(
+          SERVICE + "(PendingEvaluations|LeaderCommandExecutor|TransactionAdmission|StateMigrationRunner.*"
+            + "|MigrationCursor)")
+        .as("besides that method, only the evaluations hold the state, and not queries, snapshots or digests"),
+      methods().that(describe("observe a service", (JavaMethod method) -> OBSERVERS.contains(method.getName())
+          && method.getOwner().getName().endsWith("ServiceStateMachine")))
+        .should(not(be(describe("withdrawing", (JavaMethod method) -> withdraws(method, new HashSet<>())))))
+        .as("consumers, the change feed, the status and alarms do not withdraw the evaluations"));
+  }
+
+  private static boolean withdraws(JavaCodeUnit method, Set<JavaCodeUnit> visited) {
+    // the base class reaches the state through these two abstract methods
+    return Set.of(WITHDRAWAL, "checksumOfState").contains(method.getName())
+      || (method.getName().equals("state") && method.getOwner().getName().endsWith("ServiceStateMachine"))
+      || (visited.add(method) && Stream.concat(method.getCallsFromSelf().stream(),
+          method.getCodeUnitReferencesFromSelf().stream())
+        .flatMap(call -> call.getTarget().resolveMember().stream())
+        .filter(target -> target.getOwner().getName().startsWith(SERVICE))
+        .anyMatch(target -> withdraws(target, visited)));
+  }
+}
