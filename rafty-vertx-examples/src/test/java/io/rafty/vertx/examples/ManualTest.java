@@ -19,6 +19,7 @@ class ManualTest {
 
   private static final Path MANUAL = Path.of("..", "src-docs");
   private static final String INDEX = "index.adoc";
+  private static final String RELEASES = "af37554|2da5714|590f275|fdcaaf6|4a9f3a3";
 
   private static TreeMap<String, String> pages() throws IOException {
     TreeMap<String, String> pages = new TreeMap<>();
@@ -66,7 +67,8 @@ class ManualTest {
   @Test
   void everyLinkFromMarkdownToASectionIsValid() throws IOException {
     TreeMap<String, String> pages = pages();
-    for (String file : List.of("README.md", "CHANGELOG.md", "rafty-vertx-examples/README.md")) {
+    for (String file : List.of("README.md", "CHANGELOG.md", "UPGRADING.md", ".github/SECURITY.md",
+      "rafty-vertx-examples/README.md")) {
       all("src-docs/([\\w-]+\\.adoc)#([^)]+)\\)", Files.readString(Path.of("..", file))).forEach(link -> {
         List<String> anchors = all("(?m)^=+ (.+)$", pages.getOrDefault(link.group(1), "")).stream()
           .map(heading -> anchor(heading.group(1)).substring(1).replace('_', '-')).toList();
@@ -86,12 +88,11 @@ class ManualTest {
   }
 
   @Test
-  void onlyThePagesAboutUpgradesNameACommit() throws IOException {
+  void noPageNamesAnOldRelease() throws IOException {
     TreeMap<String, String> pages = pages();
     pages.put("README.md", Files.readString(Path.of("..", "README.md")));
-    pages.keySet().removeAll(List.of("upgrades.adoc", "migration.adoc"));
-    pages.forEach((page, text) -> assertEquals(List.of(), all("af37554|2da5714|590f275", text).stream()
-      .map(MatchResult::group).toList(), page + " describes today's product: move this to upgrades.adoc"));
+    pages.forEach((page, text) -> assertEquals(List.of(), all(RELEASES, text).stream()
+      .map(MatchResult::group).toList(), page + " describes today's product: move this to UPGRADING.md"));
   }
 
   @Test
