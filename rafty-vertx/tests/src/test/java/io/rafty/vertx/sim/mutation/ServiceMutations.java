@@ -46,7 +46,8 @@ final class ServiceMutations {
           + " Buffer::buffer, timer, maxBytes))).orElseGet(() -> evaluator.retryLater(timer,", ExhaustionRun.TIMERS)
         .by(ExhaustionRun::run),
       edit("A command uses data whose timers are postponed", "Timers", "service/TimerQueue",
-        "outdated.addAll(later.footprint().orElseThrow().written());", "", ExhaustionRun.EXPIRY).by(ExhaustionRun::run));
+        "outdated.addAll(later.footprint().orElseThrow().written());", "", ExhaustionRun.EXPIRY)
+        .by(ExhaustionRun::run));
   }
 
   private static Mutation withoutWithdrawal(String name, String code) {
