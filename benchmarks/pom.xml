@@ -11,10 +11,6 @@
   <artifactId>rafty-vertx-benchmarks</artifactId>
   <name>rafty-vertx: benchmarks</name>
 
-  <properties>
-    <ratis.version>3.3.0</ratis.version>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.rafty</groupId>
@@ -53,19 +49,10 @@
       <version>1.4.1</version>
     </dependency>
     <dependency>
+      <!-- grpc-java for the client of etcd, with a shaded Netty that cannot conflict with the one of Vert.x -->
       <groupId>org.apache.ratis</groupId>
-      <artifactId>ratis-server</artifactId>
-      <version>${ratis.version}</version>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.ratis</groupId>
-      <artifactId>ratis-grpc</artifactId>
-      <version>${ratis.version}</version>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.ratis</groupId>
-      <artifactId>ratis-metrics-default</artifactId>
-      <version>${ratis.version}</version>
+      <artifactId>ratis-thirdparty-misc</artifactId>
+      <version>1.1.0</version>
     </dependency>
     <dependency>
       <groupId>org.jgroups</groupId>
@@ -76,18 +63,6 @@
       <groupId>io.aeron</groupId>
       <artifactId>aeron-all</artifactId>
       <version>1.47.4</version>
-    </dependency>
-    <dependency>
-      <groupId>io.microraft</groupId>
-      <artifactId>microraft</artifactId>
-      <version>0.7</version>
-      <exclusions>
-        <exclusion>
-          <!-- a plugin of its build -->
-          <groupId>net.ju-n.maven.plugins</groupId>
-          <artifactId>checksum-maven-plugin</artifactId>
-        </exclusion>
-      </exclusions>
     </dependency>
     <dependency>
       <!-- nobody logs while being measured -->

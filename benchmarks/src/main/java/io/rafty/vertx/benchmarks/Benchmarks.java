@@ -16,11 +16,10 @@ public final class Benchmarks {
       compare      rafty-vertx beside other libraries and etcd. Each part replaces its own results in the folder 'out'
                    parts=main, which is durable,slow-syncs,service,distant,overload,failover,groups,http,client,
                      start,idle (25 minutes a round); slow-syncs is simulated, and needs Linux and cc
-                   parts=more, which is follower,busy,young,loads,memory,elections,alone (30 minutes a round)
                    rounds=3 cold=10 warm-up=40 seconds=3 losses=20 groups=100 idle=60 neighbours=0
                    baseline=FOLDER (a built checkout of another commit) example=launcher (or java)
                    java-home=FOLDER (another JDK, on which the example's start is measured, too)
-                   contenders=rafty-vertx,jgroups-raft,Aeron,SOFAJRaft,MicroRaft,etcd (Ratis runs only if named)
+                   contenders=rafty-vertx,jgroups-raft,Aeron,SOFAJRaft,etcd
                    out=benchmarks/target/results
       publish      writes the results in that folder into the manual, README and benchmarks/results.md: out=...
       cluster      the cluster manager beside vertx-hazelcast (10 minutes); cuts need unshare, nsenter and ip
@@ -35,9 +34,6 @@ public final class Benchmarks {
                    rate=0 (requests a second, for an open loop) baseline=FOLDER
       election     the leader is frozen and killed: nodes=3,5 timeout=0,150 loss=killed,frozen log=file,memory losses=10
                    patience=60 (seconds for a new leader) trace=false contenders=... baseline=FOLDER
-      catch-up     a follower that is behind: entries=1000000, then snapshot=1024 (MiB); rounds=1
-      recovery     opening a log: entries=1000000,10000000 rounds=1
-      scaling      whether a log that grows makes commands slower: entries=10000000 contenders=...
       idle-groups  what groups cost that have nothing to do: groups=1000 seconds=20 slowdown=0
       service      Service.create beside Service.of (needs a heap of 3 GB): records=100000,1000000 rounds=7
       limits       fsync, loopback, handoff
@@ -81,9 +77,6 @@ public final class Benchmarks {
       case "reads" -> new LoadRun(List.of(Kind.READ, Kind.READ_AT_FOLLOWER), false).run(choices);
       case "leases" -> new LoadRun(List.of(Kind.READ), true).run(choices);
       case "election" -> ElectionRun.run(choices);
-      case "catch-up" -> CatchUp.run(choices);
-      case "recovery" -> RecoveryRun.run(choices);
-      case "scaling" -> ScalingRun.run(choices);
       case "idle-groups" -> IdleGroups.run(choices);
       case "service" -> ServiceRun.run(choices);
       case "limits" -> {

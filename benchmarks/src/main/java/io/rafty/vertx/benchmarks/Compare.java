@@ -7,7 +7,6 @@ import io.rafty.vertx.benchmarks.machine.Machine;
 import io.rafty.vertx.benchmarks.machine.Neighbours;
 import io.rafty.vertx.benchmarks.machine.Scratch;
 import io.rafty.vertx.benchmarks.machine.SlowSyncs;
-import io.rafty.vertx.benchmarks.report.Names;
 import io.rafty.vertx.benchmarks.report.Pages;
 import io.rafty.vertx.benchmarks.report.Report;
 import io.rafty.vertx.benchmarks.report.Results;
@@ -32,11 +31,9 @@ final class Compare {
 
   private static final List<String> MAIN = List.of("durable", "slow-syncs", "service", "distant", "overload",
     "failover", "groups", "http", "client", "start", "idle");
-  private static final List<String> MORE =
-    List.of("follower", "busy", "young", "loads", "memory", "elections", "alone");
   /** "goals" is another name of "main", which scripts may use. */
-  private static final Map<String, List<String>> SETS = Map.of("main", MAIN, "goals", MAIN, "more", MORE);
-  private static final List<String> WITH_ETCD = List.of("http", "start", "idle", "client", "young");
+  private static final Map<String, List<String>> SETS = Map.of("main", MAIN, "goals", MAIN);
+  private static final List<String> WITH_ETCD = List.of("http", "start", "idle", "client");
   private static final List<String> WITH_BASELINE =
     List.of("durable", "slow-syncs", "service", "distant", "start", "groups", "failover");
 
@@ -54,15 +51,14 @@ final class Compare {
   private final Path folder;
 
   Compare(Choices choices) throws IOException {
-    parts = choices.texts("parts", "main", joined(List.of("main", "goals", "more"), joined(MAIN, MORE))).stream()
+    parts = choices.texts("parts", "main", joined(List.of("main", "goals"), MAIN)).stream()
       .flatMap(part -> SETS.getOrDefault(part, List.of(part)).stream()).toList();
     rounds = choices.number("rounds", 3, 1);
     timing = Timing.of(choices);
     losses = choices.number("losses", 20, 1);
     neighbours = choices.number("neighbours", 0, 0);
     List<String> all = joined(Contender.NAMES, List.of(Etcd.NAME));
-    contenders = choices.texts("contenders",
-      String.join(",", all.stream().filter(name -> !name.equals(Contender.RATIS)).toList()), all);
+    contenders = choices.texts("contenders", String.join(",", all), all);
     groups = choices.numbers("groups", "100", 1);
     idle = choices.number("idle", 60, 0);
     baseline = SubjectParser.baseline(choices);
@@ -166,13 +162,6 @@ final class Compare {
       case "client" -> servers(round, ServerParts.Generator.GRPC, results).client();
       case "groups" -> libraries.groups(inTurn(groups, round));
       case "failover" -> libraries.failover((losses + rounds - 1 - round) / rounds);
-      case "follower" -> results.add(Contender.OURS, Names.FOLLOWER, FollowerLag.measure(timing.seconds()));
-      case "busy" -> libraries.busy();
-      case "young" -> servers(round, ServerParts.Generator.HTTP, results).young();
-      case "loads" -> libraries.loads();
-      case "memory" -> libraries.memory();
-      case "elections" -> libraries.elections();
-      case "alone" -> libraries.alone();
       default -> throw new IllegalArgumentException("there is no part '" + part + "'");
     }
   }

@@ -71,7 +71,7 @@ final class ElectionRun {
     throws Exception {
     String contender = subject.name();
     if (!Contender.has(contender, true, durable)) {
-      System.out.println(contender + " | " + name + " | skipped: it has no network");
+      System.out.println(contender + " | " + name + " | skipped: this harness runs it only with a log in files");
       return;
     }
     if (contender.equals(Contender.AERON)) {

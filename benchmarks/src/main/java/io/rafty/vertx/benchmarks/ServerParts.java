@@ -25,7 +25,6 @@ record ServerParts(Timing timing, List<Product> products, Results results) {
   private static final Work FEW = Work.writes(64);
   private static final Work MANY = Work.writes(256);
   private static final Work STEADY = MANY.at(2_000);
-  private static final int SETTLED_SECONDS = 5;
 
   /** The load generator that a part runs in this process. */
   enum Generator { NONE, HTTP, GRPC }
@@ -68,21 +67,8 @@ record ServerParts(Timing timing, List<Product> products, Results results) {
     withEach((product, servers) -> {
       results.add(product.name(), Names.START,
         Sample.of(Metric.MILLIS, servers.millisToFirstWrite()).with(Metric.OTHER_LOAD, otherLoad));
-      steady(product, servers, Names.STEADY);
+      measure(product, servers, servers.puts(), List.of(new Step(Names.STEADY, STEADY, 0, timing.cold(), 0)));
     });
-  }
-
-  void young() throws IOException, InterruptedException {
-    withEach((product, servers) -> {
-      servers.awaitAge(SETTLED_SECONDS);
-      steady(product, servers, Names.STEADY_LATER);
-    });
-    withEach((product, servers) ->
-      measure(product, servers, servers.puts(), List.of(timing.cold(Names.http(64), FEW))));
-  }
-
-  private void steady(Product product, Servers servers, String name) throws IOException, InterruptedException {
-    measure(product, servers, servers.puts(), List.of(new Step(name, STEADY, 0, timing.cold(), 0)));
   }
 
   /** The clusters start one after the other, and then wait side by side, since neither needs much of a core. */

@@ -24,6 +24,10 @@ public final class Cluster implements AutoCloseable {
   }
 
   public static Cluster start(String contender, Setup setup) throws Exception {
+    if (!Contender.has(contender, setup.network(), setup.durable())) {
+      throw new IllegalArgumentException(contender + " runs only over its network, with a log in files; choose"
+        + " transport=http and log=file");
+    }
     Cluster cluster = new Cluster(Contender.named(contender));
     try {
       for (int i = 0; i < setup.nodes(); i++) {

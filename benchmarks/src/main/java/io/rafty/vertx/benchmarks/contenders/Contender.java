@@ -14,11 +14,8 @@ public interface Contender extends AutoCloseable {
 
   String AERON = "Aeron";
 
-  /** It is so slow here that the fault may lie in its adapter. It runs only on request, and is never published. */
-  String RATIS = "Ratis";
-
   /** Every name that {@link #named} knows, ours first. */
-  List<String> NAMES = List.of(OURS, "jgroups-raft", AERON, "SOFAJRaft", RATIS, "MicroRaft");
+  List<String> NAMES = List.of(OURS, "jgroups-raft", AERON, "SOFAJRaft");
 
   List<String> PEERS = NAMES.subList(1, NAMES.size());
 
@@ -29,20 +26,14 @@ public interface Contender extends AutoCloseable {
   static boolean does(String name, Work.Kind kind) {
     return switch (kind) {
       case WRITE -> true;
-      case READ -> !name.equals(AERON);
+      case READ, READ_AT_FOLLOWER -> !name.equals(AERON);
       case WRITE_AT_FOLLOWER -> List.of("rafty-vertx", Baseline.NAME, "jgroups-raft").contains(name);
-      case READ_AT_FOLLOWER -> !List.of(AERON, "MicroRaft").contains(name);
     };
   }
 
-  /** Whether a contender supports this combination of network and durable log. */
+  /** Whether a contender runs with this combination of network and durable log. The peers need both. */
   static boolean has(String name, boolean network, boolean durable) {
-    return switch (name) {
-      case "rafty-vertx", Baseline.NAME -> true;
-      case "MicroRaft" -> !network && !durable;
-      case AERON -> network && durable;
-      default -> network;
-    };
+    return !PEERS.contains(name) || network && durable;
   }
 
   /** One server, running. */
@@ -102,10 +93,8 @@ public interface Contender extends AutoCloseable {
     return switch (name) {
       case "rafty-vertx", Baseline.NAME -> new RaftyContender();
       case "SOFAJRaft" -> new SofaContender();
-      case RATIS -> new RatisContender();
       case "jgroups-raft" -> new JgroupsContender();
       case AERON -> new AeronContender();
-      case "MicroRaft" -> new MicroraftContender();
       default -> throw new IllegalArgumentException("contender is '" + name + "'; allowed: "
         + String.join(", ", NAMES));
     };

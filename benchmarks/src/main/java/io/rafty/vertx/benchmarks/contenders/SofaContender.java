@@ -1,22 +1,17 @@
 package io.rafty.vertx.benchmarks.contenders;
 
-import com.alipay.sofa.jraft.Closure;
 import com.alipay.sofa.jraft.Iterator;
 import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.RaftGroupService;
 import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.closure.ReadIndexClosure;
 import com.alipay.sofa.jraft.conf.Configuration;
-import com.alipay.sofa.jraft.core.DefaultJRaftServiceFactory;
 import com.alipay.sofa.jraft.core.StateMachineAdapter;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.entity.Task;
 import com.alipay.sofa.jraft.option.NodeOptions;
 import com.alipay.sofa.jraft.option.RaftOptions;
 import com.alipay.sofa.jraft.option.ReadOnlyOption;
-import com.alipay.sofa.jraft.storage.LogStorage;
-import com.alipay.sofa.jraft.storage.snapshot.SnapshotReader;
-import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
 import io.rafty.vertx.benchmarks.load.Answer;
 import io.rafty.vertx.benchmarks.load.Request;
 import java.io.IOException;
@@ -28,8 +23,7 @@ import java.util.Optional;
 /**
  * SOFAJRaft over its Bolt network. Its user guide (sofastack.tech, JRaft user guide, section 9) has pipelines as a
  * default by now, and advises larger buffers and batches for throughput, to be found by experiment: these were a third
- * faster than the defaults. The log is RocksDB with synced writes. A log in memory is {@link SofaMemoryLog}, since it
- * has none of its own, with a snapshot each second, so that the memory does not fill up.
+ * faster than the defaults. The log is RocksDB with synced writes.
  */
 final class SofaContender implements Contender {
 
@@ -51,7 +45,7 @@ final class SofaContender implements Contender {
     raft.setMaxEntriesSize(ENTRIES_AT_ONCE);
     raft.setMaxAppendBufferSize(BUFFER);
     raft.setOpenStatistics(false);
-    raft.setSync(setup.durable());
+    raft.setSync(true);
     raft.setReadOnlyOptions(setup.leases() ? ReadOnlyOption.ReadOnlyLeaseBased : ReadOnlyOption.ReadOnlySafe);
     NodeOptions options = new NodeOptions();
     options.setInitialConf(members);
@@ -64,11 +58,6 @@ final class SofaContender implements Contender {
       options.setElectionTimeoutMs(setup.electionTimeout());
       raft.setMaxElectionDelayMs(setup.electionTimeout());
     }
-    if (!setup.durable()) {
-      options.setServiceFactory(new InMemory());
-      options.setSnapshotUri(folder.resolve("snapshots").toString());
-      options.setSnapshotIntervalSecs(1);
-    }
     RaftGroupService service = new RaftGroupService(GROUP, new PeerId(HOST, setup.ports().get(number)), options);
     return new SofaServer(service, service.start());
   }
@@ -78,25 +67,7 @@ final class SofaContender implements Contender {
     // nothing is shared
   }
 
-  private static final class InMemory extends DefaultJRaftServiceFactory {
-
-    @Override
-    public LogStorage createLogStorage(String uri, RaftOptions raftOptions) {
-      return new SofaMemoryLog();
-    }
-  }
-
   private static final class Nothing extends StateMachineAdapter {
-
-    @Override
-    public void onSnapshotSave(SnapshotWriter writer, Closure done) {
-      done.run(Status.OK());
-    }
-
-    @Override
-    public boolean onSnapshotLoad(SnapshotReader reader) {
-      return true;
-    }
 
     @Override
     public void onApply(Iterator entries) {

@@ -16,22 +16,6 @@ interface Store {
 
   SnapshotStore snapshots();
 
-  /** The same log, which is never compacted. */
-  default Store withoutSnapshots() {
-    Store with = this;
-    return new Store() {
-      @Override
-      public Log log() {
-        return with.log();
-      }
-
-      @Override
-      public SnapshotStore snapshots() {
-        return SnapshotStore.none();
-      }
-    };
-  }
-
   /** Lost when the process ends. */
   static Store inMemory() {
     return new Store() {

@@ -27,7 +27,6 @@ public enum Metric {
   BUSY("% of a core"),
   HEAP("MiB of heap"),
   RESIDENT("MiB resident"),
-  PERCENT("%"),
   GENERATOR("% load generator"),
   OTHER_LOAD("% other load");
 

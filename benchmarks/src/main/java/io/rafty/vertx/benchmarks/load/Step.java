@@ -16,10 +16,6 @@ import java.util.OptionalLong;
  */
 public record Step(String name, Work work, int lead, int seconds, int neighbours) {
 
-  public Step beside(int busy) {
-    return new Step(name, work, lead, seconds, busy);
-  }
-
   /** For a flood, this step with its rate, given the commands per second of a closed loop. Otherwise this step. */
   public Step forCapacity(double perSecond) {
     return work.isFlood()

@@ -65,7 +65,7 @@ record CallersChart(String file, String title, Results results, String load, Lis
   private String panel(int count, int left, int right) {
     List<String> libraries = libraries();
     Axis axis = Axis.around(libraries.stream().map(library -> throughput(library, count)).filter(Spread::measured)
-      .mapToDouble(Spread::median), false);
+      .mapToDouble(Spread::median));
     StringBuilder svg = new StringBuilder(heading((left + right) / 2, BOTTOM + 22, Names.callers(count)));
     for (double tick : axis.ticks()) {
       svg.append(Plot.grid("M" + left + " " + row(axis, tick) + "H" + right))

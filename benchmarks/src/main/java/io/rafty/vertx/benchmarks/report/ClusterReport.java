@@ -69,7 +69,7 @@ public record ClusterReport(Results results, List<String> managers) {
 
   private Plot plot(String file, String fault) {
     return new Plot(file, "Percent of messages that failed, were lost or late: " + fault,
-      "seconds since the fault began; it ends at 12", false, managers.stream().map(manager -> {
+      "seconds since the fault began; it ends at 12", managers.stream().map(manager -> {
         List<Double> seconds = results.samples(manager, fault + Names.ASTRAY).stream()
           .flatMap(sample -> sample.seconds().stream()).toList();
         return new Plot.Curve(manager, IntStream.range(0, seconds.size()).boxed().flatMap(second -> Stream.of(

@@ -11,8 +11,6 @@ public final class Names {
 
   public static final String COLD = ", cold";
   public static final String WARMING = ", warming up";
-  public static final String BUSY = ", beside two busy neighbours";
-  public static final String TUNED = ", timeouts of 150-300 ms";
   public static final String DETECTED = ", after detection";
 
   /** The total rate of the independent callers, who do not wait for each other. */
@@ -30,21 +28,14 @@ public final class Names {
   public static final String SHOP = "shop service";
 
   public static final String TUNED_COLD = "durable, 1,024 callers" + COLD + ", with `" + Subject.COLD_OPTION + "`";
-  public static final String KIB = "durable, 1 KiB, 1,024 callers";
-  public static final String LARGE = "durable, 64 KiB, 256 callers";
-  public static final String READS = "linearizable reads, 256 callers";
-  public static final String IN_PROCESS = "in process, memory, 1,024 callers";
   public static final String START = "start of three processes to the first write";
   public static final String STEADY = "2,000 puts per second from the first write on";
-  public static final String STEADY_LATER = "2,000 puts per second from 5 s after the start";
   public static final String CLIENT = "own client, 256 callers";
   public static final String IDLE = "three idle servers";
   public static final String AT_REST = "the largest idle server";
   public static final String AFTER_LOAD = "the largest server after the load over HTTP";
   public static final String GROUPS = "busy groups, durable, 1,024 callers in all";
   public static final String KILLED = "leader killed to next commit";
-  public static final String FROZEN = "leader frozen to next commit";
-  public static final String FOLLOWER = "commit seen by both quiet followers";
 
   public static final String RESTART = "rolling restart";
   public static final String KILL = "kill -9";
@@ -53,14 +44,8 @@ public final class Names {
   public static final String ASTRAY = ": until no message goes to a dead node";
   public static final String WHOLE = ": from its end until the bus is first whole";
 
-  /** The subject of the results that have no peer. */
-  public static final String ALONE = "rafty-vertx alone";
-
   /** With a version after it, the subject of the example on another JDK. */
   public static final String ON_JAVA = "rafty-vertx on Java ";
-
-  /** The commands a second that all libraries are offered. */
-  public static final List<Integer> RATES = List.of(2_000, 20_000, 50_000, 100_000, 200_000, 400_000);
 
   private Names() {
   }
@@ -100,14 +85,6 @@ public final class Names {
 
   public static String groupsOfBaseline(int count) {
     return groups(count) + " of the " + Baseline.NAME;
-  }
-
-  public static String memory(int outstanding) {
-    return callers("memory", outstanding);
-  }
-
-  public static String offered(int rate) {
-    return "durable, open loop at " + rate / 1_000 + " k/s";
   }
 
   public static String http(int connections) {

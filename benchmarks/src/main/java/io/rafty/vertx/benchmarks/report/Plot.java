@@ -1,7 +1,6 @@
 package io.rafty.vertx.benchmarks.report;
 
 import io.rafty.vertx.benchmarks.contenders.Contender;
-import io.rafty.vertx.benchmarks.load.Metric;
 import io.rafty.vertx.benchmarks.load.Sample;
 import io.rafty.vertx.benchmarks.servers.Etcd;
 import java.util.ArrayList;
@@ -15,9 +14,9 @@ import java.util.stream.Stream;
  *
  * @param across the meaning of the horizontal axis
  */
-record Plot(String file, String title, String across, boolean logarithmic, List<Curve> curves) implements Chart {
+record Plot(String file, String title, String across, List<Curve> curves) implements Chart {
 
-  static final List<String> COLOURS = List.of("#6b3fd4", "#d9822b", "#3b82c4", "#2f9e5b", "#b0457b", "#8a8a2e");
+  static final List<String> COLOURS = List.of("#6b3fd4", "#d9822b", "#3b82c4", "#2f9e5b");
   private static final String SECONDS = "seconds since the first request";
   private static final int WIDTH = 720;
   private static final int HEIGHT = 360;
@@ -38,15 +37,12 @@ record Plot(String file, String title, String across, boolean logarithmic, List<
 
   static List<Plot> all(Results results) {
     return List.of(
-      new Plot("throughput.svg", "Durable commands per second, 1,024 callers", SECONDS, false,
+      new Plot("throughput.svg", "Durable commands per second, 1,024 callers", SECONDS,
         Contender.NAMES.stream().map(name -> new Curve(name, course(results, name, Names.durable(1_024)))).toList()),
-      new Plot("puts.svg", "Puts to three processes per second, 256 callers", SECONDS, false,
+      new Plot("puts.svg", "Puts to three processes per second, 256 callers", SECONDS,
         Stream.of(Contender.OURS, Etcd.NAME).flatMap(name -> Stream.of(
           new Curve(name + ", own client", course(results, name, Names.CLIENT)),
-          new Curve(name + ", plain HTTP", course(results, name, Names.http(256))))).toList()),
-      new Plot("latency.svg", "Durable commands at rising rates: p99 in ms from when they were due",
-        "commands answered per second", true,
-        Contender.NAMES.stream().map(name -> new Curve(name, latencies(results, name))).toList()));
+          new Curve(name + ", plain HTTP", course(results, name, Names.http(256))))).toList()));
   }
 
   /** For each second from cold to warm, the median of the rounds. */
@@ -64,12 +60,6 @@ record Plot(String file, String title, String across, boolean logarithmic, List<
     return points;
   }
 
-  private static List<Point> latencies(Results results, String subject) {
-    return Names.RATES.stream().map(Names::offered).map(name -> new Point(
-      results.of(subject, name, Metric.PER_SECOND).median(), results.of(subject, name, Metric.P99).median()))
-      .filter(point -> !Double.isNaN(point.x)).toList();
-  }
-
   @Override
   public boolean isEmpty() {
     return curves.isEmpty();
@@ -78,8 +68,8 @@ record Plot(String file, String title, String across, boolean logarithmic, List<
   @Override
   public String svg() {
     List<Point> all = curves.stream().flatMap(curve -> curve.points.stream()).toList();
-    Axis x = Axis.around(all.stream().mapToDouble(Point::x), logarithmic);
-    Axis y = Axis.around(all.stream().mapToDouble(Point::y), logarithmic);
+    Axis x = Axis.around(all.stream().mapToDouble(Point::x));
+    Axis y = Axis.around(all.stream().mapToDouble(Point::y));
     StringBuilder svg = new StringBuilder("<svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"0 0 " + WIDTH + " "
       + HEIGHT + "\" font-family=\"sans-serif\" font-size=\"12\" fill=\"#777\">\n<title>" + title + "</title>\n"
       + text((LEFT + RIGHT) / 2, 18, "middle", title) + text((LEFT + RIGHT) / 2, HEIGHT - 12, "middle", across));

@@ -58,7 +58,7 @@ public record Report(Results results) {
     return libraries() + comparisons("The key-value example and etcd", new Rows(results).servers())
       + Plot.all(results).stream().map(Plot::markdown).collect(Collectors.joining())
       + comparisons("Against the baseline", new Rows(results).baseline())
-      + comparisons("Without a peer", new Rows(results).withoutPeers()) + overload() + alone() + notes();
+      + comparisons("Without a peer", new Rows(results).withoutPeers()) + overload() + notes();
   }
 
   String notes() {
@@ -111,24 +111,12 @@ public record Report(Results results) {
     if (name.equals(row.ours()) || !row.of(name).measured()) {
       return row.figure(name);
     }
-    if (!row.rivals().contains(name)) {
-      return row.figure(name) + ", not comparable";
-    }
     return row.figure(name) + (row.of(name).range().isEmpty() ? ""
       : "; ratio " + row.against(name).ratio());
   }
 
   private static List<String> cells(String first, Stream<String> middle, String... last) {
     return Stream.of(Stream.of(first), middle, Stream.of(last)).flatMap(each -> each).toList();
-  }
-
-  private String alone() {
-    return table(Names.ALONE, List.of("durable, three servers unless stated", "figures"),
-      results.names(Names.ALONE).stream().map(name -> List.of(name,
-        Stream.of(Metric.PER_SECOND, Metric.P50, Metric.P99, Metric.MILLIS, Metric.PERCENT)
-          .filter(metric -> results.of(Names.ALONE, name, metric).measured())
-          .map(metric -> metric.unit() + ": " + results.of(Names.ALONE, name, metric).text())
-          .reduce((one, other) -> one + "; " + other).orElse("failed"))).toList());
   }
 
   private String overload() {

@@ -1,7 +1,6 @@
 package io.rafty.vertx.benchmarks.report;
 
 import io.rafty.vertx.benchmarks.contenders.Baseline;
-import io.rafty.vertx.benchmarks.contenders.Contender;
 import io.rafty.vertx.benchmarks.load.Metric;
 import io.rafty.vertx.benchmarks.load.Sample;
 import io.rafty.vertx.benchmarks.machine.Machine;
@@ -43,21 +42,15 @@ public final class Results {
     }
   }
 
-  /** Keeps the samples of other results under this subject. */
-  public void addAll(String subject, Results other) {
-    other.all.forEach(each -> all.add(new Result(subject, each.name, each.sample)));
-  }
-
   /** Keeps a sentence for the report, and prints it. */
   public void note(String sentence) {
     notes.put(sentence, List.of());
     System.out.println(sentence);
   }
 
-  /** Without the baseline, since the documentation describes this release, and without {@link Contender#RATIS}. */
+  /** Without the baseline, since the documentation describes this release. */
   Results forPublication() {
-    return without((subject, name) -> subject.endsWith(Baseline.NAME) || subject.equals(Contender.RATIS),
-      note -> note.startsWith("The " + Baseline.NAME) || note.startsWith(Contender.RATIS));
+    return without((subject, name) -> subject.endsWith(Baseline.NAME), note -> note.startsWith("The " + Baseline.NAME));
   }
 
   /** Without the samples of some subjects and names, and without some notes. */

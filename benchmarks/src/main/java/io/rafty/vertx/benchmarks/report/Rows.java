@@ -17,9 +17,6 @@ record Rows(Results results) {
     return Stream.concat(starts(Etcd.NAME), Stream.of(
       etcd(Names.STEADY, Metric.P99),
       etcd(Names.STEADY, Metric.MAX),
-      etcd(Names.STEADY_LATER, Metric.P99),
-      etcd(Names.STEADY_LATER, Metric.MAX),
-      etcd(Names.http(64) + Names.COLD, Metric.PER_SECOND),
       etcd(Names.http(256) + Names.COLD, Metric.PER_SECOND),
       etcd(Names.http(64), Metric.PER_SECOND),
       etcd(Names.http(256), Metric.PER_SECOND),
@@ -43,8 +40,6 @@ record Rows(Results results) {
     return Stream.of(
       Stream.of(
         alone(Names.KILLED, Metric.MILLIS),
-        alone(Names.FOLLOWER, Metric.P50),
-        alone(Names.FOLLOWER, Metric.MAX),
         alone(Names.independent(Names.DURABLE), Metric.HEAP),
         groups(Metric.PER_SECOND, Names.groups(1)),
         groups(Metric.CPU, Names.groups(1))),
@@ -98,26 +93,11 @@ record Rows(Results results) {
     return Stream.of(
       peers(Names.durable(1_024) + Names.COLD, Metric.PER_SECOND),
       peers(Names.TUNED_COLD, Metric.PER_SECOND),
-      peers(Names.durable(256) + Names.BUSY, Metric.PER_SECOND),
-      peers(Names.durable(1_024) + Names.BUSY, Metric.PER_SECOND),
       peers(Names.durable(1_024), Metric.P99),
       peers(Names.durable(1_024), Metric.CPU),
       peers(Names.durable(1_024), Metric.ALLOCATED),
       peers(Names.durable(1_024), Metric.COMPILERS),
-      peers(Names.offered(50_000), Metric.P50),
-      peers(Names.offered(50_000), Metric.P99),
-      peers(Names.KIB, Metric.PER_SECOND),
-      peers(Names.LARGE, Metric.PER_SECOND),
-      // jgroups-raft asks no majority
-      new Row(results, Names.READS, Metric.PER_SECOND, Contender.OURS, List.of("SOFAJRaft", Contender.RATIS)),
-      peers(Names.memory(256), Metric.PER_SECOND),
-      peers(Names.memory(1_024), Metric.PER_SECOND),
-      peers(Names.IN_PROCESS, Metric.PER_SECOND),
-      peers(Names.KILLED, Metric.MILLIS),
-      peers(Names.KILLED + Names.TUNED, Metric.MILLIS),
-      peers(Names.FROZEN, Metric.MILLIS),
-      peers(Names.FROZEN + Names.DETECTED, Metric.MILLIS),
-      peers(Names.FROZEN + Names.TUNED, Metric.MILLIS));
+      peers(Names.KILLED, Metric.MILLIS));
   }
 
   private Row peers(String name, Metric metric) {

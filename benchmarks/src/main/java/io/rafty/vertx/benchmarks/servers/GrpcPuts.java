@@ -18,7 +18,7 @@ import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
 
 /**
- * Puts to etcd over gRPC, as cheaply as its Java stack allows: grpc-java (the copy in Ratis) with prepared
+ * Puts to etcd over gRPC, as cheaply as its Java stack allows: grpc-java (as shaded for Ratis) with prepared
  * messages, answers that are not decoded, and one connection. jetcd makes the same call, and adds work to it.
  */
 public final class GrpcPuts implements Request {

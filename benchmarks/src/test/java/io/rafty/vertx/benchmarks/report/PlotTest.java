@@ -12,16 +12,10 @@ import org.junit.jupiter.api.Test;
 class PlotTest {
 
   @Test
-  void aLinearAxisBeginsAtZeroAndHasRoundSteps() {
-    Axis axis = Axis.around(DoubleStream.of(300_000, 710_000), false);
+  void anAxisBeginsAtZeroAndHasRoundSteps() {
+    Axis axis = Axis.around(DoubleStream.of(300_000, 710_000));
     assertEquals(List.of("0", "200 k", "400 k", "600 k", "800 k"), axis.ticks().stream().map(Axis::label).toList());
     assertEquals(0.5, axis.position(400_000));
-  }
-
-  @Test
-  void aLogarithmicAxisHasWholeDecades() {
-    assertEquals(List.of(0.1, 1.0, 10.0, 100.0), Axis.around(DoubleStream.of(0.3, 25), true).ticks());
-    assertEquals(List.of(100.0, 1_000.0), Axis.around(DoubleStream.of(100), true).ticks());
   }
 
   @Test

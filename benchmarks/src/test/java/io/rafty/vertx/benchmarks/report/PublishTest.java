@@ -86,7 +86,6 @@ class PublishTest {
   void theBaselineAndDistrustedFiguresAreNotPublished() throws IOException {
     measured(Contender.OURS, Names.durable(1_024), Metric.PER_SECOND, 100);
     measured(Baseline.NAME, Names.durable(1_024), Metric.PER_SECOND, 777);
-    measured(Contender.RATIS, Names.durable(1_024), Metric.PER_SECOND, 777);
     new Report(results).publish(project);
     Results cluster = new Results();
     for (String manager : Manager.NAMES) {

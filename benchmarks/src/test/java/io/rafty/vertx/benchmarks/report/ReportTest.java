@@ -56,8 +56,8 @@ class ReportTest {
     for (int round = 0; round < 2; round++) {
       String page = new Report(results).page();
       assertEquals(List.of(2, 2), List.of(page.split("333").length, page.split("444").length), page);
-      assertEquals(round == 1, page.contains("Ratis"), page);
-      results.add("Ratis", Names.KILLED, Sample.of(Metric.MILLIS, 900));
+      assertEquals(round == 1, page.contains("SOFAJRaft"), page);
+      results.add("SOFAJRaft", Names.KILLED, Sample.of(Metric.MILLIS, 900));
     }
   }
 

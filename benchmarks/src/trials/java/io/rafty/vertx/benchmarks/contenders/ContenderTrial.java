@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
 
-/** Every contender answers a few hundred commands and reads, over its real network and log where it has them. */
+/** Every contender answers a few hundred commands and reads, over its real network and log. */
 class ContenderTrial {
 
   private static final int COMMANDS = 300;
@@ -35,8 +35,7 @@ class ContenderTrial {
   @ParameterizedTest
   @FieldSource("IN_THIS_JVM")
   void answersCommandsAndReads(String name) throws Exception {
-    boolean real = !name.equals("MicroRaft");
-    try (Cluster cluster = Cluster.start(name, Setup.of(3, real, real, folder))) {
+    try (Cluster cluster = Cluster.start(name, Setup.of(3, true, true, folder))) {
       Contender.Server leader = cluster.server(false);
       assertTrue(leader.leads());
       assertEquals(COMMANDS, answered(leader.writes(new byte[100])));
@@ -47,8 +46,7 @@ class ContenderTrial {
   @ParameterizedTest
   @FieldSource("IN_THIS_JVM")
   void answersTheSupportedRequestsAtAFollower(String name) throws Exception {
-    boolean real = !name.equals("MicroRaft");
-    try (Cluster cluster = Cluster.start(name, Setup.of(3, real, real, folder))) {
+    try (Cluster cluster = Cluster.start(name, Setup.of(3, true, true, folder))) {
       for (Work.Kind kind : List.of(Work.Kind.WRITE_AT_FOLLOWER, Work.Kind.READ_AT_FOLLOWER)) {
         if (Contender.does(name, kind)) {
           Work work = new Work(kind, 100, 1, 0);
