@@ -36,7 +36,6 @@
   <modules>
     <module>rafty-vertx</module>
     <module>rafty-vertx-examples</module>
-    <module>benchmarks</module>
   </modules>
 
   <properties>
@@ -223,9 +222,17 @@
 
   <profiles>
     <profile>
+      <!-- The benchmarks download the libraries that they compare with. 'full' and 'trials' build them, too. -->
+      <id>benchmarks</id>
+      <modules>
+        <module>benchmarks</module>
+      </modules>
+    </profile>
+    <profile>
       <!-- What CI runs: all tests, more seeds, the linter, the type checker, and the site of the manual -->
       <id>full</id>
       <modules>
+        <module>benchmarks</module>
         <module>src-docs</module>
       </modules>
       <properties>
@@ -524,6 +531,9 @@
     <profile>
       <!-- The long search, and all tests that take long, measure time or use other libraries -->
       <id>trials</id>
+      <modules>
+        <module>benchmarks</module>
+      </modules>
       <properties>
         <excludedGroups/>
         <rafty.search>long</rafty.search>

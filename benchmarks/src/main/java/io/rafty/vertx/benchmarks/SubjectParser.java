@@ -35,7 +35,7 @@ final class SubjectParser {
     Path jars = new Baseline(Path.of(given)).jars();
     if (!Files.isDirectory(jars)) {
       throw new UsageException("baseline has '" + given + "', but there is no " + jars + "; name a checkout of"
-        + " rafty-vertx in which ./mvnw -DskipTests package has run");
+        + " rafty-vertx in which ./mvnw -Pbenchmarks -DskipTests package has run");
     }
     return Optional.of(new Baseline(Path.of(given).toRealPath()));
   }

@@ -53,7 +53,7 @@ public record Baseline(Path folder) {
     String expected = System.getProperty(EXPECTED, "the folder that baseline= names");
     if (subject.endsWith(NAME) && !loaded.startsWith(expected)) {
       throw new IllegalStateException("the baseline runs " + loaded + " instead of the library in " + expected
-        + "; run ./mvnw -DskipTests package in its checkout");
+        + "; run ./mvnw -Pbenchmarks -DskipTests package in its checkout");
     }
   }
 }
