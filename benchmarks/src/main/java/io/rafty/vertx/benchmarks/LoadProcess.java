@@ -12,7 +12,7 @@ import io.rafty.vertx.benchmarks.load.Metric;
 import io.rafty.vertx.benchmarks.load.Request;
 import io.rafty.vertx.benchmarks.load.Sample;
 import io.rafty.vertx.benchmarks.load.Step;
-import io.rafty.vertx.benchmarks.load.Work;
+import io.rafty.vertx.benchmarks.load.Workload;
 import io.rafty.vertx.benchmarks.machine.Child;
 import io.rafty.vertx.benchmarks.machine.Scratch;
 import io.rafty.vertx.benchmarks.machine.SlowSyncs;
@@ -20,14 +20,12 @@ import io.rafty.vertx.benchmarks.machine.Usage;
 import io.rafty.vertx.benchmarks.report.Names;
 import io.rafty.vertx.benchmarks.report.Results;
 import io.rafty.vertx.benchmarks.servers.Example;
-import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Queue;
-import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -39,92 +37,78 @@ import java.util.regex.Pattern;
  *                as a client
  * @param servers for a client, the ids of the servers' processes
  */
-record LoadProcess(Subject subject, Setup setup, List<Step> steps, List<Long> servers) {
+record LoadProcess(Subject subject, Setup setup, List<Long> servers) {
 
-  /**
-   * The memory is touched at the start. Otherwise the kernel does so later, at the cost of who allocates most. A
-   * compiler's thread that ended would take its processor time with it.
-   */
-  private static final List<String> FOR_A_CLUSTER =
-    List.of("-Xms3g", "-Xmx3g", "-XX:+AlwaysPreTouch", "-XX:-UseDynamicNumberOfCompilerThreads");
-
-  private static final Pattern GROUPS = Pattern.compile("(\\d+) groups?.*");
-  private static final long PATIENCE_SECONDS = 120;
+  private static final Pattern GROUPS = Pattern.compile("(\\d+) groups?");
 
   /** Measures a new cluster, whose setup is made for a new folder. */
   static void measure(Results results, Subject subject, Function<Path, Setup> setup, List<Step> steps)
     throws IOException, InterruptedException {
     try (Scratch scratch = Scratch.create()) {
-      new LoadProcess(subject, setup.apply(scratch.path()), steps, List.of()).measure(results);
+      new LoadProcess(subject, setup.apply(scratch.path()), List.of()).measure(results, steps);
     }
   }
 
   /** Adds a sample for each step, also for those that fail. */
-  void measure(Results results) throws IOException, InterruptedException {
-    JsonObject task = JsonObject.of("subject", subject.name(), "setup", setup.toJson(),
-      "servers", new JsonArray(servers), "steps", new JsonArray(steps.stream().map(Step::toJson).toList()));
-    Queue<Step> open = new ConcurrentLinkedQueue<>(steps);
-    List<String> jvm = new ArrayList<>(servers.isEmpty() ? FOR_A_CLUSTER : List.of());
-    jvm.addAll(subject.jvm());
-    try (Child child = Child.start(subject.launcher(), LoadProcess.class, jvm, List.of(task.encode()),
-      result -> results.add(subject.name(), open.remove().name(), Sample.of(result)))) {
-      if (!child.ended(PATIENCE_SECONDS + steps.stream().mapToLong(step -> step.lead() + step.seconds()).sum())) {
-        System.err.println(subject.name() + " did not finish; " + Child.ADVICE);
+  void measure(Results results, List<Step> steps) throws IOException, InterruptedException {
+    try (LoadSession session = new LoadSession(subject, setup, servers)) {
+      for (int i = 0; i < steps.size(); i++) {
+        // a full collection would disturb the next step
+        results.add(subject.name(), steps.get(i).name(), session.measure(steps.get(i), i == steps.size() - 1));
       }
     }
-    open.forEach(step -> results.add(subject.name(), step.name(), Sample.FAILED));
   }
 
-  /** The new JVM. Its servers end with it. */
+  /** The new JVM. It takes its steps from a {@link LoadSession}, and its servers end with it. */
   public static void main(String[] args) {
+    BlockingQueue<JsonObject> orders = new LinkedBlockingQueue<>();
     Child.run(() -> {
       JsonObject task = new JsonObject(args[0]);
       new LoadProcess(Subject.of(task.getString("subject")), Setup.of(task.getJsonObject("setup")),
-        task.getJsonArray("steps").stream().map(JsonObject.class::cast).map(Step::of).toList(),
-        task.getJsonArray("servers").stream().map(pid -> ((Number) pid).longValue()).toList()).run();
-    });
+        task.getJsonArray("servers").stream().map(pid -> ((Number) pid).longValue()).toList()).run(orders);
+    }, orders::add);
   }
 
-  private void run() throws Exception {
+  private void run(BlockingQueue<JsonObject> orders) throws Exception {
     SlowSyncs.checkIfExpected(new Scratch(setup.folder()));
     long begin = System.nanoTime();
-    Function<Work, Request> requests = start();
+    Workload workload = start();
     double startMillis = (System.nanoTime() - begin) / 1e6;
     double capacity = 0;
-    for (int i = 0; i < steps.size(); i++) {
-      Step step = steps.get(i).forCapacity(capacity);
-      Sample sample = step.measure(requests.apply(step.work()), servers);
+    for (JsonObject order = orders.take(); !order.isEmpty(); order = orders.take()) {
+      Step step = Step.of(order.getJsonObject("step")).forCapacity(capacity);
+      Sample sample = step.measure(workload.request(step.work()), servers);
+      workload.check();
       if (step.work().rate() == 0) {
         capacity = sample.get(Metric.PER_SECOND);
       }
       if (servers.isEmpty()) {
-        // a full collection would disturb the next step
         sample = sample.with(Metric.START, startMillis).with(Metric.COMPILERS, Usage.compilerSeconds())
-          .with(Metric.HEAP, i == steps.size() - 1 ? Usage.retainedHeapMib() : Double.NaN);
+          .with(Metric.HEAP, order.getBoolean("heap") ? Usage.retainedHeapMib() : Double.NaN);
       }
       Child.say(sample.toJson());
     }
   }
 
-  private Function<Work, Request> start() throws Exception {
-    String name = subject.name();
-    Baseline.checkLoaded(name);
+  private Workload start() throws Exception {
+    Baseline.checkLoaded(subject.name());
+    String name = subject.name().replace(Baseline.SUFFIX, "");
     Matcher groups = GROUPS.matcher(name);
     if (!servers.isEmpty()) {
       return always(Example.client(setup));
     } else if (groups.matches()) {
       return always(Groups.start(setup, Integer.parseInt(groups.group(1))));
     } else if (ShopService.SUBJECTS.contains(name)) {
-      return always(ShopService.start(name, setup));
+      return ShopService.start(name, setup);
     } else if (name.equals(DocumentService.SUBJECT)) {
       return DocumentService.start(setup);
     } else if (setup.roundTripMillis() > 0) {
-      return always(VerticleCluster.startEmpty(setup));
+      return VerticleCluster.startEmpty(setup);
     }
     return Cluster.start(name, setup)::request;
   }
 
-  private static Function<Work, Request> always(Request only) {
+  private static Workload always(Request only) {
     return work -> only;
   }
 }

@@ -114,7 +114,7 @@ record ServerParts(Timing timing, List<Product> products, Results results) {
       if (product instanceof Etcd) {
         measure(product, servers, new GrpcPuts(servers.leader()), steps);
       } else {
-        new LoadProcess(Subject.of(product.name()), servers.setup(), steps, servers.pids()).measure(results);
+        new LoadProcess(Subject.of(product.name()), servers.setup(), servers.pids()).measure(results, steps);
       }
     });
   }

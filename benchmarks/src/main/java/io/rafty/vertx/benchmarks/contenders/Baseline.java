@@ -17,6 +17,9 @@ public record Baseline(Path folder) {
 
   public static final String NAME = "baseline";
 
+  /** After the name of a subject, it names the same subject on the library of the baseline. */
+  public static final String SUFFIX = " of the " + NAME;
+
   /** Tells a child process where its library must come from. */
   private static final String EXPECTED = "rafty.benchmarks.library";
 

@@ -80,7 +80,10 @@ public final class Cluster implements AutoCloseable {
   }
 
   /** The requests of a load, at the server to which it sends them. */
-  public Request request(Work work) {
+  public Request request(Work work) throws InterruptedException {
+    if (!leader.leads()) {
+      leader = findLeader();
+    }
     Contender.Server at = server(work.atFollower());
     return work.isRead() ? at.reads() : at.writes(new byte[work.payload()]);
   }

@@ -1,14 +1,13 @@
 package io.rafty.vertx.benchmarks.contenders;
 
-import io.rafty.vertx.benchmarks.load.Request;
-import io.rafty.vertx.benchmarks.load.Work;
+import io.rafty.vertx.RaftNode;
+import io.rafty.vertx.benchmarks.load.Workload;
 import io.rafty.vertx.service.Command;
 import io.rafty.vertx.service.Service;
 import io.rafty.vertx.service.Step;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -43,7 +42,7 @@ public final class DocumentService {
    * Starts a cluster, and returns for each load the request that stores a text with the size of its payload. The
    * commands are encoded in advance, as if they came from other machines, so that one thread can offer a high rate.
    */
-  public static Function<Work, Request> start(Setup setup) throws InterruptedException {
+  public static Workload start(Setup setup) throws InterruptedException {
     Service<Documents, Void> service =
       Service.create("documents", Documents.class).command(Put.class, DocumentService::put);
     VerticleCluster cluster = VerticleCluster.start(setup, service::newMachine);
@@ -53,10 +52,11 @@ public final class DocumentService {
       List<Buffer> commands = IntStream.range(0, 2 * keys)
         .mapToObj(revision -> service.commands().encode(new Put(revision % keys, new Document(revision, text))))
         .toList();
+      RaftNode leader = cluster.leader();
       int[] next = {0};
       return cluster.request(() -> {
         next[0] = (next[0] + 1) % commands.size();
-        return cluster.leader().request(commands.get(next[0]));
+        return leader.request(commands.get(next[0]));
       });
     };
   }

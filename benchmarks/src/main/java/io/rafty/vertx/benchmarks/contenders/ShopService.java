@@ -1,6 +1,6 @@
 package io.rafty.vertx.benchmarks.contenders;
 
-import io.rafty.vertx.benchmarks.load.Request;
+import io.rafty.vertx.benchmarks.load.Workload;
 import io.rafty.vertx.service.Command;
 import io.rafty.vertx.service.Service;
 import io.rafty.vertx.service.ServiceNode;
@@ -17,9 +17,9 @@ public final class ShopService {
   /** The names of the subjects. */
   public static final String CREATE = "Service.create";
   public static final String OF = "Service.of";
-  public static final String OF_BASELINE = OF + " of the " + Baseline.NAME;
+  public static final String OF_BASELINE = OF + Baseline.SUFFIX;
 
-  public static final List<String> SUBJECTS = List.of(CREATE, OF, OF_BASELINE);
+  public static final List<String> SUBJECTS = List.of(CREATE, OF);
 
   private static final int ITEMS = 1_000;
 
@@ -53,14 +53,16 @@ public final class ShopService {
     return item;
   }
 
-  /** Starts a cluster, and returns the request that restocks a random item. */
-  public static Request start(String subject, Setup setup) throws InterruptedException {
+  /** Starts a cluster, whose requests restock random items. */
+  public static Workload start(String subject, Setup setup) throws InterruptedException {
     Service<Shop, Restocked> service = define(subject);
     VerticleCluster cluster = VerticleCluster.start(setup, service::newMachine);
-    ServiceNode<Restocked> shop = service.on(cluster.leader());
     List<Restock> commands = IntStream.range(0, ITEMS)
       .mapToObj(item -> new Restock("sku-" + item, "A thing with an ordinary name", 3)).toList();
     RandomGenerator random = new SplittableRandom(1);
-    return cluster.request(() -> shop.request(commands.get(random.nextInt(ITEMS))));
+    return work -> {
+      ServiceNode<Restocked> shop = service.on(cluster.leader());
+      return cluster.request(() -> shop.request(commands.get(random.nextInt(ITEMS))));
+    };
   }
 }

@@ -6,6 +6,7 @@ import io.rafty.vertx.StateMachine;
 import io.rafty.vertx.benchmarks.load.Answer;
 import io.rafty.vertx.benchmarks.load.Request;
 import io.rafty.vertx.benchmarks.load.Work;
+import io.rafty.vertx.benchmarks.load.Workload;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
@@ -18,11 +19,9 @@ import java.util.function.Supplier;
 public final class VerticleCluster {
 
   private final List<RaftNode> nodes;
-  private final RaftNode leader;
 
-  private VerticleCluster(List<RaftNode> nodes) throws InterruptedException {
+  private VerticleCluster(List<RaftNode> nodes) {
     this.nodes = nodes;
-    this.leader = Groups.leader(nodes);
   }
 
   /** Returns when a leader has all its voters. */
@@ -36,19 +35,23 @@ public final class VerticleCluster {
       RaftyContender.await(Vertx.vertx().deployVerticle(verticle));
       nodes.add(verticle.node());
     }
+    Groups.leader(nodes);
     return new VerticleCluster(nodes);
   }
 
   /** Starts a cluster whose state machine does nothing, and returns its commands of the default size. */
-  public static Request startEmpty(Setup setup) throws InterruptedException {
+  public static Workload startEmpty(Setup setup) throws InterruptedException {
     VerticleCluster cluster = start(setup, NodeVerticle.Nothing::new);
     Buffer command = Buffer.buffer(new byte[Work.PAYLOAD]);
-    return cluster.request(() -> cluster.leader.request(command));
+    return work -> {
+      RaftNode leader = cluster.leader();
+      return cluster.request(() -> leader.request(command));
+    };
   }
 
-  /** The first leader. After an election, it forwards its requests. */
-  RaftNode leader() {
-    return leader;
+  /** Waits until a server leads. If it loses that role later, it forwards its requests. */
+  RaftNode leader() throws InterruptedException {
+    return Groups.leader(nodes);
   }
 
   /** A request that also shows the term of this cluster. */

@@ -86,7 +86,12 @@ public final class Child implements AutoCloseable {
 
   /** Called in the child: ends the process after the task, whatever threads are left, or when the parent is gone. */
   public static void run(Task task) {
-    endWithParent();
+    run(task, order -> { });
+  }
+
+  /** The same for a task that takes orders from the parent. They arrive on another thread. */
+  public static void run(Task task, Consumer<JsonObject> orders) {
+    endWithParent(orders);
     try {
       task.run();
       System.exit(0);
@@ -107,8 +112,8 @@ public final class Child implements AutoCloseable {
     }
   }
 
-  private static void endWithParent() {
-    Thread watch = new Thread(() -> obey(order -> { }), "watches the parent");
+  private static void endWithParent(Consumer<JsonObject> orders) {
+    Thread watch = new Thread(() -> obey(orders), "watches the parent");
     watch.setDaemon(true);
     watch.start();
   }
@@ -140,6 +145,10 @@ public final class Child implements AutoCloseable {
 
   public CompletableFuture<?> onExit() {
     return process.onExit();
+  }
+
+  public void whenEnded(Runnable action) {
+    process.onExit().thenRun(action);
   }
 
   public long pid() {

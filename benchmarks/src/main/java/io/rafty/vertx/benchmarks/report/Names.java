@@ -84,7 +84,7 @@ public final class Names {
   }
 
   public static String groupsOfBaseline(int count) {
-    return groups(count) + " of the " + Baseline.NAME;
+    return groups(count) + Baseline.SUFFIX;
   }
 
   public static String http(int connections) {
