@@ -13,13 +13,13 @@ public final class Benchmarks {
   private static final String HELP = """
     java -jar benchmarks.jar WHAT [name=value ...]
 
-      compare      rafty-vertx beside other libraries and etcd. Each part replaces its own results in the folder 'out'
-                   parts=main, which is durable,slow-syncs,service,distant,overload,failover,groups,http,client,
-                     start,idle (25 minutes a round); slow-syncs is simulated, and needs Linux and cc
+      compare      rafty-vertx beside other libraries, etcd and PostgreSQL. Each part replaces its results in 'out'
+                   parts=main, which is durable,slow-syncs,service,transfers,distant,overload,failover,groups,
+                     http,client,start,idle (25 minutes a round); slow-syncs is simulated, and needs Linux and cc
                    rounds=3 cold=10 warm-up=40 seconds=3 losses=20 groups=100 idle=60 neighbours=0
                    baseline=FOLDER (a built checkout of another commit) example=launcher (or java)
                    java-home=FOLDER (another JDK, on which the example's start is measured, too)
-                   contenders=rafty-vertx,jgroups-raft,Aeron,SOFAJRaft,etcd
+                   contenders=rafty-vertx,jgroups-raft,Aeron,SOFAJRaft,etcd,PostgreSQL
                    out=benchmarks/target/results
       publish      writes the results in that folder into the manual, README and benchmarks/results.md: out=...
       cluster      the cluster manager beside vertx-hazelcast (10 minutes); cuts need unshare, nsenter and ip
@@ -35,7 +35,6 @@ public final class Benchmarks {
       election     the leader is frozen and killed: nodes=3,5 timeout=0,150 loss=killed,frozen log=file,memory losses=10
                    patience=60 (seconds for a new leader) trace=false contenders=... baseline=FOLDER
       idle-groups  what groups cost that have nothing to do: groups=1000 seconds=20 slowdown=0
-      service      Service.create beside Service.of (needs a heap of 3 GB): records=100000,1000000 rounds=7
       limits       fsync, loopback, handoff
       jmh          JMH, with its arguments: Election and Replication (latency), Request (throughput), Parts
     """;
@@ -78,7 +77,6 @@ public final class Benchmarks {
       case "leases" -> new LoadRun(List.of(Kind.READ), true).run(choices);
       case "election" -> ElectionRun.run(choices);
       case "idle-groups" -> IdleGroups.run(choices);
-      case "service" -> ServiceRun.run(choices);
       case "limits" -> {
         choices.check();
         try (Scratch scratch = Scratch.create()) {

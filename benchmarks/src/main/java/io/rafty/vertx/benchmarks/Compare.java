@@ -7,6 +7,7 @@ import io.rafty.vertx.benchmarks.machine.Machine;
 import io.rafty.vertx.benchmarks.machine.Neighbours;
 import io.rafty.vertx.benchmarks.machine.Scratch;
 import io.rafty.vertx.benchmarks.machine.SlowSyncs;
+import io.rafty.vertx.benchmarks.postgres.Postgres;
 import io.rafty.vertx.benchmarks.report.Pages;
 import io.rafty.vertx.benchmarks.report.Report;
 import io.rafty.vertx.benchmarks.report.Results;
@@ -29,8 +30,8 @@ import java.util.stream.Stream;
  */
 final class Compare {
 
-  private static final List<String> MAIN = List.of("durable", "slow-syncs", "service", "distant", "overload",
-    "failover", "groups", "http", "client", "start", "idle");
+  private static final List<String> MAIN = List.of("durable", "slow-syncs", "service", "transfers", "distant",
+    "overload", "failover", "groups", "http", "client", "start", "idle");
   /** "goals" is another name of "main", which scripts may use. */
   private static final Map<String, List<String>> SETS = Map.of("main", MAIN, "goals", MAIN);
   private static final List<String> WITH_ETCD = List.of("http", "start", "idle", "client");
@@ -57,7 +58,7 @@ final class Compare {
     timing = Timing.of(choices);
     losses = choices.number("losses", 20, 1);
     neighbours = choices.number("neighbours", 0, 0);
-    List<String> all = joined(Contender.NAMES, List.of(Etcd.NAME));
+    List<String> all = joined(Contender.NAMES, List.of(Etcd.NAME, Postgres.NAME));
     contenders = choices.texts("contenders", String.join(",", all), all);
     groups = choices.numbers("groups", "100", 1);
     idle = choices.number("idle", 60, 0);
@@ -154,6 +155,7 @@ final class Compare {
         }
       }
       case "service" -> libraries.service();
+      case "transfers" -> new TransfersPart(timing, results).measure(contenders, round);
       case "distant" -> libraries.distant();
       case "overload" -> libraries.overload();
       case "start" -> start(round, results);

@@ -30,7 +30,7 @@ record LibraryParts(Timing timing, List<String> contenders, Optional<Baseline> b
   private static final Work LARGE_DOCUMENTS = new Work(Kind.WRITE, Names.LARGE_DOCUMENT_BYTES, 8, 0);
   private static final int SECONDS_FOR_A_LEADER = 15;
 
-  private static Setup onDisk(Path folder) {
+  static Setup onDisk(Path folder) {
     return Setup.of(3, true, true, folder);
   }
 

@@ -1,5 +1,6 @@
 package io.rafty.vertx.benchmarks;
 
+import io.rafty.vertx.benchmarks.contenders.BankService;
 import io.rafty.vertx.benchmarks.contenders.Baseline;
 import io.rafty.vertx.benchmarks.contenders.Cluster;
 import io.rafty.vertx.benchmarks.contenders.DocumentService;
@@ -100,6 +101,8 @@ record LoadProcess(Subject subject, Setup setup, List<Long> servers) {
       return always(Groups.start(setup, Integer.parseInt(groups.group(1))));
     } else if (ShopService.SUBJECTS.contains(name)) {
       return ShopService.start(name, setup);
+    } else if (name.equals(BankService.SUBJECT)) {
+      return new BankService(setup);
     } else if (name.equals(DocumentService.SUBJECT)) {
       return DocumentService.start(setup);
     } else if (setup.roundTripMillis() > 0) {

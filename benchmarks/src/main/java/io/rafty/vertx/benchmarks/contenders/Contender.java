@@ -27,6 +27,7 @@ public interface Contender extends AutoCloseable {
     return switch (kind) {
       case WRITE -> true;
       case READ, READ_AT_FOLLOWER -> !name.equals(AERON);
+      case HALF_READS -> false;
       case WRITE_AT_FOLLOWER -> List.of("rafty-vertx", Baseline.NAME, "jgroups-raft").contains(name);
     };
   }

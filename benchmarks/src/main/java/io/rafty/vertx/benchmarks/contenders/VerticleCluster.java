@@ -49,6 +49,10 @@ public final class VerticleCluster {
     };
   }
 
+  List<RaftNode> nodes() {
+    return nodes;
+  }
+
   /** Waits until a server leads. If it loses that role later, it forwards its requests. */
   RaftNode leader() throws InterruptedException {
     return Groups.leader(nodes);

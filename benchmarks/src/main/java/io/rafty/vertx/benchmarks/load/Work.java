@@ -15,8 +15,8 @@ public record Work(Kind kind, int payload, int outstanding, int rate, int timesC
   /** Bytes of a command, unless a figure says otherwise. */
   public static final int PAYLOAD = 100;
 
-  /** A kind of request, and the server that gets it. */
-  public enum Kind { WRITE, WRITE_AT_FOLLOWER, READ, READ_AT_FOLLOWER }
+  /** A kind of request, and the server that gets it. {@code HALF_READS} mixes commands and reads at the leader. */
+  public enum Kind { WRITE, WRITE_AT_FOLLOWER, READ, READ_AT_FOLLOWER, HALF_READS }
 
   public Work(Kind kind, int payload, int outstanding, int rate) {
     this(kind, payload, outstanding, rate, 0);

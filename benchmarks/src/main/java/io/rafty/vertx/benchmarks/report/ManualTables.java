@@ -1,11 +1,13 @@
 package io.rafty.vertx.benchmarks.report;
 
+import io.rafty.vertx.benchmarks.contenders.BankService;
 import io.rafty.vertx.benchmarks.contenders.Contender;
 import io.rafty.vertx.benchmarks.contenders.DocumentService;
 import io.rafty.vertx.benchmarks.contenders.ShopService;
 import io.rafty.vertx.benchmarks.contenders.Subject;
 import io.rafty.vertx.benchmarks.load.Metric;
 import io.rafty.vertx.benchmarks.load.Work;
+import io.rafty.vertx.benchmarks.postgres.Postgres;
 import io.rafty.vertx.benchmarks.report.Figure.Statistic;
 import io.rafty.vertx.benchmarks.servers.Etcd;
 import java.util.LinkedHashMap;
@@ -24,7 +26,8 @@ record ManualTables(Results results) {
     blocks.put("machine", results.machines());
     blocks.put("durable", durable().asciidoc() + coldOptions());
     blocks.put("slow-syncs", byCallers(Contender.NAMES, Names.SLOW_SYNCS).asciidoc());
-    blocks.put("service", byCallers(List.of(ShopService.CREATE, ShopService.OF), Names.SHOP).asciidoc());
+    blocks.put("service", byCallers(List.of(ShopService.CREATE, ShopService.OF), Names.SHOP).asciidoc()
+      + transfers().asciidoc());
     blocks.put("distant", byCallers(List.of(Contender.OURS), Names.DISTANT).asciidoc());
     blocks.put("overload", overload().asciidoc());
     blocks.put("failover", failover().asciidoc());
@@ -93,6 +96,16 @@ record ManualTables(Results results) {
     return withLatencies(table, Names.DURABLE)
       .row("p99 latency, 1,024 callers, ms", Names.durable(1_024), Metric.P99)
       .row("CPU time per command, 1,024 callers, µs", Names.durable(1_024), Metric.CPU);
+  }
+
+  private FigureTable transfers() {
+    FigureTable table = new FigureTable(results, List.of(ShopService.CREATE, Postgres.NAME));
+    for (int callers : Names.TRANSFER_CALLERS) {
+      String name = Names.callers(Names.TRANSFERS, callers);
+      table.row("Transfers per second, " + Names.callers(callers), Stream.of(BankService.SUBJECT, Postgres.NAME)
+        .map(subject -> new Figure(subject, name, Metric.PER_SECOND)).toList());
+    }
+    return table;
   }
 
   private FigureTable overload() {

@@ -26,6 +26,10 @@ public final class Names {
   public static final String SLOW_SYNCS = "syncs " + SlowSyncs.DELAY_MILLIS + " ms slower (simulated)";
   public static final String DISTANT = "round trips of " + ROUND_TRIP_MILLIS + " ms (simulated)";
   public static final String SHOP = "shop service";
+  public static final String TRANSFERS = "transfers among 100,000 accounts";
+
+  /** The numbers of callers of {@link #TRANSFERS}. */
+  public static final List<Integer> TRANSFER_CALLERS = List.of(1, 64, 1_024);
 
   public static final String TUNED_COLD = "durable, 1,024 callers" + COLD + ", with `" + Subject.COLD_OPTION + "`";
   public static final String START = "start of three processes to the first write";

@@ -23,8 +23,9 @@ public record Report(Results results) {
     Rows rows = new Rows(results);
     List<Row> libraries = libraryRows().stream().flatMap(row -> row.rival().isEmpty() ? Stream.of(row)
       : row.rivals().stream().filter(row::tried).map(row::against)).toList();
-    return Stream.of(libraries, rows.servers(), rows.baseline(), rows.withoutPeers()).flatMap(Report::attempted)
-      .map(row -> String.join(" | ", comparison(row))).collect(Collectors.joining("\n", "\n", "\n"));
+    return Stream.of(libraries, rows.servers(), rows.transfers(), rows.baseline(), rows.withoutPeers())
+      .flatMap(Report::attempted).map(row -> String.join(" | ", comparison(row)))
+      .collect(Collectors.joining("\n", "\n", "\n"));
   }
 
   /** Writes the raw tables, with the baseline, beside the kept results. */
@@ -57,6 +58,7 @@ public record Report(Results results) {
   String page() {
     return libraries() + comparisons("The key-value example and etcd", new Rows(results).servers())
       + Plot.all(results).stream().map(Plot::markdown).collect(Collectors.joining())
+      + comparisons("Transfers and PostgreSQL", new Rows(results).transfers())
       + comparisons("Against the baseline", new Rows(results).baseline())
       + comparisons("Without a peer", new Rows(results).withoutPeers()) + overload() + notes();
   }

@@ -1,9 +1,11 @@
 package io.rafty.vertx.benchmarks.report;
 
+import io.rafty.vertx.benchmarks.contenders.BankService;
 import io.rafty.vertx.benchmarks.contenders.Baseline;
 import io.rafty.vertx.benchmarks.contenders.Contender;
 import io.rafty.vertx.benchmarks.contenders.ShopService;
 import io.rafty.vertx.benchmarks.load.Metric;
+import io.rafty.vertx.benchmarks.postgres.Postgres;
 import io.rafty.vertx.benchmarks.servers.Etcd;
 import java.util.List;
 import java.util.stream.Stream;
@@ -25,6 +27,11 @@ record Rows(Results results) {
       etcd(Names.IDLE, Metric.BUSY),
       etcd(Names.AT_REST, Metric.RESIDENT),
       etcd(Names.AFTER_LOAD, Metric.RESIDENT))).toList();
+  }
+
+  List<Row> transfers() {
+    return Names.TRANSFER_CALLERS.stream().map(callers -> new Row(results, Names.callers(Names.TRANSFERS, callers),
+      Metric.PER_SECOND, BankService.SUBJECT, List.of(Postgres.NAME))).toList();
   }
 
   /** On the JDK of the run, and on any other. */

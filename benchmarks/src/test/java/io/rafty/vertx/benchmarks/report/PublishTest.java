@@ -6,12 +6,14 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.benchmarks.bus.Manager;
+import io.rafty.vertx.benchmarks.contenders.BankService;
 import io.rafty.vertx.benchmarks.contenders.Baseline;
 import io.rafty.vertx.benchmarks.contenders.Contender;
 import io.rafty.vertx.benchmarks.contenders.DocumentService;
 import io.rafty.vertx.benchmarks.contenders.ShopService;
 import io.rafty.vertx.benchmarks.load.Metric;
 import io.rafty.vertx.benchmarks.load.Sample;
+import io.rafty.vertx.benchmarks.postgres.Postgres;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -65,6 +67,19 @@ class PublishTest {
     assertHas(Pages.README, "| Commands per second, 1,024 callers | 204,000 | 231,000 |");
     assertHas(Pages.README, "`Service.create` | 55,600 | – |");
     assertHas(Pages.RAW_RESULTS, "204 k (150 k-211 k)");
+  }
+
+  @Test
+  void transfersHaveAColumnForPostgresOnlyIfItWasMeasured() throws IOException {
+    String name = Names.callers(Names.TRANSFERS, 64);
+    measured(BankService.SUBJECT, name, Metric.PER_SECOND, 900);
+    new Report(results).publish(project);
+    assertHas(Pages.PERFORMANCE, "|  | Service.create\n| Transfers per second, 64 callers | 900\n");
+
+    measured(Postgres.NAME, name, Metric.PER_SECOND, 300);
+    new Report(results).publish(project);
+    assertHas(Pages.PERFORMANCE, "| PostgreSQL\n| Transfers per second, 64 callers | 900 | 300\n");
+    assertHas(Pages.RAW_RESULTS, "| 300, PostgreSQL | 3.00 x |");
   }
 
   @Test

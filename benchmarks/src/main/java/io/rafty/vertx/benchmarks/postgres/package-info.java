@@ -1,0 +1,2 @@
+/** PostgreSQL with one synchronous standby, as a peer for the transfers among accounts. */
+package io.rafty.vertx.benchmarks.postgres;

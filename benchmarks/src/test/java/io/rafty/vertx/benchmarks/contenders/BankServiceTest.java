@@ -1,0 +1,17 @@
+package io.rafty.vertx.benchmarks.contenders;
+
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import org.junit.jupiter.api.Test;
+
+/** The check after the transfers. */
+class BankServiceTest {
+
+  @Test
+  void oneCentMoreOrLessFailsTheRun() {
+    long total = BankService.ACCOUNTS * BankService.OPENING_CENTS;
+    BankService.checkTotal(BankService.SUBJECT, total);
+    assertThrows(IllegalStateException.class, () -> BankService.checkTotal(BankService.SUBJECT, total - 1));
+    assertThrows(IllegalStateException.class, () -> BankService.checkTotal(BankService.SUBJECT, total + 1));
+  }
+}
