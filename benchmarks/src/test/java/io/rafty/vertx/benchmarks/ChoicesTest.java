@@ -53,6 +53,18 @@ class ChoicesTest {
   }
 
   @Test
+  void ratiosNeedABaselineAndKnownRows() {
+    refused(() -> new RatiosRun(new Choices(List.of())), "baseline=");
+    refused(() -> new RatiosRun(new Choices(List.of("rows=shop"))), "'shop'", "shop-1024");
+  }
+
+  @Test
+  void onlyTheChosenRowsAreMeasured() {
+    assertEquals(List.of("heap", "distant"),
+      RatioRow.chosen(new Choices(List.of("rows=distant,heap"))).stream().map(RatioRow::name).toList());
+  }
+
+  @Test
   void aSingleServerHasNoFollowerToMeasure() {
     refused(() -> new LoadRun(List.of(Work.Kind.READ_AT_FOLLOWER), false)
       .run(new Choices(List.of("nodes=1"))), "nodes", "follower");

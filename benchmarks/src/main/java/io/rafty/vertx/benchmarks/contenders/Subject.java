@@ -42,6 +42,11 @@ public record Subject(String name, List<String> jvm, List<String> launcher) {
     return with(List.of(COLD_OPTION));
   }
 
+  /** The same subject with a JIT compiler that finishes sooner, and no garbage collection in the background. */
+  public Subject tunedForShortRounds() {
+    return with(List.of(COLD_OPTION, "-XX:+UseParallelGC"));
+  }
+
   /** The same subject on a simulated slow disk. */
   public Subject on(SlowSyncs disk) {
     return new Subject(name, with(List.of(SlowSyncs.JVM_OPTION)).jvm, disk.launcher());
