@@ -10,8 +10,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
-import java.util.Random;
 import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Test;
 
 /** The estimate of a server that has applied each write equals that of a server that has restored the result. */
@@ -27,7 +28,7 @@ class EstimateDriftTest {
   @Test
   void randomWritesLeaveNoDrift() {
     for (int seed = 0; seed < 20; seed++) {
-      Random random = new Random(seed);
+      RandomGenerator random = new SplittableRandom(seed);
       ScriptedService<State, Void> service = ScriptedService.of(State.class);
       for (int round = 0; round < 150; round++) {
         List<Integer> kinds = random.ints(1 + random.nextInt(4), 0, 24).boxed().toList();
@@ -39,7 +40,7 @@ class EstimateDriftTest {
     }
   }
 
-  private static void write(State state, int kind, Random random) {
+  private static void write(State state, int kind, RandomGenerator random) {
     int key = random.nextInt(5);
     String text = "x".repeat(random.nextInt(100));
     User user = state.users.computeIfAbsent(key, absent ->
