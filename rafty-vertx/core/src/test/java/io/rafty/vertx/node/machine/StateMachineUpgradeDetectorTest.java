@@ -2,7 +2,11 @@ package io.rafty.vertx.node.machine;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.rafty.vertx.Member;
+import io.rafty.vertx.MemberRole;
+import io.rafty.vertx.node.services.SchemaAgreement;
 import io.vertx.core.json.JsonObject;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** Which version a member counts with. */
@@ -11,7 +15,11 @@ class StateMachineUpgradeDetectorTest {
   @Test
   void aReleaseThatWouldForgetTheNoteHoldsTheVersionBack() {
     JsonObject report = JsonObject.of("machineVersions", JsonObject.of("", 3));
-    assertEquals(0, StateMachineUpgradeDetector.version(report, ""));
-    assertEquals(3, StateMachineUpgradeDetector.version(report.put("reachedVersions", JsonObject.of("", 0)), ""));
+    assertEquals(0, version(report, ""));
+    assertEquals(3, version(report.put("reachedVersions", JsonObject.of("", 0)), ""));
+  }
+
+  private static int version(JsonObject report, String name) {
+    return new SchemaAgreement.Response(new Member("b", "b:1", MemberRole.VOTER), Optional.of(report)).version(name);
   }
 }
