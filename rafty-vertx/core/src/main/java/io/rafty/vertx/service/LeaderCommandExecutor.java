@@ -172,23 +172,17 @@ final class LeaderCommandExecutor<S, E> {
     }
     Object state = store.state();
     List<ServiceMetadataChange> effects = step.effects();
+    TransactionAdmission.Transaction transaction = new TransactionAdmission.Transaction(mark, timer, effects);
     Buffer result;
     try {
       result = handlers.run(store.statementLimit(), command.getClass().getSimpleName(), timer != null, request, () ->
         store.handle(() -> guarded(Use.COMMAND, () ->
-          admission.watch(timer != null, () -> service.apply(state, command, step)))));
-    } catch (CommandFailedException refusal) {
-      // expired data may be the reason for the refusal
-      store.undo(mark);
-      if (admission.checkOrder(mark, command, timer)) {
-        admission.requireDeletion(mark, List.of());
-      }
-      throw refusal;
+          admission.watch(transaction, command, () -> service.apply(state, command, step)))));
     } finally {
       step.end();
     }
-    boolean mustDelete = admission.checkOrder(mark, command, timer);
-    admission.checkBacklog(mark, command, timer != null, effects);
+    boolean mustDelete = admission.checkOrder(transaction, command);
+    admission.checkBacklog(transaction, command);
     Buffer logged = timer != null ? NO_RESULT : result;
     // encoding copies a collection that the handler has stored in a second place
     List<ServiceMetadataChange> all = withRegistrations(effects);
@@ -196,9 +190,9 @@ final class LeaderCommandExecutor<S, E> {
     store.checkEntry(writes);
     StateChange change = putOnTrial(mark, writes);
     if (mustDelete) {
-      admission.requireDeletion(mark, all);
+      admission.requireDeletion(transaction);
     }
-    admission.checkQuota(mark, timer != null || consumers.needs(command), all);
+    admission.checkQuota(transaction, timer != null || consumers.needs(command));
     pending.add(writes, change, all, timer != null, consumers.exist(ledger));
     return CommandHandlerOutcome.succeeded(logged, writes,
       store.warnings().isEmpty() ? List.of() : warnings("the handler of " + command.getClass().getSimpleName()));
@@ -230,6 +224,8 @@ final class LeaderCommandExecutor<S, E> {
 
   /** Runs the handler of a query. */
   Buffer query(String name, Buffer request, Supplier<Buffer> handler) {
+    // the locks must be set on the collections that the query reads
+    pending.committedState();
     try {
       return handlers.run(store.statementLimit(), name, false, () -> request, () -> guarded(Use.QUERY, handler));
     } catch (UnreadableValueException | StatementLimitError e) {
@@ -333,12 +329,13 @@ final class LeaderCommandExecutor<S, E> {
       step.end();
     }
     effects.addAll(step.effects());
-    admission.checkBacklogOfMigration(mark, effects);
+    TransactionAdmission.Transaction transaction = new TransactionAdmission.Transaction(mark, null, effects);
+    admission.checkBacklogOfMigration(transaction);
     List<ServiceMetadataChange> all = withRegistrations(effects);
     byte[] writes = encode(mark, lastId, all, maxBytes);
     store.checkEntry(writes);
     StateChange change = putOnTrial(mark, writes);
-    admission.checkQuota(mark, true, all);
+    admission.checkQuota(transaction, true);
     pending.add(writes, change, all, false, consumers.exist(ledger));
     migrations.succeeded(writes.length, maxBytes);
     return writes;

@@ -10,7 +10,7 @@ import java.util.Optional;
  */
 final class RetryLater extends RuntimeException {
 
-  /** The paths of the collections that a transaction has read or changed, and of those that it has changed. */
+  /** The collections and timers that a transaction has read or changed, and those that it has changed. */
   record Footprint(List<String> used, List<String> written) {
   }
 

@@ -39,7 +39,7 @@ final class TimerQueue {
   /** Waiting for other code, a version or a migration. They are tried in passes, a slice at a time. */
   private final NavigableSet<Due> postponed = new TreeSet<>(Due.ORDER);
   private final List<NavigableSet<Due>> all = List.of(ready, chained, limited, postponed);
-  /** The collections that the {@link #limited} timers would change, and those that they would use in any way. */
+  /** The data that the {@link #limited} timers would change, and the data that they would use in any way. */
   private final Set<String> outdated = new TreeSet<>();
   private final Set<String> needed = new TreeSet<>();
   private String limitCause = "";
@@ -168,6 +168,10 @@ final class TimerQueue {
   boolean conflictsWithLimited(RetryLater.Footprint transaction) {
     return transaction.used().stream().anyMatch(outdated::contains)
       || transaction.written().stream().anyMatch(needed::contains);
+  }
+
+  boolean isChangedByLimited(String data) {
+    return outdated.contains(data);
   }
 
   String whyLimited() {

@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,6 +19,12 @@ final class TransactionAdmission {
 
   private static final String BACKLOG_FULL = "the backlog of events that consumers have not handled has reached its"
     + " memory limit";
+  /** Marks the key of a timer in a footprint. No path of a collection has a space. */
+  private static final String TIMER = "timer ";
+
+  /** A handler's writes since a mark, and its other effects. The timer is null unless a timer has run the handler. */
+  record Transaction(int mark, @Nullable Due timer, List<ServiceMetadataChange> effects) {
+  }
 
   private final StateStore store;
   private final ReplicatedServiceMetadata ledger;
@@ -57,69 +64,85 @@ final class TransactionAdmission {
   }
 
   /** Runs a handler. If timers wait for a limit, or this timer may have to, it records the collections that it uses. */
-  <T> T watch(boolean isTimer, Supplier<T> handler) {
-    boolean watched = ledger.timerQueue().hasLimited() || (isTimer && (isBacklogFull(1) || isReserveUsedUp()));
-    return watched ? store.locks().watch(handler) : handler.get();
+  <T> T watch(Transaction transaction, Command<?> command, Supplier<T> handler) {
+    if (!ledger.timerQueue().hasLimited() && !(transaction.timer != null && (isBacklogFull(1) || isReserveUsedUp()))) {
+      return handler.get();
+    }
+    try {
+      return store.locks().watch(handler);
+    } catch (Throwable thrown) {
+      // the data that those timers have yet to change may be the reason for the failure
+      if (overtakesTimers(transaction, command)) {
+        throw behindTimers(transaction);
+      }
+      throw thrown;
+    }
+  }
+
+  private boolean overtakesTimers(Transaction transaction, Command<?> command) {
+    TimerQueue queue = ledger.timerQueue();
+    Due timer = transaction.timer;
+    // those timers may be waiting for this consumer
+    return queue.hasLimited() && !(timer == null ? consumers.needs(command) : queue.isLimited(timer))
+      && (queue.conflictsWithLimited(footprint(transaction))
+        || (timer != null && queue.isChangedByLimited(TIMER + timer.key())));
   }
 
   /**
    * Throws if a handler has overtaken waiting timers whose collections it uses. So that a full cluster can free itself,
    * returns true instead for a command that may still turn out to be a deletion.
    */
-  boolean checkOrder(int mark, Command<?> command, @Nullable Due timer) {
-    TimerQueue queue = ledger.timerQueue();
-    // those timers may be waiting for this consumer
-    if (!queue.hasLimited() || (timer == null ? consumers.needs(command) : queue.isLimited(timer))
-      || !queue.conflictsWithLimited(footprint(mark))) {
-      return false;
-    } else if (timer != null || !isReserveUsedUp()) {
-      throw behindTimers(mark);
+  boolean checkOrder(Transaction transaction, Command<?> command) {
+    boolean overtakes = overtakesTimers(transaction, command);
+    if (overtakes && (transaction.timer != null || !isReserveUsedUp())) {
+      throw behindTimers(transaction);
     }
-    return true;
+    return overtakes;
   }
 
   /** Throws unless the entry on trial makes the state smaller. */
-  void requireDeletion(int mark, List<ServiceMetadataChange> effects) {
-    if (store.grows(mark, timerGrowth(effects) + 1, true)) {
-      throw behindTimers(mark);
+  void requireDeletion(Transaction transaction) {
+    if (store.grows(transaction.mark, timerGrowth(transaction.effects) + 1, true)) {
+      throw behindTimers(transaction);
     }
   }
 
-  private RetryLater behindTimers(int mark) {
-    return atLimit(mark, OverloadCause.TIMERS, "postponed timers must first use the same data as this command, and"
-      + " they wait because " + ledger.timerQueue().whyLimited());
+  private RetryLater behindTimers(Transaction transaction) {
+    return atLimit(transaction, OverloadCause.TIMERS, "postponed timers must first use the same data as this command,"
+      + " and they wait because " + ledger.timerQueue().whyLimited());
   }
 
   /** Throws if the events of a command or timer do not fit into the backlog. */
-  void checkBacklog(int mark, Command<?> command, boolean isTimer, List<ServiceMetadataChange> effects) {
+  void checkBacklog(Transaction transaction, Command<?> command) {
     // timers may have filled the room that a consumer needs
-    int extraBacklogs = isTimer ? 1 : !consumers.needs(command) ? 0 : ledger.timerQueue().hasLimited() ? 2 : 1;
-    if (keepsEvents(effects) && isBacklogFull(extraBacklogs)) {
-      throw atLimit(mark, OverloadCause.CONSUMER, BACKLOG_FULL + ". The leader's condition consumer-behind shows which"
-        + " consumer is behind");
+    int extraBacklogs =
+      transaction.timer != null ? 1 : !consumers.needs(command) ? 0 : ledger.timerQueue().hasLimited() ? 2 : 1;
+    if (keepsEvents(transaction.effects) && isBacklogFull(extraBacklogs)) {
+      throw atLimit(transaction, OverloadCause.CONSUMER, BACKLOG_FULL + ". The leader's condition consumer-behind shows"
+        + " which consumer is behind");
     }
   }
 
   /** A consumer may be waiting for the collections that a migration locks, so only the heap limits its events. */
-  void checkBacklogOfMigration(int mark, List<ServiceMetadataChange> effects) {
+  void checkBacklogOfMigration(Transaction step) {
     long bytes = ledger.backlogBytes() + pending.eventBytes();
-    if (keepsEvents(effects) && isBacklogFull(1) && bytes >= handlers.limits().headroom(true)) {
-      throw atLimit(mark, OverloadCause.CONSUMER, BACKLOG_FULL + ", and the quota has no room for more: fix the"
+    if (keepsEvents(step.effects) && isBacklogFull(1) && bytes >= handlers.limits().headroom(true)) {
+      throw atLimit(step, OverloadCause.CONSUMER, BACKLOG_FULL + ", and the quota has no room for more: fix the"
         + " consumer, or restart the servers with a larger heap");
     }
   }
 
   /** Throws if a voter is full, and the entry on trial makes the state larger. */
-  void checkQuota(int mark, boolean hasReserve, List<ServiceMetadataChange> effects) {
+  void checkQuota(Transaction transaction, boolean hasReserve) {
     HandlerLimits limits = handlers.limits();
     if (limits.headroom(hasReserve) > 0) {
       return;
     }
     // as long as there is a reserve, a command may schedule the timers that delete its data
     boolean exhausted = isReserveUsedUp();
-    long timerGrowth = timerGrowth(effects);
-    if (store.grows(mark, exhausted ? timerGrowth : Math.min(0, timerGrowth), exhausted)) {
-      throw atLimit(mark, OverloadCause.QUOTA, limits.whyFull());
+    long timerGrowth = timerGrowth(transaction.effects);
+    if (store.grows(transaction.mark, exhausted ? timerGrowth : Math.min(0, timerGrowth), exhausted)) {
+      throw atLimit(transaction, OverloadCause.QUOTA, limits.whyFull());
     }
   }
 
@@ -133,11 +156,16 @@ final class TransactionAdmission {
       .map(old -> ReplicatedServiceMetadata.heapBytes(each.getKey(), old.command())).orElse(0L)).sum();
   }
 
-  private RetryLater atLimit(int mark, String cause, String why) {
-    return RetryLater.atLimit(cause, why, footprint(mark));
+  private RetryLater atLimit(Transaction transaction, String cause, String why) {
+    return RetryLater.atLimit(cause, why, footprint(transaction));
   }
 
-  private RetryLater.Footprint footprint(int mark) {
-    return new RetryLater.Footprint(store.locks().used(), store.locks().writtenSince(mark));
+  /** A timer's own key is left out, so that a command can cancel a waiting timer. */
+  private RetryLater.Footprint footprint(Transaction transaction) {
+    List<String> timers = transaction.effects.stream().flatMap(effect -> effect.timerKey().stream())
+      .filter(key -> transaction.timer == null || !key.equals(transaction.timer.key()))
+      .map(key -> TIMER + key).toList();
+    return new RetryLater.Footprint(Stream.concat(store.locks().used().stream(), timers.stream()).toList(),
+      Stream.concat(store.locks().writtenSince(transaction.mark).stream(), timers.stream()).toList());
   }
 }

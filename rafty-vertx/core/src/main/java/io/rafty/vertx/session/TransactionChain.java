@@ -3,6 +3,8 @@ package io.rafty.vertx.session;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.transaction.CommandHandlerOutcome;
 import io.vertx.core.buffer.Buffer;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -26,6 +28,9 @@ public final class TransactionChain {
   private record CommandId(SessionId session, long number) {
   }
 
+  private record Link(StateMachineProgress service, long index) {
+  }
+
   private static final byte[] NO_WRITES = {};
   private static final Buffer NO_COMMAND = Buffer.buffer();
 
@@ -36,6 +41,9 @@ public final class TransactionChain {
   private final Map<StateMachineProgress, Long> predecessors = new HashMap<>();
   /** The indexes of the commands in flight, in their order. */
   private final Map<CommandId, Long> evaluated = new LinkedHashMap<>();
+  private final Deque<Link> inFlight = new ArrayDeque<>();
+  /** True once an entry was applied without effect. */
+  private boolean broken;
 
   /** Creates an empty chain; {@code hasTime} returns false once the current batch should end. */
   public TransactionChain(SessionMachine sessions, int maxCommandBytes, BooleanSupplier hasTime) {
@@ -51,7 +59,7 @@ public final class TransactionChain {
         return false;
       }
     }
-    return true;
+    return !broken;
   }
 
   /** True if a scheduled command must come before a command that has waited for timers for so many milliseconds. */
@@ -100,6 +108,7 @@ public final class TransactionChain {
       return new Evaluated(envelope, Optional.empty(), List.of(), outcome.rejection());
     }
     predecessors.put(service, index);
+    inFlight.add(new Link(service, index));
     Answer answer = outcome.refusal().isPresent() ? Answer.failed(outcome.refusal().get())
       : Answer.given(outcome.result()).result();
     return new Evaluated(entry(envelope, predecessor, Optional.of(answer), outcome.writes()), outcome.bug(),
@@ -121,6 +130,10 @@ public final class TransactionChain {
     for (Iterator<Long> oldest = evaluated.values().iterator(); oldest.hasNext() && oldest.next() <= index; ) {
       oldest.remove();
     }
+    while (!inFlight.isEmpty() && inFlight.element().index <= index) {
+      Link link = inFlight.remove();
+      broken |= link.service.lastTransaction() < link.index;
+    }
   }
 
   /** Undoes the evaluations whose entries are not applied. A new chain can begin when all earlier entries are. */
@@ -129,6 +142,8 @@ public final class TransactionChain {
       predecessors.keySet().forEach(service -> service.transactions().discardEvaluations());
       predecessors.clear();
       evaluated.clear();
+      inFlight.clear();
+      broken = false;
     }
   }
 }

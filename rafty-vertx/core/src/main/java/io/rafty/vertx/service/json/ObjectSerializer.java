@@ -484,7 +484,8 @@ public final class ObjectSerializer implements TypeSerializer {
     for (int i = 0; i < values.length; i++) {
       Part part = parts.get(i);
       Object field = part.get(value);
-      if (part.since > version
+      // an empty Optional is read as null if its field is nullable
+      if (part.since > version || (field instanceof Optional && part.property.nullable())
         || !(field == null ? part.shape instanceof ScalarSerializer : part.shape.isUnchangedByJson(field, version))) {
         return false;
       }

@@ -124,7 +124,7 @@ public interface TypeSerializer {
 
   /**
    * True if writing and reading the value in that version would certainly return an immutable value that cannot be told
-   * from it. Calls constructors as a reader would, and lets their exceptions pass.
+   * from it. Calls constructors as a reader would, and lets their exceptions pass. It does not limit the depth.
    */
   default boolean isUnchangedByJson(Object value, int version) {
     return false;

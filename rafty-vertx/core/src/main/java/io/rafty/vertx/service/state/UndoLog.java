@@ -38,23 +38,28 @@ final class UndoLog {
   /** Merges the repeated writes of each key or cell since a mark, and returns about how many bytes that frees. */
   long mergeOverwrites(int mark) {
     Map<StoredCollection, Map<Object, Integer>> positions = new HashMap<>();
+    // a compareTo may throw, or the heap may be full, so the log changes only at the end
+    List<Runnable> kept = new ArrayList<>();
     long freed = 0;
-    int end = first + mark;
-    for (int i = end; i < records.size(); i++) {
-      Runnable record = records.get(i);
-      Integer earlier = record instanceof CollectionChange write ? overwritten(write, end, positions) : null;
+    for (Runnable record : records.subList(first + mark, records.size())) {
+      Integer earlier = record instanceof CollectionChange write ? overwritten(write, kept.size(), positions) : null;
       if (earlier == null) {
-        records.set(end++, record);
+        kept.add(record);
         continue;
       }
-      CollectionChange older = (CollectionChange) records.get(earlier);
+      CollectionChange older = (CollectionChange) kept.get(earlier);
       CollectionChange newer = (CollectionChange) record;
       CollectionChange merged =
         new CollectionChange(older.operation(), older.target(), older.key(), newer.value(), older.old());
-      records.set(earlier, merged);
+      kept.set(earlier, merged);
       freed += StateSize.ofUndoRecord(older) + StateSize.ofUndoRecord(newer) - StateSize.ofUndoRecord(merged);
     }
-    records.subList(end, records.size()).clear();
+    for (int i = 0; i < kept.size(); i++) {
+      records.set(first + mark + i, kept.get(i));
+    }
+    while (mark() > mark + kept.size()) {
+      records.remove(records.size() - 1);
+    }
     return freed;
   }
 
