@@ -68,6 +68,10 @@ public final class CollectionAccessBlocker {
   public List<String> writtenSince(int mark) {
     Set<StoredCollection> written = new HashSet<>();
     for (CollectionChange write : store.writesSince(mark)) {
+      if (store.isRoot(write.target())) {
+        // the first write of a collection is logged as a new state, which does not tell what has changed
+        return used;
+      }
       for (StoredCollection each = write.target(); each != null && written.add(each); ) {
         each = each.owner;
       }
