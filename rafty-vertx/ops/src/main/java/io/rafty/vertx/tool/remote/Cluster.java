@@ -317,7 +317,7 @@ public final class Cluster {
    * @param check the command that shows whether the change was made
    */
   <T> T change(String route, JsonObject body, Function<JsonObject, T> reader, String check) {
-    return outcome(post(route, StateMachines.UNNAMED, body), reader, check);
+    return outcome(post(route, StateMachines.UNNAMED, body.encode()), reader, check);
   }
 
   /** Sends a request for a state machine, and repeats it while it is rejected for a temporary reason. */
