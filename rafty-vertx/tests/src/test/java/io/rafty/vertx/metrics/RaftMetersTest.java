@@ -398,8 +398,11 @@ class RaftMetersTest {
     start("1", "2", "3");
     cluster.await(cluster.request(leader().id(), "one"));
     hasCertificate(leader());
-    new NodeMeters(leader().node(), new MeterSet(registry, Tags.of("node", "0", "group", "default"), false))
-      .consumerLag("", "mail", 0);
+    NodeMeters ofService =
+      new NodeMeters(leader().node(), new MeterSet(registry, Tags.of("node", "0", "group", "default"), false));
+    ofService.consumerLag("", "mail", 0);
+    ofService.stateSize(0, 0, 0);
+    ofService.timersWaiting("", 0, 0);
     Map<String, String> rows = new TreeMap<>();
     registry.getMeters().stream().filter(meter -> !meter.getId().getName().endsWith(".percentile"))
       .forEach(meter -> rows.put(meter.getId().getName(), row(meter)));

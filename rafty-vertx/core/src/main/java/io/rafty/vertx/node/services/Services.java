@@ -79,6 +79,9 @@ public final class Services implements NodeLoopParticipant {
 
   @Override
   public void tick(long now) {
+    if (!transactions.evaluatesAny()) {
+      return;
+    }
     tasks.forEach(ConsumerAndMigrationDriver::look);
     storedData.tick();
     failures.tick(now);
