@@ -25,7 +25,7 @@ final class MutantLoader extends ClassLoader {
 
   /** For each package, the others that use it. The cluster manager's package also holds its simulation. */
   private static final Map<String, List<String>> USERS = Map.of("quorum", List.of("protocol", "node", "explore"),
-    "protocol", List.of("node", "explore"), "session", List.of("node"));
+    "protocol", List.of("node", "explore"), "session", List.of("node"), "service", List.of("scenario"));
 
   private static final List<String> WHOLE_NODE = List.of("quorum", "session", "log", "shared");
 

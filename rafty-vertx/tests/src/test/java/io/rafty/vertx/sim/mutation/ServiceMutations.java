@@ -6,10 +6,16 @@ import io.rafty.vertx.scenario.BackgroundRun;
 import io.rafty.vertx.scenario.ExhaustionRun;
 import io.rafty.vertx.scenario.ServiceRun;
 import io.rafty.vertx.scenario.TransactionRun;
+import io.rafty.vertx.sim.Plant;
+import io.rafty.vertx.sim.Violation;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Planted bugs in alarms, in the streams of changes, and in transactions, consumers and migrations. */
 final class ServiceMutations {
+
+  private static final String MACHINE = "service/TransactionalServiceStateMachine";
+  private static final Trial EXHAUSTION = withMutatedService(ExhaustionRun.class);
 
   private ServiceMutations() {
   }
@@ -35,26 +41,40 @@ final class ServiceMutations {
       edit("A transaction takes effect although the sessions have dropped its predecessor", "Transactions",
         "session/SessionMachine", "entry.predecessor() != slot.lastTransaction()", "false", TransactionRun.OUTCOMES)
         .by(TransactionRun::run),
-      withoutWithdrawal("A query sees the writes of entries in flight", "evaluations.committedState().state();"),
-      withoutWithdrawal("A snapshot has the writes of entries in flight", "(ledger, evaluations.committedState(),"),
+      withoutWithdrawal("A query sees the writes of entries in flight",
+        new MutatedSources.Edit(MACHINE, "evaluations.committedState().state();", "evaluations.anyState().state();"),
+        new MutatedSources.Edit("service/LeaderCommandExecutor", "reads\n    pending.committedState();", "reads")),
+      withoutWithdrawal("A snapshot has the writes of entries in flight",
+        new MutatedSources.Edit(MACHINE, "(ledger, evaluations.committedState(),", "(ledger, evaluations.anyState(),")),
       edit("A failed call of a consumer counts as handled", "Consumers", "node/services/EventConsumerDispatcher",
         "if (cause == null) {", "if (true) {", BackgroundRun.CONSUMED).by(BackgroundRun::run),
       edit("A command waits for the timers that timers schedule", "Timers", "service/TimerQueue",
-        "first(chained, arrivedAt)", "first(chained, now)", ExhaustionRun.COMMANDS).by(ExhaustionRun::run),
-      edit("A timer that the code cannot read is deleted", "Timers", "service/TransactionalServiceStateMachine",
+        "first(chained, arrivedAt)", "first(chained, now)", ExhaustionRun.COMMANDS).by(EXHAUSTION),
+      edit("A timer that the code cannot read is deleted", "Timers", MACHINE,
         ".orElseGet(() -> evaluator.retryLater(timer,", ".or(() -> Optional.of(evaluator.command(() -> null,"
           + " Buffer::buffer, timer, maxBytes))).orElseGet(() -> evaluator.retryLater(timer,", ExhaustionRun.TIMERS)
-        .by(ExhaustionRun::run),
+        .by(EXHAUSTION),
       edit("A command uses data whose timers are postponed", "Timers", "service/TimerQueue",
         "outdated.addAll(later.footprint().orElseThrow().written());", "", ExhaustionRun.EXPIRY)
-        .by(ExhaustionRun::run));
+        .by(EXHAUSTION));
   }
 
-  private static Mutation withoutWithdrawal(String name, String code) {
-    return Mutation.edits(name, "Transactions", List.of(
-      new MutatedSources.Edit("service/PendingEvaluations", "boolean hasWritesInState() {",
-        "StateStore anyState() { return store; } boolean hasWritesInState() {"),
-      new MutatedSources.Edit("service/TransactionalServiceStateMachine", code,
-        code.replace("committedState", "anyState"))), TransactionRun.ISOLATION).by(TransactionRun::run);
+  private static Mutation withoutWithdrawal(String name, MutatedSources.Edit... edits) {
+    MutatedSources.Edit backDoor = new MutatedSources.Edit("service/PendingEvaluations", "boolean hasWritesInState() {",
+      "StateStore anyState() { return store; } boolean hasWritesInState() {");
+    return Mutation.edits(name, "Transactions", Stream.concat(Stream.of(backDoor), Stream.of(edits)).toList(),
+      TransactionRun.ISOLATION, TransactionRun.OUTCOMES).by(withMutatedService(TransactionRun.class));
+  }
+
+  /** A run creates its own service, so it must be loaded together with the mutated package. */
+  private static Trial withMutatedService(Class<?> run) {
+    return (seed, plant) -> {
+      try {
+        plant.nodes().getClass().getClassLoader().loadClass(run.getName()).getMethod("run", long.class, Plant.class)
+          .invoke(null, seed, plant);
+      } catch (ReflectiveOperationException e) {
+        throw e.getCause() instanceof Violation caught ? caught : new AssertionError(e);
+      }
+    };
   }
 }
