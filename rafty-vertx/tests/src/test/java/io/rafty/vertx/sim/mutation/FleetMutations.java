@@ -111,7 +111,7 @@ final class FleetMutations {
         "DNS_OF_EACH_HOST", "LOCKS_AND_COUNTERS|ONE_CLUSTER"),
       bug("the larger fork erases the majority's", "group/LostMajority", "return !continues && !expendable;",
         "return false;", "FORK", "LOCKS_AND_COUNTERS"),
-      bug("a lock is granted at once after a gap", "shared/SharedDataSession", "Math.min(lease, gap", "Math.min(0, gap",
+      bug("a lock is granted at once after a gap", "shared/LockPause", "now() + millisAfter(gap)", "now()",
         "MASSACRE", "LOCKS_AND_COUNTERS"),
       bug("an unknown silent address hides no cluster", "group/DeadNodeDetector",
         "awaited = new TreeSet<>(discoveredAddresses);",
