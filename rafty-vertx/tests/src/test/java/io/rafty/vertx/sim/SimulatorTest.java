@@ -40,7 +40,7 @@ class SimulatorTest {
    * Seeds that together cover all required events; they run first. If a change alters their runs, the batch continues
    * until all events have happened, and prints the seeds to write here.
    */
-  private static final List<Long> RICHEST = List.of(1133L, 671L, 311L, 166L, 43L, 566L, 47L, 892L);
+  private static final List<Long> RICHEST = List.of(1211L, 1133L, 671L, 311L, 166L, 43L, 566L, 47L, 892L);
 
   /** An event that has not happened in this many seeds never happens: fewer have always been enough. */
   private static final long NEVER = 3_000;
