@@ -18,6 +18,8 @@ public final class OverloadCause {
   public static final String CONSUMER = "consumer";
   /** Timers that must run before the command are late or postponed. */
   public static final String TIMERS = "timers";
+  /** The request needs an index that the server is still building. Retry later, or on another server. */
+  public static final String INDEX = "index";
   /** A requested snapshot could not be stored. */
   public static final String SNAPSHOT = "snapshot";
   /** Other requests kept changing the same key. */

@@ -5,12 +5,16 @@ import io.rafty.vertx.OverloadCause;
 import io.rafty.vertx.service.TimerQueue.Due;
 import io.rafty.vertx.service.json.UnknownJsonNameException;
 import io.rafty.vertx.service.state.EarlyMoveException;
+import io.rafty.vertx.service.state.IndexFailedException;
+import io.rafty.vertx.service.state.IndexNotReadyException;
 import io.rafty.vertx.service.state.StateChange;
 import io.rafty.vertx.service.state.StateStore;
 import io.rafty.vertx.service.state.StatementLimitError;
+import io.rafty.vertx.service.state.StoredIndexes;
 import io.rafty.vertx.service.state.UnreadableValueException;
 import io.rafty.vertx.service.state.UnstorableException;
 import io.rafty.vertx.transaction.CommandHandlerOutcome;
+import io.rafty.vertx.transaction.IndexStatus;
 import io.rafty.vertx.transaction.PendingConsumerAndMigrationWork;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
@@ -82,6 +86,22 @@ final class LeaderCommandExecutor<S, E> {
     return migrations.state(store, ledger);
   }
 
+  IndexStatus maintainIndexes(BooleanSupplier mayBuild) {
+    StoredIndexes indexes = store.indexes();
+    if (indexes.isEmpty()) {
+      return IndexStatus.READY;
+    }
+    try {
+      return handlers.run(store.statementLimit(), "the indexes", false, Buffer::buffer, () -> {
+        indexes.maintain(mayBuild);
+        return new IndexStatus(indexes.building(), indexes.isBehind(), indexes.problem().map(failure -> failure));
+      });
+    } catch (StatementLimitError | UnreadableValueException e) {
+      return new IndexStatus(List.of(), false, Optional.of(new IllegalStateException("the indexes cannot be updated: "
+        + e.getMessage(), e)));
+    }
+  }
+
   Optional<UnreadableValueException> unreadableValue() {
     return store.unreadable().find();
   }
@@ -102,12 +122,16 @@ final class LeaderCommandExecutor<S, E> {
       name = command.getClass().getSimpleName();
       return command instanceof BuiltInCommand builtIn ? runBuiltIn(builtIn) : run(command, request, timer, maxBytes);
     } catch (Throwable thrown) {
+      store.indexes().end();
       undo(mark, lastId);
       if (thrown instanceof RetryLater later) {
         return retryLater(timer, later);
+      } else if (thrown instanceof IndexNotReadyException) {
+        return retryLater(timer, withoutIndex(thrown));
       } else if (thrown instanceof EarlyMoveException || (timer != null && needsOtherCode(thrown))) {
         return retryLater(timer, new RetryLater(OverloadCause.UPGRADE, thrown.getMessage()
-          + (thrown instanceof UnreadableValueException ? "" : ": retry when the upgrade is finished")));
+          + (thrown instanceof UnreadableValueException || thrown instanceof IndexFailedException ? ""
+            : ": retry when the upgrade is finished")));
       }
       return failed(name, Optional.ofNullable(timer).map(Due::key), thrown);
     }
@@ -116,7 +140,22 @@ final class LeaderCommandExecutor<S, E> {
   /** No caller can repeat a timer, so it waits for a version that is not reached, or for a corrected constructor. */
   private boolean needsOtherCode(Throwable thrown) {
     return (thrown instanceof UnknownJsonNameException && isUpgrading())
-      || (thrown instanceof UnreadableValueException unreadable && unreadable.isReported());
+      || (thrown instanceof UnreadableValueException unreadable && unreadable.isReported())
+      || (thrown instanceof IndexFailedException index && index.isStored());
+  }
+
+  private static RetryLater withoutIndex(Throwable notReady) {
+    return new RetryLater(OverloadCause.INDEX, notReady.getMessage() + ": retry later");
+  }
+
+  /** Lets a handler use the indexes. The caller ends that. */
+  private <T> T withIndexes(boolean writes, Supplier<T> handler) {
+    store.indexes().begin(writes);
+    try {
+      return handler.get();
+    } finally {
+      store.indexes().requireReady();
+    }
   }
 
   /** Rejects a command, or postpones a timer. */
@@ -173,11 +212,12 @@ final class LeaderCommandExecutor<S, E> {
     Object state = store.state();
     List<ServiceMetadataChange> effects = step.effects();
     TransactionAdmission.Transaction transaction = new TransactionAdmission.Transaction(mark, timer, effects);
+    String name = command.getClass().getSimpleName();
     Buffer result;
     try {
-      result = handlers.run(store.statementLimit(), command.getClass().getSimpleName(), timer != null, request, () ->
+      result = handlers.run(store.statementLimit(), name, timer != null, request, () -> withIndexes(true, () ->
         store.handle(() -> guarded(Use.COMMAND, () ->
-          admission.watch(transaction, command, () -> service.apply(state, command, step)))));
+          admission.watch(transaction, command, () -> service.apply(state, command, step))))));
     } finally {
       step.end();
     }
@@ -193,9 +233,16 @@ final class LeaderCommandExecutor<S, E> {
       admission.requireDeletion(transaction);
     }
     admission.checkQuota(transaction, timer != null || consumers.needs(command));
+    if (!store.indexes().isEmpty()) {
+      handlers.run(store.statementLimit(), name, timer != null, request, () -> {
+        store.indexes().checkWrites();
+        return true;
+      });
+    }
+    store.indexes().end();
     pending.add(writes, change, all, timer != null, consumers.exist(ledger));
     return CommandHandlerOutcome.succeeded(logged, writes,
-      store.warnings().isEmpty() ? List.of() : warnings("the handler of " + command.getClass().getSimpleName()));
+      store.warnings().isEmpty() ? List.of() : warnings("the handler of " + name));
   }
 
   private List<CommandHandlerOutcome.Warning> warnings(String handler) {
@@ -227,10 +274,15 @@ final class LeaderCommandExecutor<S, E> {
     // the locks must be set on the collections that the query reads
     pending.committedState();
     try {
-      return handlers.run(store.statementLimit(), name, false, () -> request, () -> guarded(Use.QUERY, handler));
-    } catch (UnreadableValueException | StatementLimitError e) {
+      return handlers.run(store.statementLimit(), name, false, () -> request,
+        () -> withIndexes(false, () -> guarded(Use.QUERY, handler)));
+    } catch (IndexNotReadyException e) {
+      throw withoutIndex(e).toRejection();
+    } catch (UnreadableValueException | IndexFailedException | StatementLimitError e) {
       throw new CommandFailedException(CommandFailedException.HANDLER_FAILED,
         "the query " + name + " has failed: " + e.getMessage());
+    } finally {
+      store.indexes().end();
     }
   }
 
@@ -324,8 +376,11 @@ final class LeaderCommandExecutor<S, E> {
     try {
       effects.add(handlers.run(store.statementLimit(), "the migration to version " + migrations.current(ledger), false,
         () -> Buffer.buffer(ledger.positions().running().toString()),
-        () -> store.handle(() -> migrations.step(store, ledger, step, hasTime))));
+        () -> withIndexes(true, () -> store.handle(() -> migrations.step(store, ledger, step, hasTime)))));
+    } catch (IndexNotReadyException e) {
+      throw withoutIndex(e);
     } finally {
+      store.indexes().end();
       step.end();
     }
     effects.addAll(step.effects());

@@ -9,6 +9,7 @@ import io.rafty.vertx.service.json.Json;
 import io.rafty.vertx.service.json.PolymorphicSerializer;
 import io.rafty.vertx.service.json.TypeSerializer;
 import io.rafty.vertx.service.json.TypeSerializers;
+import io.rafty.vertx.service.state.IndexDefinition;
 import io.rafty.vertx.service.state.StateStore;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -128,9 +129,9 @@ public final class Service<S, E> {
     ServiceTypeMetadata declared) {
   }
 
-  /** The consumers by their names, and the migrations by their versions. */
+  /** The consumers by their names, the migrations by their versions, and the indexes. */
   private record Tasks<S, E>(Map<String, EventHandler<E>> consumers,
-    SortedMap<Integer, StateMigrationRunner.Definition<S, E>> migrations) {
+    SortedMap<Integer, StateMigrationRunner.Definition<S, E>> migrations, List<IndexDefinition> indexes) {
   }
 
   private record Limits(long keptBytes, OptionalLong statementMillis) {
@@ -163,8 +164,8 @@ public final class Service<S, E> {
     Types<S> types = new Types<>(Objects.requireNonNull(name, "name"), state, stateShape, shapes.newest(),
       ResultOrEventType.of(events, shapes), declared);
     return new Service<>(types, RequestHandlerRegistry.none(), RequestHandlerRegistry.none(),
-      new Tasks<>(Map.of(), new TreeMap<>()), shapes.newest(), new Limits(DEFAULT_KEPT_BYTES, OptionalLong.empty()),
-      List.copyOf(shapes.warnings()));
+      new Tasks<>(Map.of(), new TreeMap<>(), List.of()), shapes.newest(),
+      new Limits(DEFAULT_KEPT_BYTES, OptionalLong.empty()), List.copyOf(shapes.warnings()));
   }
 
   /** Creates a service without events: see {@link #create(String, Class, Class)}. */
@@ -273,7 +274,26 @@ public final class Service<S, E> {
     if (more.put(EventConsumerTracker.requireName(name), Objects.requireNonNull(handler, "handler")) != null) {
       throw new IllegalArgumentException("there are two consumers named '" + name + "': rename the new consumer");
     }
-    return new Service<>(types, commands, queries, new Tasks<>(more, tasks.migrations), version, limits, warnings);
+    return new Service<>(types, commands, queries, new Tasks<>(more, tasks.migrations, tasks.indexes), version, limits,
+      warnings);
+  }
+
+  /**
+   * Returns a copy of this service with an index. A server builds its indexes after each start, and is not ready until
+   * then.
+   *
+   * @throws IllegalArgumentException if the index is not on a map in a field of the state, or its name is taken
+   * @throws IllegalStateException if the service was created with {@code Service.of}
+   */
+  public Service<S, E> index(Index<S, ?, ?, ?> index) {
+    requireTransactions("indexes");
+    if (tasks.indexes.stream().anyMatch(other -> other.name().equals(index.name()))) {
+      throw new IllegalArgumentException("there are two indexes named '" + index.name() + "': rename the new index");
+    }
+    // rejects an invalid map
+    newStore().indexes().add(index.definition(), types.declared::newShapes);
+    return new Service<>(types, commands, queries, new Tasks<>(tasks.consumers, tasks.migrations,
+      Stream.concat(tasks.indexes.stream(), Stream.of(index.definition())).toList()), version, limits, warnings);
   }
 
   /**
@@ -320,8 +340,8 @@ public final class Service<S, E> {
       throw new IllegalArgumentException("a migration cannot have version " + inVersion + ": give each migration a"
         + " unique version, starting at 1. One deployment may raise the version by several steps");
     }
-    return new Service<>(types, commands, queries, new Tasks<>(tasks.consumers, more), Math.max(version, inVersion),
-      limits, warnings);
+    return new Service<>(types, commands, queries, new Tasks<>(tasks.consumers, more, tasks.indexes),
+      Math.max(version, inVersion), limits, warnings);
   }
 
   void requireTransactions(String feature) {
@@ -465,7 +485,9 @@ public final class Service<S, E> {
   }
 
   StateStore newStore() {
-    return types.declared.newStore(types.state);
+    StateStore store = types.declared.newStore(types.state);
+    tasks.indexes.forEach(index -> store.indexes().add(index, types.declared::newShapes));
+    return store;
   }
 
   /** The highest version that added a part of the state. */

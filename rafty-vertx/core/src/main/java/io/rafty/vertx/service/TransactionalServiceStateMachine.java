@@ -13,6 +13,7 @@ import io.rafty.vertx.service.state.UnreadableValueException;
 import io.rafty.vertx.transaction.CommandHandlerOutcome;
 import io.rafty.vertx.transaction.HandlerLimits;
 import io.rafty.vertx.transaction.IncompatibleCodeException;
+import io.rafty.vertx.transaction.IndexStatus;
 import io.rafty.vertx.transaction.LeaderExecutedStateMachine;
 import io.rafty.vertx.transaction.PendingConsumerAndMigrationWork;
 import io.rafty.vertx.transaction.SchemaStatus;
@@ -39,6 +40,7 @@ final class TransactionalServiceStateMachine<S, E> extends AbstractServiceStateM
   private final HandlerRunner handlers;
   private final SchemaCheck schemaCheck;
   private SchemaStatus schemaStatus;
+  private IndexStatus indexStatus = IndexStatus.READY;
   private PendingWorkCheck pendingWork;
   private Supplier<String> clusterId = () -> "";
   private boolean detectsChangedCopies;
@@ -300,6 +302,17 @@ final class TransactionalServiceStateMachine<S, E> extends AbstractServiceStateM
     hadUnreadableValues = value.isPresent();
     return value.map(found -> new UnreadableData(Optional.of(found), true))
       .orElseGet(() -> pendingWork.search(hasTime));
+  }
+
+  @Override
+  public IndexStatus maintainIndexes(BooleanSupplier mayBuild) {
+    IndexStatus before = indexStatus;
+    indexStatus = evaluator.maintainIndexes(mayBuild);
+    if (indexStatus.building().size() < before.building().size()
+      || (before.problem().isPresent() && indexStatus.problem().isEmpty())) {
+      ledger.resumeTimers();
+    }
+    return indexStatus;
   }
 
   @Override

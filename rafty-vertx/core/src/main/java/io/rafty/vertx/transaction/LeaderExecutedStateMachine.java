@@ -80,6 +80,9 @@ public interface LeaderExecutedStateMachine extends StateMachine, MeasuredStateM
   /** Continues the search for data that this code cannot read. Not called during a batch of evaluations. */
   UnreadableData findUnreadable(BooleanSupplier hasTime);
 
+  /** Updates the indexes, and continues to build them while {@code mayBuild} returns true. Not called in a batch. */
+  IndexStatus maintainIndexes(BooleanSupplier mayBuild);
+
   /** The warnings about the service's definition. */
   List<String> warnings();
 

@@ -106,6 +106,8 @@ public final class RaftHealth {
       reasons.add("it is catching up: entry " + state.lastApplied() + " is applied, and "
         + Math.max(vitals.leaderCommit(), state.commitIndex()) + " known to be committed");
     }
+    node.conditions().stream().filter(HealthConditionKind.INDEX_BUILDING::is)
+      .forEach(building -> reasons.add(building.detail()));
     if (vitals.diskStalled()) {
       reasons.add("its disk has not responded for " + vitals.maxElectionTimeout() + " ms");
     }

@@ -3,6 +3,7 @@ package io.rafty.vertx.testkit;
 import io.rafty.vertx.sim.SimEnv;
 import io.rafty.vertx.transaction.CommandHandlerOutcome;
 import io.rafty.vertx.transaction.HandlerLimits;
+import io.rafty.vertx.transaction.IndexStatus;
 import io.rafty.vertx.transaction.LeaderExecutedStateMachine;
 import io.rafty.vertx.transaction.PendingConsumerAndMigrationWork;
 import io.rafty.vertx.transaction.SchemaStatus;
@@ -146,6 +147,14 @@ final class SimulatedService extends SimulatedStateMachine implements LeaderExec
     data.found().ifPresent(found -> simulation.handlerFailed(DetectedBug.of("On " + machine().server() + ", "
       + found.getMessage() + ".", found)));
     return data;
+  }
+
+  @Override
+  public IndexStatus maintainIndexes(BooleanSupplier mayBuild) {
+    IndexStatus status = get("the indexes", own -> own.maintainIndexes(mayBuild));
+    status.problem().ifPresent(problem -> simulation.handlerFailed(DetectedBug.of("On " + machine().server() + ", "
+      + problem.getMessage() + ".", problem)));
+    return status;
   }
 
   @Override

@@ -23,7 +23,7 @@ final class Isolation {
   /** The methods for consumers, the change feed, the status and alarms. */
   private static final Set<String> OBSERVERS = Set.of("consume", "consumed", "clusterOfEvent", "backgroundWork",
     "changesAfter", "heapBytes", "releaseDeleted", "timerStatus", "findUnreadable", "schemaStatus", "nextAlarm",
-    "earliestTimer");
+    "earliestTimer", "maintainIndexes");
 
   private Isolation() {
   }

@@ -92,6 +92,11 @@ public final class StateQuota implements NodeLoopParticipant {
     return voters.headroom(withReserve);
   }
 
+  /** False if this process has used up its quota and its reserve. */
+  public boolean hasRoomInReserve() {
+    return limit == 0 || usage().processBytes() < limit + reserve;
+  }
+
   /** The message for a rejection. */
   public String whyFull() {
     return "the state has reached its quota on server '" + voters.fullest() + "', so it cannot grow" + REMEDY;

@@ -20,6 +20,7 @@ public final class Services implements NodeLoopParticipant {
   private final HandlerFailureReporter failures;
   private final HandlerMonitor handlers;
   private final List<ConsumerAndMigrationDriver> tasks;
+  private final List<IndexMaintainer> indexes;
   private final StoredDataMonitor storedData;
   private final SchemaAgreement schemas;
   private final UnsavableStateCheck saveCheck;
@@ -33,6 +34,8 @@ public final class Services implements NodeLoopParticipant {
     this.handlers = new HandlerMonitor(context, core, conditions, instrumentation, quota, commands::timeForQueries);
     this.tasks = context.machines().transactional().keySet().stream()
       .map(name -> new ConsumerAndMigrationDriver(context, core, commands, conditions, instrumentation, name)).toList();
+    this.indexes = context.machines().transactional().keySet().stream()
+      .map(name -> new IndexMaintainer(context, core, conditions, quota, name)).toList();
     this.storedData = new StoredDataMonitor(context, core, conditions);
     this.schemas = new SchemaAgreement(context, core, commands, inspection);
     this.saveCheck = new UnsavableStateCheck(context, snapshots);
@@ -49,6 +52,7 @@ public final class Services implements NodeLoopParticipant {
   public void applied() {
     transactions.applied();
     storedData.applied();
+    indexes.forEach(IndexMaintainer::look);
     tasks.forEach(ConsumerAndMigrationDriver::look);
   }
 
@@ -84,6 +88,7 @@ public final class Services implements NodeLoopParticipant {
     }
     tasks.forEach(ConsumerAndMigrationDriver::look);
     storedData.tick();
+    indexes.forEach(IndexMaintainer::look);
     failures.tick(now);
     handlers.tick(now);
   }

@@ -55,6 +55,11 @@ public final class ValueSizes {
     return shape instanceof VertxJsonSerializer ? ofJson(value) : containers.applyAsLong(shape, value);
   }
 
+  /** True for a number, a text, bytes, or a value with a codec. */
+  public static boolean isScalar(TypeSerializer shape) {
+    return shape instanceof ScalarSerializer;
+  }
+
   private static long ofRecord(ObjectSerializer record, Object value,
                                ToLongBiFunction<TypeSerializer, Object> containers) {
     List<ObjectSerializer.Part> parts = record.parts();

@@ -30,7 +30,16 @@ record CollectionChange(Operation operation, StoredCollection target, Object key
   /** Undoes the change. */
   @Override
   public void run() {
+    markInIndexes();
     target.undo(this);
+  }
+
+  /** A top-level map that is cleared gets a new tree, which its indexes notice by themselves. */
+  void markInIndexes() {
+    StateStore store = target.shape.store();
+    if (operation != Operation.CLEAR || (target.owner != null && !store.isRoot(target.owner))) {
+      store.indexes().changing(target, key, value);
+    }
   }
 
   /** Where the value is in its collection: see {@link StoredCollection#slot}. */

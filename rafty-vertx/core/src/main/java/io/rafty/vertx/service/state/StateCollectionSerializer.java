@@ -191,6 +191,11 @@ final class StateCollectionSerializer implements TypeSerializer {
     return IMMUTABLE_CLASSES.get(collection.getClass());
   }
 
+  /** True for the result of {@code List.of} and the like, which is not a view of another collection. */
+  static boolean isFrozen(Object collection) {
+    return collection.getClass().getNestHost() == List.of().getClass().getNestHost();
+  }
+
   private boolean fits(StateCollectionSerializer other) {
     return this == other || (kind == other.kind && arguments.equals(other.arguments));
   }

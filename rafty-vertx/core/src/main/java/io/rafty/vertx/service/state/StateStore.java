@@ -51,6 +51,7 @@ public final class StateStore {
   private final CollectionAccessBlocker locks = new CollectionAccessBlocker(this);
   private final ElementTransfer transfer = new ElementTransfer();
   private final UnreadableValues unreadable = new UnreadableValues();
+  private final StoredIndexes indexes = new StoredIndexes(this);
   private final HandlerWarnings warnings = new HandlerWarnings();
   private final SingleValueView.Type cells;
   private final StateCollectionSerializer rootShape;
@@ -202,6 +203,22 @@ public final class StateStore {
     }
   }
 
+  /** Runs code of the application that must not write, even if a handler has called it. */
+  <T> T readOnly(Supplier<T> code) {
+    Thread handler = handlerThread;
+    handlerThread = null;
+    try {
+      return code.get();
+    } finally {
+      handlerThread = handler;
+    }
+  }
+
+  /** The indexes of the state. */
+  public StoredIndexes indexes() {
+    return indexes;
+  }
+
   /** From now on, a mutable value that a handler changes without putting it back causes a warning. */
   public void detectChangedCopies() {
     changedCopies = new ChangedCopyDetector();
@@ -255,6 +272,7 @@ public final class StateStore {
     } else if (handlerThread != null) {
       statementLimit.writing(write);
     }
+    write.markInIndexes();
     undoLog.add(write);
   }
 
@@ -272,6 +290,10 @@ public final class StateStore {
       interrupted = null;
     }
     undoLog.undo(mark);
+  }
+
+  boolean hasEntriesOnTrial() {
+    return undoLog.mark() > 0;
   }
 
   /** Undoes all entries on trial. */
@@ -441,7 +463,7 @@ public final class StateStore {
 
   /** An estimate of the heap that the committed state retains. */
   public long heapBytes() {
-    return size.total();
+    return size.total() + indexes.bytes();
   }
 
   /** Releases a few more of the removed collections, and returns true if more are left. */

@@ -48,6 +48,7 @@ final class StoredMap extends StoredCollection {
   /** A put that is never undone and moves no collection, and so needs neither an undo record nor the previous value. */
   void putForGood(Object key, @Nullable Object value) {
     saveForSnapshot(key);
+    shape.store().indexes().changing(this, key, value);
     int size = entries.size();
     Object old = entries.put(key, value);
     shape.store().size().put(this, key, value, entries.size() == size ? old : CollectionChange.ABSENT);

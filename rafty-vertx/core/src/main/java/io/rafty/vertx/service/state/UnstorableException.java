@@ -7,7 +7,8 @@ import io.rafty.vertx.service.json.UnknownJsonNameException;
 
 /** A command has put something into the state that cannot be stored. The message names the field, but no value. */
 public sealed class UnstorableException extends IllegalArgumentException
-  permits BrokenKeyException, EarlyMoveException, EntryTooLargeException, UnreadableValueException {
+  permits BrokenKeyException, EarlyMoveException, EntryTooLargeException, IndexFailedException,
+  UnreadableValueException {
 
   public UnstorableException(String message) {
     super(message);

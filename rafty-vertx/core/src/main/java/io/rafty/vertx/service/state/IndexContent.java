@@ -1,0 +1,164 @@
+package io.rafty.vertx.service.state;
+
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps an {@link IndexTree} equal to one tree of a map. A write only marks its entry, and the entry is indexed again
+ * later. A map gets a new tree when it is cleared, and gets the old tree back if that is undone.
+ */
+final class IndexContent {
+
+  private static final int MAX_SHOWN_CHARS = 80;
+
+  final StoredMap map;
+  final NavigableMap<Object, @Nullable Object> source;
+  final IndexTree tree;
+
+  private final IndexDefinition definition;
+  private final IndexKeys keys;
+  private final NavigableSet<Object> marked;
+  /** The entries for which the function has failed. They share the exception of the first. */
+  private final NavigableMap<Object, Throwable> failed;
+  /** The last entry that the build has visited. */
+  private @Nullable Object builtUpTo;
+  private boolean built;
+
+  IndexContent(IndexDefinition definition, IndexKeys keys, StoredMap map) {
+    this.definition = definition;
+    this.keys = keys;
+    this.map = map;
+    this.source = map.entries();
+    this.tree = new IndexTree(keys, map.shape.order(), definition.unique());
+    this.marked = new TreeSet<>(map.shape.order().comparator());
+    this.failed = new TreeMap<>(map.shape.order().comparator());
+    this.built = source.isEmpty();
+  }
+
+  void mark(Object primary) {
+    marked.add(primary);
+  }
+
+  void unmark(Object primary) {
+    marked.remove(primary);
+  }
+
+  /** Marks all entries of a small map, in place of a build. */
+  void markAll() {
+    marked.addAll(source.keySet());
+    built = true;
+  }
+
+  boolean isBuilt() {
+    return built;
+  }
+
+  int markedEntries() {
+    return marked.size();
+  }
+
+  /** Indexes at most so many marked entries, and passes on those whose keys have changed. */
+  void indexMarked(long maxEntries, Consumer<Object> changed) {
+    for (long left = maxEntries; left > 0 && !marked.isEmpty(); left--) {
+      Object primary = marked.first();
+      if (index(primary)) {
+        changed.accept(primary);
+      }
+      marked.pollFirst();
+    }
+  }
+
+  /** Continues the build with at most so many entries. */
+  void build(int maxEntries) {
+    if (built) {
+      return;
+    }
+    Iterator<Map.Entry<Object, @Nullable Object>> rest =
+      (builtUpTo == null ? source : source.tailMap(builtUpTo, false)).entrySet().iterator();
+    for (int left = maxEntries; left > 0 && rest.hasNext(); left--) {
+      Map.Entry<Object, @Nullable Object> entry = rest.next();
+      index(entry.getKey(), entry.getValue());
+      builtUpTo = entry.getKey();
+    }
+    built = !rest.hasNext();
+  }
+
+  /** Indexes an entry now, and returns true if its keys have changed. */
+  boolean index(Object primary) {
+    Map.Entry<Object, @Nullable Object> entry = source.floorEntry(primary);
+    return entry == null || map.shape.order().compare(entry.getKey(), primary) != 0 ? index(primary, null)
+      : index(entry.getKey(), entry.getValue());
+  }
+
+  private boolean index(Object primary, @Nullable Object value) {
+    Object[] next = IndexTree.NO_KEYS;
+    try {
+      next = value == null ? next : map.shape.store().readOnly(() -> keysOf(value));
+      failed.remove(primary);
+    } catch (StatementLimitError stopped) {
+      throw stopped;
+    } catch (Throwable thrown) {
+      boolean isNew = map.shape.store().indexes().isWriting() || failed.isEmpty();
+      failed.put(primary, isNew ? thrown : failed.firstEntry().getValue());
+    }
+    return tree.put(primary, next);
+  }
+
+  private Object[] keysOf(Object value) {
+    Iterable<?> given = definition.keys().apply(Objects.requireNonNull(map.shape.transfer().read(map.shape, value)));
+    List<Object> all = new ArrayList<>(2);
+    for (Object key : given == null ? List.of() : given) {
+      if (key != null) {
+        all.add(keys.isolated(key));
+      }
+    }
+    if (all.size() == 1) {
+      // a compareTo that throws must not interrupt a change of the tree
+      keys.compare(all.get(0), all.get(0));
+      return all.toArray();
+    }
+    Set<Object> distinct = new TreeSet<>(keys);
+    distinct.addAll(all);
+    return distinct.toArray();
+  }
+
+  boolean hasFailed(Object primary) {
+    return failed.containsKey(primary);
+  }
+
+  /** The primary key of an entry for which the function has failed. */
+  Optional<Object> firstFailed() {
+    return failed.isEmpty() ? Optional.empty() : Optional.of(failed.firstKey());
+  }
+
+  IndexFailedException failure(Object primary, boolean stored) {
+    Throwable cause = Objects.requireNonNull(failed.get(primary));
+    return new IndexFailedException("the index '" + definition.name() + "' fails for the entry " + shown(primary)
+      + " of " + map.shape.field() + ", because " + (cause instanceof UnstorableException ? cause.getMessage()
+      : "its function throws " + cause.getClass().getName())
+      + (stored ? ". Deploy a corrected function, or replace or remove that entry" : ""), cause, stored);
+  }
+
+  IndexFailedException duplicate(Object key) {
+    return new IndexFailedException("the unique index '" + definition.name() + "' has the same key for the entries "
+      + tree.entriesWith(key).stream().limit(2).map(this::shown).collect(Collectors.joining(" and ")) + " of "
+      + map.shape.field() + ", which were stored without that index. Change or remove all but one of them", null, true);
+  }
+
+  private String shown(Object primary) {
+    String json = map.shape.store().elementCopies().json(map.shape, primary).toString();
+    return json.length() <= MAX_SHOWN_CHARS ? json : json.substring(0, MAX_SHOWN_CHARS) + "...";
+  }
+}

@@ -1,0 +1,205 @@
+package io.rafty.vertx.service.state;
+
+import io.rafty.vertx.CommandFailedException;
+import java.util.Arrays;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/** One index on one server. It decides whether a lookup can be answered, and checks what a command has written. */
+final class StoredIndex {
+
+  /** A lookup indexes so many entries, besides those of its own handler, before it gives up. */
+  static final int MAX_ENTRIES_PER_LOOKUP = 16_384;
+
+  /** An entry that the running handler has changed. */
+  private static final class Written {
+    private final Object[] keysBefore;
+    /** The {@link #changes} when its keys last changed. */
+    private long changedAt;
+
+    private Written(Object[] keysBefore) {
+      this.keysBefore = keysBefore;
+    }
+  }
+
+  final IndexDefinition definition;
+  final IndexKeys keys;
+
+  private final StateStore store;
+  private IndexContent content;
+  /** The content for a tree that an undo may bring back. */
+  private @Nullable IndexContent cleared;
+  private final NavigableMap<Object, Written> written;
+  /** The written entries that contain collections which do not report their changes. */
+  private final NavigableSet<Object> unwatched;
+  private long changes;
+  /** True if the index was up to date when the running handler began. Known only for a unique index. */
+  private boolean wasCurrent;
+
+  StoredIndex(StateStore store, IndexDefinition definition, IndexKeys keys) {
+    this.store = store;
+    this.definition = definition;
+    this.keys = keys;
+    this.content = new IndexContent(definition, keys, definition.mapIn(store.state()));
+    this.written = new TreeMap<>(content.map.shape.order().comparator());
+    this.unwatched = new TreeSet<>(content.map.shape.order().comparator());
+  }
+
+  long bytes() {
+    return content.tree.bytes();
+  }
+
+  /** The content for the current tree of the map, which may be out of date. */
+  IndexContent content() {
+    StoredMap map = content.map.isLive() ? content.map : definition.mapIn(store.state());
+    if (content.source == map.entries()) {
+      return content;
+    }
+    IndexContent old = content;
+    if (cleared != null && cleared.source == map.entries()) {
+      content = cleared;
+      cleared = null;
+    } else {
+      content = new IndexContent(definition, keys, map);
+      cleared = cleared != null && cleared.source.size() > old.source.size() ? cleared : old;
+      if (store.indexes().isWriting()) {
+        // the running handler has written all of it
+        content.markAll();
+        content.source.keySet().forEach(primary -> written.putIfAbsent(primary, new Written(IndexTree.NO_KEYS)));
+      }
+    }
+    return content;
+  }
+
+  /** Called when nothing can be undone any more. */
+  void forgetCleared() {
+    cleared = null;
+  }
+
+  /** An entry of a top-level map, or a collection within the entry, is about to change. */
+  void mark(StoredMap map, Object primary, boolean isUnwatched) {
+    if (cleared != null && cleared.map == map) {
+      cleared.mark(primary);
+    }
+    if (content.map != map) {
+      return;
+    }
+    content.mark(primary);
+    if (store.indexes().isWriting()) {
+      written.computeIfAbsent(primary,
+        first -> new Written(definition.unique() ? content.tree.keysOf(primary) : IndexTree.NO_KEYS));
+      if (isUnwatched) {
+        unwatched.add(primary);
+      }
+    }
+  }
+
+  /** Called before the handler of a command, while that cannot write yet. */
+  void prepare() {
+    content();
+    wasCurrent = definition.unique() && update(MAX_ENTRIES_PER_LOOKUP);
+  }
+
+  /** Called after the handler. */
+  void forgetWrites() {
+    written.clear();
+    unwatched.clear();
+  }
+
+  /** Indexes at most so many entries, and returns true if the index is then up to date. */
+  private boolean update(long maxEntries) {
+    IndexContent current = content();
+    if (current.markedEntries() > maxEntries) {
+      return false;
+    } else if (!current.isBuilt() && current.source.size() <= MAX_ENTRIES_PER_LOOKUP) {
+      current.build(MAX_ENTRIES_PER_LOOKUP);
+    }
+    current.indexMarked(maxEntries, this::changed);
+    return current.isBuilt();
+  }
+
+  private void changed(Object primary) {
+    Written entry = written.get(primary);
+    if (entry != null) {
+      entry.changedAt = ++changes;
+    }
+  }
+
+  /** Begins a lookup. Returns the moment for {@link #hasChangedSince}. */
+  long beginLookup(@Nullable Object onlyKey) {
+    store.indexes().requireHandler(definition);
+    content().map.requireReadable();
+    unwatched.forEach(content::mark);
+    IndexContent current = current();
+    if (onlyKey != null && !current.tree.duplicates().isEmpty() && current.tree.duplicates().contains(onlyKey)) {
+      throw current.tree.entriesWith(onlyKey).stream().anyMatch(primary -> hasAdded(primary, onlyKey)) ? conflict()
+        : current.duplicate(onlyKey);
+    }
+    return changes;
+  }
+
+  /** The content, with all writes so far. */
+  IndexContent current() {
+    store.indexes().requireHandler(definition);
+    store.statementLimit().count();
+    content();
+    if (!update(MAX_ENTRIES_PER_LOOKUP + (long) written.size())) {
+      throw store.indexes().notReady(definition);
+    }
+    Optional<Object> failed = content.firstFailed();
+    if (failed.isPresent()) {
+      throw content.failure(failed.get(), !written.containsKey(failed.get()));
+    }
+    return content;
+  }
+
+  boolean hasChangedSince(Object primary, long moment) {
+    Written entry = changes == moment ? null : written.get(primary);
+    return entry != null && entry.changedAt > moment;
+  }
+
+  private boolean hasAdded(Object primary, Object key) {
+    Written entry = written.get(primary);
+    return entry != null && Arrays.binarySearch(entry.keysBefore, key, keys) < 0;
+  }
+
+  private CommandFailedException conflict() {
+    return new CommandFailedException(409, IndexDefinition.DUPLICATE + definition.name(),
+      "another entry has the same key in the unique index '" + definition.name() + "'");
+  }
+
+  /** Throws if the function fails for an entry that a command has written, or if the command adds a duplicate. */
+  void checkWrites() {
+    IndexContent current = content();
+    for (Object primary : written.keySet()) {
+      current.index(primary);
+      current.unmark(primary);
+      if (current.hasFailed(primary)) {
+        throw current.failure(primary, false);
+      }
+    }
+    if (!definition.unique() || (wasCurrent && current.tree.duplicates().isEmpty())) {
+      return;
+    }
+    for (Object primary : written.keySet()) {
+      for (Object key : current.tree.keysOf(primary)) {
+        if (!wasCurrent) {
+          throw store.indexes().notReady(definition);
+        } else if (current.tree.duplicates().contains(key) && hasAdded(primary, key)) {
+          throw conflict();
+        }
+      }
+    }
+  }
+
+  /** What an operator must correct. */
+  Optional<IndexFailedException> problem() {
+    IndexContent current = content;
+    return current.firstFailed().map(primary -> current.failure(primary, true))
+      .or(() -> current.tree.duplicates().stream().findFirst().map(current::duplicate));
+  }
+}

@@ -1,0 +1,170 @@
+package io.rafty.vertx.service.state;
+
+import io.rafty.vertx.service.json.TypeSerializers;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** The indexes of one state. They follow the state with the entries on trial, since an undo is a change like others. */
+public final class StoredIndexes {
+
+  private static final int ENTRIES_PER_BUILD_STEP = 128;
+
+  private final StateStore store;
+  private final List<StoredIndex> all = new ArrayList<>(0);
+  /** Null unless a handler or query runs. */
+  private @Nullable Thread user;
+  private boolean writing;
+  /** A handler may catch the exception, but must not succeed without the index. */
+  private @Nullable IndexNotReadyException notReady;
+
+  StoredIndexes(StateStore store) {
+    this.store = store;
+  }
+
+  /** Adds an index. Throws an {@link IllegalArgumentException} if its function returns no map of the state. */
+  public void add(IndexDefinition definition, Supplier<TypeSerializers> serializers) {
+    all.add(new StoredIndex(store, definition, new IndexKeys(serializers)));
+  }
+
+  public boolean isEmpty() {
+    return all.isEmpty();
+  }
+
+  @SuppressWarnings("ReferenceEquality")
+  StoredIndex get(IndexDefinition definition) {
+    for (int i = 0; i < all.size(); i++) {
+      if (all.get(i).definition == definition) {
+        return all.get(i);
+      }
+    }
+    throw new UnstorableException("the service does not have the index '" + definition.name() + "': keep the index in a"
+      + " constant, and pass that constant to Service.index");
+  }
+
+  long bytes() {
+    long bytes = 0;
+    for (int i = 0; i < all.size(); i++) {
+      bytes += all.get(i).bytes();
+    }
+    return bytes;
+  }
+
+  /** Marks the top-level entry that a write or its undo changes. It runs no code of an index. */
+  void changing(StoredCollection target, Object key, @Nullable Object value) {
+    if (all.isEmpty()) {
+      return;
+    }
+    StoredCollection top = target;
+    Object primary = key;
+    while (top.owner != null && !store.isRoot(top.owner)) {
+      primary = Objects.requireNonNull(top.slot);
+      top = top.owner;
+    }
+    if (top instanceof StoredMap map) {
+      boolean unwatched = writing && value != null && target.shape.isNesting() && isUnwatched(target, key, value);
+      for (int i = 0; i < all.size(); i++) {
+        all.get(i).mark(map, primary, unwatched);
+      }
+    }
+  }
+
+  /** True if a later change within a value that a handler stores would not mark the value's new place. */
+  private static boolean isUnwatched(StoredCollection target, Object key, Object value) {
+    boolean[] unwatched = {false};
+    target.shape.element().forEachContainer(value, (type, container) -> {
+      StateCollectionSerializer nested = (StateCollectionSerializer) type;
+      StoredCollection stored = nested.stored(container);
+      unwatched[0] |= stored == null ? nested.isNesting() || !StateCollectionSerializer.isFrozen(container)
+        : stored.owner != target
+          || (target instanceof StoredMap && !target.isSameSlot(Objects.requireNonNull(stored.slot), key));
+    });
+    return unwatched[0];
+  }
+
+  // Handlers
+
+  /** Called before a handler or query. It may use the indexes until {@link #end}. */
+  public void begin(boolean writes) {
+    user = Thread.currentThread();
+    notReady = null;
+    for (int i = 0; writes && i < all.size(); i++) {
+      all.get(i).prepare();
+    }
+    writing = writes;
+  }
+
+  /** Throws if the handler has needed an index that is not ready, even if it has caught that exception. */
+  public void requireReady() {
+    if (notReady != null) {
+      throw notReady;
+    }
+  }
+
+  /** Checks the entry on trial: see {@link StoredIndex#checkWrites}. */
+  public void checkWrites() {
+    all.forEach(StoredIndex::checkWrites);
+  }
+
+  /** Called after each {@link #begin}. */
+  public void end() {
+    user = null;
+    writing = false;
+    notReady = null;
+    for (int i = 0; i < all.size(); i++) {
+      all.get(i).forgetWrites();
+    }
+  }
+
+  boolean isWriting() {
+    return writing;
+  }
+
+  void requireHandler(IndexDefinition index) {
+    if (!Thread.currentThread().equals(user)) {
+      throw new IllegalStateException("the index '" + index.name() + "' can be used only by a handler or query, while"
+        + " that runs, and on its thread");
+    }
+  }
+
+  IndexNotReadyException notReady(IndexDefinition index) {
+    IndexNotReadyException failure = new IndexNotReadyException(index.name());
+    notReady = failure;
+    return failure;
+  }
+
+  // Between handlers
+
+  /** Indexes the entries that have changed, and continues the builds while {@code mayBuild} returns true. */
+  public void maintain(BooleanSupplier mayBuild) {
+    for (StoredIndex index : all) {
+      IndexContent content = index.content();
+      content.indexMarked(StoredIndex.MAX_ENTRIES_PER_LOOKUP, changed -> { });
+      while (!content.isBuilt() && mayBuild.getAsBoolean()) {
+        content.build(ENTRIES_PER_BUILD_STEP);
+      }
+      if (!store.hasEntriesOnTrial()) {
+        index.forgetCleared();
+      }
+    }
+  }
+
+  /** True if {@link #maintain} has changed entries left. */
+  public boolean isBehind() {
+    return all.stream().anyMatch(index -> index.content().markedEntries() > 0);
+  }
+
+  /** The names of the indexes that are not built yet. */
+  public List<String> building() {
+    return all.stream().filter(index -> !index.content().isBuilt()).map(index -> index.definition.name()).toList();
+  }
+
+  /** The first failure of a function, or the first duplicate in a unique index. */
+  public Optional<IndexFailedException> problem() {
+    return all.stream().flatMap(index -> index.problem().stream()).findFirst();
+  }
+}

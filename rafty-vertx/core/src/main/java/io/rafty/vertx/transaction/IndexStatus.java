@@ -1,0 +1,16 @@
+package io.rafty.vertx.transaction;
+
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The state of a service's indexes on one server.
+ *
+ * @param building the names of the indexes that are not built yet
+ * @param behind true if entries have changed that are not indexed again yet
+ * @param problem what an operator must correct
+ */
+public record IndexStatus(List<String> building, boolean behind, Optional<RuntimeException> problem) {
+
+  public static final IndexStatus READY = new IndexStatus(List.of(), false, Optional.empty());
+}

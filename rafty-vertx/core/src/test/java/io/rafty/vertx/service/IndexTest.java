@@ -1,0 +1,155 @@
+package io.rafty.vertx.service;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.rafty.vertx.CommandFailedException;
+import io.rafty.vertx.OverloadCause;
+import io.rafty.vertx.RaftException;
+import io.rafty.vertx.transaction.IndexStatus;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class IndexTest {
+
+  record User(String email, int score) {
+  }
+
+  record State(Map<Integer, User> users, Map<Integer, Map<Integer, User>> nested, List<String> notes) {
+  }
+
+  private static final Index<State, String, Integer, User> BY_EMAIL = Index.on("email", State::users, User::email)
+    .unique();
+  private static final Index<State, Integer, Integer, User> BY_SCORE = Index.on("score", State::users,
+    user -> Math.floorDiv(user.score * (user.score + 1), user.score + 1));
+  private static final Service<State, Void> WITHOUT = Service.create("users", State.class);
+
+  private final ScriptedService<State, Void> service = new ScriptedService<>(WITHOUT.index(BY_EMAIL).index(BY_SCORE));
+
+  /** Starts with the data that code without indexes has stored. */
+  private void restore(int parts, BiConsumer<State, Integer> part) {
+    ScriptedService<State, Void> old = new ScriptedService<>(WITHOUT);
+    IntStream.range(0, parts).forEach(each -> old.run(state -> part.accept(state, each)));
+    service.leader.restore(old.leader.snapshot());
+    service.follower.restore(old.leader.snapshot());
+  }
+
+  private String failureOf(Function<State, ?> query) {
+    return assertThrows(RaftException.class, () -> service.read(service.leader, query)).getMessage();
+  }
+
+  private String problem() {
+    return service.follower.machine.maintainIndexes(() -> true).problem().map(Throwable::getMessage).orElse("");
+  }
+
+  @Test
+  void aUniqueIndexIsCheckedAtTheEndOfACommand() {
+    service.run(state -> state.users.putAll(Map.of(1, new User("a", 0), 2, new User("b", 0))));
+    service.run(state -> state.users.put(2, state.users.put(1, state.users.get(2))));
+    for (boolean looksUp : List.of(false, true)) {
+      CommandFailedException conflict = service.attempt((state, step) -> {
+        state.users.put(3, new User("a", 0));
+        assertFalse(looksUp && BY_EMAIL.find(state, "a").count() < 0);
+      }).refusal().orElseThrow();
+      assertEquals("409 DUPLICATE:email", conflict.status() + " " + conflict.code());
+    }
+    service.assertEverywhere("[2]", state -> BY_EMAIL.find(state, "a").entries().map(IndexRange.Entry::key).toList());
+  }
+
+  @Test
+  void duplicatesOfOlderCodeBlockOnlyTheirKey() {
+    restore(3, (state, each) -> state.users.put(each, new User(each < 2 ? "twin" : "c", 0)));
+    assertTrue(problem().contains("'email' has the same key for the entries 0 and 1"), problem());
+    assertTrue(failureOf(state -> BY_EMAIL.find(state, "twin").first()).contains("entries 0 and 1"));
+    service.assertEverywhere("3", state -> BY_EMAIL.all(state).count());
+    service.run(state -> state.users.put(0, new User("twin", 7)));
+    service.assertFails((state, step) -> state.users.put(2, new User("twin", 0)), "unique index 'email'");
+    service.run(state -> state.users.remove(1));
+    assertEquals("", problem());
+    service.assertEverywhere("7", state -> BY_EMAIL.find(state, "twin").first().orElseThrow().score);
+  }
+
+  @Test
+  void aFunctionThatThrowsFailsOnlyItsIndexUntilTheEntryIsReplaced() {
+    restore(2, (state, each) -> state.users.put(each, new User("u" + each, each - 1)));
+    assertTrue(problem().contains("'score' fails for the entry 0 of"), problem());
+    assertTrue(failureOf(state -> BY_SCORE.find(state, 0).first()).contains("ArithmeticException"));
+    service.assertEverywhere("2", state -> BY_EMAIL.all(state).count());
+    service.assertFails((state, step) -> state.users.put(5, new User("u5", -1)), "'score' fails for the entry 5");
+    service.run(state -> state.users.put(0, new User("u0", 3)));
+    assertEquals("", problem());
+    service.assertEverywhere("[0, 3]", state -> BY_SCORE.all(state).keys().toList());
+  }
+
+  @Test
+  void whileAnIndexIsBuiltOnlyRequestsThatNeedItWait() {
+    restore(4, (state, part) -> IntStream.range(5000 * part, 5000 * part + 5000)
+      .forEach(each -> state.users.put(each, new User("u" + each, 1))));
+    int[] steps = {10};
+    assertEquals(List.of("email", "score"), service.leader.machine.maintainIndexes(() -> steps[0]-- > 0).building());
+    assertTrue(failureOf(state -> BY_SCORE.find(state, 1).count()).contains("still building the index 'score'"));
+    service.run(state -> state.users.remove(0));
+    service.run(state -> state.users.remove(19_999));
+    service.run((state, step) -> step.schedule("later", Duration.ZERO, new ScriptedService.Run()));
+    List<Consumer<State>> waiting = List.of(state -> state.users.put(-1, new User("u19998", 1)),
+      state -> assertThrows(RuntimeException.class, () -> BY_SCORE.all(state).first()));
+    for (Consumer<State> handler : waiting) {
+      service.script((state, step) -> handler.accept(state));
+      assertEquals(OverloadCause.INDEX,
+        service.leader.commit(new ScriptedService.Run()).rejection().orElseThrow().overloadCause());
+    }
+    assertTrue(service.leader.commitTimer().rejection().isPresent());
+
+    long before = service.leader.machine.heapBytes();
+    assertEquals(IndexStatus.READY, service.leader.machine.maintainIndexes(() -> true));
+    assertTrue(service.leader.machine.heapBytes() > before + 19_000 * 4 * 40, "the quota counts the indexes");
+    assertTrue(service.leader.machine.hasDueTimer(0, 0));
+    assertEquals("19998", service.read(service.leader, state -> BY_SCORE.find(state, 1).count()));
+  }
+
+  @Test
+  void anEntryWhoseKeyAHandlerRaisesIsNotVisitedAgain() {
+    service.run(state -> IntStream.range(0, 5).forEach(each -> state.users.put(each, new User("u" + each, each))));
+    service.run(state -> BY_SCORE.all(state).entries()
+      .forEach(entry -> state.users.put(entry.key(), new User(entry.value().email, entry.indexKey() + 2))));
+    service.assertEverywhere("[2, 3, 4, 5, 6]", state -> BY_SCORE.all(state).keys().toList());
+  }
+
+  @Test
+  void aMigrationIsNotHeldToAUniqueIndex() {
+    service.run(state -> state.users.putAll(Map.of(1, new User("A", 0), 2, new User("a", 0))));
+    Replica<State> server = new Replica<>(service.service.migration(1, state -> state.users.entrySet(),
+      (state, entry, step) -> entry.setValue(new User("a", 0)))).restore(service.leader.snapshot());
+    server.machine.versionReached(1);
+    server.commitBackground(10);
+    assertEquals(Optional.empty(), server.work().migration());
+    assertTrue(server.machine.maintainIndexes(() -> true).problem().isPresent());
+  }
+
+  @Test
+  void mistakesInTheDefinitionAreNamed() {
+    assertThrows(IllegalArgumentException.class, () -> Index.on("a b", State::users, User::email));
+    assertThrows(IllegalArgumentException.class, () -> WITHOUT.index(BY_EMAIL).index(BY_EMAIL));
+    assertThrows(IllegalArgumentException.class,
+      () -> WITHOUT.index(Index.on("copy", (State state) -> Map.copyOf(state.users), User::email)));
+    service.assertFails((state, step) -> BY_EMAIL.unique().all(state), "pass that constant to Service.index");
+    assertThrows(IllegalStateException.class, () -> BY_EMAIL.all(service.leader.state()));
+    new ScriptedService<>(WITHOUT.index(Index.on("list", State::users, user -> List.of(user.email))))
+      .assertFails((state, step) -> state.users.put(1, new User("a", 0)), "use Index.onEach");
+  }
+
+  @Test
+  void aFunctionCannotChangeTheState() {
+    new ScriptedService<>(WITHOUT.index(Index.on("writes", State::nested, inner -> inner.remove(1))))
+      .assertFails((state, step) -> state.nested.put(1, Map.of(1, new User("a", 0))), "IllegalStateException");
+  }
+}
