@@ -62,6 +62,26 @@ class KotlinClassesTest {
   private fun body(json: String): Any = Json.decodeInput(service.commandShape().of(Place::class.java),
     Buffer.buffer(json), 0, TypeSerializer.View.HTTP, StrictRequestValidator.ofCommand(true))
 
+  data class Label(val customer: String, val hasNote: Boolean)
+
+  data class Count(val text: String) : Query<List<Long>>
+
+  @Test
+  fun indexesTakePropertiesNullsAndDataClasses() {
+    val byNote = Index.on("note", Shop::orders, Order::note).unique()
+    val byTag = Index.onEach("tag", Shop::orders, Order::tags)
+    val byLabel = Index.on("label", Shop::orders) { Label(it.customer, it.note != null) }
+    val replica = Replica(service.index(byNote).index(byTag).index(byLabel).query(Count::class.java) { shop, count, _ ->
+      listOf(byNote.all(shop).count(), byTag.find(shop, count.text).count(),
+        byLabel.find(shop, Label("ann", true)).first().get().id)
+    })
+    replica.request(Place("ann", null, setOf("b", "a")))
+    replica.request(Place("ann", "fragile", setOf("a")))
+
+    assertEquals(409, replica.commit(Place("bob", "fragile")).refusal().get().status())
+    assertEquals(listOf(1L, 2L, 2L), replica.restored().read(Count("a")))
+  }
+
   @Test
   fun dataClassesWithNullsAndKotlinCollectionsSurviveASnapshot() {
     val replica = Replica(service)
