@@ -37,7 +37,7 @@ class JacksonOracleTest {
     "WriteOnly", "@JsonProperty(value = \"secret\", access = JsonProperty.Access.WRITE_ONLY)",
     "ReadOnly", "@JsonProperty(value = \"secret\", access = JsonProperty.Access.READ_ONLY)"));
 
-  /** Annotations for a class, which the library rejects unless they are in a bundle. */
+  /** Annotations for a class. The library rejects {@code @JsonIncludeProperties} unless it is in a bundle. */
   private static final Map<String, String> CLASS_WAYS = new TreeMap<>(Map.of(
     "Listed", "@JsonIgnoreProperties(\"secret\")",
     "ListedForInput", "@JsonIgnoreProperties(value = \"secret\", allowGetters = true)",
@@ -137,6 +137,8 @@ class JacksonOracleTest {
       addBundles(all, place, source, way);
     }));
     CLASSES.forEach((place, source) -> CLASS_WAYS.keySet().forEach(way -> addBundles(all, place, source, way)));
+    CLASSES.forEach((place, source) -> List.of("Listed", "ListedForInput", "ListedForOutput", "Unknown")
+      .forEach(way -> all.put(place + way + "_direct", source.replace("#", CLASS_WAYS.get(way)))));
     return all;
   }
 

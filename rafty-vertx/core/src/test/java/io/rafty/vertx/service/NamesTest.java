@@ -8,8 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import com.fasterxml.jackson.annotation.JsonAlias;
 import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonIgnore;
-import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonRootName;
 import io.rafty.vertx.service.json.InvalidInputException;
 import io.rafty.vertx.service.json.Json;
 import io.rafty.vertx.service.json.StrictRequestValidator;
@@ -138,7 +138,7 @@ class NamesTest {
     assertEquals(3, replaying.warnings().size(), replaying.warnings()::toString);
   }
 
-  @JsonIgnoreProperties("secret")
+  @JsonRootName("secret")
   record OnClass(String secret) {
   }
 

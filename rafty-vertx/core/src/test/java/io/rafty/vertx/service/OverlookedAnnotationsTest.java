@@ -18,7 +18,6 @@ import java.io.InputStream;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
@@ -165,10 +164,14 @@ class OverlookedAnnotationsTest {
 
   @Test
   void whatHidesInAWayThatCannotBeReproducedIsRejected() {
-    Map.of(HidesInside.class, "@JsonIgnoreProperties", Invisible.class, "@JsonAutoDetect").forEach((type, name) -> {
-      String message = assertThrows(IllegalArgumentException.class, () -> HttpForm.create(type)).getMessage();
-      assertTrue(message.startsWith(name) && message.contains("put @JsonIgnore on each field"), message);
-    });
+    String message = assertThrows(IllegalArgumentException.class, () -> HttpForm.create(Invisible.class)).getMessage();
+    assertTrue(message.startsWith("@JsonAutoDetect") && message.contains("put @JsonIgnore on each field"), message);
+  }
+
+  @Test
+  void aBundleOnAFieldHidesPropertiesOfItsValue() {
+    HttpForm<HidesInside> form = HttpForm.create(HidesInside.class);
+    assertEquals("{'author':{}}", form.response(form.accepted("{'author':{'name':'ann'}}")));
   }
 
   /** Runs in the shaded library. */
@@ -215,7 +218,7 @@ class OverlookedAnnotationsTest {
   @Test
   void aShadedLibraryHidesFieldsAndStillStarts() throws ReflectiveOperationException {
     Object application = new Shading().loadClass(Application.class.getName()).getConstructor().newInstance();
-    assertEquals(List.of("{'name':'ann'}", "{'name':'ann','hash':'','token':''}", "3 warnings"),
+    assertEquals(List.of("{'name':'ann'}", "{'name':'ann','hash':'','token':''}", "2 warnings"),
       ((Supplier<?>) application).get());
   }
 }

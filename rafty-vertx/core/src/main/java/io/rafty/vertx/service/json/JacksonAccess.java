@@ -19,7 +19,7 @@ record JacksonAccess(boolean hidden, boolean readOnly) {
   private static final String PROPERTY = "JsonProperty";
   private static final String IGNORE = "JsonIgnore";
   private static final String IGNORE_TYPE = "JsonIgnoreType";
-  private static final String IGNORE_LISTED = "JsonIgnoreProperties";
+  private static final String IGNORE_LISTED = IgnoredProperties.ANNOTATION;
   private static final String INCLUDE_LISTED = "JsonIncludeProperties";
   private static final String BACK_REFERENCE = "JsonBackReference";
   private static final Set<String> HIDING = Set.of(IGNORE_TYPE, INCLUDE_LISTED, BACK_REFERENCE);

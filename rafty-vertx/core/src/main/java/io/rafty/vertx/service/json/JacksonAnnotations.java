@@ -1,11 +1,14 @@
 package io.rafty.vertx.service.json;
 
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.Type;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -29,7 +32,8 @@ record JacksonAnnotations(boolean replaying, Consumer<String> faults, Consumer<S
   /** Checks the annotations of a class, and of its methods that are not field accessors. */
   void check(Class<?> type, List<Field> fields) {
     JacksonPlaces places = new JacksonPlaces(type, fields);
-    JacksonPlaces.onClass(type).forEach(annotation -> report(annotation, type.getName(), true));
+    JacksonPlaces.onClass(type).stream().filter(annotation -> !ignoresProperties(annotation))
+      .forEach(annotation -> report(annotation, type.getName(), true));
     for (Method method : places.otherMethods()) {
       String place = type.getName() + "." + method.getName() + "()";
       for (JacksonAnnotation annotation : JacksonAnnotation.among(method.getAnnotations())) {
@@ -48,14 +52,25 @@ record JacksonAnnotations(boolean replaying, Consumer<String> faults, Consumer<S
     }
   }
 
+  /** What bodies ignore in the objects of a class, besides the fields that {@link #names} marks. */
+  IgnoredProperties ignoredIn(Class<?> type) {
+    return replaying ? IgnoredProperties.NONE : IgnoredProperties.ofClass(JacksonPlaces.onClass(type));
+  }
+
+  private boolean ignoresProperties(JacksonAnnotation annotation) {
+    return !replaying && annotation.is(IgnoredProperties.ANNOTATION);
+  }
+
   private void report(JacksonAnnotation annotation, String place, boolean isOnClass) {
     if (HARMLESS.contains(annotation.name())) {
       return;
     }
-    String problem = JacksonAccess.hides(annotation)
+    String problem = replaying && annotation.is(IgnoredProperties.ANNOTATION)
+      ? " has its full effect only with Service.create: move to it, or put @JsonIgnore on each field to hide"
+      : JacksonAccess.hides(annotation)
       ? " is not supported in a Service: put @JsonIgnore on each field that it hides instead"
       : " has no effect in a Service: remove it, or give the class a ValueCodec. Only @JsonProperty, @JsonAlias and"
-        + " @JsonIgnore on a field work";
+        + " @JsonIgnore on a field work, and @JsonIgnoreProperties on a field or a class";
     (annotation.isDirect() || JacksonAccess.cannotHide(annotation, isOnClass) ? faults : warnings)
       .accept("@" + annotation.name() + " on " + place + problem);
   }
@@ -80,6 +95,11 @@ record JacksonAnnotations(boolean replaying, Consumer<String> faults, Consumer<S
     JacksonAccess byOthers = JacksonAccess.ofOwner(JacksonPlaces.onClass(layout.type()), places.names(field, all))
       .and(JacksonAccess.ofType(JacksonPlaces.onClass(withoutOptional(type))))
       .and(places.isLeftOutByCreators(field) ? JacksonAccess.READ_ONLY : JacksonAccess.OPEN);
+    if (!replaying && IgnoredProperties.of(all).hasNames() && hasKeysAsNames(type)) {
+      faults.accept("@JsonIgnoreProperties on " + layout.type().getName() + "." + field.getName() + " cannot hide the"
+        + " keys of a map or a JsonObject: remove the entries in code, or put the annotation on the class of the"
+        + " values");
+    }
     return names(field, stored, all, JacksonAccess.ofField(own, onSetters), byOthers);
   }
 
@@ -92,7 +112,8 @@ record JacksonAnnotations(boolean replaying, Consumer<String> faults, Consumer<S
     for (JacksonAnnotation annotation : all) {
       if (annotation.is(ALIAS)) {
         aliases.addAll(annotation.texts("value"));
-      } else if (!annotation.is(PROPERTY) && (!annotation.is(IGNORE) || field.isEnumConstant())) {
+      } else if (!annotation.is(PROPERTY)
+        && (field.isEnumConstant() || !(annotation.is(IGNORE) || ignoresProperties(annotation)))) {
         report(annotation, place, false);
       }
     }
@@ -106,13 +127,20 @@ record JacksonAnnotations(boolean replaying, Consumer<String> faults, Consumer<S
           + " (@field:JsonProperty in Kotlin), or rename the field if the library is shaded");
       });
     if (!replaying) {
-      return new JsonNames(stored, http, aliases, access.hidden(), access.readOnly());
+      return new JsonNames(stored, http, aliases, access.hidden(), access.readOnly(), IgnoredProperties.of(all));
     } else if (own.readOnly() || !http.equals(field.getName())) {
       faults.accept("with Service.of, a request body can always set " + place + ", and responses do not rename it:"
         + " move to Service.create for the full effect of its Jackson annotation");
       aliases.add(http);
     }
     return new JsonNames(stored, field.getName(), aliases, access.hidden(), false);
+  }
+
+  /** True for a map or JSON, and for a collection or an {@code Optional} of them. */
+  private static boolean hasKeysAsNames(Type type) {
+    Class<?> raw = Generics.raw(type);
+    return Map.class.isAssignableFrom(raw) || raw == JsonObject.class || raw == JsonArray.class
+      || (!raw.isRecord() && Generics.arguments(type).stream().anyMatch(JacksonAnnotations::hasKeysAsNames));
   }
 
   private static Class<?> withoutOptional(Type type) {

@@ -16,15 +16,21 @@ import org.jspecify.annotations.Nullable;
  * @param aliases  additional names that a request body may use
  * @param hidden   true if responses leave it out
  * @param readOnly true if a request body cannot set it
+ * @param within   what bodies and responses leave out of the value of a field
  */
-record JsonNames(String stored, String http, List<String> aliases, boolean hidden, boolean readOnly) {
+record JsonNames(String stored, String http, List<String> aliases, boolean hidden, boolean readOnly,
+                 IgnoredProperties within) {
+
+  JsonNames(String stored, String http, List<String> aliases, boolean hidden, boolean readOnly) {
+    this(stored, http, aliases, hidden, readOnly, IgnoredProperties.NONE);
+  }
 
   String in(TypeSerializer.Rules rules) {
     return rules.view() == TypeSerializer.View.HTTP ? http : stored;
   }
 
   boolean differInHttp() {
-    return hidden || !http.equals(stored);
+    return hidden || !http.equals(stored) || !within.hidden().isEmpty();
   }
 
   /** Finds the members of one type by their names. */

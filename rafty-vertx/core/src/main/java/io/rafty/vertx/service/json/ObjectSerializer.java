@@ -11,6 +11,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -86,6 +87,11 @@ public final class ObjectSerializer implements TypeSerializer {
       return Optional.<Class<?>>of(property.field().getType()).filter(Class::isPrimitive).map(Class::getName);
     }
 
+    /** True if {@code @JsonIgnoreProperties} with these names refers to the field. */
+    private boolean isAmong(Set<String> ignored) {
+      return !ignored.isEmpty() && (ignored.contains(names.http()) || ignored.contains(property.field().getName()));
+    }
+
     /** True if a request may omit the field. */
     private boolean isOptional() {
       return since > 0 || property.nullable() || property.hasDefault() || shape instanceof OptionalSerializer;
@@ -107,6 +113,7 @@ public final class ObjectSerializer implements TypeSerializer {
   private final List<Part> parts = new ArrayList<>();
   private final JsonNames.Index<Integer> indexes = new JsonNames.Index<>();
   private final List<String> removed;
+  private final IgnoredProperties ignored;
   private final TypeSerializers.Extension extension;
   private final boolean setsFields;
   private final boolean isValueClass;
@@ -115,9 +122,11 @@ public final class ObjectSerializer implements TypeSerializer {
   private int newest;
 
   /** The fields are added later by {@link #complete}, because they may refer to this type. */
-  ObjectSerializer(ClassLayout layout, List<String> removed, TypeSerializers.Extension extension) {
+  ObjectSerializer(ClassLayout layout, List<String> removed, IgnoredProperties ignored,
+                   TypeSerializers.Extension extension) {
     this.layout = layout;
     this.removed = removed;
+    this.ignored = ignored;
     this.extension = extension;
     this.setsFields = layout.setsFields();
     this.isValueClass = ValueClasses.isValueClass(layout.type());
@@ -160,7 +169,7 @@ public final class ObjectSerializer implements TypeSerializer {
         && !isSame(field, valueIfMissing(part, value))) {
         rules.hooks().omitted(part, field);
       }
-      if (part.since > rules.version() || unused || (part.names.hidden() && rules.hidesFields())
+      if (part.since > rules.version() || unused || isHidden(part, rules)
         || (value instanceof UnreadableValue unreadable && !unreadable.hasField(part.index))) {
         continue;
       }
@@ -170,7 +179,7 @@ public final class ObjectSerializer implements TypeSerializer {
       } else if (rules.use() != Use.STATE && NestedOptionals.isCleared(part.shape, field)) {
         NestedOptionals.writeCleared(out, part.storedName(), rules);
       } else {
-        part.shape.write(out, field, rules);
+        part.shape.write(out, field, part.names.within().applyTo(rules));
       }
     }
     out.writeEndObject();
@@ -254,13 +263,17 @@ public final class ObjectSerializer implements TypeSerializer {
     }
   }
 
+  private static boolean isHidden(Part part, Rules rules) {
+    return rules.hidesFields() && (part.names.hidden() || part.isAmong(IgnoredProperties.in(rules).hidden()));
+  }
+
   private static boolean isReadOnly(Part part, Rules rules) {
-    return part.names.readOnly() && rules.view() == View.HTTP;
+    return rules.view() == View.HTTP && (part.names.readOnly() || part.isAmong(IgnoredProperties.in(rules).readOnly()));
   }
 
   private static @Nullable Object read(Part part, JsonParser in, Rules rules) throws IOException {
     if (in.currentToken() != JsonToken.VALUE_NULL) {
-      return part.shape.read(in, rules);
+      return part.shape.read(in, part.names.within().applyTo(rules));
     } else if (rules.view() == View.HTTP && NestedOptionals.canBeCleared(part.shape)) {
       return NestedOptionals.CLEARED;
     } else if (part.property.nullable()) {
@@ -281,8 +294,9 @@ public final class ObjectSerializer implements TypeSerializer {
    * perhaps only on some servers.
    */
   private void skipUnknown(JsonParser in, String name, int since, Rules rules) throws IOException {
+    boolean isIgnored = rules.view() == View.HTTP && (ignored.skips(name) || IgnoredProperties.in(rules).skips(name));
     if ((rules.use() != Use.OUTPUT || rules.hooks().rejectsLoss()) && in.currentToken() != JsonToken.VALUE_NULL
-      && !removed.contains(name)) {
+      && !removed.contains(name) && !isIgnored) {
       if (rules.view() == View.HTTP) {
         throw TypeSerializer.wrong(in, "left out: there is no such field");
       }

@@ -231,7 +231,8 @@ public final class TypeSerializers {
       extension.checkMutable(raw, currentField);
     }
     jackson.check(raw, layout.properties().stream().map(ClassLayout.Property::field).toList());
-    ObjectSerializer composite = new ObjectSerializer(layout, settings.removedFields(raw), extension);
+    ObjectSerializer composite = new ObjectSerializer(layout, settings.removedFields(raw), jackson.ignoredIn(raw),
+      extension);
     known.put(type, composite);
     // only constructor parameters have the same order on all JVMs
     composite.complete(layout.properties().stream()
