@@ -113,7 +113,7 @@ final class MapView extends AbstractMap<Object, Object> implements NavigableMap<
 
   @Override
   public Object get(Object key) {
-    return isolatedValue(entries().get(key));
+    return key == null ? null : isolatedValue(entries().get(key));
   }
 
   @Override
