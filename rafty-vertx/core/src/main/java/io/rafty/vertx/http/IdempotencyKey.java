@@ -2,9 +2,15 @@ package io.rafty.vertx.http;
 
 import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.ReplicatedMachine;
+import io.rafty.vertx.options.FixedLimits;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.ext.web.RoutingContext;
+import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
+import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -25,8 +31,37 @@ public final class IdempotencyKey {
   public static final String APPLIED_HEADER = "X-Raft-Applied";
 
   private static final String INDEX = "[0-9]{1,18}";
+  private static final String SCOPE = IdempotencyKey.class.getName() + ".scope";
 
   private IdempotencyKey() {
+  }
+
+  /**
+   * Puts a prefix, such as the id of the logged-in user, before the key of this request. Requests with different scopes
+   * can then use the same key. Call it before the command is sent, for example in the handler that authenticates the
+   * user. A request without a scope can name any key, so give untrusted anonymous callers a scope too.
+   *
+   * @param scope any text, which must be the same in each retry. Only a digest of it and the key is used
+   */
+  public static void scope(RoutingContext context, String scope) {
+    context.put(SCOPE, Objects.requireNonNull(scope, "scope"));
+  }
+
+  /** A digest fits the limits of a key whatever the scope is. An invalid key is kept, so that it is rejected. */
+  private static String scoped(RoutingContext context, String key) {
+    String scope = context.get(SCOPE);
+    if (scope == null || !FixedLimits.isKey(key)) {
+      return key;
+    }
+    // a key has no spaces, so no two pairs have the same text. A charset would merge unpaired surrogates
+    String text = scope + " " + key;
+    ByteBuffer bytes = ByteBuffer.allocate(text.length() * Character.BYTES);
+    bytes.asCharBuffer().put(text);
+    try {
+      return "scoped-" + HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(bytes.array()));
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("this JVM does not provide SHA-256", e);
+    }
   }
 
   /**
@@ -40,7 +75,7 @@ public final class IdempotencyKey {
       return machine.request(command);
     }
     tellApplied(context, machine.node());
-    return request(key, context.request().getHeader(SINCE_HEADER), machine, command)
+    return request(scoped(context, key), context.request().getHeader(SINCE_HEADER), machine, command)
       .recover(failure -> Future.failedFuture(failure instanceof IllegalArgumentException
         ? new MalformedMessageException(HEADER + ": " + failure.getMessage()) : failure));
   }
