@@ -11,6 +11,7 @@ import io.rafty.vertx.RaftException;
 import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.RejectedException.Reason;
+import io.rafty.vertx.http.exchange.ErrorBodyOverride;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerResponse;
 import io.vertx.core.json.JsonObject;
@@ -163,7 +164,8 @@ public final class Statuses {
     leader(failure, state).filter(Statuses::isHeaderValue).ifPresent(id -> response.putHeader(LEADER_HEADER, id));
     response.setStatusCode(answer.status).putHeader(HttpHeaderNames.CONTENT_TYPE, HttpHeaderValues.APPLICATION_JSON);
     boolean overloaded = failure instanceof RejectedException rejected && rejected.isCausedByLoad();
-    end(context, body(failure, state), overloaded ? BodyRejectionThrottle.ALL.delay(context.request()) : 0);
+    end(context, ErrorBodyOverride.bodyFor(context, body(failure, state), failure),
+      overloaded ? BodyRejectionThrottle.ALL.delay(context.request()) : 0);
   }
 
   /** Sends the status at once, and the body after so many milliseconds. */

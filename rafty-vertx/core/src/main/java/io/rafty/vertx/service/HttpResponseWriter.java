@@ -10,12 +10,16 @@ import io.rafty.vertx.http.Bodies;
 import io.rafty.vertx.http.MalformedMessageException;
 import io.rafty.vertx.http.Statuses;
 import io.rafty.vertx.node.Env;
+import io.rafty.vertx.safecalls.ExceptionSafeCalls;
 import io.rafty.vertx.service.json.InvalidInputException;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpMethod;
+import io.vertx.core.http.HttpServerResponse;
 import io.vertx.ext.web.RoutingContext;
 import io.vertx.ext.web.handler.HttpException;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** Writes the responses of an application's routes, whose callers may be untrusted. */
 final class HttpResponseWriter {
@@ -23,11 +27,23 @@ final class HttpResponseWriter {
   private static final Buffer NULL = Buffer.buffer("null");
   private static final String FAILED = "the server has failed, and nothing was changed";
 
-  private HttpResponseWriter() {
+  private final Service<?, ?> service;
+  private final Optional<CustomErrorBody> errorBody;
+
+  HttpResponseWriter(Service<?, ?> service, Optional<CustomErrorBody> errorBody) {
+    this.service = service;
+    this.errorBody = errorBody;
   }
 
-  /** Responds with a result. Without {@code withStatuses}, as for {@code Service.of}, a missing result is JSON null. */
-  static void respond(RoutingContext context, Future<Buffer> stored, ResultOrEventType output, boolean withStatuses) {
+  /** Must precede any call of {@link Bodies}, which responds to some failures itself. */
+  void prepare(RoutingContext context) {
+    errorBody.ifPresent(custom -> custom.applyTo(context));
+  }
+
+  /** Responds with a result. For {@code Service.of}, a missing result is JSON null. */
+  void respond(RoutingContext context, Future<Buffer> stored, ResultOrEventType output) {
+    boolean withStatuses = service.isTransactional();
+    prepare(context);
     stored.map(output::forHttp).onComplete(json -> {
       if (withStatuses && output.isVoid()) {
         Bodies.answerNoContent(context);
@@ -39,8 +55,36 @@ final class HttpResponseWriter {
     }, failure -> fail(context, failure));
   }
 
+  /** Responds with a value that the route has computed. */
+  void respond(RoutingContext context, Future<?> result) {
+    result.onComplete(value -> ExceptionSafeCalls.run(() -> send(context, value))
+      .ifPresent(failure -> fail(context, failure)), failure -> fail(context, failure));
+  }
+
+  private void send(RoutingContext context, @Nullable Object value) {
+    HttpServerResponse response = context.response();
+    if (response.headWritten() || response.closed()) {
+      // the route has responded itself, with a redirect for example
+      return;
+    }
+    HttpMethod method = context.request().method();
+    if ((value instanceof Optional<?> optional && optional.isEmpty())
+      || (value == null && (HttpMethod.GET.equals(method) || HttpMethod.HEAD.equals(method)))) {
+      fail(context, new HttpException(404, "not found"));
+    } else if (value != null && !value.getClass().getName().equals("kotlin.Unit")) {
+      prepare(context);
+      Bodies.answerJson(context, service.routeSerializers().encodeResponse(value, context.vertx()));
+    } else if (response.getStatusCode() == 200) {
+      Bodies.answerNoContent(context);
+    } else {
+      response.end();
+    }
+  }
+
   /** Keeps the status and the error codes, but hides any reason that is meant for operators. */
-  static void fail(RoutingContext context, Throwable failure) {
+  void fail(RoutingContext context, Throwable cause) {
+    errorBody.ifPresent(custom -> custom.applyTo(context, cause));
+    Throwable failure = service.rejections().apply(cause);
     Optional<Throwable> replacement = replacement(failure);
     if (replacement.isPresent()) {
       log(context, failure);

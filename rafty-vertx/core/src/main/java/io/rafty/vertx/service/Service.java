@@ -126,7 +126,7 @@ public final class Service<S, E> {
 
   private record Types<S>(String name, Class<S> state, TypeSerializer stateShape, int stateVersion,
                           ResultOrEventType events,
-    ServiceTypeMetadata declared) {
+    ServiceTypeMetadata declared, RouteSerializers routes, ExceptionMappings rejections) {
   }
 
   /** The consumers by their names, the migrations by their versions, and the indexes. */
@@ -162,7 +162,7 @@ public final class Service<S, E> {
     TypeSerializers shapes = declared.newShapes();
     TypeSerializer stateShape = shapes.of(state);
     Types<S> types = new Types<>(Objects.requireNonNull(name, "name"), state, stateShape, shapes.newest(),
-      ResultOrEventType.of(events, shapes), declared);
+      ResultOrEventType.of(events, shapes), declared, new RouteSerializers(declared.codecs()), ExceptionMappings.NONE);
     return new Service<>(types, RequestHandlerRegistry.none(), RequestHandlerRegistry.none(),
       new Tasks<>(Map.of(), new TreeMap<>(), List.of()), shapes.newest(),
       new Limits(DEFAULT_KEPT_BYTES, OptionalLong.empty()), List.copyOf(shapes.warnings()));
@@ -392,6 +392,24 @@ public final class Service<S, E> {
       new Limits(limits.keptBytes, OptionalLong.of(TimeUnit.MILLISECONDS.convert(limit))), warnings);
   }
 
+  /**
+   * Returns a copy of this service that treats an exception of that class or a subclass like the {@link
+   * CommandFailedException} that the function returns. This applies to the handlers of commands and queries, to the
+   * constructors of request bodies, and to the failures that {@link ServiceNode} serves. The nearest class wins. The
+   * function must not block.
+   *
+   * @throws IllegalArgumentException if the class is mapped already, or if the library throws it too, as it does {@code
+   *     IllegalArgumentException}, {@code IllegalStateException} and their superclasses
+   * @throws IllegalStateException if the service was created with {@code Service.of}
+   */
+  public <X extends Exception> Service<S, E> rejectOn(Class<X> type,
+                                                      Function<? super X, CommandFailedException> rejection) {
+    requireTransactions("rejectOn");
+    return new Service<>(new Types<>(types.name, types.state, types.stateShape, types.stateVersion, types.events,
+      types.declared, types.routes, types.rejections.with(type, rejection)), commands, queries, tasks, version, limits,
+      warnings);
+  }
+
   /** The name of the application. */
   public String name() {
     return types.name();
@@ -442,14 +460,32 @@ public final class Service<S, E> {
 
   Buffer apply(Object state, Command<?> command, Step<E> step) {
     RequestHandlerRegistry.Entry<Applier<S, Object, Object, E>> handler = commands.of(command);
-    return Json.encode(handler.output().shape(), handler.function().apply(cast(state), command, step),
-      TypeSerializer.Rules.LENIENT);
+    try {
+      return Json.encode(handler.output().shape(), handler.function().apply(cast(state), command, step),
+        TypeSerializer.Rules.LENIENT);
+    } catch (Exception thrown) {
+      types.rejections.throwIfMapped(thrown);
+      throw thrown;
+    }
   }
 
   Buffer answer(Object state, Query<?> query, Moment now, TypeSerializer.View view) {
     RequestHandlerRegistry.Entry<Answerer<S, Object, Object>> handler = queries.of(query);
-    return Json.encode(handler.output().shape(), handler.function().answer(cast(state), query, now),
-      TypeSerializer.Rules.LENIENT.in(view));
+    try {
+      return Json.encode(handler.output().shape(), handler.function().answer(cast(state), query, now),
+        TypeSerializer.Rules.LENIENT.in(view));
+    } catch (Exception thrown) {
+      types.rejections.throwIfMapped(thrown);
+      throw thrown;
+    }
+  }
+
+  ExceptionMappings rejections() {
+    return types.rejections;
+  }
+
+  RouteSerializers routeSerializers() {
+    return types.routes;
   }
 
   S cast(Object state) {

@@ -3,14 +3,9 @@ package io.rafty.vertx.service;
 import io.rafty.vertx.CommandFailedException;
 import io.rafty.vertx.NumberedChange;
 import io.rafty.vertx.ReplicatedMachine;
-import io.rafty.vertx.http.Bodies;
 import io.rafty.vertx.http.IdempotencyKey;
-import io.rafty.vertx.http.MalformedMessageException;
 import io.rafty.vertx.http.Statuses;
 import io.rafty.vertx.safecalls.ExceptionSafeCalls;
-import io.rafty.vertx.service.json.InvalidInputException;
-import io.rafty.vertx.service.json.Json;
-import io.rafty.vertx.service.json.StrictRequestValidator;
 import io.rafty.vertx.service.json.TypeSerializer;
 import io.rafty.vertx.transaction.AllFieldsQueryMarker;
 import io.rafty.vertx.transaction.RejectionBeforeEncoding;
@@ -23,8 +18,10 @@ import io.vertx.ext.web.handler.HttpException;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The requests to a {@link Service} on one server. May be called from any thread. A method throws an {@link
@@ -35,14 +32,19 @@ import java.util.function.Supplier;
  */
 public final class ServiceNode<E> {
 
-  private static final int MAX_BODY_BYTES = 1 << 20;
   private static final String HISTORY_HEADER = "X-Raft-History";
 
   private final Service<?, E> service;
   private final ReplicatedMachine machine;
+  private final HttpResponseWriter responses;
 
   ServiceNode(Service<?, E> service, ReplicatedMachine machine) {
+    this(service, machine, Optional.empty());
+  }
+
+  private ServiceNode(Service<?, E> service, ReplicatedMachine machine, Optional<CustomErrorBody> errorBody) {
     this.service = service;
+    this.responses = new HttpResponseWriter(service, errorBody);
     this.machine = Objects.requireNonNull(machine, "machine");
   }
 
@@ -135,7 +137,7 @@ public final class ServiceNode<E> {
   }
 
   /** After the read, since a new server may not know its cluster before. */
-  private Future<Buffer> withHistory(RoutingContext context, Future<Buffer> answer) {
+  private <T> Future<T> withHistory(RoutingContext context, Future<T> answer) {
     return service.eventOutput().isVoid() ? answer : answer.map(read -> {
       if (!context.response().headWritten()) {
         context.response().putHeader(HISTORY_HEADER, history());
@@ -145,7 +147,7 @@ public final class ServiceNode<E> {
   }
 
   private void respond(RoutingContext context, ResultOrEventType output, Supplier<Future<Buffer>> request) {
-    HttpResponseWriter.respond(context, ExceptionSafeCalls.call(request), output, service.isTransactional());
+    responses.respond(context, ExceptionSafeCalls.call(request), output);
   }
 
   /**
@@ -156,33 +158,66 @@ public final class ServiceNode<E> {
    */
   public void serveBody(RoutingContext context, Class<? extends Command<?>> type) {
     TypeSerializer shape = service.commandShape().of(type);
-    Bodies.readText(context, MAX_BODY_BYTES, body -> {
-      // a page of another site can send the types of a form without the server's consent
-      if (!Bodies.isJson(context)) {
-        throw new HttpException(415, "send the body with the content type application/json");
-      }
-      ExceptionSafeCalls.run(() -> serve(context, command(shape, body)))
-        .ifPresent(failure -> serveFailure(context, failure));
-    });
+    responses.prepare(context);
+    new JsonBodyReader(service).read(context, shape, body -> body
+      .onSuccess(command -> ExceptionSafeCalls.run(() -> serve(context, (Command<?>) command))
+        .ifPresent(failure -> serveFailure(context, failure)))
+      .onFailure(failure -> serveFailure(context, failure)));
   }
 
-  private Command<?> command(TypeSerializer shape, String body) {
-    try {
-      return (Command<?>) Json.decodeInput(shape, Buffer.buffer(body), Integer.MAX_VALUE, TypeSerializer.View.HTTP,
-        StrictRequestValidator.ofCommand(service.isTransactional()));
-    } catch (CommandFailedException | InvalidInputException refusal) {
-      throw refusal;
-    } catch (RuntimeException e) {
-      throw new MalformedMessageException("the body cannot be read: " + e.getMessage());
-    }
+  /**
+   * Reads the JSON body of a request as a record, with the same checks and limits as {@link #serveBody}. Call it within
+   * {@link #serve(RoutingContext, Supplier)}, and build the command from the record, the path and the logged-in user.
+   * The class may have any types that a command may have, and need not be added to the service.
+   *
+   * @return fails if the body is invalid. If the body could not be received, because it is too large for example, the
+   *     error response has already been sent, and serving the failure has no effect
+   * @throws IllegalArgumentException if the class has a type that is not supported
+   * @throws IllegalStateException for a service of {@code Service.of}
+   */
+  public <B> Future<B> readBody(RoutingContext context, Class<B> type) {
+    service.requireTransactions("readBody");
+    TypeSerializer shape = service.routeSerializers().ofBody(type, context.vertx());
+    responses.prepare(context);
+    return new JsonBodyReader(service).read(context, shape).map(type::cast);
+  }
+
+  /**
+   * Calls a function, and responds with the JSON of its result. If the function throws or its Future fails, it responds
+   * as {@link #serveFailure} does. The function typically checks the user, calls {@link #readBody} and {@link
+   * #request(RoutingContext, Command)} or {@link #read}, and maps the result.
+   *
+   * <p>The result may consist of the types that a service supports, which can be nested in any {@code Map}, {@code
+   * Collection}, {@code JsonObject} or generic record. The subtype of a sealed interface is named only where a record
+   * declares that interface. The status is 200, unless the route has set another. An empty {@code Optional} gives 404.
+   * Null, as in a {@code Future<Void>}, gives 404 for GET and HEAD, and otherwise an empty response with 204 in place
+   * of 200.
+   */
+  public void serve(RoutingContext context, Supplier<? extends Future<?>> work) {
+    responses.respond(context, ExceptionSafeCalls.call(() -> withHistory(context,
+      Objects.requireNonNull(work.get(), "the function of serve has returned null instead of a Future"))));
+  }
+
+  /**
+   * Returns a copy whose routes get the bodies of their error responses from a function. Its result is written as JSON,
+   * like that of {@link #serve(RoutingContext, Supplier)}. The response already has its status and headers, which the
+   * function may change, but it must not write to the response. If the function returns null or throws, the caller gets
+   * the standard body. The library's own routes are not affected.
+   */
+  public ServiceNode<E> withErrorBody(BiFunction<RoutingContext, RouteError, ? extends @Nullable Object> body) {
+    return new ServiceNode<>(service, machine,
+      Optional.of(new CustomErrorBody(Objects.requireNonNull(body, "body"), service.routeSerializers())));
   }
 
   /**
    * Responds with the status of a failure as {@link Statuses#fail} does, for a route that writes its own result. The
    * caller gets the message of a refusal, but neither advice for operators nor the text of any other exception.
+   *
+   * @param failure may be null in the failure handler of a route, which then responds with the status of the context
    */
-  public void serveFailure(RoutingContext context, Throwable failure) {
-    HttpResponseWriter.fail(context, failure);
+  public void serveFailure(RoutingContext context, @Nullable Throwable failure) {
+    responses.fail(context, failure != null ? failure
+      : new HttpException(context.statusCode() < 400 ? 500 : context.statusCode()));
   }
 
   /** As {@link ReplicatedMachine#reachedVersion}: tells whether what has a {@link Since} can be used. */
@@ -218,6 +253,7 @@ public final class ServiceNode<E> {
    * checked for a restore. All browsers share a memory limit, at which the slowest are disconnected.
    */
   public void serveChanges(RoutingContext context) {
+    responses.prepare(context);
     BrowserEventStreamResponse.serve(context, this, service);
   }
 

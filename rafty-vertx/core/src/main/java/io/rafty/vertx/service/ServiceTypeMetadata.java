@@ -5,6 +5,7 @@ import io.rafty.vertx.service.json.TypeSerializer;
 import io.rafty.vertx.service.json.TypeSerializers;
 import io.rafty.vertx.service.state.StateStore;
 import java.lang.reflect.AnnotatedElement;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -25,6 +26,14 @@ record ServiceTypeMetadata(boolean isReplaying, List<ValueCodec> codecs) impleme
   /** For commands, results and events, and for the state of {@code Service.of}. */
   TypeSerializers newShapes() {
     return new TypeSerializers(this, isReplaying ? TypeSerializers.Extension.NONE : CellSerializer.EXTENSION);
+  }
+
+  /** The serializer of a class that is not part of the service's definition. Adds its warnings to the collection. */
+  TypeSerializer examine(Class<?> type, TypeSerializers.Extension extension, Collection<String> warnings) {
+    TypeSerializers shapes = new TypeSerializers(this, extension);
+    TypeSerializer shape = shapes.of(type);
+    warnings.addAll(shapes.warnings());
+    return shape;
   }
 
   /** The serializer of a class of the library, whose fields may have {@link Since}. */

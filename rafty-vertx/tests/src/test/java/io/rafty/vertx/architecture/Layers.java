@@ -111,6 +111,8 @@ final class Layers {
     new Row(".http.MissedBody .http.events.SlowReaders", ".node.Env"),
     // they prepare the routers of a node
     new Row(".server.(Routers|ApplicationRouterNodeHost)", ".http.exchange.(PausedBody|MountedRouter)"),
+    // the routes of a service may have their own error bodies
+    new Row(".service.CustomErrorBody", ".http.exchange.ErrorBodyOverride"),
     // the routes count this, not the node
     new Row(".metrics.NodeMeters", ".http.events.SlowReaders"),
     // a timeout is no proof that nothing listens

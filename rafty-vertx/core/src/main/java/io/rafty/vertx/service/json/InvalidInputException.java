@@ -1,5 +1,8 @@
 package io.rafty.vertx.service.json;
 
+import com.fasterxml.jackson.core.JsonStreamContext;
+import io.rafty.vertx.Printable;
+
 /** A request is invalid. The message contains the path of the field. */
 public final class InvalidInputException extends IllegalArgumentException {
 
@@ -15,8 +18,11 @@ public final class InvalidInputException extends IllegalArgumentException {
     TOO_LARGE
   }
 
+  private static final int MAX_POINTER_CHARS = 200;
+
   private final Kind kind;
   private final String fact;
+  private final String pointer;
 
   InvalidInputException(Kind kind, String message) {
     this(kind, message, "");
@@ -24,9 +30,38 @@ public final class InvalidInputException extends IllegalArgumentException {
 
   /** Creates an exception with advice that only the developer of the application can follow. */
   InvalidInputException(Kind kind, String fact, String advice) {
+    this(kind, fact, advice, "");
+  }
+
+  private InvalidInputException(Kind kind, String fact, String advice, String pointer) {
     super(advice.isEmpty() ? fact : fact + ": " + advice);
     this.kind = kind;
     this.fact = fact;
+    this.pointer = pointer;
+  }
+
+  /**
+   * Creates an exception for one field.
+   *
+   * @param pointer the JSON pointer of the field; empty for the whole value
+   * @param fault   completes the sentence that begins with the field
+   */
+  static InvalidInputException at(String pointer, Kind kind, String fault, String advice) {
+    String shown = Printable.prefix(pointer, MAX_POINTER_CHARS);
+    return new InvalidInputException(kind, quoted(pointer) + " " + fault, advice, shown);
+  }
+
+  static InvalidInputException at(JsonStreamContext position, Kind kind, String fault) {
+    return at(position.pathAsPointer().toString(), kind, fault, "");
+  }
+
+  static String quoted(String pointer) {
+    return pointer.isEmpty() ? "the value" : "'" + Printable.prefix(pointer, MAX_POINTER_CHARS) + "'";
+  }
+
+  /** The JSON pointer of the invalid field, made printable and shortened; empty if no single field is at fault. */
+  public String pointer() {
+    return pointer;
   }
 
   public Kind kind() {

@@ -4,7 +4,6 @@ import com.fasterxml.jackson.core.JsonLocation;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonStreamContext;
 import com.fasterxml.jackson.core.exc.StreamConstraintsException;
-import io.rafty.vertx.Printable;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.math.BigInteger;
@@ -27,7 +26,6 @@ public final class StrictRequestValidator {
   /** Omitted fields take memory too, once they are filled with defaults. This limits the size of their JSON. */
   private static final int MAX_FILLED_BYTES = 1 << 20;
   private static final int FIELD_OVERHEAD_BYTES = 5;
-  private static final int MAX_PATH_CHARS = 200;
 
   private final boolean requiresFields;
   private final boolean isCommand;
@@ -59,17 +57,13 @@ public final class StrictRequestValidator {
 
   /** The JSON pointer of a position, in quotes. */
   static String path(JsonStreamContext position) {
-    return quoted(position.pathAsPointer().toString());
-  }
-
-  private static String quoted(String path) {
-    return path.isEmpty() ? "the value" : "'" + Printable.prefix(path, MAX_PATH_CHARS) + "'";
+    return InvalidInputException.quoted(position.pathAsPointer().toString());
   }
 
   /** Called at the end of an object that lacks a required field. */
   static InvalidInputException missing(JsonParser in, String field) {
-    return new InvalidInputException(InvalidInputException.Kind.MISSING,
-      quoted(in.getParsingContext().pathAsPointer() + "/" + field) + " is missing");
+    return InvalidInputException.at(in.getParsingContext().pathAsPointer() + "/" + field,
+      InvalidInputException.Kind.MISSING, "is missing", "");
   }
 
   static InvalidInputException tooDeep(int limit) {
@@ -85,7 +79,7 @@ public final class StrictRequestValidator {
   }
 
   private static InvalidInputException unsafe(JsonParser in, String fault) {
-    return new InvalidInputException(InvalidInputException.Kind.UNSAFE, path(in.getParsingContext()) + " " + fault);
+    return InvalidInputException.at(in.getParsingContext(), InvalidInputException.Kind.UNSAFE, fault);
   }
 
   /** Counts an omitted field against the limit. */

@@ -180,9 +180,8 @@ public interface TypeSerializer {
     if (value != null) {
       writeValue(out, value, rules);
     } else if (rules.strict()) {
-      throw new InvalidInputException(InvalidInputException.Kind.MISSING,
-        StrictRequestValidator.path(out.getOutputContext())
-        + " is null", "give it a value, or declare it as an Optional");
+      throw InvalidInputException.at(out.getOutputContext().pathAsPointer().toString(),
+        InvalidInputException.Kind.MISSING, "is null", "give it a value, or declare it as an Optional");
     } else {
       out.writeNull();
     }
@@ -194,7 +193,8 @@ public interface TypeSerializer {
     }
     Object instead = rules.strict() && !rules.requiresFields() && !rules.hooks().rejectsLoss() ? empty() : null;
     if (instead == null && rules.strict()) {
-      throw wrong(in, "a value, not null");
+      throw InvalidInputException.at(in.getParsingContext(), InvalidInputException.Kind.MISSING,
+        "must be a value, not null");
     }
     return instead;
   }
@@ -206,7 +206,7 @@ public interface TypeSerializer {
   }
 
   static IllegalArgumentException wrong(JsonParser in, String expected) {
-    return new InvalidInputException(InvalidInputException.Kind.MALFORMED,
-      StrictRequestValidator.path(in.getParsingContext()) + " must be " + expected);
+    return InvalidInputException.at(in.getParsingContext(), InvalidInputException.Kind.MALFORMED,
+      "must be " + expected);
   }
 }

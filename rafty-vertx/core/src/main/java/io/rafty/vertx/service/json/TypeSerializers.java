@@ -39,6 +39,26 @@ public final class TypeSerializers {
     /** The serializer for a type of that field; empty for the usual serializer. */
     Optional<TypeSerializer> shapeOf(ParameterizedType type, String field, TypeSerializers shapes);
 
+    /** The serializer for {@code Object} and for a type variable; empty to reject them. */
+    default Optional<TypeSerializer> undeclared() {
+      return Optional.empty();
+    }
+
+    /** An extension with the same {@link #shapeOf}, and with a serializer for {@link #undeclared} types. */
+    default Extension withUndeclared(TypeSerializer shape) {
+      return new Extension() {
+        @Override
+        public Optional<TypeSerializer> shapeOf(ParameterizedType type, String field, TypeSerializers shapes) {
+          return Extension.this.shapeOf(type, field, shapes);
+        }
+
+        @Override
+        public Optional<TypeSerializer> undeclared() {
+          return Optional.of(shape);
+        }
+      };
+    }
+
     /** Called for a class whose fields can be assigned. Throws an {@link IllegalArgumentException} to reject it. */
     default void checkMutable(Class<?> type, String field) {
     }
@@ -153,6 +173,7 @@ public final class TypeSerializers {
     Class<?> raw = Generics.raw(type);
     Optional<TypeSerializer> simple = Optional.ofNullable(known.get(type)).or(() -> ScalarSerializer.of(raw))
       .or(() -> VertxJsonSerializer.of(raw, settings.isReplaying()))
+      .or(() -> raw == Object.class ? extension.undeclared() : Optional.empty())
       .or(() -> settings.textForm(raw).map(form -> ScalarSerializer.custom(raw, form.format(), form.parser())));
     if (simple.isPresent()) {
       return simple.get();

@@ -1,0 +1,46 @@
+package io.rafty.vertx.service;
+
+import io.rafty.vertx.CommandFailedException;
+import io.rafty.vertx.RaftException;
+import io.rafty.vertx.safecalls.ExceptionSafeCalls;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Function;
+
+/** The exceptions of an application that stand for rejections: see {@link Service#rejectOn}. Immutable. */
+record ExceptionMappings(Map<Class<?>, Function<Throwable, CommandFailedException>> byType) {
+
+  static final ExceptionMappings NONE = new ExceptionMappings(Map.of());
+
+  <X extends Exception> ExceptionMappings with(Class<X> type, Function<? super X, CommandFailedException> rejection) {
+    Objects.requireNonNull(rejection, "rejection");
+    // the library's own exceptions pass through handlers, and some of them mean that the caller must retry
+    if (type.isAssignableFrom(IllegalArgumentException.class) || type.isAssignableFrom(IllegalStateException.class)
+      || RaftException.class.isAssignableFrom(type)) {
+      throw new IllegalArgumentException(type.getName() + " cannot be mapped to a rejection, because the library throws"
+        + " it too: map an exception class of your own");
+    }
+    Map<Class<?>, Function<Throwable, CommandFailedException>> more = new HashMap<>(byType);
+    if (more.put(type, thrown -> rejection.apply(type.cast(thrown))) != null) {
+      throw new IllegalArgumentException(type.getName() + " is mapped to a rejection twice: remove one mapping");
+    }
+    return new ExceptionMappings(Map.copyOf(more));
+  }
+
+  /** Throws the rejection for the nearest mapped class of an exception. Returns if there is none. */
+  void throwIfMapped(Throwable thrown) {
+    for (Class<?> type = thrown.getClass(); type != null; type = type.getSuperclass()) {
+      Function<Throwable, CommandFailedException> mapping = byType.get(type);
+      if (mapping != null) {
+        throw Objects.requireNonNull(mapping.apply(thrown), "the mapping of " + type.getName() + " has returned null:"
+          + " return a CommandFailedException");
+      }
+    }
+  }
+
+  /** The rejection for an exception, the exception itself if it is not mapped, or the failure of its mapping. */
+  Throwable apply(Throwable thrown) {
+    return ExceptionSafeCalls.pass(this::throwIfMapped, thrown).orElse(thrown);
+  }
+}

@@ -1,0 +1,69 @@
+package io.rafty.vertx.service;
+
+import io.rafty.vertx.CommandFailedException;
+import io.rafty.vertx.http.Bodies;
+import io.rafty.vertx.http.MalformedMessageException;
+import io.rafty.vertx.safecalls.ExceptionSafeCalls;
+import io.rafty.vertx.service.json.InvalidInputException;
+import io.rafty.vertx.service.json.Json;
+import io.rafty.vertx.service.json.StrictRequestValidator;
+import io.rafty.vertx.service.json.TypeSerializer;
+import io.vertx.core.Future;
+import io.vertx.core.Handler;
+import io.vertx.core.Promise;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpServerResponse;
+import io.vertx.ext.web.RoutingContext;
+import io.vertx.ext.web.handler.HttpException;
+
+/** Reads and checks the JSON bodies of an application's routes. */
+record JsonBodyReader(Service<?, ?> service) {
+
+  private static final int MAX_BYTES = 1 << 20;
+
+  /**
+   * Passes the value or the failure to {@code then}. If the body cannot be received, {@link Bodies} responds instead,
+   * and {@code then} is not called.
+   */
+  void read(RoutingContext context, TypeSerializer shape, Handler<Future<Object>> then) {
+    Bodies.readText(context, MAX_BYTES, body ->
+      then.handle(ExceptionSafeCalls.call(() -> Future.succeededFuture(decode(context, shape, body)))));
+  }
+
+  /** The same as a Future that always completes. */
+  Future<Object> read(RoutingContext context, TypeSerializer shape) {
+    HttpServerResponse response = context.response();
+    if (response.closed() || response.ended()) {
+      return Future.failedFuture(notReceived(response));
+    }
+    Promise<Object> value = Promise.promise();
+    context.addEndHandler(ended -> {
+      if (!value.future().isComplete()) {
+        value.tryFail(notReceived(response));
+      }
+    });
+    read(context, shape, read -> read.onComplete(value::tryComplete, value::tryFail));
+    return value.future();
+  }
+
+  private static HttpException notReceived(HttpServerResponse response) {
+    return new HttpException(Math.max(400, response.getStatusCode()), "the body was not received, because the request"
+      + " was rejected or the caller has disconnected");
+  }
+
+  private Object decode(RoutingContext context, TypeSerializer shape, String body) {
+    // a page of another site can send the types of a form without the server's consent
+    if (!Bodies.isJson(context)) {
+      throw new HttpException(415, "send the body with the content type application/json");
+    }
+    try {
+      return Json.decodeInput(shape, Buffer.buffer(body), Integer.MAX_VALUE, TypeSerializer.View.HTTP,
+        StrictRequestValidator.ofCommand(service.isTransactional()));
+    } catch (CommandFailedException | InvalidInputException refusal) {
+      throw refusal;
+    } catch (RuntimeException e) {
+      service.rejections().throwIfMapped(e);
+      throw new MalformedMessageException("the body cannot be read: " + e.getMessage());
+    }
+  }
+}

@@ -1,0 +1,73 @@
+package io.rafty.vertx.service;
+
+import io.rafty.vertx.node.Env;
+import io.rafty.vertx.service.json.Json;
+import io.rafty.vertx.service.json.RuntimeTypeSerializer;
+import io.rafty.vertx.service.json.TypeSerializer;
+import io.rafty.vertx.service.json.TypeSerializers;
+import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+
+/**
+ * The serializers for the bodies and responses of an application's routes. Their classes are not part of the service's
+ * definition, so each is examined at its first use. Thread-safe.
+ */
+final class RouteSerializers {
+
+  private static final TypeSerializer.Rules RESPONSE = TypeSerializer.Rules.LENIENT.in(TypeSerializer.View.HTTP);
+
+  private final ServiceTypeMetadata declared;
+  private final TypeSerializer anyResponse = new RuntimeTypeSerializer(this::ofResponse);
+  private final Map<Class<?>, TypeSerializer> bodies = new ConcurrentHashMap<>();
+  private final Map<Class<?>, TypeSerializer> responses = new ConcurrentHashMap<>();
+  private final Queue<String> warnings = new ConcurrentLinkedQueue<>();
+
+  /** These classes are never stored, so they follow the rules of {@code Service.create} in any service. */
+  RouteSerializers(List<ValueCodec> codecs) {
+    this.declared = new ServiceTypeMetadata(false, codecs);
+  }
+
+  /** Throws an {@link IllegalArgumentException} if a body cannot have that class. */
+  TypeSerializer ofBody(Class<?> type, Vertx vertx) {
+    TypeSerializer shape = bodies.computeIfAbsent(type,
+      first -> declared.examine(first, CellSerializer.EXTENSION, warnings));
+    logWarnings(vertx);
+    return shape;
+  }
+
+  /** Throws an {@link IllegalArgumentException} if the value contains an object that has no JSON form. */
+  Buffer encodeResponse(Object value, Vertx vertx) {
+    Buffer json = Json.encode(anyResponse, value, RESPONSE);
+    logWarnings(vertx);
+    return json;
+  }
+
+  private TypeSerializer ofResponse(Object value) {
+    if (value.getClass() == Object.class) {
+      throw new IllegalArgumentException("a response contains a plain Object: use a record");
+    }
+    // an object of a generic record does not know its type arguments
+    return responses.computeIfAbsent(RuntimeTypeSerializer.declaredClass(value),
+      type -> declared.examine(withCodec(type), CellSerializer.EXTENSION.withUndeclared(anyResponse), warnings));
+  }
+
+  /** The class of a codec may be a supertype, such as {@code InetAddress}. */
+  private Class<?> withCodec(Class<?> type) {
+    List<Class<?>> supertypes = declared.codecs().stream().<Class<?>>map(ValueCodec::type)
+      .filter(each -> each.isAssignableFrom(type)).toList();
+    return supertypes.isEmpty() || supertypes.contains(type) || TypeSerializers.isBuiltIn(type) ? type
+      : supertypes.get(0);
+  }
+
+  private void logWarnings(Vertx vertx) {
+    for (String warning = warnings.poll(); warning != null; warning = warnings.poll()) {
+      Env.of(vertx).log(Env.Level.WARNING, warning, Optional.empty());
+    }
+  }
+}
