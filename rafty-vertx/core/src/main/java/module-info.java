@@ -38,12 +38,14 @@ module io.rafty.vertx {
   exports io.rafty.vertx.input.internal to io.rafty.vertx.ops;
   exports io.rafty.vertx.log.files to io.rafty.vertx.cluster;
   exports io.rafty.vertx.log.journal to io.rafty.vertx.ops;
+  exports io.rafty.vertx.log.snapshots to io.rafty.vertx.ops;
   exports io.rafty.vertx.node.loop to io.rafty.vertx.cluster, io.rafty.vertx.testkit;
   exports io.rafty.vertx.node.repair to io.rafty.vertx.cluster;
   exports io.rafty.vertx.options to io.rafty.vertx.client, io.rafty.vertx.shared, io.rafty.vertx.cluster,
     io.rafty.vertx.ops, io.rafty.vertx.testkit;
   exports io.rafty.vertx.quorum to io.rafty.vertx.cluster, io.rafty.vertx.ops, io.rafty.vertx.testkit;
   exports io.rafty.vertx.server to io.rafty.vertx.cluster;
+  exports io.rafty.vertx.service.dump to io.rafty.vertx.ops;
   exports io.rafty.vertx.session to io.rafty.vertx.ops;
   exports io.rafty.vertx.transaction to io.rafty.vertx.client, io.rafty.vertx.testkit;
 }

@@ -100,6 +100,7 @@ class ReleasedCommandsTest {
     run("rafty verify ./one.backup");
     run("rafty verify --json ./one.backup");
     run("rafty verify ./missing");
+    run("rafty dump --json --backup ./one.backup");
     run("rafty restore ./one.backup ./restored --id 1 --address SERVER");
     run("rafty restore --json ./one.backup ./another --id 1 --address SERVER");
     run("rafty verify --json ./restored");

@@ -14,7 +14,7 @@ import java.util.SortedMap;
  */
 final class StateSnapshot {
 
-  private static final int END = -1;
+  static final int END = -1;
 
   private StateSnapshot() {
   }

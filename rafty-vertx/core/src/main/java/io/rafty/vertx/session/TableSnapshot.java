@@ -3,6 +3,9 @@ package io.rafty.vertx.session;
 import io.rafty.vertx.ChunkSource;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.io.StreamCorruptedException;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
@@ -52,6 +55,26 @@ final class TableSnapshot {
       return new Parts(reader.table, reader.notes, reader.whole,
         new JoinedChunks(List.of(ChunkSource.of(begun), chunks)));
     });
+  }
+
+  /**
+   * Reads past the sessions without keeping them.
+   *
+   * @throws StreamCorruptedException if the data does not begin with sessions in a known format
+   */
+  static void skip(DataInputStream in) throws IOException {
+    byte format = in.readByte();
+    if (format != WHOLE && format != FORMAT) {
+      throw new StreamCorruptedException("its sessions have the unknown format " + format);
+    }
+    in.skipNBytes(HEAD - Byte.BYTES - Integer.BYTES);
+    for (int sessions = in.readInt(); sessions > 0; sessions--) {
+      in.skipNBytes(SESSION_HEAD - Integer.BYTES);
+      for (int answers = in.readInt(); answers > 0; answers--) {
+        int length = in.readInt();
+        in.skipNBytes(length == NO_ANSWER ? 0 : length);
+      }
+    }
   }
 
   /** False if no snapshot can begin with this data or, if {@code all} is true, consist of it. */

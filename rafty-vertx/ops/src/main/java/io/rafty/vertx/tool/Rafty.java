@@ -7,6 +7,7 @@ import io.rafty.vertx.UnknownFormatException;
 import io.rafty.vertx.http.PeerAddress;
 import io.rafty.vertx.input.WrittenText;
 import io.rafty.vertx.tool.backup.BackupCommand;
+import io.rafty.vertx.tool.backup.DumpCommand;
 import io.rafty.vertx.tool.backup.RestoreCommand;
 import io.rafty.vertx.tool.folder.LogCommand;
 import io.rafty.vertx.tool.folder.MigrateCommand;
@@ -108,8 +109,8 @@ public final class Rafty {
     List<?> all = List.of(new StatusCommand(context), new MembersCommand(context), new AddCommand(context),
       new RemoveCommand(context), new LeadCommand(context), new SnapshotCommand(context), new SkipCommand(context),
       new ConsumersCommand(context), new RepairCommand(context), new BackupCommand(context),
-      new RestoreCommand(context), new VerifyCommand(context), new LogCommand(context), new RecoverCommand(context),
-      new MigrateCommand(context), new CompletionCommand());
+      new RestoreCommand(context), new DumpCommand(context), new VerifyCommand(context), new LogCommand(context),
+      new RecoverCommand(context), new MigrateCommand(context), new CompletionCommand());
     List<?> named = all.stream().filter(command -> !(command instanceof CompletionCommand)
       && command.getClass().getAnnotation(Command.class).name().equals(name)).toList();
     return named.isEmpty() ? all : named;
@@ -137,6 +138,7 @@ public final class Rafty {
     codes.addAll(switch (command) {
       case "status" -> List.of(ExitCode.DEGRADED, ExitCode.STOPPED, ExitCode.UNAVAILABLE, ExitCode.DENIED);
       case "repair" -> List.of(ExitCode.REFUSED, ExitCode.UNKNOWN_OUTCOME, ExitCode.UNAVAILABLE, ExitCode.DENIED);
+      case "dump" -> List.of(ExitCode.DAMAGED, ExitCode.UNAVAILABLE, ExitCode.CANNOT_CREATE, ExitCode.DENIED);
       case "verify" -> List.of(ExitCode.REPAIRABLE, ExitCode.DAMAGED, ExitCode.CANNOT_CREATE, ExitCode.IN_USE);
       default -> List.of(ExitCode.values());
     });

@@ -74,6 +74,7 @@ final class Layers {
     new Row(".service.state.*", JDK + VERTX + ".service.json.* .CommandFailedException .options.ObjectSizes "
       + "com.fasterxml.jackson.core.."),
     new Row(".service.json.*", JDK + VERTX + ".Printable .options.ObjectSizes com.fasterxml.jackson.core.."),
+    new Row(".service.dump.*", JDK + ".Printable .service.json.Schema com.fasterxml.jackson.core.."),
     new Row(".groups.*", BASE + ".node.(Env|LogLines) .node.loop.LocalNode .log.* .http.GroupName "
       + ".protocol.raft.DerivedProtocolTimeout"),
     new Row(".kv.*", BASE + WEB + HEADERS + ".http.* .transaction.MeasuredStateMachine"),
@@ -121,6 +122,8 @@ final class Layers {
     new Row("..MemberProbe", "io.netty.channel.ChannelException"),
     // rafty log
     new Row("..(LogCommand|LogEntryFormatter)", ".log.journal.ReadOnlyLogEntryReader .session.CommandEntryForDisplay"),
+    // rafty dump
+    new Row("..DumpCommand", ".log.snapshots.SnapshotDataStream .session.SnapshotStateFinder .service.dump.*"),
     // loggers, the tracer, and the end of a context
     new Row(".node.VertxEnv", "java.io.PrintStream java.lang.management.* io.vertx.core.internal.logging.Logger* "
       + "io.vertx.core.internal.(ContextInternal|PromiseInternal|CloseFuture)"),

@@ -41,7 +41,7 @@ final class ApiType {
       + "|round|eventloop|safecalls|transaction"
       + "|log\\.(files|segments|snapshots|journal)|shared\\.(format|state|access|maps|locks|services)"
       + "|http\\.(names|dns|wire|exchange|link|events)|tool\\.(terminal|remote|folder|backup|recovery|migration)"
-      + "|service\\.(json|state)|cluster\\.provider|(\\w+\\.)*internal)\\.");
+      + "|service\\.(json|state|dump)|cluster\\.provider|(\\w+\\.)*internal)\\.");
 
   /** Only the name of this type is promised. */
   private static final String ENV = ROOT + "node.Env";

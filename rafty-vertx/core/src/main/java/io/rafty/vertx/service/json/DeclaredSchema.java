@@ -47,7 +47,7 @@ public final class DeclaredSchema {
     if (shape instanceof ScalarSerializer scalar) {
       return addScalar(scalar.isCustom() ? Schema.CODEC : scalar.type().getSimpleName());
     } else if (shape instanceof VertxJsonSerializer json) {
-      return addScalar(json.isArray() ? "JsonArray" : "JsonObject");
+      return addScalar(json.isArray() ? Schema.JSON_ARRAY : Schema.JSON_OBJECT);
     } else if (indexes.containsKey(shape)) {
       return indexes.get(shape);
     }
@@ -94,10 +94,10 @@ public final class DeclaredSchema {
 
   private static String kindOf(TypeSerializer shape) {
     if (shape instanceof ListSerializer list) {
-      return list.empty() instanceof List ? "List" : "Deque";
+      return list.empty() instanceof List ? Schema.LIST : Schema.DEQUE;
     }
     return shape instanceof ObjectSerializer ? Schema.RECORD : shape instanceof PolymorphicSerializer ? Schema.SEALED
       : shape instanceof EnumSerializer ? Schema.ENUM : shape instanceof OptionalSerializer ? Schema.OPTIONAL
-      : shape instanceof SetSerializer ? Schema.SET : shape instanceof MapSerializer ? Schema.MAP : "Cell";
+      : shape instanceof SetSerializer ? Schema.SET : shape instanceof MapSerializer ? Schema.MAP : Schema.CELL;
   }
 }

@@ -15,13 +15,18 @@ import java.util.stream.Collectors;
  */
 public record Schema(int version, int state, int events, List<Node> types) {
 
-  static final String RECORD = "record";
-  static final String SEALED = "sealed";
-  static final String ENUM = "enum";
-  static final String CODEC = "codec";
-  static final String OPTIONAL = "Optional";
-  static final String SET = "Set";
-  static final String MAP = "Map";
+  public static final String RECORD = "record";
+  public static final String SEALED = "sealed";
+  public static final String ENUM = "enum";
+  public static final String CODEC = "codec";
+  public static final String OPTIONAL = "Optional";
+  public static final String SET = "Set";
+  public static final String MAP = "Map";
+  public static final String LIST = "List";
+  public static final String DEQUE = "Deque";
+  public static final String CELL = "Cell";
+  public static final String JSON_OBJECT = "JsonObject";
+  public static final String JSON_ARRAY = "JsonArray";
   /** The type of an enum constant. */
   static final int NO_TYPE = -1;
 

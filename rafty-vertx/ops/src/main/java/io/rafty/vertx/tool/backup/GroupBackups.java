@@ -69,6 +69,24 @@ record GroupBackups(ToolContext context, Format format, Path folder) {
     }
   }
 
+  /** The backup of one group. */
+  Path fileOf(Optional<String> group) throws IOException {
+    List<String> names = names();
+    if (names.isEmpty()) {
+      throw noBackups();
+    } else if (group.isEmpty() || !names.contains(group.get())) {
+      throw new ToolException(group.isEmpty() ? ExitCode.USAGE : ExitCode.NO_INPUT, folder + " has the backups of "
+        + names.size() + " groups" + group.map(name -> ", but none of '" + name + "'").orElse("")
+        + ": choose one, as in --group " + names.get(0));
+    }
+    return folder.resolve(group.get() + SUFFIX);
+  }
+
+  private ToolException noBackups() {
+    return new ToolException(ExitCode.NO_INPUT, folder + " has no backups: name a file, or the folder that 'rafty"
+      + " backup' has made for all groups");
+  }
+
   private void retireAllBut(Set<String> groups, Disk disk) throws IOException {
     for (String name : names()) {
       if (!groups.contains(name)) {
@@ -90,8 +108,7 @@ record GroupBackups(ToolContext context, Format format, Path folder) {
   int restore(Path data, Supplier<Member> first) throws IOException {
     List<String> names = names();
     if (names.isEmpty()) {
-      throw new ToolException(ExitCode.NO_INPUT, folder + " has no backups: name a file, or the folder that 'rafty"
-        + " backup' has made for all groups");
+      throw noBackups();
     }
     if (Files.exists(folder.resolve(INCOMPLETE))) {
       context.err().println("rafty: warning: the backup in " + folder + " was not finished: groups may be missing, or"

@@ -35,7 +35,7 @@ public final class ServerOptions {
 
   @Option(names = "--timeout", paramLabel = "TIME",
     description = "how long to wait for a response, and to keep trying, such as 30s or 5m; default: 10s, and 10m for"
-      + " snapshot, backup and --wait [RAFTY_TIMEOUT]")
+      + " snapshot, backup, dump and --wait [RAFTY_TIMEOUT]")
   private Optional<Duration> timeout = Optional.empty();
 
   @Mixin
@@ -74,6 +74,10 @@ public final class ServerOptions {
     Consumer<HttpURLConnection> loaded = credentials.load();
     return named.stream().map(address -> Server.parse(address.strip(), credentials.tls(), loaded))
       .map(server -> group.map(server::group).orElse(server)).distinct().toList();
+  }
+
+  public Optional<String> group() {
+    return group;
   }
 
   public Cluster cluster() {

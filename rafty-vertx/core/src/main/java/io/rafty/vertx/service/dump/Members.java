@@ -1,0 +1,54 @@
+package io.rafty.vertx.service.dump;
+
+import com.fasterxml.jackson.core.JsonParser;
+import io.rafty.vertx.service.dump.StoredType.Layout;
+import java.io.IOException;
+import org.jspecify.annotations.Nullable;
+
+/** Steps through the fields of a stored object, or the entries or elements of a stored collection. */
+final class Members {
+
+  /**
+   * One member. The parser is at the first token of its value, unless the member is an element of a set.
+   *
+   * @param segment its name in a path: the name of a field, an index, or the text or JSON of a key or a set's element
+   * @param key     the JSON of a map's key, or of a set's element; null for any other member
+   * @param type    the type of its value; null for an element of a set, which has no value beside its key
+   */
+  record Member(String segment, @Nullable String key, @Nullable StoredType type) {
+  }
+
+  private final JsonParser in;
+  private final StoredType type;
+  private final Layout layout;
+  private long index;
+
+  /** The parser must be at the first token of the object or collection. */
+  Members(JsonParser in, StoredType type) throws IOException {
+    this.in = in;
+    this.type = type;
+    this.layout = type.layoutAt(in.currentToken());
+    if (layout.hasId()) {
+      in.nextToken();
+    }
+  }
+
+  /** Returns null at the end. The value of the previous member must have been read or skipped. */
+  @Nullable Member next() throws IOException {
+    if (in.nextToken().isStructEnd()) {
+      return null;
+    } else if (layout == Layout.OBJECT) {
+      String name = in.currentName();
+      in.nextToken();
+      return new Member(name, null, type.field(name));
+    } else if (layout != Layout.MAP && layout != Layout.SET) {
+      return new Member(Long.toString(index++), null, type.element());
+    }
+    String text = type.key().layoutAt(in.currentToken()) == Layout.SCALAR ? in.getText() : null;
+    String key = ValueConverter.toText(in, type.key());
+    if (layout == Layout.MAP) {
+      in.nextToken();
+    }
+    return new Member(text == null ? key : text, key, layout == Layout.MAP ? type.element() : null);
+  }
+}

@@ -1,0 +1,146 @@
+package io.rafty.vertx.tool.backup;
+
+import io.rafty.vertx.StateMachines;
+import io.rafty.vertx.log.Disk;
+import io.rafty.vertx.log.FolderDisk;
+import io.rafty.vertx.log.snapshots.SnapshotDataStream;
+import io.rafty.vertx.service.dump.DumpException;
+import io.rafty.vertx.service.dump.ServiceDump;
+import io.rafty.vertx.service.dump.StatePath;
+import io.rafty.vertx.session.SnapshotStateFinder;
+import io.rafty.vertx.tool.folder.BackupFile;
+import io.rafty.vertx.tool.remote.Cluster;
+import io.rafty.vertx.tool.remote.ServerOptions;
+import io.rafty.vertx.tool.terminal.CheckedOutput;
+import io.rafty.vertx.tool.terminal.ExitCode;
+import io.rafty.vertx.tool.terminal.Format;
+import io.rafty.vertx.tool.terminal.Spool;
+import io.rafty.vertx.tool.terminal.ToolContext;
+import io.rafty.vertx.tool.terminal.ToolException;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.StreamCorruptedException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The command {@code rafty dump}. */
+@Command(name = "dump", description = {"Prints the state of a service as JSON lines, from a cluster or a backup.",
+  "Each entry of a collection is one line, with its path and its value. Hidden fields are included. From a cluster,"
+    + " the command first downloads a backup to TMPDIR, which requires an operator's credentials."})
+public final class DumpCommand implements Callable<Integer> {
+
+  private final ToolContext context;
+
+  @Parameters(arity = "0..1", paramLabel = "PATH", description = "the part of the state, such as articles or"
+    + " articles/42; within a key, write ~1 for a slash and ~0 for a tilde")
+  private String path = "";
+
+  @Option(names = "--backup", paramLabel = "FILE", description = "read this backup or snapshot instead of a cluster;"
+    + " - for standard input, or the folder with the backups of all groups")
+  private Optional<Path> backup = Optional.empty();
+
+  @Option(names = "--machine", paramLabel = "NAME", description = "the state machine, if it has a name")
+  private String machine = StateMachines.UNNAMED;
+
+  @Option(names = "--no-progress", description = "show no progress bar")
+  private boolean noProgress;
+
+  @Mixin
+  private Format format = new Format();
+
+  @Mixin
+  private ServerOptions options = new ServerOptions();
+
+  public DumpCommand(ToolContext context) {
+    this.context = context;
+  }
+
+  @Override
+  public Integer call() throws IOException {
+    try {
+      StatePath selected = StatePath.parse(path);
+      if (backup.isEmpty()) {
+        dumpCluster(selected);
+      } else {
+        dumpBackup(backup.get(), selected);
+      }
+      return ExitCode.OK.number();
+    } catch (DumpException e) {
+      throw new ToolException(e.kind() == DumpException.Kind.INVALID_PATH ? ExitCode.USAGE : ExitCode.NO_INPUT,
+        String.valueOf(e.getMessage()), e);
+    } catch (CheckedOutput.FailedException e) {
+      // without a message, because 'rafty dump | head' ends here too
+      return ExitCode.IO_ERROR.number();
+    }
+  }
+
+  private void dumpCluster(StatePath selected) throws IOException {
+    // the operator would otherwise see an error about a server or a field, and not about the mistake
+    if (path.endsWith(".backup") && Files.exists(Path.of(path))) {
+      throw new ToolException(ExitCode.USAGE, "'" + path + "' is a file: write --backup " + path);
+    }
+    Cluster cluster = options.cluster();
+    Download download = new Download(context, cluster.reach(cluster.withState()), options.longTimeout(), !noProgress);
+    try (Spool spool = Spool.of(Spool.PIPE)) {
+      download.to(spool.file(), false);
+      dumpFile(spool.file(), selected);
+    }
+  }
+
+  private void dumpBackup(Path named, StatePath selected) throws IOException {
+    try (Spool spool = Spool.of(named)) {
+      Path given = spool.filled(context.in());
+      Path file = Files.isDirectory(given) ? new GroupBackups(context, format, given).fileOf(options.group()) : given;
+      // a script must not act on the first lines of a damaged backup
+      BackupFile.read(context, file, !noProgress, "Checking", block -> { });
+      dumpFile(file, selected);
+    }
+  }
+
+  private void dumpFile(Path file, StatePath selected) throws IOException {
+    Path real = file.toRealPath();
+    String name = real.getFileName().toString();
+    Disk disk = FolderDisk.readOnly(Objects.requireNonNull(real.getParent()), read -> { });
+    try (Disk.DiskFile opened = disk.open(name)) {
+      ServiceDump dump = open(new SnapshotStateFinder(new SnapshotDataStream(disk, name, opened)));
+      if (dump.isRaw()) {
+        context.err().println("rafty: the snapshot has no schema, so each collection is printed as it is stored: an"
+          + " array of its id and its elements, or of its id and alternating keys and values");
+      }
+      dump.print(selected, new CheckedOutput(context.out()));
+    } catch (StreamCorruptedException | EOFException e) {
+      throw new ToolException(ExitCode.NO_INPUT, "this release cannot read the snapshot, because "
+        + Objects.requireNonNullElse(e.getMessage(), "it ends too early") + ": use the tool of the release that wrote"
+        + " it", e);
+    } finally {
+      disk.close();
+    }
+  }
+
+  private ServiceDump open(SnapshotStateFinder finder) throws IOException {
+    Optional<InputStream> state = finder.find(machine);
+    List<String> others = finder.passedNames();
+    if (state.isEmpty()) {
+      throw new ToolException(ExitCode.NO_INPUT, "there is no state machine '" + machine + "': leave out --machine"
+        + (others.isEmpty() ? "" : ", or choose from " + String.join(", ", others)));
+    }
+    try {
+      return ServiceDump.open(state.get());
+    } catch (DumpException e) {
+      if (e.kind() == DumpException.Kind.NOT_A_SERVICE && machine.isEmpty() && !others.isEmpty()) {
+        throw new ToolException(ExitCode.NO_INPUT, "the state machine without a name is not a Service: choose one of "
+          + String.join(", ", others) + " with --machine", e);
+      }
+      throw e;
+    }
+  }
+}
