@@ -108,7 +108,7 @@ final class MapView extends AbstractMap<Object, Object> implements NavigableMap<
 
   @Override
   public boolean containsKey(Object key) {
-    return entries().containsKey(key);
+    return key != null && entries().containsKey(key);
   }
 
   @Override
@@ -118,7 +118,7 @@ final class MapView extends AbstractMap<Object, Object> implements NavigableMap<
 
   @Override
   public Object getOrDefault(Object key, Object otherwise) {
-    Object value = entries().getOrDefault(key, CollectionChange.ABSENT);
+    Object value = key == null ? CollectionChange.ABSENT : entries().getOrDefault(key, CollectionChange.ABSENT);
     return value == CollectionChange.ABSENT ? otherwise : isolatedValue(value);
   }
 
