@@ -10,7 +10,7 @@ import java.util.stream.Stream;
  * valid only in the handler or query that has created it.
  *
  * <p>A range shows the writes that the handler has made so far, and its streams are lazy. The handler may change the
- * map while it reads a stream. An entry that it adds, or whose keys it changes, does not appear in that stream again.
+ * map while it reads a stream. The stream then leaves out the keys that an entry has gained or lost since it began.
  *
  * @param <I> the type of the index's keys
  * @param <K> the type of the map's keys

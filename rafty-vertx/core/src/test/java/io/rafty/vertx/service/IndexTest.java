@@ -10,6 +10,7 @@ import io.rafty.vertx.OverloadCause;
 import io.rafty.vertx.RaftException;
 import io.rafty.vertx.transaction.IndexStatus;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -17,6 +18,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class IndexTest {
@@ -27,6 +29,11 @@ class IndexTest {
   record State(Map<Integer, User> users, Map<Integer, Map<Integer, User>> nested, List<String> notes) {
   }
 
+  record Tagged(Map<Integer, List<String>> tags) {
+  }
+
+  private static final Index<Tagged, String, Integer, List<String>> BY_TAG =
+    Index.onEach("tag", Tagged::tags, tags -> tags);
   private static final Index<State, String, Integer, User> BY_EMAIL = Index.on("email", State::users, User::email)
     .unique();
   private static final Index<State, Integer, Integer, User> BY_SCORE = Index.on("score", State::users,
@@ -34,6 +41,8 @@ class IndexTest {
   private static final Service<State, Void> WITHOUT = Service.create("users", State.class);
 
   private final ScriptedService<State, Void> service = new ScriptedService<>(WITHOUT.index(BY_EMAIL).index(BY_SCORE));
+  private final ScriptedService<Tagged, Void> tagged =
+    new ScriptedService<>(Service.create("tags", Tagged.class).index(BY_TAG));
 
   /** Starts with the data that code without indexes has stored. */
   private void restore(int parts, BiConsumer<State, Integer> part) {
@@ -133,6 +142,27 @@ class IndexTest {
     server.commitBackground(10);
     assertEquals(Optional.empty(), server.work().migration());
     assertTrue(server.machine.maintainIndexes(() -> true).problem().isPresent());
+  }
+
+  @Test
+  void aStreamStillVisitsTheOtherKeysOfAChangedEntry() {
+    tagged.run(state -> state.tags.putAll(Map.of(1, List.of("a", "b"), 2, List.of("b", "c"))));
+    tagged.run(state -> BY_TAG.all(state).entries().forEach(entry -> {
+      entry.value().remove(entry.indexKey());
+      entry.value().add(entry.indexKey() + "2");
+    }));
+    tagged.assertEverywhere("{1=[a2, b2], 2=[b2, c2]}", Tagged::tags);
+  }
+
+  @Test
+  void aStreamLeavesOutAKeyThatWasRemovedFromAPlainList() {
+    tagged.run(state -> {
+      List<String> plain = new ArrayList<>(List.of("a", "b"));
+      state.tags.put(1, plain);
+      Stream<String> keys = BY_TAG.all(state).keys();
+      plain.remove("b");
+      assertEquals(List.of("a"), keys.toList());
+    });
   }
 
   @Test

@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -69,13 +69,11 @@ final class IndexContent {
     return marked.size();
   }
 
-  /** Indexes at most so many marked entries, and passes on those whose keys have changed. */
-  void indexMarked(long maxEntries, Consumer<Object> changed) {
+  /** Indexes at most so many marked entries, and passes on each with its previous keys. */
+  void indexMarked(long maxEntries, BiConsumer<Object, Object[]> indexed) {
     for (long left = maxEntries; left > 0 && !marked.isEmpty(); left--) {
       Object primary = marked.first();
-      if (index(primary)) {
-        changed.accept(primary);
-      }
+      indexed.accept(primary, index(primary));
       marked.pollFirst();
     }
   }
@@ -95,14 +93,14 @@ final class IndexContent {
     built = !rest.hasNext();
   }
 
-  /** Indexes an entry now, and returns true if its keys have changed. */
-  boolean index(Object primary) {
+  /** Indexes an entry now, and returns its previous keys. */
+  Object[] index(Object primary) {
     Map.Entry<Object, @Nullable Object> entry = source.floorEntry(primary);
     return entry == null || map.shape.order().compare(entry.getKey(), primary) != 0 ? index(primary, null)
       : index(entry.getKey(), entry.getValue());
   }
 
-  private boolean index(Object primary, @Nullable Object value) {
+  private Object[] index(Object primary, @Nullable Object value) {
     Object[] next = IndexTree.NO_KEYS;
     try {
       next = value == null ? next : map.shape.store().readOnly(() -> keysOf(value));

@@ -122,7 +122,7 @@ public final class IndexScan {
       public boolean tryAdvance(Consumer<? super Position> action) {
         IndexTree tree = index.current().tree;
         Position next = next(tree, last);
-        while (next != null && index.hasChangedSince(Objects.requireNonNull(next.primary), began)) {
+        while (next != null && !index.hasKeptKey(Objects.requireNonNull(next.primary), next.key, began)) {
           next = next(tree, next);
         }
         if (next == null) {

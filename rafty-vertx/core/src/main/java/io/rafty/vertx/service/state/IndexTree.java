@@ -65,11 +65,11 @@ final class IndexTree {
     return known == null ? NO_KEYS : known instanceof Several several ? several.keys : new Object[] {known};
   }
 
-  /** Replaces the keys of an entry by these distinct keys in their order, and returns true if they differ. */
-  boolean put(Object primary, Object[] next) {
+  /** Replaces the keys of an entry by these distinct keys in their order, and returns the previous keys. */
+  Object[] put(Object primary, Object[] next) {
     Object[] old = keysOf(primary);
     if (Arrays.equals(old, next, keys)) {
-      return false;
+      return old;
     }
     for (Object key : old) {
       if (Arrays.binarySearch(next, key, keys) < 0) {
@@ -86,7 +86,7 @@ final class IndexTree {
       keysByEntry.put(primary, next.length == 1 ? next[0] : new Several(next));
     }
     bytes += bytesOfKeys(next.length) - bytesOfKeys(old.length);
-    return true;
+    return old;
   }
 
   private static long bytesOfKeys(int count) {

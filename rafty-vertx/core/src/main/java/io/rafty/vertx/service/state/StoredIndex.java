@@ -2,6 +2,7 @@ package io.rafty.vertx.service.state;
 
 import io.rafty.vertx.CommandFailedException;
 import java.util.Arrays;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.Optional;
@@ -18,8 +19,8 @@ final class StoredIndex {
   /** An entry that the running handler has changed. */
   private static final class Written {
     private final Object[] keysBefore;
-    /** The {@link #changes} when its keys last changed. */
-    private long changedAt;
+    /** For each key that a lookup has found to be new, the number of {@link #additions} at that time. */
+    private @Nullable Map<Object, Long> addedAt;
 
     private Written(Object[] keysBefore) {
       this.keysBefore = keysBefore;
@@ -36,7 +37,7 @@ final class StoredIndex {
   private final NavigableMap<Object, Written> written;
   /** The written entries that contain collections which do not report their changes. */
   private final NavigableSet<Object> unwatched;
-  private long changes;
+  private long additions;
   /** True if the index was up to date when the running handler began. Known only for a unique index. */
   private boolean wasCurrent;
 
@@ -118,18 +119,24 @@ final class StoredIndex {
     } else if (!current.isBuilt() && current.source.size() <= MAX_ENTRIES_PER_LOOKUP) {
       current.build(MAX_ENTRIES_PER_LOOKUP);
     }
-    current.indexMarked(maxEntries, this::changed);
+    current.indexMarked(maxEntries, this::recordAdditions);
     return current.isBuilt();
   }
 
-  private void changed(Object primary) {
+  private void recordAdditions(Object primary, Object[] previous) {
     Written entry = written.get(primary);
-    if (entry != null) {
-      entry.changedAt = ++changes;
+    if (entry == null) {
+      return;
+    }
+    for (Object key : content.tree.keysOf(primary)) {
+      if (Arrays.binarySearch(previous, key, keys) < 0) {
+        entry.addedAt = entry.addedAt == null ? new TreeMap<>(keys) : entry.addedAt;
+        entry.addedAt.put(key, ++additions);
+      }
     }
   }
 
-  /** Begins a lookup. Returns the moment for {@link #hasChangedSince}. */
+  /** Begins a lookup. Returns the moment for {@link #hasKeptKey}. */
   long beginLookup(@Nullable Object onlyKey) {
     store.indexes().requireHandler(definition);
     content().map.requireReadable();
@@ -139,7 +146,7 @@ final class StoredIndex {
       throw current.tree.entriesWith(onlyKey).stream().anyMatch(primary -> hasAdded(primary, onlyKey)) ? conflict()
         : current.duplicate(onlyKey);
     }
-    return changes;
+    return additions;
   }
 
   /** The content, with all writes so far. */
@@ -157,9 +164,16 @@ final class StoredIndex {
     return content;
   }
 
-  boolean hasChangedSince(Object primary, long moment) {
-    Written entry = changes == moment ? null : written.get(primary);
-    return entry != null && entry.changedAt > moment;
+  /** True if an entry, which the tree has under that key, has had the key since that moment and still has it. */
+  boolean hasKeptKey(Object primary, Object key, long moment) {
+    if (unwatched.contains(primary)) {
+      content.mark(primary);
+      if (Arrays.binarySearch(current().tree.keysOf(primary), key, keys) < 0) {
+        return false;
+      }
+    }
+    Written entry = additions == moment ? null : written.get(primary);
+    return entry == null || entry.addedAt == null || entry.addedAt.getOrDefault(key, moment) <= moment;
   }
 
   private boolean hasAdded(Object primary, Object key) {

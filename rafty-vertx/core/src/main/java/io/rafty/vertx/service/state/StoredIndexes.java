@@ -143,7 +143,7 @@ public final class StoredIndexes {
   public void maintain(BooleanSupplier mayBuild) {
     for (StoredIndex index : all) {
       IndexContent content = index.content();
-      content.indexMarked(StoredIndex.MAX_ENTRIES_PER_LOOKUP, changed -> { });
+      content.indexMarked(StoredIndex.MAX_ENTRIES_PER_LOOKUP, (primary, previous) -> { });
       while (!content.isBuilt() && mayBuild.getAsBoolean()) {
         content.build(ENTRIES_PER_BUILD_STEP);
       }
