@@ -166,6 +166,21 @@ class IndexTest {
   }
 
   @Test
+  void aUniqueIndexTakesNoNewKeyWhileTheKeyOfAStoredEntryIsUnknown() {
+    ScriptedService<State, Void> old = new ScriptedService<>(WITHOUT);
+    old.run(state -> state.users.putAll(Map.of(1, new User("a", -1), 2, new User("b", -1), 3, new User("c", 0))));
+    ScriptedService<State, Void> strict = new ScriptedService<>(WITHOUT.index(
+      Index.on("email", State::users, (User user) -> user.email + " ".repeat(user.score).strip()).unique()));
+    List.of(strict.leader, strict.follower).forEach(server -> server.restore(old.leader.snapshot()));
+
+    strict.assertFails((state, step) -> state.users.put(4, new User("a", 0)), "'email' fails for the entry 1");
+    strict.run(state -> state.users.put(3, new User("c", 1)));
+    strict.run(state -> state.users.put(1, new User("a", 0)));
+    strict.run(state -> state.users.remove(2));
+    strict.run(state -> state.users.put(4, new User("d", 0)));
+  }
+
+  @Test
   void mistakesInTheDefinitionAreNamed() {
     assertThrows(IllegalArgumentException.class, () -> Index.on("a b", State::users, User::email));
     assertThrows(IllegalArgumentException.class, () -> WITHOUT.index(BY_EMAIL).index(BY_EMAIL));

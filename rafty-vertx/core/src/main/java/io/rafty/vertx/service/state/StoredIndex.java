@@ -19,11 +19,13 @@ final class StoredIndex {
   /** An entry that the running handler has changed. */
   private static final class Written {
     private final Object[] keysBefore;
+    private final boolean failedBefore;
     /** For each key that a lookup has found to be new, the number of {@link #additions} at that time. */
     private @Nullable Map<Object, Long> addedAt;
 
-    private Written(Object[] keysBefore) {
+    private Written(Object[] keysBefore, boolean failedBefore) {
       this.keysBefore = keysBefore;
+      this.failedBefore = failedBefore;
     }
   }
 
@@ -70,7 +72,7 @@ final class StoredIndex {
       if (store.indexes().isWriting()) {
         // the running handler has written all of it
         content.markAll();
-        content.source.keySet().forEach(primary -> written.putIfAbsent(primary, new Written(IndexTree.NO_KEYS)));
+        content.source.keySet().forEach(each -> written.putIfAbsent(each, new Written(IndexTree.NO_KEYS, false)));
       }
     }
     return content;
@@ -91,8 +93,8 @@ final class StoredIndex {
     }
     content.mark(primary);
     if (store.indexes().isWriting()) {
-      written.computeIfAbsent(primary,
-        first -> new Written(definition.unique() ? content.tree.keysOf(primary) : IndexTree.NO_KEYS));
+      written.computeIfAbsent(primary, first -> new Written(
+        definition.unique() ? content.tree.keysOf(primary) : IndexTree.NO_KEYS, content.hasFailed(primary)));
       if (isUnwatched) {
         unwatched.add(primary);
       }
@@ -196,16 +198,25 @@ final class StoredIndex {
         throw current.failure(primary, false);
       }
     }
-    if (!definition.unique() || (wasCurrent && current.tree.duplicates().isEmpty())) {
-      return;
+    boolean isSound = wasCurrent && current.tree.duplicates().isEmpty() && current.firstFailed().isEmpty();
+    if (definition.unique() && !isSound) {
+      written.forEach(this::checkUnique);
     }
-    for (Object primary : written.keySet()) {
-      for (Object key : current.tree.keysOf(primary)) {
-        if (!wasCurrent) {
-          throw store.indexes().notReady(definition);
-        } else if (current.tree.duplicates().contains(key) && hasAdded(primary, key)) {
-          throw conflict();
-        }
+  }
+
+  private void checkUnique(Object primary, Written entry) {
+    for (Object key : content.tree.keysOf(primary)) {
+      if (!wasCurrent) {
+        throw store.indexes().notReady(definition);
+      } else if (!hasAdded(primary, key)) {
+        continue;
+      } else if (content.tree.duplicates().contains(key)) {
+        throw conflict();
+      }
+      // an entry whose keys are unknown may have this key. Such entries must stay replaceable, one at a time
+      Optional<Object> unknown = content.firstFailed();
+      if (unknown.isPresent() && !entry.failedBefore) {
+        throw content.failure(unknown.get(), true);
       }
     }
   }
