@@ -29,6 +29,18 @@ class IndexTest {
   record State(Map<Integer, User> users, Map<Integer, Map<Integer, User>> nested, List<String> notes) {
   }
 
+  /** Its comparison succeeds for equal keys, and fails only against a key of another length. */
+  record Code(String text) implements Comparable<Code> {
+
+    @Override
+    public int compareTo(Code other) {
+      if (text.length() != other.text.length()) {
+        throw new IllegalArgumentException("these codes cannot be compared");
+      }
+      return text.compareTo(other.text);
+    }
+  }
+
   record Tagged(Map<Integer, List<String>> tags) {
   }
 
@@ -178,6 +190,24 @@ class IndexTest {
     strict.run(state -> state.users.put(1, new User("a", 0)));
     strict.run(state -> state.users.remove(2));
     strict.run(state -> state.users.put(4, new User("d", 0)));
+  }
+
+  @Test
+  void aComparisonThatThrowsFailsOnlyItsEntry() {
+    Index<State, Code, Integer, User> byCode = Index.on("code", State::users, user -> new Code(user.email));
+    ScriptedService<State, Void> old = new ScriptedService<>(WITHOUT);
+    old.run(state -> state.users.putAll(Map.of(1, new User("a", 0), 2, new User("bb", 0), 3, new User("a", 0))));
+    ScriptedService<State, Void> coded = new ScriptedService<>(WITHOUT.index(byCode));
+    List.of(coded.leader, coded.follower).forEach(server -> server.restore(old.leader.snapshot()));
+
+    String problem = coded.leader.machine.maintainIndexes(() -> true).problem().orElseThrow().getMessage();
+    assertTrue(problem.contains("'code' fails for the entry 2"), problem);
+    coded.run(state -> state.users.put(2, new User("b", 0)));
+    for (int key : List.of(1, 2, 4)) {
+      coded.assertFails((state, step) -> state.users.put(key, new User("cc", 0)), "'code' fails for the entry " + key);
+    }
+    coded.assertEverywhere("[1, 3, 2]", state -> byCode.all(state).entries().map(IndexRange.Entry::key).toList());
+    assertEquals(coded.follower.settledHeapBytes(), coded.leader.settledHeapBytes());
   }
 
   @Test

@@ -108,10 +108,23 @@ final class IndexContent {
     } catch (StatementLimitError stopped) {
       throw stopped;
     } catch (Throwable thrown) {
-      boolean isNew = map.shape.store().indexes().isWriting() || failed.isEmpty();
-      failed.put(primary, isNew ? thrown : failed.firstEntry().getValue());
+      fail(primary, thrown);
     }
-    return tree.put(primary, next);
+    try {
+      return tree.put(primary, next);
+    } catch (Throwable thrown) {
+      // the compareTo method of a key has failed against another key
+      tree.purge(primary);
+      if (next.length > 0) {
+        fail(primary, thrown);
+      }
+      return IndexTree.NO_KEYS;
+    }
+  }
+
+  private void fail(Object primary, Throwable thrown) {
+    boolean isNew = map.shape.store().indexes().isWriting() || failed.isEmpty();
+    failed.put(primary, isNew ? thrown : failed.firstEntry().getValue());
   }
 
   private Object[] keysOf(Object value) {
@@ -123,7 +136,7 @@ final class IndexContent {
       }
     }
     if (all.size() == 1) {
-      // a compareTo that throws must not interrupt a change of the tree
+      // finds most failures of compareTo before they interrupt a change of the tree
       keys.compare(all.get(0), all.get(0));
       return all.toArray();
     }
@@ -145,7 +158,7 @@ final class IndexContent {
     Throwable cause = Objects.requireNonNull(failed.get(primary));
     return new IndexFailedException("the index '" + definition.name() + "' fails for the entry " + shown(primary)
       + " of " + map.shape.field() + ", because " + (cause instanceof UnstorableException ? cause.getMessage()
-      : "its function throws " + cause.getClass().getName())
+      : "its function or the comparison of its key throws " + cause.getClass().getName())
       + (stored ? ". Deploy a corrected function, or replace or remove that entry" : ""), cause, stored);
   }
 

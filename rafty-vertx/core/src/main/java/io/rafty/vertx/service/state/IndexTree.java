@@ -5,6 +5,9 @@ import io.rafty.vertx.service.json.KeyOrder;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.IdentityHashMap;
+import java.util.Iterator;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.Objects;
@@ -89,6 +92,32 @@ final class IndexTree {
     return old;
   }
 
+  /** Removes an entry after a comparison has interrupted {@link #put}. It compares no index keys, so it visits all. */
+  void purge(Object primary) {
+    bytes -= bytesOfKeys(keysOf(primary).length);
+    keysByEntry.remove(primary);
+    Set<Object> noLongerShared = Collections.newSetFromMap(new IdentityHashMap<>());
+    for (Iterator<Map.Entry<Object, Object>> all = entriesByKey.entrySet().iterator(); all.hasNext(); ) {
+      Map.Entry<Object, Object> entry = all.next();
+      if (!(entry.getValue() instanceof Bucket bucket)) {
+        if (primaryOrder.compare(entry.getValue(), primary) == 0) {
+          bytes -= ENTRY + keys.bytes(entry.getKey());
+          all.remove();
+        }
+      } else if (bucket.remove(primary)) {
+        bytes -= ENTRY;
+        if (bucket.size() == 1) {
+          entry.setValue(bucket.first());
+          bytes -= BUCKET + ENTRY;
+          noLongerShared.add(entry.getKey());
+        }
+      }
+    }
+    if (duplicates != null) {
+      duplicates.removeIf(noLongerShared::contains);
+    }
+  }
+
   private static long bytesOfKeys(int count) {
     return count <= 1 ? count * ENTRY
       : ENTRY + ObjectSizes.object(1, 0) + ObjectSizes.array((long) count * ObjectSizes.REFERENCE);
@@ -119,8 +148,9 @@ final class IndexTree {
   }
 
   private void remove(Object key, Object primary) {
+    Object present = entriesByKey.get(key);
     bytes -= ENTRY;
-    if (!(entriesByKey.get(key) instanceof Bucket bucket)) {
+    if (!(present instanceof Bucket bucket)) {
       entriesByKey.remove(key);
       bytes -= keys.bytes(key);
     } else if (bucket.remove(primary) && bucket.size() == 1) {
