@@ -211,6 +211,27 @@ class IndexTest {
   }
 
   @Test
+  void aBuildIsSlicedByKeysAndNotByEntries() {
+    int[] calls = {0};
+    Index<State, Integer, Integer, User> byMany = Index.onEach("many", State::users, user -> {
+      calls[0]++;
+      return IntStream.range(0, 1000).boxed().toList();
+    });
+    ScriptedService<State, Void> old = new ScriptedService<>(WITHOUT);
+    old.run(state -> IntStream.range(0, 200).forEach(each -> state.users.put(each, new User("u", 0))));
+    ScriptedService<State, Void> many = new ScriptedService<>(WITHOUT.index(byMany));
+    many.leader.restore(old.leader.snapshot());
+
+    int[] steps = {1};
+    many.leader.machine.maintainIndexes(() -> steps[0]-- > 0);
+    assertEquals(1, calls[0]);
+    assertThrows(RaftException.class, () -> many.read(many.leader, state -> byMany.find(state, 0).count()));
+    assertTrue(calls[0] < 50, calls[0] + " calls");
+    many.leader.machine.maintainIndexes(() -> true);
+    assertEquals("200", many.read(many.leader, state -> byMany.find(state, 0).count()));
+  }
+
+  @Test
   void mistakesInTheDefinitionAreNamed() {
     assertThrows(IllegalArgumentException.class, () -> Index.on("a b", State::users, User::email));
     assertThrows(IllegalArgumentException.class, () -> WITHOUT.index(BY_EMAIL).index(BY_EMAIL));

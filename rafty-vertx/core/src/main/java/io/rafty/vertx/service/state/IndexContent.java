@@ -35,6 +35,7 @@ final class IndexContent {
   /** The last entry that the build has visited. */
   private @Nullable Object builtUpTo;
   private boolean built;
+  private long keysIndexed;
 
   IndexContent(IndexDefinition definition, IndexKeys keys, StoredMap map) {
     this.definition = definition;
@@ -78,14 +79,14 @@ final class IndexContent {
     }
   }
 
-  /** Continues the build with at most so many entries. */
-  void build(int maxEntries) {
+  /** Continues the build until it has indexed so many keys. An entry without keys counts as one. */
+  void build(int maxKeys) {
     if (built) {
       return;
     }
     Iterator<Map.Entry<Object, @Nullable Object>> rest =
       (builtUpTo == null ? source : source.tailMap(builtUpTo, false)).entrySet().iterator();
-    for (int left = maxEntries; left > 0 && rest.hasNext(); left--) {
+    for (long end = keysIndexed + maxKeys; keysIndexed < end && rest.hasNext(); ) {
       Map.Entry<Object, @Nullable Object> entry = rest.next();
       index(entry.getKey(), entry.getValue());
       builtUpTo = entry.getKey();
@@ -110,6 +111,7 @@ final class IndexContent {
     } catch (Throwable thrown) {
       fail(primary, thrown);
     }
+    keysIndexed += Math.max(1, next.length);
     try {
       return tree.put(primary, next);
     } catch (Throwable thrown) {

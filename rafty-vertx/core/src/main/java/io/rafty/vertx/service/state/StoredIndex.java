@@ -15,6 +15,8 @@ final class StoredIndex {
 
   /** A lookup indexes so many entries, besides those of its own handler, before it gives up. */
   static final int MAX_ENTRIES_PER_LOOKUP = 16_384;
+  /** A request continues the build of a small map by so many keys, instead of waiting for the background. */
+  private static final int MAX_KEYS_BUILT_PER_REQUEST = 32_768;
 
   /** An entry that the running handler has changed. */
   private static final class Written {
@@ -119,7 +121,7 @@ final class StoredIndex {
     if (current.markedEntries() > maxEntries) {
       return false;
     } else if (!current.isBuilt() && current.source.size() <= MAX_ENTRIES_PER_LOOKUP) {
-      current.build(MAX_ENTRIES_PER_LOOKUP);
+      current.build(MAX_KEYS_BUILT_PER_REQUEST);
     }
     current.indexMarked(maxEntries, this::recordAdditions);
     return current.isBuilt();

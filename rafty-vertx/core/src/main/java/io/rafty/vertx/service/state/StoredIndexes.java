@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /** The indexes of one state. They follow the state with the entries on trial, since an undo is a change like others. */
 public final class StoredIndexes {
 
-  private static final int ENTRIES_PER_BUILD_STEP = 128;
+  private static final int KEYS_PER_BUILD_STEP = 128;
 
   private final StateStore store;
   private final List<StoredIndex> all = new ArrayList<>(0);
@@ -145,7 +145,7 @@ public final class StoredIndexes {
       IndexContent content = index.content();
       content.indexMarked(StoredIndex.MAX_ENTRIES_PER_LOOKUP, (primary, previous) -> { });
       while (!content.isBuilt() && mayBuild.getAsBoolean()) {
-        content.build(ENTRIES_PER_BUILD_STEP);
+        content.build(KEYS_PER_BUILD_STEP);
       }
       if (!store.hasEntriesOnTrial()) {
         index.forgetCleared();
