@@ -232,12 +232,16 @@ final class LeaderCommandExecutor<S, E> {
     if (mustDelete) {
       admission.requireDeletion(transaction);
     }
-    admission.checkQuota(transaction, timer != null || consumers.needs(command));
+    boolean hasReserve = timer != null || consumers.needs(command);
+    admission.checkQuota(transaction, hasReserve);
     if (!store.indexes().isEmpty()) {
       handlers.run(store.statementLimit(), name, timer != null, request, () -> {
         store.indexes().checkWrites();
         return true;
       });
+      if (store.indexes().growth() > 0) {
+        admission.checkQuota(transaction, hasReserve);
+      }
     }
     store.indexes().end();
     pending.add(writes, change, all, timer != null, consumers.exist(ledger));

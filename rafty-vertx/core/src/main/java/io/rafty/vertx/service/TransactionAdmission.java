@@ -21,6 +21,8 @@ final class TransactionAdmission {
     + " memory limit";
   /** Marks the key of a timer in a footprint. No path of a collection has a space. */
   private static final String TIMER = "timer ";
+  /** An entry that merely moves to another key may add so much to the indexes, if it is the second with that key. */
+  private static final long SAME_SIZE_INDEX_BYTES = 256;
 
   /** A handler's writes since a mark, and its other effects. The timer is null unless a timer has run the handler. */
   record Transaction(int mark, @Nullable Due timer, List<ServiceMetadataChange> effects) {
@@ -65,6 +67,9 @@ final class TransactionAdmission {
 
   /** Runs a handler. If timers wait for a limit, or this timer may have to, it records the collections that it uses. */
   <T> T watch(Transaction transaction, Command<?> command, Supplier<T> handler) {
+    if (!store.indexes().isEmpty() && handlers.limits().headroom(false) <= 0) {
+      store.indexes().measure();
+    }
     if (!ledger.timerQueue().hasLimited() && !(transaction.timer != null && (isBacklogFull(1) || isReserveUsedUp()))) {
       return handler.get();
     }
@@ -141,7 +146,10 @@ final class TransactionAdmission {
     // as long as there is a reserve, a command may schedule the timers that delete its data
     boolean exhausted = isReserveUsedUp();
     long timerGrowth = timerGrowth(transaction.effects);
-    if (store.grows(transaction.mark, exhausted ? timerGrowth : Math.min(0, timerGrowth), exhausted)) {
+    long indexGrowth = store.indexes().growth();
+    long otherBytes = exhausted ? timerGrowth + Math.max(0, indexGrowth)
+      : Math.min(0, timerGrowth) + (indexGrowth > SAME_SIZE_INDEX_BYTES ? indexGrowth : 0);
+    if (store.grows(transaction.mark, otherBytes, exhausted)) {
       throw atLimit(transaction, OverloadCause.QUOTA, limits.whyFull());
     }
   }

@@ -232,6 +232,21 @@ class IndexTest {
   }
 
   @Test
+  void aFullServiceRejectsAReplacementThatOnlyEnlargesAnIndex() {
+    Index<State, Integer, Integer, User> byLetter =
+      Index.onEach("letter", State::users, user -> user.email.chars().boxed().toList());
+    ScriptedService<State, Void> full = new ScriptedService<>(WITHOUT.index(byLetter));
+    full.run(state -> state.users.putAll(Map.of(1, new User("aaaaaaaaaa", 0), 2, new User("bbbbbbbbbb", 0))));
+    TestLimits.of(full.leader).headroom = 0;
+
+    full.script((state, step) -> state.users.put(1, new User("cdefghijkl", 0)));
+    assertEquals(OverloadCause.QUOTA,
+      full.leader.commit(new ScriptedService.Run()).rejection().orElseThrow().overloadCause());
+    full.run(state -> state.users.put(1, new User("bbbbbbbbbb", 0)));
+    full.run(state -> state.users.remove(2));
+  }
+
+  @Test
   void mistakesInTheDefinitionAreNamed() {
     assertThrows(IllegalArgumentException.class, () -> Index.on("a b", State::users, User::email));
     assertThrows(IllegalArgumentException.class, () -> WITHOUT.index(BY_EMAIL).index(BY_EMAIL));

@@ -17,6 +17,7 @@ final class StoredIndex {
   static final int MAX_ENTRIES_PER_LOOKUP = 16_384;
   /** A request continues the build of a small map by so many keys, instead of waiting for the background. */
   private static final int MAX_KEYS_BUILT_PER_REQUEST = 32_768;
+  private static final long UNMEASURED = -1;
 
   /** An entry that the running handler has changed. */
   private static final class Written {
@@ -44,6 +45,7 @@ final class StoredIndex {
   private long additions;
   /** True if the index was up to date when the running handler began. Known only for a unique index. */
   private boolean wasCurrent;
+  private long bytesBefore = UNMEASURED;
 
   StoredIndex(StateStore store, IndexDefinition definition, IndexKeys keys) {
     this.store = store;
@@ -109,10 +111,21 @@ final class StoredIndex {
     wasCurrent = definition.unique() && update(MAX_ENTRIES_PER_LOOKUP);
   }
 
+  /** Called after {@link #prepare}, if the {@link #growth} is needed. */
+  void measure() {
+    bytesBefore = update(MAX_ENTRIES_PER_LOOKUP) ? bytes() : UNMEASURED;
+  }
+
+  /** The bytes that the running command has added, complete after {@link #checkWrites}; 0 unless measured. */
+  long growth() {
+    return bytesBefore == UNMEASURED ? 0 : bytes() - bytesBefore;
+  }
+
   /** Called after the handler. */
   void forgetWrites() {
     written.clear();
     unwatched.clear();
+    bytesBefore = UNMEASURED;
   }
 
   /** Indexes at most so many entries, and returns true if the index is then up to date. */

@@ -110,6 +110,20 @@ public final class StoredIndexes {
     all.forEach(StoredIndex::checkWrites);
   }
 
+  /** Called before the first write of a command whose {@link #growth} is needed. */
+  public void measure() {
+    all.forEach(StoredIndex::measure);
+  }
+
+  /** The bytes that a measured command has added to the indexes. They are complete after {@link #checkWrites}. */
+  public long growth() {
+    long bytes = 0;
+    for (int i = 0; i < all.size(); i++) {
+      bytes += all.get(i).growth();
+    }
+    return bytes;
+  }
+
   /** Called after each {@link #begin}. */
   public void end() {
     user = null;
