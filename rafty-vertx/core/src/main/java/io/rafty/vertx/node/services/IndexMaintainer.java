@@ -43,7 +43,9 @@ final class IndexMaintainer {
     if (core.appliedState().failedAt() > 0) {
       return;
     }
-    stepsLeft = slicePending ? 0 : MAX_STEPS_PER_SLICE;
+    // the quota asks the state machine for its size, which must not happen within a call of that machine
+    boolean isFull = !reported.building().isEmpty() && !quota.hasRoomInReserve();
+    stepsLeft = slicePending || isFull ? 0 : MAX_STEPS_PER_SLICE;
     IndexStatus status = machine.maintainIndexes(mayBuild);
     if (status.equals(IndexStatus.READY) && reported.equals(IndexStatus.READY)) {
       return;
@@ -71,7 +73,7 @@ final class IndexMaintainer {
     if (stepsLeft == MAX_STEPS_PER_SLICE) {
       sliceEnds = context.now() + SLICE_MILLIS;
     }
-    return stepsLeft-- > 0 && context.now() < sliceEnds && quota.hasRoomInReserve();
+    return stepsLeft-- > 0 && context.now() < sliceEnds;
   }
 
   private boolean report(HealthConditionKind kind, String detail) {
