@@ -57,6 +57,12 @@
       <groupId>io.vertx</groupId>
       <artifactId>vertx-health-check</artifactId>
     </dependency>
+    <!-- for the package conduit alone -->
+    <dependency>
+      <groupId>com.fasterxml.jackson.core</groupId>
+      <artifactId>jackson-annotations</artifactId>
+      <version>${jackson-annotations.version}</version>
+    </dependency>
     <!-- for WebApplication alone -->
     <dependency>
       <groupId>io.vertx</groupId>
