@@ -55,6 +55,25 @@ public final class ValueSizes {
     return shape instanceof VertxJsonSerializer ? ofJson(value) : containers.applyAsLong(shape, value);
   }
 
+  /** The estimate of a value minus that of the value that it replaces. It does not visit the fields that both share. */
+  public static long growth(TypeSerializer shape, @Nullable Object value, @Nullable Object old,
+                            ToLongBiFunction<TypeSerializer, Object> containers) {
+    if (value == old) {
+      return 0;
+    } else if (value == null || old == null || !(shape instanceof ObjectSerializer)) {
+      return of(shape, value, containers) - of(shape, old, containers);
+    }
+    List<ObjectSerializer.Part> parts = ((ObjectSerializer) shape).parts();
+    long bytes = 0;
+    for (int i = 0; i < parts.size(); i++) {
+      ObjectSerializer.Part part = parts.get(i);
+      if (part.primitiveBytes() == 0) {
+        bytes += growth(part.shape(), part.get(value), part.get(old), containers);
+      }
+    }
+    return bytes;
+  }
+
   /** True for a number, a text, bytes, or a value with a codec. */
   public static boolean isScalar(TypeSerializer shape) {
     return shape instanceof ScalarSerializer;

@@ -22,6 +22,8 @@ import java.util.stream.Stream;
 final class NetWrites {
 
   private static final int MIN_MERGED_DELETES = 3;
+  /** Up to so many writes, comparing each pair is cheaper than building maps. */
+  private static final int MAX_COMPARED_WRITES = 6;
 
   /** The first and the last write of a key or cell, or any other write. */
   private static final class Span {
@@ -40,7 +42,7 @@ final class NetWrites {
   }
 
   static List<CollectionChange> of(List<CollectionChange> writes) {
-    if (writes.size() == 1 && !hasInexactKeys(writes.get(0))) {
+    if (writes.size() == 1 ? !hasInexactKeys(writes.get(0)) : areFewDistinctPuts(writes)) {
       return writes;
     }
     List<Span> spans = spans(writes);
@@ -62,6 +64,19 @@ final class NetWrites {
       }
     }
     return net;
+  }
+
+  private static boolean areFewDistinctPuts(List<CollectionChange> writes) {
+    boolean distinct = writes.size() <= MAX_COMPARED_WRITES;
+    for (int i = 0; distinct && i < writes.size(); i++) {
+      CollectionChange write = writes.get(i);
+      distinct = write.operation() == CollectionChange.Operation.PUT && !hasInexactKeys(write);
+      for (int earlier = 0; distinct && earlier < i; earlier++) {
+        CollectionChange other = writes.get(earlier);
+        distinct = other.target() != write.target() || !write.target().isSameSlot(other.key(), write.key());
+      }
+    }
+    return distinct;
   }
 
   /** The collections that had an element before these writes, and do not have it afterwards. */

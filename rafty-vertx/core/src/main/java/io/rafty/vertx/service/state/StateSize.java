@@ -86,7 +86,7 @@ final class StateSize {
     return switch (write.operation()) {
       case PUT -> deltaOfPut(shape, write.key(), write.value(), write.old());
       case REMOVE -> -ENTRY - ofKey(shape, write.key()) - ofElement(shape, write.old());
-      case SET -> ofElement(shape, write.value()) - ofElement(shape, write.old());
+      case SET -> ofReplacement(shape, write.value(), write.old());
       case INSERT -> SLOT + ofElement(shape, write.value());
       case DELETE, DELETE_ALL -> {
         long bytes = 0;
@@ -100,8 +100,13 @@ final class StateSize {
   }
 
   private long deltaOfPut(StateCollectionSerializer shape, Object key, @Nullable Object value, @Nullable Object old) {
-    return ofElement(shape, value)
-      + (old == CollectionChange.ABSENT ? ENTRY + ofKey(shape, key) : -ofElement(shape, old));
+    return old == CollectionChange.ABSENT ? ENTRY + ofKey(shape, key) + ofElement(shape, value)
+      : ofReplacement(shape, value, old);
+  }
+
+  private long ofReplacement(StateCollectionSerializer shape, @Nullable Object element, @Nullable Object old) {
+    return shape.kind() == StateCollectionSerializer.Kind.SET ? 0
+      : ValueSizes.growth(shape.element(), element, old, this::unlessLive);
   }
 
   private long ofKey(StateCollectionSerializer shape, Object key) {
@@ -170,8 +175,7 @@ final class StateSize {
     }
     // a new record usually shares most of its fields with the record that it replaces
     Object shared = write.old() == CollectionChange.ABSENT || write.value() instanceof String ? null : write.old();
-    return bytes + Math.max(0, ValueSizes.of(shape.element(), write.value(), (nested, container) -> 0)
-      - ValueSizes.of(shape.element(), shared, (nested, container) -> 0));
+    return bytes + Math.max(0, ValueSizes.growth(shape.element(), write.value(), shared, (nested, container) -> 0));
   }
 
   /**
