@@ -64,9 +64,12 @@ public interface Env {
   /** True if called on the node's thread. */
   boolean inContext();
 
-  /** True if the node's thread is an event loop, which other nodes may share. */
-  default boolean isEventLoop() {
-    return false;
+  /**
+   * The object of this type that all nodes on the node's event loop share, or a new object if its thread is no event
+   * loop. Must be called on the node's thread.
+   */
+  default <T> T sharedOnEventLoop(Class<T> type, Supplier<T> create) {
+    return create.get();
   }
 
   /** True if a call from the current thread may do its work at once. */
@@ -89,6 +92,10 @@ public interface Env {
 
   /** The state machine has held the node's thread for so many milliseconds, during which passed tasks have waited. */
   default void held(long millis) {
+  }
+
+  /** The node's thread has begun a request of so many bytes. A simulation lets time pass for that work. */
+  default void requestBegun(int bytes) {
   }
 
   /** Executes a task for a caller that waits for its result. Returns that, or a rejection if Vert.x is closed. */

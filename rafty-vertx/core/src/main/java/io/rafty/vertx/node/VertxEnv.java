@@ -18,6 +18,7 @@ import io.vertx.core.spi.tracing.VertxTracer;
 import io.vertx.core.tracing.TracingPolicy;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryType;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -50,6 +51,7 @@ final class VertxEnv implements Env {
   };
 
   private static final AtomicLong STATE_BYTES = new AtomicLong();
+  private static final ThreadLocal<Map<Class<?>, Object>> OF_EVENT_LOOP = ThreadLocal.withInitial(HashMap::new);
 
   private final Vertx vertx;
   private final ContextInternal context;
@@ -104,8 +106,9 @@ final class VertxEnv implements Env {
   }
 
   @Override
-  public boolean isEventLoop() {
-    return context.isEventLoopContext();
+  public <T> T sharedOnEventLoop(Class<T> type, Supplier<T> create) {
+    return context.isEventLoopContext() ? type.cast(OF_EVENT_LOOP.get().computeIfAbsent(type, first -> create.get()))
+      : create.get();
   }
 
   @Override

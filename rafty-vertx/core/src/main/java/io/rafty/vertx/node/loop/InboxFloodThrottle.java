@@ -16,7 +16,6 @@ final class InboxFloodThrottle {
   /** The maximum number of requests in one task, and the number of requests after which the time is measured. */
   static final int MAX_REQUESTS_PER_TASK = 1024;
   private static final int MAX_NETWORK_DELAY_MILLIS = 10;
-  private static final ThreadLocal<SharedState> OF_EVENT_LOOP = ThreadLocal.withInitial(SharedState::new);
 
   private final Env env;
   private final Deque<Runnable> deferred = new ArrayDeque<>();
@@ -58,7 +57,7 @@ final class InboxFloodThrottle {
 
   private SharedState shared() {
     if (shared == null) {
-      shared = env.isEventLoop() ? OF_EVENT_LOOP.get() : new SharedState();
+      shared = env.sharedOnEventLoop(SharedState.class, SharedState::new);
     }
     return shared;
   }

@@ -188,6 +188,7 @@ final class NodeThreadInbox {
   }
 
   private void begin(long now, Request request) {
+    env.requestBegun(request.copied);
     Completable<Buffer> caller = request;
     try {
       NodeLoop running = loop.get();

@@ -6,12 +6,14 @@ import io.rafty.vertx.node.Env;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** A flood of tasks must not keep the event loop from its timers and from the network. */
@@ -20,14 +22,13 @@ class InboxFloodThrottleTest implements Env {
   private final Deque<Runnable> tasks = new ArrayDeque<>();
   private final Deque<Runnable> nextPass = new ArrayDeque<>();
   private final List<Integer> done = new ArrayList<>();
+  private final Map<Class<?>, Object> shared = new HashMap<>();
   private final InboxFloodThrottle inbox = new InboxFloodThrottle(this);
   private final InboxFloodThrottle other = new InboxFloodThrottle(this);
   private boolean eventLoop = true;
   private long now;
 
-  /** The next test on this thread shares the state of the event loop. */
-  @AfterEach
-  void runUntilIdle() {
+  private void runUntilIdle() {
     while (!nextPass.isEmpty()) {
       runPass();
     }
@@ -147,8 +148,8 @@ class InboxFloodThrottleTest implements Env {
   }
 
   @Override
-  public boolean isEventLoop() {
-    return eventLoop;
+  public <T> T sharedOnEventLoop(Class<T> type, Supplier<T> create) {
+    return eventLoop ? type.cast(shared.computeIfAbsent(type, first -> create.get())) : create.get();
   }
 
   @Override
