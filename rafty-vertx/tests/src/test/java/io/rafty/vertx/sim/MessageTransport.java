@@ -9,7 +9,9 @@ record MessageTransport(SimCluster cluster, SimServer server) implements Transpo
 
   @Override
   public SimEnv start(RandomGenerator random, SimClock clock, Runnable afterTask) {
-    return new SimEnv(cluster.world(), random, clock, afterTask);
+    return cluster.eventLoopOf(server)
+      .<SimEnv>map(loop -> new EventLoopEnv(loop, cluster.world(), random, clock, afterTask))
+      .orElseGet(() -> new SimEnv(cluster.world(), random, clock, afterTask));
   }
 
   @Override
@@ -35,7 +37,7 @@ record MessageTransport(SimCluster cluster, SimServer server) implements Transpo
     int life = other.lives();
     cluster.network().sendEnd(server.id(), other.id(), () -> {
       if (other.running() && other.lives() == life) {
-        other.env().execute(() -> other.node().endpoint().disconnected(server.name()));
+        SimPeer.handle(other.env(), 0, () -> other.node().endpoint().disconnected(server.name()));
       }
     });
   }

@@ -114,6 +114,7 @@ final class ObservedLog implements Log, BuiltInSpiImplementation {
   public Future<Void> append(HardState hardState, List<LogEntry> entries) {
     if (!entries.isEmpty()) {
       cluster.judges().handedToLog(server, entries);
+      server.works(loop -> entries.forEach(loop::logged));
       int keep = (int) entries.get(0).index() - 1;
       if (keep < record.durable.size()) {
         cluster.coverage().count("log tails replaced");

@@ -46,6 +46,7 @@ final class ObservedMachine implements StateMachine {
       });
     }
     stateIndex = index;
+    server.works(loop -> loop.applied(command));
     Future<Buffer> result;
     try {
       result = apply.get();
@@ -64,6 +65,7 @@ final class ObservedMachine implements StateMachine {
   @Override
   public Future<Buffer> query(long clusterMillis, Buffer query) {
     server.localReads().read(stateIndex);
+    server.works(loop -> loop.applied(query));
     return machine.query(clusterMillis, query);
   }
 

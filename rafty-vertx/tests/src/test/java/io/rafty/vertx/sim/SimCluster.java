@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -56,6 +57,7 @@ public final class SimCluster {
   private Optional<SimCluster> neighbour = Optional.empty();
   private boolean losesGreetings;
   private Optional<Host.Tuning> http = Optional.empty();
+  private Function<SimServer, Optional<SimEventLoop>> eventLoops = server -> Optional.empty();
 
   private SimCluster(World world, RandomGenerator links) {
     this.world = world;
@@ -70,7 +72,18 @@ public final class SimCluster {
     return new SimCluster(world, world.split());
   }
 
-  /** The same for a script that relies on who campaigns when: greetings are lost, so timeouts decide. */
+  /** A cluster in which work takes time. Other clusters may share its world and event loops, as groups do. */
+  static SimCluster onEventLoops(World world, Function<SimServer, SimEventLoop> loops) {
+    SimCluster cluster = new SimCluster(world, world.split());
+    cluster.eventLoops = loops.andThen(Optional::of);
+    return cluster;
+  }
+
+  Optional<SimEventLoop> eventLoopOf(SimServer server) {
+    return eventLoops.apply(server);
+  }
+
+  /** A cluster for a script that relies on who campaigns when: greetings are lost, so timeouts decide. */
   public static SimCluster scripted(long seed) {
     SimCluster cluster = of(seed);
     cluster.losesGreetings = true;

@@ -46,7 +46,7 @@ final class SimPeer implements Peer, UniformPeerRequestAdapter, BuiltInSpiImplem
     Buffer bytes = WireCodec.encode(kind.asking(), request);
     SimEnv caller = from.env();
     boolean overtakes = overtaking.sends(kind.asking(), request, response.future());
-    send(kind.asking(), to.id(), bytes.length(), overtakes, () -> {
+    send(kind.asking(), to, bytes.length(), overtakes, () -> {
       if (!to.running() || !to.address().equals(address)) {
         sendBack(to, caller, 0, overtakes,
           () -> response.tryFail(new ConnectException("Connection refused by " + address)));
@@ -83,16 +83,43 @@ final class SimPeer implements Peer, UniformPeerRequestAdapter, BuiltInSpiImplem
   }
 
   /** The network may duplicate all messages except commands. */
-  private void send(MessageKind<?> kind, String receiver, int bytes, boolean overtakes, Runnable arrival) {
-    if (kind == MessageKind.COMMAND_REQUEST) {
-      cluster.network().sendOnce(from.id(), receiver, bytes, overtakes, arrival);
+  private void send(MessageKind<?> kind, SimServer to, int bytes, boolean overtakes, Runnable handler) {
+    Runnable arrival = () -> {
+      if (to.running() && to.env() instanceof EventLoopEnv receiver) {
+        receiver.read(bytes, handler);
+      } else {
+        handler.run();
+      }
+    };
+    write(from.env(), bytes, () -> {
+      if (kind == MessageKind.COMMAND_REQUEST) {
+        cluster.network().sendOnce(from.id(), to.id(), bytes, overtakes, arrival);
+      } else {
+        cluster.network().send(from.id(), to.id(), bytes, overtakes, arrival);
+      }
+    });
+  }
+
+  private void sendBack(SimServer to, SimEnv caller, int bytes, boolean overtakes, Runnable handler) {
+    write(to.env(), bytes,
+      () -> cluster.network().send(to.id(), from.id(), bytes, overtakes, () -> handle(caller, bytes, handler)));
+  }
+
+  private static void write(SimEnv sender, int bytes, Runnable departure) {
+    if (sender instanceof EventLoopEnv loop) {
+      loop.write(bytes, departure);
     } else {
-      cluster.network().send(from.id(), receiver, bytes, overtakes, arrival);
+      departure.run();
     }
   }
 
-  private void sendBack(SimServer to, SimEnv caller, int bytes, boolean overtakes, Runnable arrival) {
-    cluster.network().send(to.id(), from.id(), bytes, overtakes, () -> caller.execute(arrival));
+  /** Runs the handler of something that has arrived from the network on the thread of its receiver. */
+  static void handle(SimEnv receiver, int bytes, Runnable handler) {
+    if (receiver instanceof EventLoopEnv loop) {
+      loop.read(bytes, handler);
+    } else {
+      receiver.execute(handler);
+    }
   }
 
   /** Always fails: this is only a hint, and the caller must tolerate its failure. */

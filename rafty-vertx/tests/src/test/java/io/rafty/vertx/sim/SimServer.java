@@ -27,6 +27,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -146,6 +147,13 @@ public final class SimServer {
 
   SimEnv env() {
     return env;
+  }
+
+  /** Reports work of its node, if work takes time on this server. */
+  void works(Consumer<EventLoopEnv> work) {
+    if (env instanceof EventLoopEnv loop) {
+      work.accept(loop);
+    }
   }
 
   /** The environment of its process, for other code that runs in it. */

@@ -21,7 +21,7 @@ class MutationTest {
       ReadMutations.all(), FoundMutations.all(), ReviewMutations.all(), SessionMutations.all(),
       TurnoverMutations.all(), FieldMutations.all(), SlowLinkMutations.all(), GroupMutations.all(),
       PlacementMutations.all(), ServiceMutations.all(),
-      FieldRunMutations.all(), TransportMutations.all(), AdviceMutations.all())
+      FieldRunMutations.all(), TransportMutations.all(), AdviceMutations.all(), LoadMutations.all())
       .flatMap(List::stream).toList());
 
   @Test

@@ -1,0 +1,42 @@
+package io.rafty.vertx.sim;
+
+import io.rafty.vertx.Depth;
+import io.rafty.vertx.Simulated;
+import java.util.function.LongConsumer;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Seeded runs in which work takes time: {@code -Drafty.sim.busy.seeds=N} of each. */
+@Simulated
+class BusyServersTest {
+
+  private static final long SEEDS = Depth.of("rafty.sim.busy.seeds", 10, 100);
+
+  @ParameterizedTest(name = "{0} groups")
+  @ValueSource(ints = {1, 100})
+  @Tag("full")
+  void aFloodOfReadsCausesNoElection(int groups) {
+    check(1, seed -> report("reads", groups, LoadRuns.floodOfReads(seed, Plant.NONE, groups)));
+  }
+
+  @ParameterizedTest(name = "{0} groups")
+  @ValueSource(ints = {1, 100})
+  void aBurstOfCommandsCausesNoElection(int groups) {
+    check(1, seed -> report("commands", groups, LoadRuns.floodOfCommands(seed, Plant.NONE, groups, 10_000)));
+  }
+
+  private static void report(String requests, int groups, long micros) {
+    System.out.println(requests + " in " + groups + " groups: the longest pass took " + micros / 1000 + " ms");
+  }
+
+  @Test
+  void leaseReadsAreLinearizableWhileServersArePausedAndStarved() {
+    check(SEEDS, seed -> PausedLeases.run(seed, Plant.NONE));
+  }
+
+  private static void check(long seeds, LongConsumer run) {
+    Seeds.check("BusyServersTest", seeds, run);
+  }
+}

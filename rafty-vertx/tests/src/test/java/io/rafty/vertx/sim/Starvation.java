@@ -1,0 +1,59 @@
+package io.rafty.vertx.sim;
+
+import java.util.random.RandomGenerator;
+
+/**
+ * Gives an event loop only slices of the CPU, as busy neighbours or the CPU limit of a container do. The loop waits for
+ * its next slice even if it has been idle.
+ */
+final class Starvation {
+
+  private static final long MIN_SLICE_MICROS = 20_000;
+  private static final long MAX_SLICE_MICROS = 60_000;
+
+  private final World world;
+  private final RandomGenerator random;
+  private final SimEventLoop loop;
+  private final long longestWaitMicros;
+  private boolean waiting;
+  private boolean ended;
+
+  private Starvation(World world, RandomGenerator random, SimEventLoop loop, long longestWaitMillis) {
+    this.world = world;
+    this.random = random;
+    this.loop = loop;
+    this.longestWaitMicros = 1000 * longestWaitMillis;
+  }
+
+  /** Begins with a wait. Each wait lasts between half of the longest wait and all of it. */
+  static Starvation begin(World world, RandomGenerator random, SimEventLoop loop, long longestWaitMillis) {
+    Starvation starvation = new Starvation(world, random, loop, longestWaitMillis);
+    starvation.waitForSlice();
+    return starvation;
+  }
+
+  /** The loop has the CPU from now on. */
+  void end() {
+    ended = true;
+    endWait();
+  }
+
+  private void endWait() {
+    if (waiting) {
+      waiting = false;
+      loop.proceed();
+    }
+  }
+
+  private void waitForSlice() {
+    if (ended) {
+      return;
+    }
+    waiting = true;
+    loop.stop();
+    world.after(random.nextLong(longestWaitMicros / 2, longestWaitMicros + 1), () -> {
+      endWait();
+      world.after(random.nextLong(MIN_SLICE_MICROS, MAX_SLICE_MICROS), this::waitForSlice);
+    });
+  }
+}
