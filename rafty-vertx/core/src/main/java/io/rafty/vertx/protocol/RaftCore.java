@@ -84,6 +84,17 @@ public final class RaftCore {
       members.deadline());
   }
 
+  /** When the timer should fire after {@code previous} even if nothing is due. A leader's heartbeats are enough. */
+  public long nextLatenessCheck(long previous) {
+    return leadership.isPresent() ? Long.MAX_VALUE : electionTimer.nextLatenessCheck(previous);
+  }
+
+  /** The node has set its timer. From {@code due} until the next call, the node counts as late. */
+  public void timerSet(long now, long due) {
+    replica.now(now);
+    replica.lateness().timerSet(due);
+  }
+
   /** Time has passed. */
   public void tick(long now) {
     replica.now(now);

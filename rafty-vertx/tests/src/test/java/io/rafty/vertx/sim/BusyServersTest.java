@@ -32,6 +32,26 @@ class BusyServersTest {
   }
 
   @Test
+  void aPauseOfAllServersCausesNoElection() {
+    check(SEEDS, seed -> LoadRuns.commonPauses(seed, Plant.NONE));
+  }
+
+  @Test
+  void serversThatAreAllStarvedKeepTheirLeader() {
+    check(SEEDS, seed -> LoadRuns.commonStarvation(seed, Plant.NONE));
+  }
+
+  @Test
+  @Tag("full")
+  void manyGroupsOnOneEventLoopKeepTheirLeadersThroughPausesAndStarvation() {
+    check(Math.max(2, SEEDS / 10), seed -> {
+      BusyServers servers = LoadRuns.drawServers(seed, Plant.NONE, 100);
+      LoadRuns.commonPauses(servers);
+      LoadRuns.commonStarvation(servers);
+    });
+  }
+
+  @Test
   void leaseReadsAreLinearizableWhileServersArePausedAndStarved() {
     check(SEEDS, seed -> PausedLeases.run(seed, Plant.NONE));
   }

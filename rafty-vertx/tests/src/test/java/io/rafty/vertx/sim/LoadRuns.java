@@ -3,6 +3,8 @@ package io.rafty.vertx.sim;
 import io.rafty.vertx.kv.KvCommand;
 import java.util.List;
 import java.util.function.UnaryOperator;
+import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
 
 /** Runs in which servers are short of CPU time, but none fails. Each throws a {@link Violation} if a leader changes. */
 public final class LoadRuns {
@@ -26,6 +28,47 @@ public final class LoadRuns {
   /** The same with so many commands. */
   static long floodOfCommands(long seed, Plant plant, int groups, int commands) {
     return flood(new BusyServers(seed, plant, 3, groups, UnaryOperator.identity()), commands, BusyServers.SMALL_PUT);
+  }
+
+  /** All servers stand still together, five times, for up to nearly the time that lateness may excuse. */
+  public static void commonPauses(long seed, Plant plant) {
+    commonPauses(drawServers(seed, plant, 1));
+  }
+
+  static void commonPauses(BusyServers servers) {
+    RandomGenerator random = servers.random();
+    for (int i = 0; i < 5; i++) {
+      long millis = random.nextLong(300, 2_800);
+      for (int server = 0; server < servers.loops().size(); server++) {
+        servers.pause(server, random.nextLong(50), millis);
+      }
+      servers.run(millis + random.nextLong(500, 4_000));
+    }
+  }
+
+  /** All servers get less than a tenth of a CPU, and wait up to 1.2 s for each slice. */
+  public static void commonStarvation(long seed, Plant plant) {
+    commonStarvation(drawServers(seed, plant, 1));
+  }
+
+  static void commonStarvation(BusyServers servers) {
+    List<Starvation> starved = IntStream.range(0, servers.loops().size())
+      .mapToObj(server -> servers.starve(server, 1_200)).toList();
+    servers.run(20_000);
+    starved.forEach(Starvation::end);
+    servers.run(2_000);
+  }
+
+  /** Three or five servers, whose leaders must stay. The seed chooses leases, load, and the slowdown of idle groups. */
+  static BusyServers drawServers(long seed, Plant plant, int groups) {
+    int slowdown = List.of(groups == 1 ? 0 : 50, 3, 10).get((int) (seed % 3));
+    BusyServers servers = new BusyServers(seed, plant, seed % 5 == 4 ? 5 : 3, groups,
+      options -> options.setIdleSlowdown(slowdown).setLeaseReads(seed % 4 >= 2)).settle();
+    if (seed % 2 == 0) {
+      servers.sendSteadily(20);
+    }
+    servers.run(1_000);
+    return servers.expectSteadyLeaders();
   }
 
   private static long flood(BusyServers servers, int requests, KvCommand request) {

@@ -70,8 +70,7 @@ final class NodeLoop {
   /** Those that take entries from their callers to their answers. Under load, most turns need no other. */
   private final NodeLoopParticipant[] forEntries;
   private final Supplier<NodeVitals> vitals = this::vitals;
-  private long alarm = Long.MAX_VALUE;
-  private Env.Timer timer = () -> { };
+  private final LoopTimer timer;
 
   NodeLoop(NodeContext context, NodeSettingsFromOwner hosting, RequestLimits limits, PeerCache peerCache,
            Announcer announcer, Instrumentation instrumentation, Inspection inspection,
@@ -82,6 +81,7 @@ final class NodeLoop {
     this.instrumentation = instrumentation;
     this.core = new RaftCore(context.options(), beginning.recovered(), beginning.snapshot(), beginning.lastApplied(),
       env.random(), env.now());
+    this.timer = new LoopTimer(context, core, this::tick);
     beginning.repair().rejoin().ifPresent(again -> {
       core.members().rejoin(again.members());
       if (again.awaitsState()) {
@@ -145,14 +145,7 @@ final class NodeLoop {
     for (NodeLoopParticipant feature : visited) {
       deadline = Math.min(deadline, feature.deadline());
     }
-    if (deadline < alarm) {
-      timer.cancel();
-      alarm = deadline;
-      timer = context.after(Math.max(0, deadline - env.now()), () -> {
-        alarm = Long.MAX_VALUE;
-        tick();
-      });
-    }
+    timer.tickBy(deadline);
   }
 
   private void tick() {

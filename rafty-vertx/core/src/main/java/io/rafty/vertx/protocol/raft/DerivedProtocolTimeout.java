@@ -30,6 +30,8 @@ public enum DerivedProtocolTimeout {
   LONELY(4),
   /** An implausible message is reported for this long, so that a sender that keeps trying is reported only once. */
   IMPLAUSIBLE(10),
+  /** The server's own lateness prolongs a wait by at most this time, or a starved server would never act. */
+  EXCUSED(3),
   /** A leader without work for this long is idle. The pauses of a busy application are shorter. */
   IDLE(3);
 

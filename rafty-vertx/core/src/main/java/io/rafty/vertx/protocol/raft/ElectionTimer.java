@@ -33,10 +33,15 @@ public final class ElectionTimer {
   /** A group doubles its timeout at most so often. */
   private static final int DOUBLINGS = 3;
 
+  /** While its leader is overdue, a server checks its own lateness so often in a minimum election timeout. */
+  private static final int CHECKS_PER_TIMEOUT = 10;
+
   private final Replica replica;
   private final Beat beat;
   private long heardFromLeader;
+  /** The end of the wait, unless the server is late after {@link #waitBegan}. */
   private long electionDeadline;
+  private long waitBegan;
   private int times = 1;
   private boolean doubtful;
   private int questions;
@@ -59,8 +64,35 @@ public final class ElectionTimer {
 
   /** When to check the timeout. A group first does so on the beat before it, and nearly always finds it renewed. */
   public long deadline() {
-    long early = beat.atOrBefore(electionDeadline, times * replica.options().getHeartbeatInterval());
-    return early > replica.now() ? early : electionDeadline;
+    long due = due();
+    long early = beat.atOrBefore(due, times * replica.options().getHeartbeatInterval());
+    return early > replica.now() ? early : due;
+  }
+
+  private long due() {
+    return electionDeadline + replica.lateness().since(waitBegan);
+  }
+
+  /** Ends the wait at that time, unless it ends earlier. */
+  private void hasten(long time) {
+    if (time < due()) {
+      electionDeadline = time;
+      waitBegan = replica.now();
+    }
+  }
+
+  /**
+   * The first time after {@code previous} at which the timer should fire only to show whether this server is late. The
+   * checks begin when a heartbeat is overdue, so they never wake the follower of a healthy leader. All groups of a
+   * server check at the same times.
+   */
+  public long nextLatenessCheck(long previous) {
+    if (replica.leaderId().isEmpty()) {
+      return Long.MAX_VALUE;
+    }
+    long step = times * Math.max(1, replica.options().getMinElectionTimeout() / CHECKS_PER_TIMEOUT);
+    long overdue = waitBegan + times * replica.options().getHeartbeatInterval() * replica.stretched() + step / 2;
+    return (Math.floorDiv(Math.max(previous, overdue), step) + 1) * step;
   }
 
   /** Opens connections to the other voters early: during an election, that would take a third of the failover time. */
@@ -72,7 +104,7 @@ public final class ElectionTimer {
   }
 
   public boolean lost() {
-    return replica.now() >= electionDeadline;
+    return replica.now() >= due();
   }
 
   /** The leader was heard from. */
@@ -103,7 +135,7 @@ public final class ElectionTimer {
       // after all questions of the others
       earliest += QUESTIONS * turn() * successors().size();
     }
-    electionDeadline = Math.min(electionDeadline, earliest + turn() / EARLY + turn() * place(replica.selfId()));
+    hasten(earliest + turn() / EARLY + turn() * place(replica.selfId()));
     getReady();
   }
 
@@ -139,7 +171,7 @@ public final class ElectionTimer {
 
   /** Shortens the wait after this server gave way, since the other candidate may have failed meanwhile. */
   public void askAgainSoon() {
-    electionDeadline = Math.min(electionDeadline, replica.now() + turn() * successors().size());
+    hasten(replica.now() + turn() * successors().size());
   }
 
   /** The number of voters that campaign before this one. */
@@ -162,6 +194,7 @@ public final class ElectionTimer {
   public void renew() {
     times = 1;
     questions = 0;
+    waitBegan = replica.now();
     electionDeadline = replica.now() + replica.electionTimeout();
   }
 
@@ -180,8 +213,7 @@ public final class ElectionTimer {
   /** Another server may be back: returns to the usual timeout, from now on if that has passed already. */
   public void encouraged() {
     if (misses > 1) {
-      electionDeadline = Math.min(electionDeadline,
-        usualDeadline > replica.now() ? usualDeadline : replica.now() + replica.electionTimeout());
+      hasten(usualDeadline > replica.now() ? usualDeadline : replica.now() + replica.electionTimeout());
     }
   }
 
@@ -227,13 +259,13 @@ public final class ElectionTimer {
 
   /** No leader exists: waits only for the turns of so many other voters. */
   public void hurry(long turns) {
-    electionDeadline = Math.min(electionDeadline, replica.now() + turn() * turns);
+    hasten(replica.now() + turn() * turns);
   }
 
   /** Ends the wait if this server is the only voter. */
   public void hurryIfAlone() {
     if (Quorum.of(replica.configuration(), replica.selfId()::equals)) {
-      electionDeadline = replica.now();
+      hasten(replica.now());
     }
   }
 
@@ -249,6 +281,12 @@ public final class ElectionTimer {
    */
   public boolean hasLeader() {
     return (replica.options().isLeaseReads() || !replica.leaderId().isEmpty() && !doubtful)
-      && replica.now() - heardFromLeader < replica.options().getMinElectionTimeout() * times;
+      && leaderSilence() < replica.options().getMinElectionTimeout() * times;
+  }
+
+  /** This server's own lateness excuses only a leader that it knows and does not doubt. */
+  private long leaderSilence() {
+    return replica.leaderId().isEmpty() || doubtful ? replica.now() - heardFromLeader
+      : replica.waitedSince(heardFromLeader);
   }
 }

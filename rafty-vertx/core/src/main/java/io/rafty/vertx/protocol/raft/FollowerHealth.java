@@ -11,7 +11,8 @@ import java.util.TreeMap;
 /**
  * Assesses a leader's followers by two measures, in milliseconds. A follower's <em>silence</em> is the age of its last
  * response, and its <em>lag</em> is the age of the oldest commit that it lacks. Both are needed: a heartbeat is
- * acknowledged without disk access, so a response shows only that the process is running.
+ * acknowledged without disk access, so a response shows only that the process is running. Neither measure counts
+ * the leader's own {@link Lateness}.
  *
  * <p>A follower counts as healthy only after it has responded, and as behind only after it has had time to respond. So
  * a follower that is new to this leader is neither. The leader itself is healthy, and an unknown server is silent.
@@ -71,7 +72,7 @@ public final class FollowerHealth {
       return 0;
     }
     Map.Entry<Long, Long> lacked = committedAt.higherEntry(follower.matchIndex());
-    return replica.now() - lacked.getValue();
+    return replica.waitedSince(lacked.getValue());
   }
 
   long lag(String id) {

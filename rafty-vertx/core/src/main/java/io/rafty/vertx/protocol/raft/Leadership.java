@@ -276,7 +276,8 @@ public final class Leadership {
 
   /** Check-quorum (dissertation, section 6.2): a leader that has lost contact with a quorum steps down. */
   public boolean hasQuorum() {
-    return replica.recent(began) || Quorum.of(replica.membership().electorate(), health::isAlive);
+    return replica.waitedSince(began) <= replica.options().getMaxElectionTimeout()
+      || Quorum.of(replica.membership().electorate(), health::isAlive);
   }
 
   /**

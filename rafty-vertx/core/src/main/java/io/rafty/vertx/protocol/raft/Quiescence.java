@@ -87,10 +87,10 @@ final class Quiescence {
     slow = now;
   }
 
-  /** The milliseconds since a time, without those in which this leader was idle and expected no answer. */
+  /** The milliseconds since a time, without those in which this leader was late, or was idle and expected no answer. */
   long since(long time) {
     long expectedFrom = slow ? Math.min(replica.now(), time + allowance()) : Math.min(wokeAt, time + lastAllowance);
-    return replica.now() - Math.max(time, expectedFrom);
+    return replica.waitedSince(Math.max(time, expectedFrom));
   }
 
   /**

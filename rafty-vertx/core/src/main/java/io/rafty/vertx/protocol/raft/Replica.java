@@ -34,6 +34,7 @@ public final class Replica {
   private final Membership membership;
   private final AppliedState applied;
   private final StaleDiskVoteGuard hearsay = new StaleDiskVoteGuard(this);
+  private final Lateness lateness = new Lateness(this);
   private final List<Ready.Send> sends = new ArrayList<>();
   private final List<Ready.Reply> replies = new ArrayList<>();
   private final List<Ready.Fetch> fetches = new ArrayList<>();
@@ -89,6 +90,10 @@ public final class Replica {
 
   public StaleDiskVoteGuard hearsay() {
     return hearsay;
+  }
+
+  public Lateness lateness() {
+    return lateness;
   }
 
   /** The priority is 0 while the state is unavailable: attempts to hand leadership here would delay requests. */
@@ -166,6 +171,11 @@ public final class Replica {
   /** True if no more than the longest election timeout has passed since then. */
   public boolean recent(long time) {
     return now - time <= options.getMaxElectionTimeout();
+  }
+
+  /** The milliseconds since then that count against another server or the disk: see {@link Lateness}. */
+  long waitedSince(long time) {
+    return now - time - lateness.since(time);
   }
 
   /** Sets the time. If the clock jumps back, the time stands still. */
@@ -293,7 +303,7 @@ public final class Replica {
   }
 
   boolean diskSilentFor(long millis) {
-    return writes.stalled(now, millis);
+    return writes.stalled(now - lateness.since(writes.startedAt()), millis);
   }
 
   public boolean diskStalled() {

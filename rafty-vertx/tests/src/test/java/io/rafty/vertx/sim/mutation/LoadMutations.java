@@ -1,6 +1,7 @@
 package io.rafty.vertx.sim.mutation;
 
 import io.rafty.vertx.sim.LoadRuns;
+import io.rafty.vertx.sim.PausedLeases;
 import io.rafty.vertx.sim.invariant.SteadyLeader;
 import java.util.List;
 
@@ -16,6 +17,19 @@ final class LoadMutations {
     return List.of(
       Mutation.edit("A flood of requests keeps the event loop from the network", LOAD, "node/loop/InboxFloodThrottle",
         "paused = now - awaitsNetworkSince >= MAX_NETWORK_DELAY_MILLIS;", "paused = false;", SteadyLeader.NAME)
-        .by(LoadRuns::floodOfReads));
+        .by(LoadRuns::floodOfReads),
+      blames("A server counts its own lateness against others", "protocol/raft/Lateness",
+        "return Math.min(millis, limit());", "return 0;").by(LoadRuns::commonStarvation),
+      blames("A late leader blames its followers", "protocol/raft/Quiescence",
+        "replica.waitedSince(Math.max(time, expectedFrom))", "replica.now() - Math.max(time, expectedFrom)"),
+      blames("A follower does not check whether it is late", "protocol/RaftCore",
+        "electionTimer.nextLatenessCheck(previous)", "Long.MAX_VALUE"),
+      Mutation.edit("A lease is prolonged by the lateness of its leader", "Dissertation 6.4.1", "protocol/raft/Lease",
+        "replica.now() - sentAt", "replica.waitedSince(sentAt)", "linearizability", "deposed leaders")
+        .by(PausedLeases::run));
+  }
+
+  private static Mutation blames(String name, String file, String text, String instead) {
+    return Mutation.edit(name, LOAD, file, text, instead, SteadyLeader.NAME).by(LoadRuns::commonPauses);
   }
 }

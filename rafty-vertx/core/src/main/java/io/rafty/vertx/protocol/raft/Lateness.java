@@ -1,0 +1,74 @@
+package io.rafty.vertx.protocol.raft;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The periods in which this server's own thread was late, which its overdue timer shows. In such a period, the server
+ * may have been unable to send a heartbeat, to read a message, or to see the end of a write. That time therefore does
+ * not count against other servers or the disk.
+ *
+ * <p>Lateness only prolongs waits, on which safety never depends. A leader must not use it for its lease, because the
+ * clocks of the voters keep running.
+ */
+public final class Lateness {
+
+  /** The timer is late once it is overdue by this fraction of the minimum election timeout. */
+  private static final int TOLERANCES_PER_TIMEOUT = 20;
+  /** Even on an idle machine, a timer may fire a few milliseconds after its time. */
+  private static final long MIN_TOLERANCE_MILLIS = 10;
+
+  private record Period(long from, long until) {
+
+    long millis() {
+      return until - from;
+    }
+
+    long millisAfter(long time) {
+      return Math.max(0, until - Math.max(from, time));
+    }
+  }
+
+  private final Replica replica;
+  /** The oldest period is first. There are only as many as can prolong a wait. */
+  private final List<Period> periods = new ArrayList<>();
+  private long recordedMillis;
+  private long timerDue = Long.MAX_VALUE;
+
+  Lateness(Replica replica) {
+    this.replica = replica;
+  }
+
+  /** The thread has set its timer for this time. If the previous timer was overdue, that period ends now. */
+  public void timerSet(long due) {
+    if (isLate()) {
+      periods.add(new Period(timerDue, replica.now()));
+      recordedMillis += replica.now() - timerDue;
+      while (periods.size() > 1 && recordedMillis - periods.get(0).millis() >= limit()) {
+        recordedMillis -= periods.remove(0).millis();
+      }
+    }
+    timerDue = Math.max(due, replica.now());
+  }
+
+  /**
+   * By how many milliseconds a wait that began at this time is prolonged. An overdue timer counts before it has fired,
+   * because an event loop reads its messages first.
+   */
+  long since(long time) {
+    long millis = isLate() ? Math.max(0, replica.now() - Math.max(timerDue, time)) : 0;
+    for (int i = periods.size() - 1; i >= 0 && periods.get(i).until() > time; i--) {
+      millis += periods.get(i).millisAfter(time);
+    }
+    return Math.min(millis, limit());
+  }
+
+  private boolean isLate() {
+    return timerDue < replica.now()
+      - Math.max(MIN_TOLERANCE_MILLIS, replica.options().getMinElectionTimeout() / TOLERANCES_PER_TIMEOUT);
+  }
+
+  private long limit() {
+    return DerivedProtocolTimeout.EXCUSED.millis(replica.options());
+  }
+}
