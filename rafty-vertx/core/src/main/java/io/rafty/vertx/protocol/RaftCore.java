@@ -241,7 +241,7 @@ public final class RaftCore {
     } else {
       observeTerm(request.term());
       if (voting.answerVote(call, request)) {
-        electionTimer.renew();
+        electionTimer.voted();
       }
     }
     replica.checkInvariants();
@@ -607,7 +607,7 @@ public final class RaftCore {
     }
     if (election.get().isPreVote()) {
       election = Optional.of(Election.begin(replica, false));
-      electionTimer.renew();
+      electionTimer.voted();
     } else {
       election = Optional.empty();
       replica.leaderId(replica.selfId());

@@ -19,7 +19,7 @@ import java.util.stream.Stream;
  * <li><b>Absolute times.</b> A time counts as its distance from now, in longest election timeouts. A shorter time
  * decides nothing here, since every server may time out at any moment, see {@link Shapes#options}; only whether a
  * learner gets its vote with this heartbeat or the next one.
- * <li><b>A server's own lateness</b>, which only prolongs its waits. No server is late here.
+ * <li><b>A server's own lateness, and its count of failed elections</b>, which only prolong its waits.
  * <li><b>Numbers of writes</b>, except their distance: only the order of writes matters.
  * <li><b>The order of answers that wait for the same write</b>: they are sent together, into a network without order.
  * <li><b>Which entries are in memory</b>: the others are read from the disk at once, and the whole log is included.
@@ -41,7 +41,8 @@ final class Fingerprint {
     "Writes.startedAt", "CommitNotice", "Membership.readInTurn", "Progress.levelAt", "Progress.added",
     "Progress.failing", "Followers.slowestLearner", "Leaving",
     "Progress.receivedIndex", "Progress.waitingSince", "MemberManager.restingIn",
-    "MemberManager.restingPriority", "FlowControlWindow", "Sent.flight", "Lateness", "ElectionTimer.waitBegan");
+    "MemberManager.restingPriority", "FlowControlWindow", "Sent.flight", "Lateness", "ElectionTimer.waitBegan",
+    "ElectionTimer.elections", "ElectionTimer.electionTerm", "ElectionTimer.electing");
   private static final Set<String> COUNTS = Set.of("started", "finished", "write");
   private static final String UNORDERED = "gated";
   private static final int LONG_AGO = -4;

@@ -52,6 +52,17 @@ class BusyServersTest {
   }
 
   @Test
+  void aClusterWhoseVotesTakeTwoSecondsElectsALeader() {
+    check(SEEDS, seed -> SlowVotes.run(seed, Plant.NONE));
+  }
+
+  @Test
+  @Tag("full")
+  void manyGroupsWhoseVotesTakeTwoSecondsElectLeaders() {
+    check(Math.max(2, SEEDS / 10), seed -> SlowVotes.run(seed, Plant.NONE, 100));
+  }
+
+  @Test
   void leaseReadsAreLinearizableWhileServersArePausedAndStarved() {
     check(SEEDS, seed -> PausedLeases.run(seed, Plant.NONE));
   }

@@ -22,6 +22,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
@@ -57,6 +58,7 @@ public final class SimCluster {
   private Optional<SimCluster> neighbour = Optional.empty();
   private boolean losesGreetings;
   private Optional<Host.Tuning> http = Optional.empty();
+  private ToLongFunction<Object> responseDelay = request -> 0;
   private Function<SimServer, Optional<SimEventLoop>> eventLoops = server -> Optional.empty();
 
   private SimCluster(World world, RandomGenerator links) {
@@ -228,6 +230,15 @@ public final class SimCluster {
   public SimCluster diskLatency(LongSupplier micros) {
     diskLatency = micros;
     return this;
+  }
+
+  /** Holds back the response to each request for some microseconds. Not for the production transport. */
+  void delayResponses(ToLongFunction<Object> microsOfRequest) {
+    responseDelay = microsOfRequest;
+  }
+
+  long responseDelay(Object request) {
+    return responseDelay.applyAsLong(request);
   }
 
   /** Plants a bug in all processes started from now on. */

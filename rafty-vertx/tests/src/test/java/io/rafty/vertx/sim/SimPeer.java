@@ -75,8 +75,8 @@ final class SimPeer implements Peer, UniformPeerRequestAdapter, BuiltInSpiImplem
         } else {
           reply = Messages.failure(result.cause());
         }
-        sendBack(to, caller, reply.length(), overtakes,
-          () -> WireCodec.decodeAnswer(kind.answering(), reply).onComplete(response::tryComplete, response::tryFail));
+        afterDelay(request, () -> sendBack(to, caller, reply.length(), overtakes,
+          () -> WireCodec.decodeAnswer(kind.answering(), reply).onComplete(response::tryComplete, response::tryFail)));
       });
     });
     return response.future();
@@ -98,6 +98,15 @@ final class SimPeer implements Peer, UniformPeerRequestAdapter, BuiltInSpiImplem
         cluster.network().send(from.id(), to.id(), bytes, overtakes, arrival);
       }
     });
+  }
+
+  private void afterDelay(Object request, Runnable respond) {
+    long micros = cluster.responseDelay(request);
+    if (micros == 0) {
+      respond.run();
+    } else {
+      cluster.world().after(micros, respond);
+    }
   }
 
   private void sendBack(SimServer to, SimEnv caller, int bytes, boolean overtakes, Runnable handler) {

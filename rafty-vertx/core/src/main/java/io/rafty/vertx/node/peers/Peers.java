@@ -155,13 +155,20 @@ public final class Peers implements NodeLoopParticipant {
     if (message instanceof Ready.SendAppend append) {
       append(append);
     } else if (message instanceof Ready.SendVote vote) {
-      call(() -> peerCache.at(vote.address(), env.now()).requestVote(vote.message()),
-        response -> core.answered(env.now(), vote, response), () -> { });
+      requestVote(vote);
     } else if (message instanceof Ready.SendJoin join) {
       introduce(join);
     } else if (message instanceof Ready.WarmUp way) {
       ExceptionSafeCalls.run(() -> peerCache.at(way.address(), env.now()).warmUp());
     }
+  }
+
+  /** A vote has no timeout of its own: it counts as long as its campaign lasts. */
+  private void requestVote(Ready.SendVote vote) {
+    context.ask(() -> peerCache.at(vote.address(), env.now()).requestVote(vote.message()), response -> {
+      core.answered(env.now(), vote, response);
+      context.wake();
+    }, failure -> { });
   }
 
   private void introduce(Ready.SendJoin join) {

@@ -30,10 +30,10 @@ public final class ElectionTimer {
   /** After this fraction of a turn, the others have probably noticed the loss; after half a turn, almost surely. */
   private static final int EARLY = 10;
 
-  /** A group doubles its timeout at most so often. */
+  /** A timeout is doubled at most so often. */
   private static final int DOUBLINGS = 3;
 
-  /** While its leader is overdue, a server checks its own lateness so often in a minimum election timeout. */
+  /** While a server waits for a leader, it checks its own lateness so often in a minimum election timeout. */
   private static final int CHECKS_PER_TIMEOUT = 10;
 
   private final Replica replica;
@@ -50,6 +50,12 @@ public final class ElectionTimer {
   /** How often in a row the timeout has passed without a leader, and by when it would pass without backing off. */
   private int misses;
   private long usualDeadline;
+
+  /** In how many elections this server has voted since it last knew a leader, and the term of the latest. */
+  private int elections;
+  private long electionTerm;
+  /** True while the wait is for the outcome of that election. */
+  private boolean electing;
 
   public ElectionTimer(Replica replica) {
     this.replica = replica;
@@ -83,11 +89,11 @@ public final class ElectionTimer {
 
   /**
    * The first time after {@code previous} at which the timer should fire only to show whether this server is late. The
-   * checks begin when a heartbeat is overdue, so they never wake the follower of a healthy leader. All groups of a
-   * server check at the same times.
+   * checks begin when a heartbeat or the outcome of an election is overdue, so they never wake the follower of a
+   * healthy leader. All groups of a server check at the same times.
    */
   public long nextLatenessCheck(long previous) {
-    if (replica.leaderId().isEmpty()) {
+    if (replica.leaderId().isEmpty() && !electing) {
       return Long.MAX_VALUE;
     }
     long step = times * Math.max(1, replica.options().getMinElectionTimeout() / CHECKS_PER_TIMEOUT);
@@ -112,6 +118,7 @@ public final class ElectionTimer {
     heardFromLeader = replica.now();
     doubtful = false;
     misses = 0;
+    elections = 0;
     renew();
     if (replica.now() >= readyUntil) {
       getReady();
@@ -194,8 +201,24 @@ public final class ElectionTimer {
   public void renew() {
     times = 1;
     questions = 0;
+    electing = false;
     waitBegan = replica.now();
     electionDeadline = replica.now() + replica.electionTimeout();
+  }
+
+  /**
+   * This server has voted, for itself or another candidate, and waits for the outcome. The wait doubles with each
+   * election that has failed, since votes may take longer than the timeout. Voters must wait as long as the candidate,
+   * or their own campaigns would end its term.
+   */
+  public void voted() {
+    renew();
+    electing = true;
+    if (electionTerm != replica.term()) {
+      electionTerm = replica.term();
+      elections = Math.min(elections, DOUBLINGS) + 1;
+    }
+    electionDeadline = replica.now() + ((electionDeadline - replica.now()) << Math.max(0, elections - 1));
   }
 
   /**
@@ -212,14 +235,16 @@ public final class ElectionTimer {
 
   /** Another server may be back: returns to the usual timeout, from now on if that has passed already. */
   public void encouraged() {
-    if (misses > 1) {
+    if (misses > 1 && !electing) {
       hasten(usualDeadline > replica.now() ? usualDeadline : replica.now() + replica.electionTimeout());
     }
   }
 
   /** The timeouts have changed. A wait for an idle leader is long enough, and its next heartbeat renews it. */
   public void stretched() {
-    if (times == 1 && questions == 0) {
+    if (electing) {
+      voted();
+    } else if (times == 1 && questions == 0) {
       renew();
     }
   }
@@ -227,6 +252,8 @@ public final class ElectionTimer {
   /** This server has won, so the next miss is the first. */
   public void won() {
     misses = 0;
+    elections = 0;
+    electing = false;
   }
 
   /** Lets all others campaign first, twice. */

@@ -35,6 +35,38 @@ class ElectionTimerTest {
   }
 
   @Test
+  void theWaitDoublesWithEachFailedElectionUntilThereIsALeader() {
+    long term = 1;
+    for (int factor : List.of(1, 2, 4, 8, 8)) {
+      assertTrue(follower.pass(0).wins(++term, "c", 1, 1));
+      assertTrue(follower.wins(term, "c", 1, 1), "a repeated request is no further election");
+      assertWaits(factor);
+    }
+    assertWaits(1);
+    follower.append(term, "c", 1, 1, 1);
+    assertTrue(follower.pass(MIN).wins(term + 1, "b", 1, 1));
+    assertWaits(1);
+  }
+
+  @Test
+  void aCandidateWaitsTwiceAsLongInItsSecondElection() {
+    follower.campaign();
+    follower.sync().campaign();
+    follower.sync();
+    assertWaits(2);
+  }
+
+  private void assertWaits(int factor) {
+    long start = follower.now();
+    follower.taken();
+    for (int i = 0; i < 1_000 && follower.votesAsked().isEmpty(); i++) {
+      follower.passToDeadline();
+    }
+    long wait = follower.now() - start;
+    assertTrue(wait >= factor * MIN && wait <= factor * 2 * MIN, wait + " ms with a factor of " + factor);
+  }
+
+  @Test
   void idleConnectionsAreReopenedFromTimeToTime() {
     heartbeat();
     for (long passed = 0; passed < 4 * MIN; passed += MIN / 2) {

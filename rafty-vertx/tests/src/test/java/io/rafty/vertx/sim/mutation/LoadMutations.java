@@ -2,6 +2,7 @@ package io.rafty.vertx.sim.mutation;
 
 import io.rafty.vertx.sim.LoadRuns;
 import io.rafty.vertx.sim.PausedLeases;
+import io.rafty.vertx.sim.SlowVotes;
 import io.rafty.vertx.sim.invariant.SteadyLeader;
 import java.util.List;
 
@@ -24,6 +25,13 @@ final class LoadMutations {
         "replica.waitedSince(Math.max(time, expectedFrom))", "replica.now() - Math.max(time, expectedFrom)"),
       blames("A follower does not check whether it is late", "protocol/RaftCore",
         "electionTimer.nextLatenessCheck(previous)", "Long.MAX_VALUE"),
+      Mutation.edit("A late vote is dropped", LOAD, "node/peers/Peers", "      requestVote(vote);",
+        "      call(() -> peerCache.at(vote.address(), env.now()).requestVote(vote.message()),"
+          + " response -> core.answered(env.now(), vote, response), () -> { });", "liveness").by(SlowVotes::run),
+      Mutation.edit("Each failed election is as short as the first", LOAD, "protocol/raft/ElectionTimer",
+        "Math.max(0, elections - 1)", "0", "liveness").by(SlowVotes::run),
+      Mutation.edit("Only the candidate waits longer after a failed election", LOAD, "protocol/RaftCore",
+        "        electionTimer.voted();", "        electionTimer.renew();", "liveness").by(SlowVotes::run),
       Mutation.edit("A lease is prolonged by the lateness of its leader", "Dissertation 6.4.1", "protocol/raft/Lease",
         "replica.now() - sentAt", "replica.waitedSince(sentAt)", "linearizability", "deposed leaders")
         .by(PausedLeases::run));
