@@ -10,7 +10,7 @@ import io.rafty.vertx.log.FileSnapshots;
 import io.rafty.vertx.log.Journal;
 import io.rafty.vertx.log.files.StorageLocationAndFactory;
 import io.rafty.vertx.node.Env;
-import io.rafty.vertx.node.SharedGroupHeapBudgets;
+import io.rafty.vertx.node.admission.SharedGroupHeapBudgets;
 import io.rafty.vertx.node.loop.LocalNode;
 import io.rafty.vertx.node.loop.NodeSettingsFromOwner;
 import io.rafty.vertx.options.HeapShare;

@@ -5,10 +5,11 @@ import io.netty.handler.codec.http.HttpHeaderValues;
 import io.rafty.vertx.RaftException;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.UnknownOutcomeException;
-import io.rafty.vertx.eventloop.LargeDataWorkThrottle;
 import io.rafty.vertx.http.exchange.ConnectionLoad;
 import io.rafty.vertx.http.exchange.MemoryLimit;
 import io.rafty.vertx.http.exchange.PausedBody;
+import io.rafty.vertx.node.BulkWork;
+import io.rafty.vertx.node.HttpWork;
 import io.rafty.vertx.safecalls.ExceptionSafeCalls;
 import io.vertx.core.Handler;
 import io.vertx.core.MultiMap;
@@ -198,13 +199,18 @@ public final class Bodies {
         Buffer whole = body;
         body = Buffer.buffer();
         waiting = true;
-        LargeDataWorkThrottle.run(whole.length(), () -> {
+        Runnable handOver = () -> {
           waiting = false;
           if (released) {
             share.close();
           }
           hand(whole);
-        });
+        };
+        if (whole.length() < BulkWork.SMALL_BYTES) {
+          handOver.run();
+        } else {
+          HttpWork.BODIES.run(whole.length(), handOver);
+        }
       }
     });
     request.resume();

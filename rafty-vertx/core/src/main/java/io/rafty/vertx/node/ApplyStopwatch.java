@@ -22,8 +22,6 @@ public final class ApplyStopwatch {
   private static final int SAMPLE_ENTRIES = 1024;
   /** A state machine that takes batches may need no longer for a large one than for a small one. */
   private static final int CALLS_FOR_ANY_BACKLOG = 8;
-  /** Fewer entries in a slow sample may mean no more than that the process was paused. */
-  private static final int MIN_SLOW_SAMPLE_ENTRIES = 64;
   /** In milliseconds. A shorter block may be a garbage collection, however short the election timeout is. */
   private static final long MIN_BLOCK_MILLIS = 250;
   /** The milliseconds between two warnings, so that a state machine that always blocks does not flood the log. */
@@ -44,7 +42,6 @@ public final class ApplyStopwatch {
 
   private final Env env;
   private final int largestBatch;
-  private final long sliceMillis;
   private final long blockMillis;
   private final Consumer<String> warn;
   private final Sample[] samples = new Sample[RECENT_SAMPLES];
@@ -59,7 +56,6 @@ public final class ApplyStopwatch {
   private long callMillis;
   private double millisPerEntry;
   private double millisPerCall;
-  private long slice = MIN_SLOW_SAMPLE_ENTRIES;
   private long nextWarning = Long.MIN_VALUE;
 
   public ApplyStopwatch(Env env, RaftOptions options, Consumer<String> warn) {
@@ -67,7 +63,6 @@ public final class ApplyStopwatch {
     this.warn = warn;
     this.blockMillis = Math.max(MIN_BLOCK_MILLIS, options.getMinElectionTimeout() / 2);
     this.largestBatch = options.getMaxEntriesPerAppend();
-    this.sliceMillis = Math.max(SAMPLE_NANOS / 1_000_000, options.getHeartbeatInterval() / 2);
   }
 
   /** The state machine gets work. */
@@ -91,9 +86,6 @@ public final class ApplyStopwatch {
     entries += total - applied;
     since = now;
     applied = total;
-    if (taken < MIN_SAMPLES && entries >= MIN_SLOW_SAMPLE_ENTRIES) {
-      slice = sliceAt(nanos / NANOS_PER_MILLI / entries);
-    }
     if (nanos >= SAMPLE_NANOS || entries >= SAMPLE_ENTRIES) {
       samples[(int) (taken++ % RECENT_SAMPLES)] = new Sample(nanos, entries, calls);
       nanos = 0;
@@ -104,7 +96,6 @@ public final class ApplyStopwatch {
     if (taken >= MIN_SAMPLES) {
       millisPerEntry = (usual.nanos() + nanos) / NANOS_PER_MILLI / (usual.entries() + entries);
       millisPerCall = usual.calls() == 0 ? 0 : (usual.nanos() + nanos) / NANOS_PER_MILLI / (usual.calls() + calls);
-      slice = sliceAt(millisPerEntry);
     }
   }
 
@@ -118,15 +109,6 @@ public final class ApplyStopwatch {
         + " blocked the event loop for " + (now - began) + " ms, which delays heartbeats and can cause elections: move"
         + " slow work to executeBlocking, unless the whole process was paused");
     }
-  }
-
-  private long sliceAt(double millisEach) {
-    return Math.max(1, (long) (sliceMillis / millisEach));
-  }
-
-  /** How many commands may hold the node's thread in a row, before heartbeats and new requests need their turn. */
-  public long slice() {
-    return slice;
   }
 
   /** The state machine has no more work. */

@@ -65,8 +65,8 @@ public interface Env {
   boolean inContext();
 
   /**
-   * The object of this type that all nodes on the node's event loop share, or a new object if its thread is no event
-   * loop. Must be called on the node's thread.
+   * The object of this type that all nodes on the node's event loop share. A node on a worker thread has its own
+   * object. Must be called on the node's thread.
    */
   default <T> T sharedOnEventLoop(Class<T> type, Supplier<T> create) {
     return create.get();
@@ -88,6 +88,11 @@ public interface Env {
   /** Runs a task after the node's thread has read from the network. An event loop may run other tasks for a second. */
   default void afterNetwork(Runnable task) {
     execute(task);
+  }
+
+  /** The bytes of bulk work after which the thread reads from the network. A simulation may pause more often. */
+  default int bytesPerPass() {
+    return BulkWork.BYTES_PER_PASS;
   }
 
   /** The state machine has held the node's thread for so many milliseconds, during which passed tasks have waited. */

@@ -155,10 +155,10 @@ public final class NodeContext {
     env.execute(() -> run(own, task));
   }
 
-  /** The same, and not before the thread has read from the network. */
-  public void afterNetwork(Runnable task) {
+  /** Pauses bulk work, and then runs a task. */
+  public void pause(BulkWork work, Runnable rest) {
     int own = life;
-    env.afterNetwork(() -> run(own, task));
+    work.pause(() -> run(own, rest));
   }
 
   /** Runs a task after a delay. */

@@ -1,7 +1,6 @@
 package io.rafty.vertx.node;
 
 import io.rafty.vertx.Printable;
-import io.rafty.vertx.eventloop.LargeDataWorkThrottle;
 import io.rafty.vertx.eventloop.WakeupAndWriteBatcher;
 import io.rafty.vertx.options.HeapShare;
 import io.vertx.core.Closeable;
@@ -107,8 +106,14 @@ final class VertxEnv implements Env {
 
   @Override
   public <T> T sharedOnEventLoop(Class<T> type, Supplier<T> create) {
-    return context.isEventLoopContext() ? type.cast(OF_EVENT_LOOP.get().computeIfAbsent(type, first -> create.get()))
-      : create.get();
+    Map<? super Class<?>, Object> shared =
+      context.isEventLoopContext() ? OF_EVENT_LOOP.get() : context.unwrap().contextData();
+    return type.cast(shared.computeIfAbsent(type, first -> create.get()));
+  }
+
+  /** Runs a task on the context at once, which must be on its thread. The context reports what the task throws. */
+  void dispatch(Runnable task) {
+    context.dispatch(task);
   }
 
   @Override
@@ -121,9 +126,11 @@ final class VertxEnv implements Env {
     WakeupAndWriteBatcher.pass(context, task);
   }
 
+  /** Unlike a timer of Vert.x, this has no minimum delay, and does not end with the context's verticle. */
   @Override
+  @SuppressWarnings("FutureReturnValueIgnored") // the context reports failures
   public void afterNetwork(Runnable task) {
-    LargeDataWorkThrottle.afterNetwork(context, task);
+    context.nettyEventLoop().schedule(() -> execute(task), 0, TimeUnit.NANOSECONDS);
   }
 
   @Override

@@ -5,9 +5,10 @@ import io.rafty.vertx.NumberedChange;
 import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.ReplicatedMachine;
-import io.rafty.vertx.eventloop.LargeDataWorkThrottle;
 import io.rafty.vertx.http.events.RecentEvents;
 import io.rafty.vertx.http.events.SharedMessage;
+import io.rafty.vertx.node.BulkWork;
+import io.rafty.vertx.node.HttpWork;
 import io.rafty.vertx.safecalls.ExceptionSafeCalls;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Context;
@@ -120,10 +121,11 @@ final class BrowserEventFeed {
       read.context.owner().timer(READ_PATIENCE_MILLIS).onComplete(late -> turn.tryComplete());
     };
     Objects.requireNonNull(lastQueuedRead.getAndSet(turn.future())).onComplete(before ->
-      ExceptionSafeCalls.run(() -> LargeDataWorkThrottle.afterNetwork(read.context, start)).ifPresent(closed -> {
-        read.fail(closed);
-        turn.tryComplete();
-      }));
+      ExceptionSafeCalls.run(() -> read.context.runOnContext(
+        hop -> HttpWork.EVENT_STREAMS.run(BulkWork.BYTES_PER_PASS, start))).ifPresent(closed -> {
+          read.fail(closed);
+          turn.tryComplete();
+        }));
   }
 
   private SharedMessage encode(NumberedChange<Buffer> change) {

@@ -2,8 +2,9 @@ package io.rafty.vertx.http;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.rafty.vertx.eventloop.LargeDataWorkThrottle;
 import io.rafty.vertx.http.exchange.MemoryLimit;
+import io.rafty.vertx.node.BulkWork;
+import io.rafty.vertx.node.HttpWork;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.ext.web.Router;
@@ -39,8 +40,8 @@ class WaitingBodyTest {
       Runnable look = () -> seen.add(context.response().closed() + " " + (MemoryLimit.SHARED.held() - before));
       clientGone.join();
       IntStream.range(0, PASSES)
-        .forEach(pass -> LargeDataWorkThrottle.run(LargeDataWorkThrottle.BYTES_PER_PASS, () -> { }));
-      LargeDataWorkThrottle.run(LargeDataWorkThrottle.BYTES_PER_PASS, look);
+        .forEach(pass -> HttpWork.BODIES.run(BulkWork.BYTES_PER_PASS, () -> { }));
+      HttpWork.BODIES.run(BulkWork.BYTES_PER_PASS, look);
       Bodies.read(context, BODY_BYTES, body -> {
         look.run();
         handled.complete();

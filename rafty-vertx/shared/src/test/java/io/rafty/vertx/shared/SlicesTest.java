@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 /** Work that grows with the data is done in slices, with the same results; other work does not grow at all. */
 class SlicesTest {
 
-  private static final int MANY = 3 * WorkSlicer.UNITS_PER_SLICE;
+  private static final int MANY = 3 * 4_096;
 
   private final PassingTime clock = new PassingTime();
   private final Shared unpaused = new Shared();

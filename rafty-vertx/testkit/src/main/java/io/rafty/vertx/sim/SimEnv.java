@@ -3,6 +3,9 @@ package io.rafty.vertx.sim;
 import io.rafty.vertx.node.Env;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /**
@@ -16,6 +19,7 @@ public class SimEnv implements Env {
   private final SimClock clock;
   private final Runnable afterTask;
   private final Deque<Runnable> waiting = new ArrayDeque<>();
+  private final Map<Class<?>, Object> shared = new HashMap<>();
   private boolean running;
   private boolean paused;
   private boolean dead;
@@ -40,6 +44,11 @@ public class SimEnv implements Env {
   @Override
   public boolean inContext() {
     return running;
+  }
+
+  @Override
+  public <T> T sharedOnEventLoop(Class<T> type, Supplier<T> create) {
+    return type.cast(shared.computeIfAbsent(type, first -> create.get()));
   }
 
   @Override

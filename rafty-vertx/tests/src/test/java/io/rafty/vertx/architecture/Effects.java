@@ -49,6 +49,14 @@ final class Effects {
     .should().accessTargetWhere(member(".*\\.(setTimer|setPeriodic|timer)\\(.*"))
     .as("only the environment starts the timers of a node");
 
+  static final ArchRule PAUSES = noClasses().that(not(named(".node.LoopBudget")))
+    .should().accessTargetWhere(member(".*\\.afterNetwork\\(.*"))
+    .as("only the budget of an event loop decides when work waits for the network");
+
+  static final ArchRule OVERLOAD = noClasses().that(named(".node..").and(not(named(".node.admission.* ..Peers"))))
+    .should().accessTargetWhere(member(".*\\$Reason\\.OVERLOADED|.*\\.OverloadCause\\.LOAD"))
+    .as("only one package decides that a node is overloaded");
+
   static final ArchRule ORDER = noClasses().that(named(".protocol.."))
     .should().accessTargetWhere(member("java.util.((Set|Map|List).copyOf|(Set|Map).(of|ofEntries)"
       + "|stream.Collectors.(toSet|toUnmodifiableSet|toUnmodifiableMap))\\(.*"))
@@ -75,6 +83,6 @@ final class Effects {
   }
 
   static Stream<ArchRule> rules() {
-    return Stream.of(CLOCK, HEAP, RANDOMNESS, TIMERS, ORDER, LOGGERS, REFLECTION, SERIALIZATION);
+    return Stream.of(CLOCK, HEAP, RANDOMNESS, TIMERS, PAUSES, OVERLOAD, ORDER, LOGGERS, REFLECTION, SERIALIZATION);
   }
 }

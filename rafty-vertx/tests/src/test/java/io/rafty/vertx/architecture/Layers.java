@@ -124,9 +124,12 @@ final class Layers {
     new Row("..(LogCommand|LogEntryFormatter)", ".log.journal.ReadOnlyLogEntryReader .session.CommandEntryForDisplay"),
     // rafty dump
     new Row("..DumpCommand", ".log.snapshots.SnapshotDataStream .session.SnapshotStateFinder .service.dump.*"),
-    // loggers, the tracer, and the end of a context
+    // loggers, the tracer, the end of a context, and a timer without a delay
     new Row(".node.VertxEnv", "java.io.PrintStream java.lang.management.* io.vertx.core.internal.logging.Logger* "
-      + "io.vertx.core.internal.(ContextInternal|PromiseInternal|CloseFuture)"),
+      + "io.vertx.core.internal.(ContextInternal|PromiseInternal|CloseFuture) io.netty.(channel|util.concurrent).*"),
+    // they share the time of an event loop with the nodes
+    new Row(".http.Bodies .http.events.ServerSentEvents .service.BrowserEventFeed", ".node.(BulkWork|HttpWork)"),
+    new Row("..(WorkSlicer|PacedSnapshotChunks|SharedDataThrottle|Sidecar)", ".node.BulkWork"),
     new Row("..Sidecar", "io.vertx.core.internal..(VertxInternal|ContextInternal|VertxBootstrap|CloseFuture"
       + "|NameResolver) io.netty..(EventLoopGroup|Future)"),
     new Row("..HaBridge", "io.vertx.core.internal..(VertxInternal|DeploymentManager|DeploymentContext)"),
@@ -137,9 +140,6 @@ final class Layers {
       "io.netty.buffer.* io.vertx.core.internal.buffer.BufferInternal"),
     // queues a task without waking its event loop
     new Row(".eventloop.WakeupAndWriteBatcher", "io.netty.channel.* io.vertx.core.internal.ContextInternal"),
-    // Vert.x has no timer without a delay
-    new Row(".eventloop.LargeDataWorkThrottle",
-      "io.netty.channel.* io.netty.util.concurrent.* io.vertx.core.internal.ContextInternal"),
     // the JDK's ThreadLocal costs several percent of a command
     new Row(".service.json.Reused(Parser|Generator)", "io.netty.util.concurrent.FastThreadLocal"),
     // leaves the context of a request for that of its port

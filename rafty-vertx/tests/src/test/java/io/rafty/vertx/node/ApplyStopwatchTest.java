@@ -73,14 +73,6 @@ class ApplyStopwatchTest {
     assertEquals(5000, stopwatch.millisFor(50 * 1024));
   }
 
-  @Test
-  void commandsHoldTheThreadForHalfAHeartbeat() {
-    apply(1, 1, 300, false);
-    assertEquals(64, stopwatch.slice(), "as at the start, since the process may have been paused");
-    apply(1, 100, 200, false);
-    assertEquals(25, stopwatch.slice());
-  }
-
   private void holdTheThread(long first, long last, long millis) {
     long began = world.millis();
     pass(millis);

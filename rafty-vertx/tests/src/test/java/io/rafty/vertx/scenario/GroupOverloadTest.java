@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.Simulated;
-import io.rafty.vertx.node.SharedGroupHeapBudgets;
+import io.rafty.vertx.node.admission.SharedGroupHeapBudgets;
 import io.rafty.vertx.node.loop.NodeSettingsFromOwner;
 import io.rafty.vertx.sim.InHeap;
 import io.rafty.vertx.sim.SimCluster;

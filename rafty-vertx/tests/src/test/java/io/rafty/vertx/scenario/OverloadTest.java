@@ -219,6 +219,27 @@ public class OverloadTest extends Story {
   }
 
   @Test
+  void theWaitForTheThreadOfTheNodeCountsTowardTheTimeout() {
+    for (long pause : List.of(4_600L, 5_100L)) {
+      List<String> applied = new ArrayList<>();
+      SimCluster cluster = newCluster();
+      cluster.machines(() -> new TimedMachine(cluster, command -> applied.add(command) ? 1 : 0)).start("1");
+      write(cluster, "first");
+      leader(cluster).pause();
+      Future<Buffer> late = cluster.request("1", "late");
+      cluster.run(pause - 1_000);
+      Future<Buffer> inTime = cluster.request("1", "in time");
+      cluster.run(1_000);
+      cluster.server("1").resume();
+      cluster.run(100);
+
+      assertEquals(1, rejected(List.of(late)));
+      assertTrue(inTime.succeeded());
+      assertEquals(List.of("first", "in time"), applied);
+    }
+  }
+
+  @Test
   public void anUrgentCommandIsNotRejected() {
     SimCluster cluster = measured();
     burst(cluster, 1000, "10");

@@ -1,5 +1,7 @@
 package io.rafty.vertx.sim;
 
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import io.rafty.vertx.Depth;
 import io.rafty.vertx.Simulated;
 import java.util.function.LongConsumer;
@@ -18,17 +20,25 @@ class BusyServersTest {
   @ValueSource(ints = {1, 100})
   @Tag("full")
   void aFloodOfReadsCausesNoElection(int groups) {
-    check(1, seed -> report("reads", groups, LoadRuns.floodOfReads(seed, Plant.NONE, groups)));
+    check(1, seed -> assertShort(LoadRuns.floodOfReads(seed, Plant.NONE, groups)));
   }
 
   @ParameterizedTest(name = "{0} groups")
   @ValueSource(ints = {1, 100})
   void aBurstOfCommandsCausesNoElection(int groups) {
-    check(1, seed -> report("commands", groups, LoadRuns.floodOfCommands(seed, Plant.NONE, groups, 10_000)));
+    check(1, seed -> assertShort(LoadRuns.floodOfCommands(seed, Plant.NONE, groups, 10_000)));
   }
 
-  private static void report(String requests, int groups, long micros) {
-    System.out.println(requests + " in " + groups + " groups: the longest pass took " + micros / 1000 + " ms");
+  @ParameterizedTest(name = "{0} groups")
+  @ValueSource(ints = {1, 100})
+  @Tag("full")
+  void aFloodOfCommandsCausesNoElection(int groups) {
+    check(1, seed -> assertShort(LoadRuns.floodOfCommands(seed, Plant.NONE, groups, 60_000)));
+  }
+
+  /** The budget of a pass, the rest of the previous budget, and the messages. */
+  private static void assertShort(long longestPassMicros) {
+    assertTrue(longestPassMicros < 25_000, "a pass took " + longestPassMicros + " microseconds");
   }
 
   @Test

@@ -4,6 +4,8 @@ import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaderValues;
 import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.http.exchange.Dispatcher;
+import io.rafty.vertx.node.BulkWork;
+import io.rafty.vertx.node.HttpWork;
 import io.rafty.vertx.safecalls.ExceptionSafeCalls;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -25,6 +27,8 @@ public final class ServerSentEvents {
   private static final int MAX_SKIPPED = 10;
   /** The message that is being sent, and one more. */
   private static final int MAX_OFFERED = 2;
+  /** Ends a pass after 64 writes, or about a millisecond, so that one event for thousands of readers delays nothing. */
+  private static final int WRITE_COST_BYTES = BulkWork.BYTES_PER_PASS / 64;
 
   private final Context context;
   private final HttpServerResponse response;
@@ -94,7 +98,7 @@ public final class ServerSentEvents {
   private void takeTurn() {
     if (!busy) {
       busy = true;
-      WriteTurns.take(context, this::write);
+      context.runOnContext(later -> HttpWork.EVENT_STREAMS.run(WRITE_COST_BYTES, this::write));
     }
   }
 

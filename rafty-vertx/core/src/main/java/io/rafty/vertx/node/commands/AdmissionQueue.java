@@ -1,7 +1,9 @@
 package io.rafty.vertx.node.commands;
 
 import io.rafty.vertx.RejectedException;
+import io.rafty.vertx.node.BulkWork;
 import io.rafty.vertx.node.NodeContext;
+import io.rafty.vertx.node.admission.Deadlines;
 import io.rafty.vertx.protocol.RaftCore;
 import io.rafty.vertx.session.Answer;
 import io.vertx.core.Completable;
@@ -15,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The commands of a leader that cannot enter its log yet, in their order. They wait while the log has enough work for
- * the state machine, and between the passes of the event loop if they are large. The commands of a
+ * the state machine, and while the event loop has no time for them. The commands of a
  * {@link CommandEvaluator} also wait until that is ready.
  */
 final class AdmissionQueue {
@@ -23,18 +25,18 @@ final class AdmissionQueue {
   private final NodeContext context;
   private final RaftCore core;
   private final LeaderAppendBatch batch;
-  private final OverloadGuard overloadGuard;
+  private final BulkWork work;
   private final ResentCommandDeduplicator resent = new ResentCommandDeduplicator();
   private final Deque<Waiting> queue = new ArrayDeque<>();
   /** Commands whose entries were void, in their order. They come before the queue. */
   private final Deque<Waiting> voided = new ArrayDeque<>();
   private @Nullable CommandEvaluator evaluator;
 
-  AdmissionQueue(NodeContext context, RaftCore core, LeaderAppendBatch batch, OverloadGuard overloadGuard) {
+  AdmissionQueue(NodeContext context, RaftCore core, LeaderAppendBatch batch) {
     this.context = context;
     this.core = core;
     this.batch = batch;
-    this.overloadGuard = overloadGuard;
+    this.work = batch.work();
   }
 
   void evaluateWith(CommandEvaluator ofServices) {
@@ -49,42 +51,30 @@ final class AdmissionQueue {
     return queue.size() + voided.size();
   }
 
-  /** Adds commands to the batch or, if they must wait, to the queue. Rejects those that would wait too long. */
+  /** Adds commands to the batch or, if they must wait, to the queue. Rejects those that have too little time left. */
   void submit(long now, List<CommandBatcher.Command> commands) {
     for (CommandBatcher.Command command : commands) {
-      if (size() > 0 || hasTransactions() || !batch.hasRoom()) {
+      if (size() > 0 || evaluator().evaluatesAny() || !work.hasTime() || !batch.hasRoom()
+        || Deadlines.isTooLate(context.options(), command.deadline() - now, 0)) {
         enqueue(now, command);
-      } else if (batch.admits(command)) {
-        batch.add(command.envelope(), command.handler());
+        continue;
       }
+      if (batch.admits(command)) {
+        batch.add(command.envelope(), command.deadline(), command.handler());
+      }
+      work.spend(1, command.envelope().length());
     }
     release(now);
   }
 
   private void enqueue(long now, CommandBatcher.Command command) {
-    if (resent.joinsOriginal(command)) {
-      return;
-    }
-    try {
-      overloadGuard.admitToQueue(now, batch.backlog() + size(), size() == 0 ? 0 : now - oldest().since,
-        command.envelope());
+    if (!resent.joinsOriginal(command)) {
       queue.add(new Waiting(resent.asOriginal(command), now));
-    } catch (RejectedException overloaded) {
-      batch.reject(command, overloaded);
     }
-  }
-
-  private boolean hasTransactions() {
-    return evaluator().evaluatesAny();
   }
 
   private Waiting oldest() {
     return voided.isEmpty() ? queue.element() : voided.element();
-  }
-
-  /** The other half of a transaction's timeout is for the commit of its whole batch. */
-  private long maxWaitMillis() {
-    return hasTransactions() ? context.options().getRequestTimeout() / 2 : overloadGuard.maxQueueMillis();
   }
 
   /** Returns all commands, none of which has taken effect. */
@@ -99,7 +89,12 @@ final class AdmissionQueue {
   /** True if a waiting command can go on, or must be rejected. */
   boolean isDue(long now) {
     return size() > 0 && (!core.isLeader() || now >= deadline()
-      || (batch.hasRoom() && (!hasTransactions() || canEvaluate())));
+      || (!work.isWaiting() && batch.hasRoom() && (!evaluator().evaluatesAny() || canEvaluate())));
+  }
+
+  /** True if commands wait because the event loop has had no time for them. */
+  boolean needsPause() {
+    return size() > 0 && !work.hasTime();
   }
 
   /** The rest of a void batch is still to come, and must not overtake. */
@@ -107,8 +102,10 @@ final class AdmissionQueue {
     return evaluator().isReady() && (voided.isEmpty() || evaluator().isCaughtUp());
   }
 
+  /** When the oldest command must be rejected, unless the end of a pause comes first. */
   long deadline() {
-    return size() == 0 ? Long.MAX_VALUE : oldest().since + maxWaitMillis();
+    return size() == 0 || work.isWaiting() ? Long.MAX_VALUE
+      : oldest().command.deadline() - Deadlines.marginMillis(context.options());
   }
 
   /** Adds the commands to the batch that can go on now. */
@@ -121,8 +118,8 @@ final class AdmissionQueue {
     }
     try {
       boolean more = voided.isEmpty();
-      while (more && !queue.isEmpty()) {
-        more = releaseFirst(now);
+      while (more && !queue.isEmpty() && work.hasTime()) {
+        more = releaseFirst(work.now());
       }
     } finally {
       evaluator().endBatch();
@@ -133,38 +130,35 @@ final class AdmissionQueue {
   private boolean releaseFirst(long now) {
     Waiting first = queue.element();
     boolean evaluated = evaluator().evaluates(first.command.envelope().machine());
-    long waited = now - first.since;
-    boolean overdue =
-      waited >= maxWaitMillis() || (batch.hasRoom() && overloadGuard.wouldTimeOut(waited, batch.backlog()));
-    Optional<RejectedException> rejection = overdue ? waitedTooLong(now, first, evaluated) : Optional.empty();
-    if (rejection.isPresent()) {
-      batch.reject(queue.remove().command, rejection.get());
+    long left = first.command.deadline() - now;
+    boolean overdue = Deadlines.isTooLate(context.options(), left, batch.hasRoom() ? batch.estimatedMillis() : 0);
+    // an urgent command enters the log however full that is
+    if (overdue && (evaluated || !context.machine().isUrgent(first.command.envelope()))) {
+      batch.reject(queue.remove().command, (evaluated ? evaluator().whyDelayed(now, first.since)
+        : Optional.<RejectedException>empty()).orElseGet(() -> Deadlines.tooLate(context.options(), left)));
+      work.spend(1, 0);
     } else if ((!overdue && !batch.hasRoom()) || (evaluated && !evaluator().isReady())) {
       return false;
     } else if (!batch.admits(first.command)) {
-      queue.remove();
+      work.spend(1, queue.remove().command.envelope().length());
     } else if (evaluated) {
       evaluate(now, first);
+      work.spendTimed(first.command.envelope().length());
     } else {
-      batch.add(queue.remove().command.envelope(), first.command.handler());
+      batch.add(queue.remove().command.envelope(), first.command.deadline(), first.command.handler());
+      work.spend(1, first.command.envelope().length());
     }
     return true;
   }
 
   private void evaluate(long now, Waiting first) {
     try {
-      if (evaluator().evaluate(now, first.command.envelope(), first.since, first, batch)) {
+      if (evaluator().evaluate(now, first.command.envelope(), first.since, first.command.deadline(), first, batch)) {
         queue.remove();
       }
     } catch (RejectedException later) {
       batch.reject(queue.remove().command, later);
     }
-  }
-
-  /** Empty for an urgent command, which enters the log however full that is. No evaluated command is urgent. */
-  private Optional<RejectedException> waitedTooLong(long now, Waiting waiting, boolean evaluated) {
-    return (evaluated ? evaluator().whyDelayed(now, waiting.since) : Optional.<RejectedException>empty())
-      .or(() -> overloadGuard.expired(now - waiting.since, waiting.command.envelope()));
   }
 
   /** A command, which also receives the answer to its entry. */

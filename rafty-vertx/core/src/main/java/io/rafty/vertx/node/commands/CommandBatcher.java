@@ -29,7 +29,7 @@ final class CommandBatcher {
   private static final int FULL_BATCH_BYTES = 64 << 10;
 
   /** A command that is held. */
-  record Command(Envelope envelope, int hops, Completable<Answer> handler) {
+  record Command(Envelope envelope, int hops, long deadline, Completable<Answer> handler) {
   }
 
   private final AtomicInteger busyLeaders;

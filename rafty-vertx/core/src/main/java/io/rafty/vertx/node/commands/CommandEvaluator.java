@@ -27,7 +27,8 @@ public interface CommandEvaluator {
    *
    * @param since when the command arrived
    */
-  boolean evaluate(long now, Envelope command, long since, Completable<Answer> handler, LeaderAppendBatch batch);
+  boolean evaluate(long now, Envelope command, long since, long deadline, Completable<Answer> handler,
+                   LeaderAppendBatch batch);
 
   /** Called before the end of each event loop task that may have evaluated commands. */
   void endBatch();

@@ -10,8 +10,9 @@ import io.rafty.vertx.node.ApplyStopwatch;
 import io.rafty.vertx.node.NodeContext;
 import io.rafty.vertx.node.NodeLoopParticipant;
 import io.rafty.vertx.node.PendingReplies;
-import io.rafty.vertx.node.RequestLimits;
-import io.rafty.vertx.node.RequestLimits.Priority;
+import io.rafty.vertx.node.admission.RequestLimits;
+import io.rafty.vertx.node.admission.RequestLimits.Load;
+import io.rafty.vertx.node.admission.RequestLimits.Priority;
 import io.rafty.vertx.node.limits.StateQuota;
 import io.rafty.vertx.node.peers.Peers;
 import io.rafty.vertx.options.HeapShare;
@@ -49,7 +50,7 @@ public final class CommandRouter implements NodeLoopParticipant, RequestTable.Pe
   private final RequestLimits limits;
   private final PendingReplies replies;
   private final Peers peers;
-  private final OverloadGuard overloadGuard;
+  private final LogBacklog logBacklog;
   private final CommandBatcher batcher;
   private final Proposals proposals;
   private final LeaderAppendBatch batch;
@@ -75,10 +76,10 @@ public final class CommandRouter implements NodeLoopParticipant, RequestTable.Pe
     this.peers = peers;
     this.proposals =
       new Proposals(Math.max(options.getMaxCommandBytes(), HeapShare.largestMessage(context.env().heap())));
-    this.overloadGuard = new OverloadGuard(options, stopwatch, machine::isUrgent);
+    this.logBacklog = new LogBacklog(options, stopwatch);
     this.batcher = new CommandBatcher(busyLeaders, options, new FsyncSharingCommandDelay(context.env()));
-    this.batch = new LeaderAppendBatch(context, core, limits, overloadGuard, proposals, quota);
-    this.queue = new AdmissionQueue(context, core, batch, overloadGuard);
+    this.batch = new LeaderAppendBatch(context, core, limits, logBacklog, proposals, quota);
+    this.queue = new AdmissionQueue(context, core, batch);
     this.operations = new RequestTable(StateMachines.UNNAMED, context, limits, this);
     this.readIndexes = new RequestTable(StateMachines.UNNAMED, context, limits, this);
   }
@@ -134,6 +135,8 @@ public final class CommandRouter implements NodeLoopParticipant, RequestTable.Pe
   public Future<Buffer> forwarded(CommandRequest request) {
     Promise<Buffer> outcome = context.env().promise();
     Buffer body = request.body();
+    long now = context.now();
+    long deadline = limits.deadline(now);
     if (request.kind() == Kind.COMMAND) {
       Envelope envelope = Envelope.read(body).orElseThrow(() -> new RejectedException(Reason.MALFORMED,
         "a forwarded command cannot be read: run the same version on all servers of the cluster", core.leaderId()));
@@ -141,36 +144,42 @@ public final class CommandRouter implements NodeLoopParticipant, RequestTable.Pe
         throw unknownMachine(envelope.machine());
       }
       limits.admit(envelope, body);
-      gather(context.now(), envelope, request.hops(),
+      gather(now, deadline, envelope, request.hops(),
         (answer, failure) -> outcome.complete(failure == null ? answer.toBuffer() : null, failure));
     } else {
       limits.admit(request.kind() == Kind.READ_INDEX ? Priority.READ_INDEX : Priority.OPERATOR, body);
-      handleOperation(context.now(), request.kind(), body, request.hops(), outcome);
+      handleOperation(now, request.kind(), body, request.hops(), outcome);
     }
     int readIndex = request.kind() == Kind.READ_INDEX ? 1 : 0;
-    limits.enter(body);
+    Load load = request.kind() == Kind.COMMAND ? Load.COMMAND : Load.OTHER;
+    limits.enter(now, load, body);
     limits.countReadIndexes(readIndex);
     return outcome.future().onComplete(over -> {
-      limits.leave(body);
+      limits.leave(load, body, deadline, over.cause());
       limits.countReadIndexes(-readIndex);
     });
   }
 
-  @Override
+  /** Carries out a command of this node itself, which is not retried. */
   public void perform(long now, Envelope command, Completable<Answer> outcome) {
-    gather(now, command, 0, outcome);
+    perform(now, limits.deadline(now), command, outcome);
+  }
+
+  @Override
+  public void perform(long now, long deadline, Envelope command, Completable<Answer> outcome) {
+    gather(now, deadline, command, 0, outcome);
   }
 
   /**
    * Carries out a command here or on the leader. Does not throw: {@code handler} receives rejections, too. It is called
    * once, on the node's thread. To return a Future instead would cost several objects for each command.
    */
-  private void gather(long now, Envelope command, int hops, Completable<Answer> handler) {
+  private void gather(long now, long deadline, Envelope command, int hops, Completable<Answer> handler) {
     if (!core.isLeader() && batcher.size() == 0 && queue.size() == 0) {
       forward(command, hops, handler);
       return;
     }
-    batcher.hold(now, new CommandBatcher.Command(command, hops, handler), open() + 1);
+    batcher.hold(now, new CommandBatcher.Command(command, hops, deadline, handler), open() + 1);
     wakeWhenDue(now);
   }
 
@@ -217,7 +226,15 @@ public final class CommandRouter implements NodeLoopParticipant, RequestTable.Pe
     }
     batch.begin(now, timeForEntries(now), commands.size());
     queue.submit(now, commands);
+    if (queue.needsPause()) {
+      context.pause(batch.work(), this::releaseAfterPause);
+    }
     batch.propose();
+  }
+
+  private void releaseAfterPause() {
+    release(context.now());
+    context.wakeForEntries();
   }
 
   /** The cluster time that this leader gives to a command now. */
@@ -320,7 +337,7 @@ public final class CommandRouter implements NodeLoopParticipant, RequestTable.Pe
 
   @Override
   public void beforeTurn() {
-    overloadGuard.committed(context.env(), core.appliedState().commitIndex());
+    logBacklog.committed(context.env(), core.appliedState().commitIndex());
     batcher.busy(core.uncommittedBytes() > 0);
     if (batcher.size() > 0 || queue.size() > 0) {
       long now = context.now();
@@ -349,6 +366,7 @@ public final class CommandRouter implements NodeLoopParticipant, RequestTable.Pe
     }
     if (core.knowsLeaderAfter(termOfLeader)) {
       termOfLeader = core.term();
+      limits.leaderFound(context.now());
       allTables().forEach(RequestTable::leaderFound);
     }
   }
@@ -361,6 +379,7 @@ public final class CommandRouter implements NodeLoopParticipant, RequestTable.Pe
   @Override
   public void tick(long now) {
     proposals.expire(now);
+    limits.tick(now);
   }
 
   @Override

@@ -1,8 +1,8 @@
 package io.rafty.vertx.node.commands;
 
 import io.rafty.vertx.RaftOptions;
-import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.node.Env;
+import io.rafty.vertx.node.admission.Deadlines;
 
 /**
  * Limits the number and the bytes of the commands that a follower has forwarded without a response. Further commands
@@ -26,7 +26,6 @@ final class ForwardingWindow {
   private final long timeoutMillis;
   private final long shortQueueMillis;
   private final long minResponseGapMillis;
-  private final RecentSmallCommands smallCommands = new RecentSmallCommands();
   private int forwarded;
   private long forwardedBytes;
   private long heldBytes;
@@ -34,14 +33,10 @@ final class ForwardingWindow {
   private long timed = NONE;
   private long timedSince;
   private boolean timedWasHeld;
-  private long timedBehindBytes;
   private long responseMillis;
-  /** The bytes that the leader handles in the response time: those of a full window, or more before it was limited. */
-  private long responseBytes;
   private long respondedAt;
   /** True while responses are so slow that the bytes are limited. */
   private boolean slow;
-  private long overloadedAt = Long.MIN_VALUE / 2;
   /** The highest number of a command that has its result, now and at the previous {@link #checkProgress}. */
   private long lastAnswered;
   private long lastChecked;
@@ -50,9 +45,8 @@ final class ForwardingWindow {
   ForwardingWindow(RaftOptions options) {
     this.capacity = capacity(options);
     this.capacityBytes = Math.max(MIN_BYTES, options.getMaxPendingBytes() / PENDING_BYTES_DIVISOR);
-    this.responseBytes = capacityBytes;
     this.timeoutMillis = options.getRequestTimeout();
-    this.shortQueueMillis = OverloadGuard.shortQueueMillis(options);
+    this.shortQueueMillis = Deadlines.shortQueueMillis(options);
     this.minResponseGapMillis = options.getMaxElectionTimeout();
   }
 
@@ -76,7 +70,6 @@ final class ForwardingWindow {
       timed = number;
       timedSince = now;
       timedWasHeld = held;
-      timedBehindBytes = forwardedBytes;
     }
   }
 
@@ -97,7 +90,6 @@ final class ForwardingWindow {
         return;
       }
       responseMillis = respondedAt - timedSince;
-      responseBytes = Math.max(capacityBytes, timedBehindBytes);
       // the first command of a burst has no queue in front of it, so its quick response proves nothing
       slow = responseMillis > shortQueueMillis || (slow && heldBytes > 0 && !timedWasHeld);
     }
@@ -133,40 +125,9 @@ final class ForwardingWindow {
     progressAt = Long.MIN_VALUE / 2;
   }
 
-  /** True if a command that is forwarded now would probably get its response after its deadline. */
-  boolean isTooLate(long now, long deadline) {
-    // without small commands, the leader's queue can take more than half of the timeout
-    long longQueueMillis =
-      smallCommands.exist(now) ? 0 : Math.min(responseMillis, timeoutMillis - 2 * shortQueueMillis);
-    return deadline - now < Math.max(marginMillis(), longQueueMillis + shortQueueMillis);
-  }
-
-  private long marginMillis() {
-    return Math.min(timeoutMillis / 2, timeoutMillis / 10 + 2 * responseMillis);
-  }
-
-  /**
-   * True if a new command would wait too long behind so many commands. As in {@link OverloadGuard}, a burst may use
-   * nearly the whole timeout, but the queue is kept short during sustained overload.
-   */
-  boolean isQueueTooLong(long now, long ahead, long oldestWaitedMillis) {
-    long waitMillis =
-      Math.max(ahead * responseMillis / capacity, slow ? heldBytes * responseMillis / responseBytes : 0);
-    return oldestWaitedMillis > shortQueueMillis && smallCommands.exist(now)
-      && (now - overloadedAt < OverloadGuard.CALM_MILLIS || waitMillis > timeoutMillis - marginMillis());
-  }
-
-  /** A command of so many bytes has found the window full. */
-  void reachedQueue(long now, int bytes) {
-    smallCommands.record(now, bytes);
-  }
-
-  void rejectedNewCommand(long now) {
-    overloadedAt = now;
-  }
-
-  RejectedException rejection() {
-    return new RejectedException(RejectedException.Reason.OVERLOADED, "the leader is overloaded: the command would wait"
-      + " too long behind the forwarded commands. Retry a little later");
+  /** How long a command that is forwarded now may take, with a margin that leaves a new command enough time. */
+  long estimatedMillis() {
+    return Math.max(Math.min(timeoutMillis / 2, shortQueueMillis + 2 * responseMillis),
+      Math.min(responseMillis, timeoutMillis - 2 * shortQueueMillis) + shortQueueMillis);
   }
 }

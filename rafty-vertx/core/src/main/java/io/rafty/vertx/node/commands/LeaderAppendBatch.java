@@ -2,9 +2,9 @@ package io.rafty.vertx.node.commands;
 
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.RejectedException.Reason;
-import io.rafty.vertx.eventloop.LargeDataWorkThrottle;
+import io.rafty.vertx.node.BulkWork;
 import io.rafty.vertx.node.NodeContext;
-import io.rafty.vertx.node.RequestLimits;
+import io.rafty.vertx.node.admission.RequestLimits;
 import io.rafty.vertx.node.limits.StateQuota;
 import io.rafty.vertx.protocol.RaftCore;
 import io.rafty.vertx.protocol.raft.Invariant;
@@ -21,11 +21,11 @@ import java.util.function.BooleanSupplier;
 /** The commands that a leader puts into its log in one turn. Each is admitted or rejected behind those before it. */
 public final class LeaderAppendBatch {
 
-  private final NodeContext context;
   private final SessionMachine machine;
   private final RaftCore core;
   private final RequestLimits limits;
-  private final OverloadGuard overloadGuard;
+  private final LogBacklog logBacklog;
+  private final BulkWork work;
   private final Proposals proposals;
   private final StateQuota quota;
   private BooleanSupplier postponed = () -> false;
@@ -36,16 +36,14 @@ public final class LeaderAppendBatch {
   private long time;
   private long index;
   private long waiting;
-  /** The bytes of the commands that this batch has checked. Once at the limit, they count until the next pass. */
-  private long bytesInPass;
 
-  LeaderAppendBatch(NodeContext context, RaftCore core, RequestLimits limits, OverloadGuard overloadGuard,
+  LeaderAppendBatch(NodeContext context, RaftCore core, RequestLimits limits, LogBacklog logBacklog,
                     Proposals proposals, StateQuota quota) {
-    this.context = context;
     this.machine = context.machine();
     this.core = core;
     this.limits = limits;
-    this.overloadGuard = overloadGuard;
+    this.logBacklog = logBacklog;
+    this.work = new BulkWork(context.env());
     this.proposals = proposals;
     this.quota = quota;
   }
@@ -58,7 +56,7 @@ public final class LeaderAppendBatch {
   void begin(long beganAt, long clusterTime, int expectedSize) {
     now = beganAt;
     time = clusterTime;
-    bytesInPass = bytesInPass < LargeDataWorkThrottle.BYTES_PER_PASS ? 0 : bytesInPass;
+    work.begin(beganAt);
     index = core.lastIndex();
     waiting = core.uncommittedBytes();
     admitted = new ArrayList<>(expectedSize);
@@ -78,24 +76,22 @@ public final class LeaderAppendBatch {
 
   /** True if the log takes another command now. Otherwise a later turn follows when it does. */
   boolean hasRoom() {
-    return bytesInPass < LargeDataWorkThrottle.BYTES_PER_PASS
-      && (core.appliedState().failedAt() > 0 || overloadGuard.hasRoomBehind(now, backlog()));
+    return core.appliedState().failedAt() > 0 || logBacklog.hasRoomBehind(backlog());
+  }
+
+  /** How long the next command may take to be committed and applied. */
+  long estimatedMillis() {
+    return logBacklog.estimatedMillis(backlog());
+  }
+
+  /** Checking and evaluating the commands. */
+  public BulkWork work() {
+    return work;
   }
 
   /** The entries that are not applied yet, with those of this batch. */
-  long backlog() {
+  private long backlog() {
     return core.appliedState().backlog() + admitted.size();
-  }
-
-  private void countBytes(int length) {
-    if (bytesInPass < LargeDataWorkThrottle.BYTES_PER_PASS
-        && bytesInPass + length >= LargeDataWorkThrottle.BYTES_PER_PASS) {
-      context.afterNetwork(() -> {
-        bytesInPass = 0;
-        context.wakeForEntries();
-      });
-    }
-    bytesInPass += length;
   }
 
   /** Returns true if the command may enter the log now, and otherwise rejects it. */
@@ -104,10 +100,8 @@ public final class LeaderAppendBatch {
     try {
       // the limits first, so that a command is not decoded only to be rejected
       core.admit();
-      overloadGuard.admitToCommit(now, core.term(), waiting, envelope);
       limits.admitEntry(envelope, waiting);
       quota.admit(envelope);
-      countBytes(envelope.length());
       Optional<Answer> refusal = refusal(envelope);
       if (refusal.isPresent()) {
         rejections.add(() -> command.handler().succeed(refusal.get()));
@@ -141,10 +135,10 @@ public final class LeaderAppendBatch {
   }
 
   /** Adds the next entry; {@code handler} gets its answer. */
-  public void add(Envelope envelope, Completable<Answer> handler) {
+  public void add(Envelope envelope, long deadline, Completable<Answer> handler) {
     admitted.add(envelope.stamp(time));
-    proposals.add(++index, core.term(), now + context.options().getRequestTimeout(), handler);
-    overloadGuard.appended(now, core.term(), index, waiting, waiting + LogEntry.OVERHEAD + envelope.length());
+    proposals.add(++index, core.term(), deadline, handler);
+    logBacklog.appended(now, core.term(), index, waiting == 0);
     waiting += LogEntry.OVERHEAD + envelope.length();
   }
 

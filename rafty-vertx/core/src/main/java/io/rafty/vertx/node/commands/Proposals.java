@@ -39,7 +39,7 @@ public final class Proposals {
     return waiting.size() + displaced.size();
   }
 
-  /** Adds a request that has become the entry at {@code index}. Deadlines must not decrease from call to call. */
+  /** Adds a request that has become the entry at {@code index}. It expires after the requests before it. */
   void add(long index, long term, long deadline, Completable<Answer> handler) {
     // After leadership was lost, the log may have been truncated: older requests can wait for the same indexes.
     while (!waiting.isEmpty() && waiting.peekLast().index() >= index) {

@@ -7,9 +7,12 @@ import io.rafty.vertx.RejectedException.Reason;
 import io.rafty.vertx.UnknownOutcomeException;
 import io.rafty.vertx.message.ClientCommand;
 import io.rafty.vertx.message.CommandRequest.Kind;
+import io.rafty.vertx.node.BulkWork;
 import io.rafty.vertx.node.Env;
 import io.rafty.vertx.node.NodeContext;
-import io.rafty.vertx.node.RequestLimits;
+import io.rafty.vertx.node.admission.Deadlines;
+import io.rafty.vertx.node.admission.RequestLimits;
+import io.rafty.vertx.node.admission.RequestLimits.Load;
 import io.rafty.vertx.session.Answer;
 import io.rafty.vertx.session.Envelope;
 import io.rafty.vertx.session.SessionId;
@@ -23,6 +26,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.WeakHashMap;
 import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * All requests that callers of this server wait for. Each is retried until its outcome is known or its timeout is over,
@@ -56,7 +60,7 @@ public final class RequestTable {
   interface Performer {
 
     /** Carries out a command or rejects it. Throws nothing. */
-    void perform(long now, Envelope command, Completable<Answer> outcome);
+    void perform(long now, long deadline, Envelope command, Completable<Answer> outcome);
 
     /** The same for any other request. */
     void perform(long now, Kind kind, Buffer body, Completable<Buffer> outcome);
@@ -85,8 +89,6 @@ public final class RequestTable {
 
   private static final int SMALLEST = 16;
   private static final long NONE_HELD = Long.MAX_VALUE;
-  /** So many held commands are sent in one pass of the event loop. */
-  private static final int HELD_COMMANDS_PER_PASS = 1024;
   private static final Buffer EMPTY = Buffer.buffer();
   private static final Completable<Buffer> NOBODY = (result, failure) -> { };
 
@@ -109,7 +111,8 @@ public final class RequestTable {
   private final ForwardingWindow window;
   /** No command before this place is held for the window. */
   private long firstHeld = NONE_HELD;
-  private boolean sendsHeldSoon;
+  private final BulkWork sendingHeld;
+  private boolean sendsHeld;
 
   /**
    * Creates an empty table.
@@ -125,12 +128,14 @@ public final class RequestTable {
     this.limits = limits;
     this.performer = performer;
     this.window = new ForwardingWindow(options);
+    this.sendingHeld = new BulkWork(env);
   }
 
   /** A request of an operator. */
   public Future<Buffer> request(Kind kind, Buffer body) {
     Promise<Buffer> outcome = env.promise();
-    make(env.now(), kind, body, Optional.empty(), true, 0, outcome);
+    long now = env.now();
+    make(now, limits.deadline(now), kind, body, Optional.empty(), true, 0, outcome);
     return outcome.future();
   }
 
@@ -140,49 +145,48 @@ public final class RequestTable {
    * @param waits false if the reads find the leader themselves, so that the first failure ends the request
    */
   public Attempts readIndex(long now, boolean waits, Completable<Buffer> caller) {
-    return make(now, Kind.READ_INDEX, EMPTY, Optional.empty(), waits, 0, caller);
+    return make(now, limits.deadline(now), Kind.READ_INDEX, EMPTY, Optional.empty(), waits, 0, caller);
   }
 
   /** A command. If sessions are switched off, it is not sent again after an answer was lost. */
-  public void request(long now, Buffer command, Completable<Buffer> caller) {
+  public void request(long now, long deadline, Buffer command, Completable<Buffer> caller) {
     if (options.getSessionTimeout() == 0) {
-      make(now, Kind.COMMAND, command, Optional.empty(), true, 0, caller);
+      make(now, deadline, Kind.COMMAND, command, Optional.empty(), true, 0, caller);
       return;
     }
     if (own.isEmpty() || next - Math.max(first, lowest) >= Envelope.WINDOW) {
       first = next;
       own = Optional.of(new Identity(SessionId.draw(env.random()), 0, first, false, true));
     }
-    make(now, Kind.COMMAND, command, own, true, performer.lastApplied(), caller);
+    make(now, deadline, Kind.COMMAND, command, own, true, performer.lastApplied(), caller);
   }
 
   /** A command with an idempotency key. */
-  public void request(long now, String key, Buffer command, Completable<Buffer> caller) {
-    make(now, Kind.COMMAND, command, Optional.of(new Identity(SessionId.ofKey(key), 1, 1, true, true)), true,
-      performer.lastApplied(), caller);
+  public void request(long now, long deadline, String key, Buffer command, Completable<Buffer> caller) {
+    make(now, deadline, Kind.COMMAND, command, Optional.of(new Identity(SessionId.ofKey(key), 1, 1, true, true)),
+      true, performer.lastApplied(), caller);
   }
 
   /** A command with an idempotency key that may have been used since entry {@code since}. */
-  public void request(long now, String key, long since, Buffer command, Completable<Buffer> caller) {
-    make(now, Kind.COMMAND, command, Optional.of(new Identity(SessionId.ofKey(key), 1, 1, true, false)), true, since,
-      caller);
+  public void request(long now, long deadline, String key, long since, Buffer command, Completable<Buffer> caller) {
+    make(now, deadline, Kind.COMMAND, command, Optional.of(new Identity(SessionId.ofKey(key), 1, 1, true, false)),
+      true, since, caller);
   }
 
   /** A command of a client that finds the leader itself. */
-  public void request(long now, ClientCommand command, Completable<Buffer> caller) {
+  public void request(long now, long deadline, ClientCommand command, Completable<Buffer> caller) {
     Identity identity = command.hasKey() ? new Identity(SessionId.ofKey(command.session()), 1, 1, true, false)
       : new Identity(clients.computeIfAbsent(command.session(), SessionId::ofClient), command.number(),
         command.lowest(), false, false);
-    make(now, Kind.COMMAND, command.command(), Optional.of(identity), false, command.since(), caller);
+    make(now, deadline, Kind.COMMAND, command.command(), Optional.of(identity), false, command.since(), caller);
   }
 
-  private Attempts make(long now, Kind kind, Buffer body, Optional<Identity> identity, boolean waits, long since,
-    Completable<Buffer> caller) {
+  private Attempts make(long now, long deadline, Kind kind, Buffer body, Optional<Identity> identity, boolean waits,
+    long since, Completable<Buffer> caller) {
     if (kind != Kind.READ_INDEX) {
-      limits.enter(body);
+      limits.enter(now, loadOf(kind), body);
     }
-    PendingRequest request = new PendingRequest(kind, body, identity, waits, next, since,
-      now + options.getRequestTimeout(), caller);
+    PendingRequest request = new PendingRequest(kind, body, identity, waits, next, since, deadline, caller);
     if (next - lowest == open.length) {
       grow();
     }
@@ -190,6 +194,10 @@ public final class RequestTable {
     attempt(now, request);
     arm();
     return request;
+  }
+
+  private static Load loadOf(Kind kind) {
+    return kind == Kind.COMMAND ? Load.COMMAND : Load.OTHER;
   }
 
   private void grow() {
@@ -206,14 +214,11 @@ public final class RequestTable {
 
   /** Sends a request, or holds a command in its order until the window has room. */
   private void attempt(long now, PendingRequest request) {
-    if (request.kind != Kind.COMMAND || request.inWindow || (firstHeld == NONE_HELD && hasRoom())) {
-      send(now, request);
+    if (request.kind == Kind.COMMAND && request.attempts == 0 && rejectIfLate(now, request, 0)) {
       return;
     }
-    window.reachedQueue(now, request.body.length());
-    if (request.attempts == 0 && !request.heldForWindow && wouldWaitTooLong(now, request)) {
-      window.rejectedNewCommand(now);
-      request.end(window.rejection());
+    if (request.kind != Kind.COMMAND || request.inWindow || (firstHeld == NONE_HELD && hasRoom())) {
+      send(now, request);
       return;
     }
     setHeld(request, true);
@@ -228,12 +233,14 @@ public final class RequestTable {
     }
   }
 
-  private boolean wouldWaitTooLong(long now, PendingRequest request) {
-    long place = Math.max(firstHeld, lowest);
-    PendingRequest oldest = place < request.place ? open[at(place)] : null;
-    return oldest != null
-      && window.isQueueTooLong(now, request.place - place, now - oldest.deadline + options.getRequestTimeout())
+  /** Ends a command that has not been carried out, and returns true, if it has too little time left. */
+  private boolean rejectIfLate(long now, PendingRequest request, long estimatedMillis) {
+    boolean late = Deadlines.isTooLate(options, request.deadline - now, estimatedMillis)
       && !performer.isUrgent(request.envelope());
+    if (late) {
+      request.end(Deadlines.tooLate(options, request.deadline - now));
+    }
+    return late;
   }
 
   private boolean hasRoom() {
@@ -249,34 +256,33 @@ public final class RequestTable {
   }
 
   private void sendHeldSoon() {
-    if (firstHeld != NONE_HELD && !sendsHeldSoon && hasRoom()) {
-      sendsHeldSoon = true;
-      context.afterNetwork(() -> {
-        sendHeld(env.now());
-        sendsHeldSoon = false;
-        sendHeldSoon();
-      });
+    if (firstHeld != NONE_HELD && !sendsHeld && !sendingHeld.isWaiting() && hasRoom()) {
+      context.pause(sendingHeld, this::sendHeld);
     }
   }
 
-  private void sendHeld(long now) {
-    for (int left = HELD_COMMANDS_PER_PASS; left > 0 && hasRoom(); ) {
+  private void sendHeld() {
+    sendsHeld = true;
+    while (sendingHeld.hasTime() && hasRoom()) {
       firstHeld = Math.max(firstHeld, lowest);
       if (firstHeld >= next) {
         firstHeld = NONE_HELD;
-        return;
+        break;
       }
       PendingRequest each = open[at(firstHeld++)];
       if (each == null || !each.heldForWindow || each.awaitsLocalResult) {
         continue;
       }
-      left--;
-      if (each.allRejected() && window.isTooLate(now, each.deadline) && !performer.isUrgent(each.envelope())) {
-        each.end(window.rejection());
-        continue;
+      long now = sendingHeld.now();
+      int bytes = 0;
+      if (!each.allRejected() || !rejectIfLate(now, each, window.estimatedMillis())) {
+        bytes = each.body.length();
+        send(now, each);
       }
-      send(now, each);
+      sendingHeld.spend(1, bytes);
     }
+    sendsHeld = false;
+    sendHeldSoon();
   }
 
   private void send(long now, PendingRequest request) {
@@ -292,7 +298,7 @@ public final class RequestTable {
     request.retryAt = silentUntil;
     request.awaitsResponse = true;
     if (request.kind == Kind.COMMAND) {
-      performer.perform(now, request.envelope(), request);
+      performer.perform(now, request.deadline, request.envelope(), request);
     } else {
       performer.perform(now, request.kind, request.body, (result, failure) -> {
         if (failure == null) {
@@ -311,9 +317,9 @@ public final class RequestTable {
   }
 
   /** A request has ended; its caller is notified next. */
-  private void ended(PendingRequest request) {
+  private void ended(PendingRequest request, @Nullable Throwable failure) {
     if (request.kind != Kind.READ_INDEX) {
-      limits.leave(request.body);
+      limits.leave(loadOf(request.kind), request.body, request.deadline, failure);
     }
     leaveWindow(request, false);
     setHeld(request, false);
@@ -615,22 +621,18 @@ public final class RequestTable {
 
     void end(Buffer result) {
       if (!over()) {
-        release().succeed(result);
+        release(null).succeed(result);
       }
     }
 
     void end(Throwable failure) {
       if (!over()) {
-        if (kind == Kind.COMMAND && (failure instanceof RejectedException rejected
-          ? rejected.isCausedByLoad() : env.now() >= deadline)) {
-          limits.recordOverload();
-        }
-        release().fail(failure);
+        release(failure).fail(failure);
       }
     }
 
-    private Completable<Buffer> release() {
-      ended(this);
+    private Completable<Buffer> release(@Nullable Throwable failure) {
+      ended(this, failure);
       Completable<Buffer> waiting = caller;
       caller = NOBODY;
       body = EMPTY;
@@ -641,7 +643,7 @@ public final class RequestTable {
     /** Ends the request with what is known about its outcome. */
     void giveUp() {
       end(latest.filter(failure -> allRejected() || !(failure instanceof RejectedException)).orElseGet(() ->
-        attempts == 0 ? window.rejection()
+        attempts == 0 ? Deadlines.tooLate(options, deadline - env.now())
           : new UnknownOutcomeException("no response before the timeout; the command may still be applied")));
     }
   }

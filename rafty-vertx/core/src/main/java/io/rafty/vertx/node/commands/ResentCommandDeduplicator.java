@@ -41,7 +41,7 @@ final class ResentCommandDeduplicator {
     }
     Original original = new Original(command.envelope(), new ArrayList<>());
     originals.put(identity.get(), original);
-    return new CommandBatcher.Command(command.envelope(), command.hops(), (answer, failure) -> {
+    return new CommandBatcher.Command(command.envelope(), command.hops(), command.deadline(), (answer, failure) -> {
       originals.remove(identity.get());
       command.handler().complete(answer, failure);
       original.copies.forEach(copy -> copy.complete(answer, failure));

@@ -9,7 +9,7 @@ import io.rafty.vertx.conditions.HealthConditions;
 import io.rafty.vertx.message.AppendEntries;
 import io.rafty.vertx.node.NodeContext;
 import io.rafty.vertx.node.NodeLoopParticipant;
-import io.rafty.vertx.node.RequestLimits;
+import io.rafty.vertx.node.admission.RequestLimits;
 import io.rafty.vertx.protocol.RaftCore;
 import io.rafty.vertx.protocol.raft.Ready;
 import java.util.List;

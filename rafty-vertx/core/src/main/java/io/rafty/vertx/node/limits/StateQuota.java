@@ -5,6 +5,7 @@ import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.conditions.HealthConditionKind;
 import io.rafty.vertx.conditions.HealthConditions;
+import io.rafty.vertx.node.BulkWork;
 import io.rafty.vertx.node.NodeContext;
 import io.rafty.vertx.node.NodeLoopParticipant;
 import io.rafty.vertx.node.events.Inspection;
@@ -45,8 +46,8 @@ public final class StateQuota implements NodeLoopParticipant {
   private final long limit;
   private final long reserve;
   private final VoterQuotas voters;
+  private final BulkWork release;
   private long own;
-  private boolean releasing;
   private long nextHeapCheck;
 
   public StateQuota(NodeContext context, RaftCore core, HealthConditions conditions, Instrumentation instrumentation,
@@ -64,6 +65,7 @@ public final class StateQuota implements NodeLoopParticipant {
       : Math.min(option, StateQuotaSizes.byDefault(context.env().heap()));
     this.reserve = StateQuotaSizes.reserve(context.env().heap(), limit);
     this.voters = new VoterQuotas(context, core, inspection, FIELD);
+    this.release = new BulkWork(context.env());
     this.nextHeapCheck = context.now() + HEAP_CHECK_MILLIS;
     if (!measured.isEmpty()) {
       inspection.show(report -> report.put(FIELD, usage().toJson()));
@@ -127,7 +129,7 @@ public final class StateQuota implements NodeLoopParticipant {
     if (measured.isEmpty()) {
       return;
     }
-    if (!releasing) {
+    if (!release.isWaiting()) {
       releaseDeleted();
     }
     QuotaUsage usage = usage();
@@ -147,12 +149,14 @@ public final class StateQuota implements NodeLoopParticipant {
 
   /** A full cluster may have no entries, each of which would release a part of the deleted data. */
   private void releaseDeleted() {
-    releasing = false;
+    boolean releasing = false;
     for (LeaderExecutedStateMachine machine : context.machines().transactional().values()) {
       releasing |= core.appliedState().failedAt() == 0 && machine.releaseDeleted();
     }
     if (releasing) {
-      context.after(1, this::releaseDeleted);
+      // a step releases thousands of elements
+      release.spendTimed(BulkWork.BYTES_PER_PASS);
+      context.pause(release, this::releaseDeleted);
     }
   }
 

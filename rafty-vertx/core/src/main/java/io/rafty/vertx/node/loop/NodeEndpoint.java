@@ -26,22 +26,22 @@ record NodeEndpoint(LocalNode node, NodeThreadInbox inbox, Inspection inspection
 
   @Override
   public Future<AppendEntriesResponse> appendEntries(AppendEntries request) {
-    return inbox.call(() -> node.loop().appendEntries(request));
+    return inbox.callForPeer(() -> node.loop().appendEntries(request));
   }
 
   @Override
   public Future<RequestVoteResponse> requestVote(RequestVote request) {
-    return inbox.call(() -> node.loop().requestVote(request));
+    return inbox.callForPeer(() -> node.loop().requestVote(request));
   }
 
   @Override
   public Future<InstallSnapshotResponse> installSnapshot(InstallSnapshot request) {
-    return inbox.call(() -> node.loop().snapshots().receive(request));
+    return inbox.callForPeer(() -> node.loop().snapshots().receive(request));
   }
 
   @Override
   public Future<CommandResponse> command(CommandRequest request) {
-    Future<Buffer> answer = inbox.call(() -> {
+    Future<Buffer> answer = inbox.callForPeer(() -> {
       if (request.kind() == CommandRequest.Kind.INSPECT && request.body().length() == 0
         && node.conditions().stream().anyMatch(HealthConditionKind.DISK_FULL::is)) {
         // a rejection could report the full disk only as text; the next start may have other versions
@@ -76,12 +76,12 @@ record NodeEndpoint(LocalNode node, NodeThreadInbox inbox, Inspection inspection
 
   @Override
   public Future<JoinResponse> join(JoinRequest request) {
-    return inbox.call(() -> node.loop().join(request));
+    return inbox.callForPeer(() -> node.loop().join(request));
   }
 
   @Override
   public void disconnected(String serverId) {
-    inbox.call(() -> {
+    inbox.callForPeer(() -> {
       node.loop().disconnected(serverId);
       return Future.succeededFuture();
     });
@@ -90,12 +90,14 @@ record NodeEndpoint(LocalNode node, NodeThreadInbox inbox, Inspection inspection
   @Override
   public Future<Buffer> request(String machine, ClientCommand command) {
     return inbox.request(RequestKind.COMMAND, 0,
-      (loop, now, caller) -> loop.commands().admit(machine, command.command()).request(now, command, caller));
+      (loop, now, deadline, caller) ->
+        loop.commands().admit(machine, command.command()).request(now, deadline, command, caller));
   }
 
   @Override
   public Future<Buffer> read(String machine, Buffer query, long maxAgeMillis) {
     return inbox.request(maxAgeMillis > 0 ? RequestKind.STALE_READ : RequestKind.READ, 0,
-      (loop, now, caller) -> loop.reads().read(machine, query, maxAgeMillis, false).onComplete(caller));
+      (loop, now, deadline, caller) ->
+        loop.reads().read(deadline, machine, query, maxAgeMillis, false).onComplete(caller));
   }
 }

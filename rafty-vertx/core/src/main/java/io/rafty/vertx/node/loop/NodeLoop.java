@@ -16,7 +16,7 @@ import io.rafty.vertx.node.Env;
 import io.rafty.vertx.node.NodeContext;
 import io.rafty.vertx.node.NodeLoopParticipant;
 import io.rafty.vertx.node.PendingReplies;
-import io.rafty.vertx.node.RequestLimits;
+import io.rafty.vertx.node.admission.RequestLimits;
 import io.rafty.vertx.node.commands.CommandRouter;
 import io.rafty.vertx.node.events.Announcer;
 import io.rafty.vertx.node.events.Inspection;

@@ -1,7 +1,7 @@
 package io.rafty.vertx.node.loop;
 
 import io.rafty.vertx.InProcessPeers;
-import io.rafty.vertx.node.SharedGroupHeapBudgets;
+import io.rafty.vertx.node.admission.SharedGroupHeapBudgets;
 import io.rafty.vertx.node.repair.DataFolderRepairOperations;
 import io.rafty.vertx.spi.PeersProvider;
 import java.util.List;

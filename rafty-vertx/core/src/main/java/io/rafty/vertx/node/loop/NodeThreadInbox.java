@@ -1,9 +1,13 @@
 package io.rafty.vertx.node.loop;
 
 import io.rafty.vertx.RejectedException;
+import io.rafty.vertx.node.BulkTasks;
+import io.rafty.vertx.node.BulkWork;
 import io.rafty.vertx.node.CallerContextPromise;
 import io.rafty.vertx.node.Env;
-import io.rafty.vertx.node.RequestLimits;
+import io.rafty.vertx.node.admission.RequestLimits;
+import io.rafty.vertx.node.admission.RequestLimits.Load;
+import io.rafty.vertx.node.admission.UrgentCommandInboxReserve;
 import io.rafty.vertx.node.events.Instrumentation;
 import io.rafty.vertx.spi.RaftMeasurements.RequestKind;
 import io.vertx.core.Completable;
@@ -32,15 +36,19 @@ final class NodeThreadInbox {
 
   /** The work of a request in a running node. It either completes {@code caller} once, or throws a rejection. */
   interface Work {
-    void begin(NodeLoop loop, long now, Completable<Buffer> caller);
+    void begin(NodeLoop loop, long now, long deadline, Completable<Buffer> caller);
   }
+
+  private static final int MAX_REQUESTS_PER_TASK = 1024;
+  /** So many requests leave the inbox together, because its counters are shared with the callers' threads. */
+  private static final int REQUESTS_PER_STEP = 32;
 
   private final Env env;
   private final RequestLimits limits;
   private final Instrumentation instrumentation;
   private final Supplier<NodeLoop> loop;
   private final Consumer<Throwable> broken;
-  private final InboxFloodThrottle pacing;
+  private final BulkTasks tasks;
   private final UrgentCommandInboxReserve reserve;
   /** The number of requests of each kind that were rejected on other threads, and are not yet in the meters. */
   private final AtomicLongArray uncountedRejections = new AtomicLongArray(RequestKind.values().length);
@@ -57,12 +65,17 @@ final class NodeThreadInbox {
     this.instrumentation = instrumentation;
     this.loop = loop;
     this.broken = broken;
-    this.pacing = new InboxFloodThrottle(env);
+    this.tasks = new BulkTasks(env);
   }
 
   /** Runs work on the node's thread. Its result completes on the caller's context, if there is one. */
   <T> Future<T> call(Supplier<Future<T>> work) {
     return env.callsAtOnce() ? guarded(work) : schedule(work, env.promiseForCaller());
+  }
+
+  /** Like {@link #call}, for a message from another server, which does not wait behind a flood of requests. */
+  <T> Future<T> callForPeer(Supplier<Future<T>> work) {
+    return env.call(() -> guarded(work));
   }
 
   /**
@@ -81,7 +94,7 @@ final class NodeThreadInbox {
   private <T> Future<T> schedule(Supplier<Future<T>> work, Promise<T> promise) {
     last = null;
     CallerContextPromise<T> caller = new CallerContextPromise<>(promise, Vertx.currentContext());
-    return env.execute(() -> pacing.run(() -> guarded(work).onComplete(caller)), caller.future());
+    return env.execute(() -> tasks.runShort(() -> guarded(work).onComplete(caller)), caller.future());
   }
 
   private <T> Future<T> guarded(Supplier<Future<T>> work) {
@@ -103,7 +116,7 @@ final class NodeThreadInbox {
     int length = body.length();
     Optional<RejectedException> tooLarge = limits.refusalOfSize(length);
     Optional<RejectedException> refusal = tooLarge.isPresent() || env.callsAtOnce() ? tooLarge
-      : limits.refusalAtInbox(length);
+      : limits.refusalAtInbox(loadOf(kind), length);
     if (refusal.isEmpty()) {
       return request(kind, length, work.apply(Buffer.buffer(length).appendBuffer(body)));
     }
@@ -118,15 +131,19 @@ final class NodeThreadInbox {
   Optional<Future<Buffer>> rejectIfFull(String machine, long expectedBytes) {
     Optional<RejectedException> refusal = limits.refusalBeforeEncoding(expectedBytes);
     if (refusal.isEmpty() && !env.callsAtOnce()) {
-      refusal = limits.refusalAtInbox(0);
+      refusal = limits.refusalAtInbox(Load.COMMAND, 0);
     }
     return refusal.filter(full -> !reserve.mayBeUsedBy(machine))
       .map(full -> reject(RequestKind.COMMAND, full));
   }
 
+  private static Load loadOf(RequestKind kind) {
+    return kind == RequestKind.COMMAND ? Load.COMMAND : Load.READ;
+  }
+
   private Future<Buffer> reject(RequestKind kind, RejectedException refusal) {
     if (env.callsAtOnce()) {
-      return request(kind, 0, (node, now, caller) -> caller.fail(refusal));
+      return request(kind, 0, (node, now, deadline, caller) -> caller.fail(refusal));
     }
     if (uncountedRejections.getAndIncrement(kind.ordinal()) == 0) {
       env.execute(() -> countRejections(kind, refusal), Future.succeededFuture());
@@ -151,7 +168,7 @@ final class NodeThreadInbox {
 
   /** Called on the node's thread when the node has stopped. */
   void end() {
-    pacing.end();
+    tasks.end();
   }
 
   /** Submits a command or a read for which {@code copied} bytes were copied, and traces it until its response. */
@@ -161,7 +178,7 @@ final class NodeThreadInbox {
       return add(kind, copied, work);
     }
     AtomicReference<Map<String, String>> position = new AtomicReference<>(Map.of());
-    return add(kind, copied, (node, now, caller) -> work.begin(node, now, (result, failure) -> {
+    return add(kind, copied, (node, now, deadline, caller) -> work.begin(node, now, deadline, (result, failure) -> {
       position.set(node.position());
       caller.complete(result, failure);
     })).onComplete(end -> span.end(Objects.requireNonNull(position.get()),
@@ -169,19 +186,21 @@ final class NodeThreadInbox {
   }
 
   private Future<Buffer> add(RequestKind kind, int copied, Work work) {
+    long now = env.now();
     if (env.callsAtOnce()) {
-      Request request = new Request(kind, copied, work, env.promise(), null);
-      begin(env.now(), request);
+      Request request = new Request(kind, copied, limits.deadline(now), work, env.promise(), null);
+      begin(now, request);
       return request.future();
     }
-    limits.countInbox(1, copied);
-    Request request = new Request(kind, copied, work, env.promiseForCaller(), Vertx.currentContext());
+    limits.countInbox(1, kind == RequestKind.COMMAND ? 0 : 1, copied);
+    Request request =
+      new Request(kind, copied, limits.deadline(now), work, env.promiseForCaller(), Vertx.currentContext());
     Task open = last;
     if (open != null && open.takes(request)) {
       return request.future();
     }
     Task task = new Task(request);
-    Future<Buffer> result = env.execute(() -> pacing.run(task), request.future());
+    Future<Buffer> result = env.execute(() -> tasks.run(task), request.future());
     // an environment that has rejected the request will not run the task
     last = result.isComplete() ? null : task;
     return result;
@@ -193,7 +212,8 @@ final class NodeThreadInbox {
     try {
       NodeLoop running = loop.get();
       caller = instrumentation.observed(request.kind, request);
-      request.work.begin(running, now, caller);
+      limits.admitFromInbox(now, loadOf(request.kind), request.deadline);
+      request.work.begin(running, now, request.deadline, caller);
     } catch (RejectedException rejected) {
       caller.fail(rejected);
     } catch (Throwable thrown) {
@@ -209,19 +229,19 @@ final class NodeThreadInbox {
   private final class Task implements Runnable {
 
     private final Thread caller = Thread.currentThread();
-    private final long createdAt = env.now();
     /** The head of the linked list of requests, or null once the task has started. */
     private final AtomicReference<@Nullable Request> newest;
     /** Used only on the caller's thread. */
     private int size = 1;
+    /** The head of the requests that have not begun, once the task has started. */
+    private @Nullable Request oldest;
 
     private Task(Request first) {
       this.newest = new AtomicReference<>(first);
     }
 
     private boolean takes(Request request) {
-      Request before = caller.equals(Thread.currentThread()) && size < InboxFloodThrottle.MAX_REQUESTS_PER_TASK
-        ? newest.get() : null;
+      Request before = caller.equals(Thread.currentThread()) && size < MAX_REQUESTS_PER_TASK ? newest.get() : null;
       request.next = before;
       if (before != null && newest.compareAndSet(before, request)) {
         size++;
@@ -233,28 +253,42 @@ final class NodeThreadInbox {
 
     @Override
     public void run() {
-      Request oldest = null;
-      long bytes = 0;
-      int requests = 0;
       for (Request each = newest.getAndSet(null); each != null; ) {
         Request older = each.next;
         each.next = oldest;
         oldest = each;
-        bytes += each.copied;
-        requests++;
         each = older;
       }
+      boolean hasTime = true;
+      while (oldest != null && hasTime) {
+        hasTime = beginSome();
+      }
+      if (oldest != null) {
+        tasks.continueWith(this);
+      }
+    }
+
+    /** Begins the next requests, and returns whether there is time for more. */
+    private boolean beginSome() {
+      Request first = oldest;
+      int requests = 0;
+      int reads = 0;
+      long bytes = 0;
+      for (; oldest != null && requests < REQUESTS_PER_STEP && bytes < BulkWork.SMALL_BYTES; oldest = oldest.next) {
+        requests++;
+        reads += oldest.kind == RequestKind.COMMAND ? 0 : 1;
+        bytes += oldest.copied;
+      }
       // subtract first, so that no request is counted both in the inbox and as open
-      limits.countInbox(-requests, -bytes);
-      long now = env.now();
-      limits.recordInboxWait(now - createdAt);
-      while (oldest != null) {
-        Request request = oldest;
-        oldest = request.next;
+      limits.countInbox(-requests, -reads, -bytes);
+      long now = tasks.now();
+      for (int i = 0; i < requests; i++) {
+        Request request = Objects.requireNonNull(first);
+        first = request.next;
         request.next = null;
         begin(now, request);
       }
-      pacing.begun(now, requests);
+      return tasks.spend(requests, bytes);
     }
   }
 
@@ -262,13 +296,16 @@ final class NodeThreadInbox {
 
     private final RequestKind kind;
     private final int copied;
+    private final long deadline;
     private final Work work;
     private @Nullable Request next;
 
-    private Request(RequestKind kind, int copied, Work work, Promise<Buffer> promise, @Nullable Context caller) {
+    private Request(RequestKind kind, int copied, long deadline, Work work, Promise<Buffer> promise,
+                    @Nullable Context caller) {
       super(promise, caller);
       this.kind = kind;
       this.copied = copied;
+      this.deadline = deadline;
       this.work = work;
     }
   }

@@ -33,7 +33,8 @@ record StateMachineRequests(String name, LocalNode node, NodeThreadInbox inbox, 
   @Override
   public Future<Buffer> request(String key, Buffer command) {
     return keyed(key, Objects.requireNonNull(command, "command"),
-      own -> (loop, now, caller) -> loop.commands().admit(name, own).request(now, key, own, caller));
+      own -> (loop, now, deadline, caller) ->
+        loop.commands().admit(name, own).request(now, deadline, key, own, caller));
   }
 
   @Override
@@ -43,7 +44,8 @@ record StateMachineRequests(String name, LocalNode node, NodeThreadInbox inbox, 
       return Future.failedFuture(new IllegalArgumentException("an index must not be negative: " + since));
     }
     return keyed(key, command,
-      own -> (loop, now, caller) -> loop.commands().admit(name, own).request(now, key, since, own, caller));
+      own -> (loop, now, deadline, caller) ->
+        loop.commands().admit(name, own).request(now, deadline, key, since, own, caller));
   }
 
   private Future<Buffer> keyed(String key, Buffer command, Function<Buffer, NodeThreadInbox.Work> work) {
@@ -57,19 +59,20 @@ record StateMachineRequests(String name, LocalNode node, NodeThreadInbox inbox, 
   @Override
   public Future<Buffer> read(Buffer query) {
     return inbox.requestWithCopy(RequestKind.READ, name, Objects.requireNonNull(query, "query"),
-      own -> (loop, now, caller) -> loop.reads().read(name, own, 0, true).onComplete(caller));
+      own -> (loop, now, deadline, caller) -> loop.reads().read(deadline, name, own, 0, true).onComplete(caller));
   }
 
   @Override
   public Future<Buffer> readStale(Buffer query, long maxAgeMillis) {
     return inbox.requestWithCopy(RequestKind.STALE_READ, name, Objects.requireNonNull(query, "query"),
-      own -> (loop, now, caller) -> loop.reads().read(name, own, maxAgeMillis, true).onComplete(caller));
+      own -> (loop, now, deadline, caller) ->
+        loop.reads().read(deadline, name, own, maxAgeMillis, true).onComplete(caller));
   }
 
   @Override
   public Future<Buffer> readLocal(Buffer query) {
     return inbox.requestWithCopy(RequestKind.LOCAL_READ, name, Objects.requireNonNull(query, "query"),
-      own -> (loop, now, caller) -> loop.reads().local(name, own).onComplete(caller));
+      own -> (loop, now, deadline, caller) -> loop.reads().local(deadline, name, own).onComplete(caller));
   }
 
   @Override
@@ -89,8 +92,8 @@ record StateMachineRequests(String name, LocalNode node, NodeThreadInbox inbox, 
   private record Command(String name, Buffer command) implements NodeThreadInbox.Work {
 
     @Override
-    public void begin(NodeLoop loop, long now, Completable<Buffer> caller) {
-      loop.commands().admit(name, command).request(now, command, caller);
+    public void begin(NodeLoop loop, long now, long deadline, Completable<Buffer> caller) {
+      loop.commands().admit(name, command).request(now, deadline, command, caller);
     }
   }
 }

@@ -2,8 +2,8 @@ package io.rafty.vertx.node.machine;
 
 import io.rafty.vertx.entries.EncodedEntryList;
 import io.rafty.vertx.entries.EncodedEntryRange;
-import io.rafty.vertx.eventloop.LargeDataWorkThrottle;
 import io.rafty.vertx.node.ApplyStopwatch;
+import io.rafty.vertx.node.BulkWork;
 import io.rafty.vertx.node.NodeContext;
 import io.rafty.vertx.node.NodeLoopParticipant;
 import io.rafty.vertx.node.changes.WaitingEventReaders;
@@ -64,6 +64,7 @@ public final class Applier implements NodeLoopParticipant {
   private final Services services;
   private final WaitingEventReaders feed;
   private final ApplyStopwatch stopwatch;
+  private final BulkWork work;
   private final SessionMachine.Boundary batchEnds;
   private final ExceptionSafeCalls.ForEntry<EncodedEntryRange, Answer> applyOne;
   private Optional<Runnable> interruption = Optional.empty();
@@ -73,10 +74,6 @@ public final class Applier implements NodeLoopParticipant {
   private long appliedBytes;
   private long appliedEntries;
   private long appliedCommands;
-  /** The bytes of commands and results since the event loop could last send results and read heartbeats. */
-  private long bytesInPass;
-  /** The commands that have completed at once since the thread was last free. */
-  private long inARow;
   /** The last entry in the restored state, if the log does not reach that far yet; otherwise 0. */
   private long ahead;
   private boolean busy;
@@ -93,6 +90,7 @@ public final class Applier implements NodeLoopParticipant {
     this.snapshots = snapshots;
     this.events = events;
     this.stopwatch = stopwatch;
+    this.work = new BulkWork(context.env());
     this.failedMachine = new FailedMachine(context, core, this::machineFailed);
     this.digests = new StateDigests(context);
     this.check = new ReplicaDivergenceDetector(context, core, digests, inspection, events, failedMachine, snapshots);
@@ -219,15 +217,15 @@ public final class Applier implements NodeLoopParticipant {
     }
   }
 
-  /** Returns true if the next command must wait for {@code work}. */
-  private boolean pausesFor(Future<?> work) {
-    if (work.isComplete()) {
+  /** Returns true if the next command must wait for {@code other} work. */
+  private boolean pausesFor(Future<?> other) {
+    if (other.isComplete()) {
       return false;
     }
     busy = true;
     // commands wait as they do behind a slow one, so another server may have to lead
     stopwatch.begin();
-    context.back(work, (done, failed) -> applyBatch());
+    context.back(other, (done, failed) -> applyBatch());
     return true;
   }
 
@@ -309,6 +307,10 @@ public final class Applier implements NodeLoopParticipant {
     // operators decide only between two calls of this method
     context.machine().passOver(core.appliedState().decided());
     long began = context.now();
+    if (next < batch.size() && !work.begin(began)) {
+      pause();
+      return;
+    }
     long first = appliedTo + 1;
     int position = next;
     Runnable rest = applyAtOnce();
@@ -368,27 +370,22 @@ public final class Applier implements NodeLoopParticipant {
     reads.applying();
     Future<Answer> result = ExceptionSafeCalls.call(applyOne, run, index);
     if (!result.succeeded()) {
+      work.spend(1, run.length(index));
       return Optional.of(() -> await(run, index, result));
     }
     context.machine().settle();
     reached(run, index);
     answer(run, index, result.result());
-    bytesInPass += run.length(index) + result.result().length();
-    if (bytesInPass > LargeDataWorkThrottle.BYTES_PER_PASS) {
-      bytesInPass = 0;
-      return Optional.of(() -> context.afterNetwork(this::continueBatch));
-    }
-    return ++inARow >= stopwatch.slice() ? Optional.of(this::rest) : Optional.empty();
+    boolean hasTime = work.spend(1, run.length(index) + result.result().length());
+    return hasTime || next == batch.size() ? Optional.empty() : Optional.of(this::pause);
   }
 
   private void yieldTurn() {
     context.later(this::continueBatch);
   }
 
-  /** A timer, since an event loop may run its tasks for a second before it reads from the network. */
-  private void rest() {
-    inARow = 0;
-    context.after(1, this::continueBatch);
+  private void pause() {
+    context.pause(work, this::continueBatch);
   }
 
   /** Passes consecutive commands to a state machine that takes them in one call. */
@@ -399,6 +396,7 @@ public final class Applier implements NodeLoopParticipant {
     reads.applying();
     stopwatch.batchCalled();
     Future<Void> applied = context.watch(APPLY, ExceptionSafeCalls.call(together::apply));
+    work.spend(entries.size(), 0);
     // a turn of its own for a batch that completes at once, or two state machines in turns would overflow the stack
     Runnable then = applied.isComplete() ? this::yieldTurn : this::continueBatch;
     return () -> context.back(applied, done -> {
@@ -418,9 +416,9 @@ public final class Applier implements NodeLoopParticipant {
     batch = EncodedEntryList.NONE;
     next = 0;
     if (interruption.isPresent()) {
-      Runnable work = interruption.get();
+      Runnable task = interruption.get();
       interruption = Optional.empty();
-      work.run();
+      task.run();
       return;
     }
     busy = false;
@@ -432,9 +430,6 @@ public final class Applier implements NodeLoopParticipant {
     endBatch();
     if (appliedTo < core.applicable()) {
       context.wakeForEntries();
-    } else {
-      inARow = 0;
-      bytesInPass = 0;
     }
   }
 
@@ -445,7 +440,6 @@ public final class Applier implements NodeLoopParticipant {
   }
 
   private void await(EncodedEntryRange run, long index, Future<Answer> result) {
-    inARow = 0;
     feed.serveDuring(result);
     context.back(context.watch(APPLY, result), given -> {
       context.machine().settle();

@@ -3,11 +3,13 @@ package io.rafty.vertx.node.reads;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.RejectedException.Reason;
 import io.rafty.vertx.StateMachines;
+import io.rafty.vertx.node.BulkWork;
 import io.rafty.vertx.node.Calls;
 import io.rafty.vertx.node.Env;
 import io.rafty.vertx.node.NodeContext;
 import io.rafty.vertx.node.NodeLoopParticipant;
-import io.rafty.vertx.node.RequestLimits;
+import io.rafty.vertx.node.admission.RequestLimits;
+import io.rafty.vertx.node.admission.RequestLimits.Load;
 import io.rafty.vertx.node.commands.CommandRouter;
 import io.rafty.vertx.node.commands.RequestTable;
 import io.rafty.vertx.protocol.RaftCore;
@@ -31,8 +33,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Reads implements NodeLoopParticipant {
 
-  /** After so many bytes of answers, the event loop gets a turn to send them: until then they are in memory. */
-  private static final int AT_ONCE = 1 << 20;
 
   private static final RequestTable.Attempts NO_ATTEMPTS = Optional::empty;
   private static final long UNKNOWN = Long.MAX_VALUE;
@@ -41,14 +41,18 @@ public final class Reads implements NodeLoopParticipant {
 
     private final Promise<Buffer> caller;
     private final Buffer query;
+    private final Load load;
+    private final long deadline;
     private final Supplier<Future<Buffer>> answer;
     private Calls.Call call;
     /** The request for the read index, while the read waits for it. */
     private RequestTable.Attempts confirmation = NO_ATTEMPTS;
 
-    private Read(Promise<Buffer> caller, Buffer query, Supplier<Future<Buffer>> answer) {
+    private Read(Promise<Buffer> caller, Buffer query, Load load, long deadline, Supplier<Future<Buffer>> answer) {
       this.caller = caller;
       this.query = query;
+      this.load = load;
+      this.deadline = deadline;
       this.answer = answer;
     }
 
@@ -67,9 +71,12 @@ public final class Reads implements NodeLoopParticipant {
   private final List<Read> patient = new ArrayList<>();
   private final List<Read> impatient = new ArrayList<>();
   private final TreeMap<Long, List<Read>> waiting = new TreeMap<>();
+  /** The reads whose entries are applied. */
+  private final Deque<Read> due = new ArrayDeque<>();
+  private final BulkWork work;
   private long appliedTo;
   private boolean applying;
-  private boolean pausing;
+  private boolean answering;
   private long answeredBytes;
   private long confirmedAt = Long.MIN_VALUE / 2;
   private long confirmedIndex;
@@ -82,6 +89,7 @@ public final class Reads implements NodeLoopParticipant {
     this.env = context.env();
     this.core = core;
     this.limits = limits;
+    this.work = new BulkWork(env);
     this.commands = commands;
     this.appliedTo = core.lastApplied();
     this.calls = new Calls(context.options().getRequestTimeout());
@@ -101,13 +109,13 @@ public final class Reads implements NodeLoopParticipant {
     return calls.size();
   }
 
-  /** Runs an operator's {@code work} once the state machine contains all that was acknowledged before this call. */
-  public Future<Buffer> barrier(Runnable work) {
+  /** Runs an operator's {@code task} once the state machine contains all that was acknowledged before this call. */
+  public Future<Buffer> barrier(Runnable task) {
     Buffer nothing = Buffer.buffer();
     refuseWithoutState(StateMachines.UNNAMED);
     limits.admit(RequestLimits.Priority.OPERATOR, nothing);
-    Read read = begin(nothing, () -> {
-      work.run();
+    Read read = begin(limits.deadline(env.now()), Load.OTHER, nothing, () -> {
+      task.run();
       return Future.succeededFuture(nothing);
     });
     patient.add(read);
@@ -120,9 +128,9 @@ public final class Reads implements NodeLoopParticipant {
    *
    * @param waits whether the read waits for a leader if there is none
    */
-  public Future<Buffer> read(String name, Buffer query, long maxAgeMillis, boolean waits) {
+  public Future<Buffer> read(long deadline, String name, Buffer query, long maxAgeMillis, boolean waits) {
     commands.refuseIfRetired();
-    Read read = admit(name, query);
+    Read read = admit(deadline, name, query);
     if (env.now() - confirmedAt >= maxAgeMillis) {
       (waits ? patient : impatient).add(read);
     } else {
@@ -131,8 +139,8 @@ public final class Reads implements NodeLoopParticipant {
     return read.caller.future();
   }
 
-  public Future<Buffer> local(String name, Buffer query) {
-    Read read = admit(name, query);
+  public Future<Buffer> local(long deadline, String name, Buffer query) {
+    Read read = admit(deadline, name, query);
     read.confirmation = this::withoutState;
     await(List.of(read), localIndex);
     return read.caller.future();
@@ -150,19 +158,20 @@ public final class Reads implements NodeLoopParticipant {
     }
   }
 
-  private Read admit(String name, Buffer query) {
+  private Read admit(long deadline, String name, Buffer query) {
     refuseWithoutState(name);
     limits.admit(query);
-    return begin(query, () -> context.machines().read(name, "query()",
+    return begin(deadline, Load.READ, query, () -> context.machines().read(name, "query()",
       machine -> machine.query(commands.timeForQueries(), query)));
   }
 
-  private Read begin(Buffer query, Supplier<Future<Buffer>> answer) {
-    Read read = new Read(env.promise(), query, answer);
-    limits.enter(query);
-    read.call = calls.begin(env.now(), () -> {
-      limits.leave(query);
-      read.caller.fail(stopped.or(read.confirmation::latestFailure).orElseGet(Reads::tooLate));
+  private Read begin(long deadline, Load load, Buffer query, Supplier<Future<Buffer>> answer) {
+    Read read = new Read(env.promise(), query, load, deadline, answer);
+    limits.enter(env.now(), load, query);
+    read.call = calls.begin(deadline - context.options().getRequestTimeout(), () -> {
+      Throwable failure = stopped.or(read.confirmation::latestFailure).orElseGet(Reads::tooLate);
+      limits.leave(load, query, deadline, failure);
+      read.caller.fail(failure);
     });
     context.wake();
     return read;
@@ -175,7 +184,7 @@ public final class Reads implements NodeLoopParticipant {
 
   private void end(Read read, @Nullable Buffer result, @Nullable Throwable failure) {
     if (calls.end(read.call)) {
-      limits.leave(read.query);
+      limits.leave(read.load, read.query, read.deadline, failure);
       read.caller.complete(result, failure);
     }
   }
@@ -228,25 +237,25 @@ public final class Reads implements NodeLoopParticipant {
     if (localIndex == UNKNOWN) {
       findLocalIndex();
     }
-    if (applying || pausing || waiting.isEmpty() || waiting.firstKey() > appliedTo) {
+    if (applying || answering || work.isWaiting()) {
       return;
     }
-    Deque<Read> due = new ArrayDeque<>();
     while (!waiting.isEmpty() && waiting.firstKey() <= appliedTo) {
       due.addAll(waiting.pollFirstEntry().getValue());
     }
-    // each answer is released when it is sent: all answers together may not fit into memory
-    answeredBytes = 0;
-    while (!due.isEmpty() && answeredBytes < AT_ONCE) {
-      answer(due.poll());
+    if (due.isEmpty()) {
+      return;
     }
+    answering = true;
+    // each answer is released when it is sent: all answers together may not fit into memory
+    for (boolean hasTime = work.begin(env.now()); hasTime && !due.isEmpty(); ) {
+      answeredBytes = 0;
+      answer(due.poll());
+      hasTime = work.spend(1, answeredBytes);
+    }
+    answering = false;
     if (!due.isEmpty()) {
-      waiting.computeIfAbsent(0L, key -> new ArrayList<>()).addAll(due);
-      pausing = true;
-      context.later(() -> {
-        pausing = false;
-        settle();
-      });
+      context.pause(work, this::settle);
     }
   }
 
@@ -281,6 +290,7 @@ public final class Reads implements NodeLoopParticipant {
     if (calls.size() < before) {
       waiting.values().forEach(reads -> reads.removeIf(Read::over));
       waiting.values().removeIf(List::isEmpty);
+      due.removeIf(Read::over);
     }
   }
 

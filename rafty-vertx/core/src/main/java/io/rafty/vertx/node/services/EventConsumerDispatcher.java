@@ -1,5 +1,6 @@
 package io.rafty.vertx.node.services;
 
+import io.rafty.vertx.node.BulkWork;
 import io.rafty.vertx.node.Env;
 import io.rafty.vertx.node.NodeContext;
 import io.rafty.vertx.safecalls.ExceptionSafeCalls;
@@ -21,8 +22,6 @@ final class EventConsumerDispatcher {
   private static final long MAX_RETRY_DELAY_MILLIS = 30_000;
   /** A consumer must fail for this long before a condition is reported. */
   private static final long REPORT_AFTER_MILLIS = 10_000;
-  /** After calls have occupied the thread for this long, the dispatcher yields to network I/O. */
-  private static final long MAX_BUSY_MILLIS = 5;
 
   private final NodeContext context;
   private final LeaderExecutedStateMachine machine;
@@ -30,11 +29,11 @@ final class EventConsumerDispatcher {
   private final LongFunction<String> idempotencyKey;
   private final BooleanSupplier leads;
   private final Runnable ended;
+  private final BulkWork work;
   /** True from the decision to call until the next call may begin. */
   private boolean busy;
   /** Null unless a failed call waits for its retry. */
   private Env.@Nullable Timer backoff;
-  private long busyMillis;
   private long event;
   private long firstCallAt;
   private long retryDelay = FIRST_RETRY_DELAY_MILLIS;
@@ -48,6 +47,7 @@ final class EventConsumerDispatcher {
     this.idempotencyKey = idempotencyKey;
     this.leads = leads;
     this.ended = ended;
+    this.work = new BulkWork(context.env());
   }
 
   /** Starts the next call, if possible. Application code never runs within a turn of the node. */
@@ -69,12 +69,7 @@ final class EventConsumerDispatcher {
     }
     if (event > 0) {
       busy = true;
-      if (busyMillis < MAX_BUSY_MILLIS) {
-        context.later(this::call);
-      } else {
-        busyMillis = 0;
-        context.after(1, this::call);
-      }
+      context.pause(work, this::call);
     }
   }
 
@@ -83,11 +78,10 @@ final class EventConsumerDispatcher {
       release();
       return;
     }
-    long began = context.now();
     Promise<Void> outcome = Promise.promise();
     ExceptionSafeCalls.call(() -> machine.consume(name, event, idempotencyKey.apply(event)).mapEmpty())
       .onComplete(done -> outcome.tryComplete(), outcome::tryFail);
-    busyMillis += context.now() - began;
+    work.spendTimed(0);
     Env.Timer timeout = outcome.future().isComplete() ? () -> { } : context.after(CALL_TIMEOUT_MILLIS, () -> {
       outcome.tryFail(new TimeoutException("its Future has not completed within " + CALL_TIMEOUT_MILLIS + " ms"));
       machine.interruptConsumer(name);

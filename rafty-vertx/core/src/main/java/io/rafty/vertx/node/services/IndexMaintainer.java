@@ -2,6 +2,7 @@ package io.rafty.vertx.node.services;
 
 import io.rafty.vertx.conditions.HealthConditionKind;
 import io.rafty.vertx.conditions.HealthConditions;
+import io.rafty.vertx.node.BulkWork;
 import io.rafty.vertx.node.NodeContext;
 import io.rafty.vertx.node.limits.StateQuota;
 import io.rafty.vertx.protocol.RaftCore;
@@ -13,9 +14,8 @@ import java.util.function.BooleanSupplier;
 /** Builds the indexes of a service in slices, keeps them up to date, and reports on them. */
 final class IndexMaintainer {
 
-  private static final long SLICE_MILLIS = 5;
-  /** In a simulation, whose clock stands still, a slice ends after so many steps. */
-  private static final int MAX_STEPS_PER_SLICE = 128;
+  /** A step of the build counts as so many items of bulk work. */
+  private static final int ITEMS_PER_STEP = 64;
 
   private final NodeContext context;
   private final RaftCore core;
@@ -23,11 +23,11 @@ final class IndexMaintainer {
   private final StateQuota quota;
   private final String name;
   private final LeaderExecutedStateMachine machine;
+  private final BulkWork work;
   private final BooleanSupplier mayBuild = this::mayBuild;
   private IndexStatus reported = IndexStatus.READY;
-  private boolean slicePending;
-  private long sliceEnds;
-  private int stepsLeft;
+  private boolean mayBegin;
+  private boolean inSlice;
 
   IndexMaintainer(NodeContext context, RaftCore core, HealthConditions conditions, StateQuota quota, String name) {
     this.context = context;
@@ -35,6 +35,7 @@ final class IndexMaintainer {
     this.conditions = conditions;
     this.quota = quota;
     this.name = name;
+    this.work = new BulkWork(context.env());
     this.machine = Objects.requireNonNull(context.machines().transactional().get(name));
   }
 
@@ -45,7 +46,8 @@ final class IndexMaintainer {
     }
     // the quota asks the state machine for its size, which must not happen within a call of that machine
     boolean isFull = !reported.building().isEmpty() && !quota.hasRoomInReserve();
-    stepsLeft = slicePending || isFull ? 0 : MAX_STEPS_PER_SLICE;
+    mayBegin = !work.isWaiting() && !isFull;
+    inSlice = false;
     IndexStatus status = machine.maintainIndexes(mayBuild);
     if (status.equals(IndexStatus.READY) && reported.equals(IndexStatus.READY)) {
       return;
@@ -60,20 +62,20 @@ final class IndexMaintainer {
       status.problem().filter(problem -> problem.getCause() != null)
         .ifPresent(problem -> context.lines().trouble(String.valueOf(problem.getMessage()), problem));
     }
-    if (!slicePending && (status.behind() || (!status.building().isEmpty() && !stuck))) {
-      slicePending = true;
-      context.after(1, () -> {
-        slicePending = false;
-        look();
-      });
+    if (status.behind() || (!status.building().isEmpty() && !stuck)) {
+      context.pause(work, this::look);
     }
   }
 
+  /** Called before each step. A service whose indexes are up to date does not even read the clock. */
   private boolean mayBuild() {
-    if (stepsLeft == MAX_STEPS_PER_SLICE) {
-      sliceEnds = context.now() + SLICE_MILLIS;
+    if (!mayBegin) {
+      return false;
+    } else if (inSlice) {
+      return work.spend(ITEMS_PER_STEP, 0);
     }
-    return stepsLeft-- > 0 && context.now() < sliceEnds;
+    inSlice = true;
+    return work.begin(context.now());
   }
 
   private boolean report(HealthConditionKind kind, String detail) {

@@ -2,6 +2,7 @@ package io.rafty.vertx.node.services;
 
 import io.rafty.vertx.conditions.HealthConditionKind;
 import io.rafty.vertx.conditions.HealthConditions;
+import io.rafty.vertx.node.BulkWork;
 import io.rafty.vertx.node.NodeContext;
 import io.rafty.vertx.protocol.RaftCore;
 import io.rafty.vertx.transaction.SchemaStatus;
@@ -15,18 +16,16 @@ import java.util.Optional;
 /** Reports where the code of this server's services does not match their stored data, but can still serve requests. */
 final class StoredDataMonitor {
 
-  private static final long SEARCH_SLICE_MILLIS = 2;
-
   private final NodeContext context;
   private final RaftCore core;
   private final HealthConditions conditions;
   private final List<String> names;
   private final long recoveredIndex;
+  private final BulkWork searching;
 
   /** The status of each service that the conditions reflect. */
   private final Map<String, SchemaStatus> reported = new HashMap<>();
   private boolean replayed;
-  private boolean searchPending;
 
   StoredDataMonitor(NodeContext context, RaftCore core, HealthConditions conditions) {
     this.context = context;
@@ -34,6 +33,7 @@ final class StoredDataMonitor {
     this.conditions = conditions;
     this.names = List.copyOf(context.machines().transactional().keySet());
     this.recoveredIndex = core.lastIndex();
+    this.searching = new BulkWork(context.env());
     context.machines().transactional().values().forEach(each -> each.warnings().forEach(context.lines()::advise));
   }
 
@@ -89,7 +89,7 @@ final class StoredDataMonitor {
 
   void tick() {
     applied();
-    if (!searchPending) {
+    if (!searching.isWaiting()) {
       search();
     }
   }
@@ -98,24 +98,29 @@ final class StoredDataMonitor {
     if (names.isEmpty() || !hasReplayed() || core.appliedState().failedAt() > 0) {
       return;
     }
-    long end = context.now() + SEARCH_SLICE_MILLIS;
+    searching.begin(context.now());
     boolean complete = true;
     for (String name : names) {
       UnreadableData data = Objects.requireNonNull(context.machines().transactional().get(name))
-        .findUnreadable(() -> context.now() < end);
+        .findUnreadable(this::maySearch);
       String detail = data.found().map(Throwable::getMessage).orElse("");
       if ((data.complete() || data.found().isPresent()) && report(HealthConditionKind.DATA_UNREADABLE, name, detail)) {
         data.found().map(Throwable::getCause).ifPresent(cause -> context.lines().trouble(detail, cause));
       }
       complete &= data.complete();
     }
-    if (!complete && !searchPending) {
-      searchPending = true;
-      context.after(2 * SEARCH_SLICE_MILLIS, () -> {
-        searchPending = false;
-        search();
-      });
+    if (!complete) {
+      context.pause(searching, this::search);
     }
+  }
+
+  /** Called before each timer or event. */
+  private boolean maySearch() {
+    boolean hasTime = searching.hasTime();
+    if (hasTime) {
+      searching.spend(1, 0);
+    }
+    return hasTime;
   }
 
   /** Returns true if the condition has changed. */

@@ -2,6 +2,7 @@ package io.rafty.vertx.node.services;
 
 import io.rafty.vertx.OverloadCause;
 import io.rafty.vertx.RejectedException;
+import io.rafty.vertx.node.BulkWork;
 import io.rafty.vertx.node.NodeContext;
 import io.rafty.vertx.node.commands.CommandEvaluator;
 import io.rafty.vertx.node.commands.LeaderAppendBatch;
@@ -15,6 +16,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs the handlers of a leader's services in batches. A batch follows batches that are not applied yet, as long as the
@@ -25,8 +27,6 @@ final class TransactionPipeline implements CommandEvaluator {
   /** These two bound the entries in flight, and so the memory and the time that undoing them takes. */
   private static final int MAX_ENTRIES = 4096;
   private static final int MAX_BYTES = 2 << 20;
-  /** The handlers of a batch get this fraction of the heartbeat interval, so that heartbeats go out in time. */
-  private static final int BATCHES_PER_HEARTBEAT = 5;
 
   private record Batch(long lastIndex, int entries, long bytes) {
   }
@@ -41,12 +41,12 @@ final class TransactionPipeline implements CommandEvaluator {
   /** The last entry that this server has evaluated. */
   private long lastTerm;
   private long lastIndex;
-  private boolean inBatch;
+  /** Null between two batches. */
+  private @Nullable BulkWork batchWork;
   private long batchBegan;
   private int batchEntries;
   private int batchRejections;
   private long batchBytes;
-  private boolean awaitsNetwork;
   /** When the last batch began that had no time for a command after its timers. */
   private long timersLeftAt = Long.MIN_VALUE;
   private boolean lastWasTimer;
@@ -81,27 +81,28 @@ final class TransactionPipeline implements CommandEvaluator {
 
   @Override
   public boolean isReady() {
-    if (inBatch) {
-      return hasRoom() && hasTime();
+    if (batchWork != null) {
+      return hasRoom();
     }
     forgetApplied();
-    return !awaitsNetwork && (isCaughtUp() || (lastTerm == core.term() && hasRoom() && chain.canContinue()));
+    return isCaughtUp() || (lastTerm == core.term() && hasRoom() && chain.canContinue());
   }
 
   private boolean hasRoom() {
     return entriesInFlight + batchEntries + batchRejections < MAX_ENTRIES && bytesInFlight + batchBytes < MAX_BYTES;
   }
 
+  /** Called after each element of a migration's step. */
   private boolean hasTime() {
-    return context.now() - batchBegan < Math.max(1, context.options().getHeartbeatInterval() / BATCHES_PER_HEARTBEAT);
+    return batchWork != null && batchWork.spendTimed(0);
   }
 
   @Override
-  public boolean evaluate(long now, Envelope command, long since, Completable<Answer> handler,
+  public boolean evaluate(long now, Envelope command, long since, long deadline, Completable<Answer> handler,
                           LeaderAppendBatch batch) {
-    if (!inBatch) {
+    if (batchWork == null) {
       applied();
-      inBatch = true;
+      batchWork = batch.work();
       batchBegan = now;
     }
     String machine = command.machine();
@@ -119,7 +120,8 @@ final class TransactionPipeline implements CommandEvaluator {
     lastIndex = batch.nextIndex();
     batchEntries++;
     batchBytes += evaluated.entry().length();
-    batch.add(evaluated.entry(), reporting(machine, evaluated, lastWasTimer ? (answer, failure) -> { } : handler));
+    batch.add(evaluated.entry(), deadline,
+      reporting(machine, evaluated, lastWasTimer ? (answer, failure) -> { } : handler));
     return !lastWasTimer;
   }
 
@@ -140,10 +142,10 @@ final class TransactionPipeline implements CommandEvaluator {
 
   @Override
   public void endBatch() {
-    if (!inBatch) {
+    if (batchWork == null) {
       return;
     }
-    inBatch = false;
+    batchWork = null;
     chain.endBatch();
     timersLeftAt = lastWasTimer ? batchBegan : timersLeftAt;
     if (batchEntries > 0) {
@@ -154,14 +156,6 @@ final class TransactionPipeline implements CommandEvaluator {
     batchEntries = 0;
     batchRejections = 0;
     batchBytes = 0;
-    if (!hasTime()) {
-      // the next batch would otherwise follow at once, and keep the responses of the followers waiting
-      awaitsNetwork = true;
-      context.afterNetwork(() -> {
-        awaitsNetwork = false;
-        context.wakeForEntries();
-      });
-    }
   }
 
   @Override

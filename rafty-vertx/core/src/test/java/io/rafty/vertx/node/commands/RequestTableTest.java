@@ -15,8 +15,8 @@ import io.rafty.vertx.message.CommandRequest.Kind;
 import io.rafty.vertx.node.Env;
 import io.rafty.vertx.node.NodeBench;
 import io.rafty.vertx.node.NodeContext;
-import io.rafty.vertx.node.RequestLimits;
-import io.rafty.vertx.node.SharedGroupHeapBudgets;
+import io.rafty.vertx.node.admission.RequestLimits;
+import io.rafty.vertx.node.admission.SharedGroupHeapBudgets;
 import io.rafty.vertx.session.Answer;
 import io.rafty.vertx.session.Envelope;
 import io.rafty.vertx.session.SessionId;
@@ -45,12 +45,14 @@ class RequestTableTest implements Env {
     applied.add(command.toString());
     return Future.succeededFuture(command.copy());
   }));
-  private final RaftOptions options = new RaftOptions().setNodeId("a");
+  private final RaftOptions options = new RaftOptions().setNodeId("a").setMaxCommandBytes(16 << 20);
   private final Deque<Runnable> timers = new ArrayDeque<>();
+  private final Deque<Runnable> tasks = new ArrayDeque<>();
   private final RandomGenerator random = new SplittableRandom(1);
   private final NodeContext context = NodeBench.context(this, options);
-  private final RequestTable table = new RequestTable("", context,
-    new RequestLimits(context, SharedGroupHeapBudgets.Parts.ALONE, () -> "a", () -> 0), new Leader());
+  private final RequestLimits limits =
+    new RequestLimits(context, SharedGroupHeapBudgets.Parts.ALONE, () -> "a", () -> 0);
+  private final RequestTable table = new RequestTable("", context, limits, new Leader());
   private long now;
   private long index;
   private boolean losing;
@@ -64,7 +66,7 @@ class RequestTableTest implements Env {
 
     /** Applies a command, and may lose the answer. */
     @Override
-    public void perform(long time, Envelope command, Completable<Answer> outcome) {
+    public void perform(long time, long deadline, Envelope command, Completable<Answer> outcome) {
       Buffer envelope = command.toBuffer();
       handler = outcome;
       sent.add(command);
@@ -113,7 +115,14 @@ class RequestTableTest implements Env {
 
   private Future<Buffer> request(String command) {
     Promise<Buffer> caller = Promise.promise();
-    table.request(now, Buffer.buffer(command), caller);
+    try {
+      if (!command.equals("urgent")) {
+        limits.admit("", Buffer.buffer(command));
+      }
+      table.request(now, limits.deadline(now), Buffer.buffer(command), caller);
+    } catch (RejectedException overloaded) {
+      caller.fail(overloaded);
+    }
     return caller.future();
   }
 
@@ -359,16 +368,6 @@ class RequestTableTest implements Env {
   }
 
   @Test
-  void theQueueIsShortenedOnlyAfterASmallCommandHasReachedIt() {
-    measureResponseTime(1000);
-    sendLarge(40);
-    pass(700);
-    assertFalse(sendLarge(1).get(0).isComplete());
-    assertFalse(lost("urgent").isComplete());
-    assertEquals(Reason.OVERLOADED, assertInstanceOf(RejectedException.class, sendLarge(1).get(0).cause()).reason());
-  }
-
-  @Test
   void theBytesOfAnEarlierBurstDoNotCountAgainstTheNextBurst() {
     measureResponseTime(600);
     for (int burst = 0; burst < 8; burst++) {
@@ -486,6 +485,9 @@ class RequestTableTest implements Env {
     List<Runnable> due = List.copyOf(timers);
     timers.clear();
     due.forEach(Runnable::run);
+    while (!tasks.isEmpty()) {
+      tasks.remove().run();
+    }
   }
 
   /** Lets time pass in steps of a heartbeat, and loses all answers. */
@@ -509,7 +511,7 @@ class RequestTableTest implements Env {
 
   @Override
   public void execute(Runnable task) {
-    timers.add(task);
+    tasks.add(task);
   }
 
   @Override

@@ -14,6 +14,7 @@ import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.StateMachine;
 import io.rafty.vertx.entries.ArrayBackedBuffer;
 import io.rafty.vertx.log.InMemoryLog;
+import io.rafty.vertx.node.admission.UrgentCommandInboxReserve;
 import io.rafty.vertx.spi.RaftMeasurements;
 import io.rafty.vertx.spi.SnapshotStore;
 import io.vertx.core.Context;

@@ -10,8 +10,8 @@ import io.rafty.vertx.node.Env;
 import io.rafty.vertx.node.NodeBench;
 import io.rafty.vertx.node.NodeContext;
 import io.rafty.vertx.node.PendingReplies;
-import io.rafty.vertx.node.RequestLimits;
-import io.rafty.vertx.node.SharedGroupHeapBudgets;
+import io.rafty.vertx.node.admission.RequestLimits;
+import io.rafty.vertx.node.admission.SharedGroupHeapBudgets;
 import io.rafty.vertx.node.commands.CommandRouter;
 import io.rafty.vertx.protocol.CoreBench;
 import io.rafty.vertx.protocol.RaftCore;
@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 /** Ten callers read something large at the same time. */
 class ReadsTest {
 
-  private static final int LARGE = 600 << 10;
+  private static final int LARGE = 300 << 10;
 
   private final NodeLoop turns = new NodeLoop();
   private final RaftOptions options = new RaftOptions().setNodeId("a");
@@ -65,13 +65,15 @@ class ReadsTest {
   @Test
   void fewLargeAnswersAreGivenInOneTurn() {
     Reads reads = reads(new Large());
-    List<Future<Buffer>> asked = IntStream.range(0, 10).mapToObj(i -> reads.local("", Buffer.buffer()))
+    List<Future<Buffer>> asked = IntStream.range(0, 10).mapToObj(i -> reads.local(5_000, "", Buffer.buffer()))
       .toList();
     reads.settle();
     for (int answered = 2; answered <= asked.size(); answered += 2) {
       assertEquals(answered, asked.stream().filter(Future::succeeded).count());
       reads.settle();
       assertEquals(answered, asked.stream().filter(Future::succeeded).count(), "it is the same turn");
+      // one task ends the pass, and the next task answers
+      turns.next();
       turns.next();
     }
     assertEquals(0, reads.size());
@@ -87,7 +89,7 @@ class ReadsTest {
         return Future.succeededFuture();
       }
     });
-    Future<Buffer> asked = reads.local("", Buffer.buffer());
+    Future<Buffer> asked = reads.local(5_000, "", Buffer.buffer());
     reads.settle();
     assertTrue(asked.isComplete());
   }

@@ -1,5 +1,6 @@
 package io.rafty.vertx.shared.state;
 
+import io.rafty.vertx.node.BulkWork;
 import io.rafty.vertx.node.Env;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -9,13 +10,13 @@ import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
 /**
- * Cuts long work on the node's thread into slices of a few milliseconds, with a pause between them in which the node
- * responds to heartbeats. Work is counted in units of about a microsecond. Pauses never affect results.
+ * Reports long work on the node's thread to the budget of its event loop, and pauses when that is spent, so that the
+ * node responds to heartbeats. Work is counted in units of about a microsecond. Pauses never affect results.
  */
 public final class WorkSlicer {
 
-  /** The units of work between two pauses. */
-  public static final int UNITS_PER_SLICE = 4_096;
+  /** Less work is not worth a report. */
+  private static final int UNITS_PER_REPORT = 512;
 
   private static final int BYTES_PER_UNIT = 256;
 
@@ -37,24 +38,23 @@ public final class WorkSlicer {
     return items + bytes / BYTES_PER_UNIT;
   }
 
-  /** Records completed work. Completes immediately, or after a pause if the slice is used up. */
+  /** Records completed work. Completes immediately, or after a pause. */
   public Future<Void> spend(int units) {
     spent += units;
-    if (spent < UNITS_PER_SLICE) {
+    if (spent < UNITS_PER_REPORT) {
       return Future.succeededFuture();
     }
+    int items = (int) Math.min(Integer.MAX_VALUE, spent);
     spent = 0;
-    // Netty runs all tasks before it polls its sockets, so only a timer lets messages in.
-    return env.get().map(thread -> Future.<Void>future(rested -> thread.schedule(1, rested::complete)))
-      .orElse(Future.succeededFuture());
+    return env.get().map(thread -> BulkWork.report(thread, items, 0)).orElse(Future.succeededFuture());
   }
 
-  /** Lengthens the current slice. */
+  /** Lets so many more units of work pass without a pause. */
   public void extendSlice(long units) {
     spent -= units;
   }
 
-  /** Returns a slicer with its own budget, which pauses in the same environment. */
+  /** Returns a slicer with its own count, which pauses in the same environment. */
   public WorkSlicer newSlicer() {
     return new WorkSlicer(env);
   }

@@ -19,7 +19,6 @@ import io.rafty.vertx.shared.format.Query;
 import io.rafty.vertx.shared.format.SharedReply.Status;
 import io.rafty.vertx.shared.maps.SharedMap;
 import io.rafty.vertx.shared.state.PagedMapQueryHandler;
-import io.rafty.vertx.shared.state.WorkSlicer;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
@@ -35,7 +34,7 @@ import org.junit.jupiter.api.Test;
 /** A whole map is read in pages. */
 class PagedMapReaderTest {
 
-  private static final int ENTRIES = 3 * WorkSlicer.UNITS_PER_SLICE;
+  private static final int ENTRIES = 3 * 4_096;
 
   private final Solo solo = new Solo();
   private final StateAccess access = solo.access(new SharedDataOptions());

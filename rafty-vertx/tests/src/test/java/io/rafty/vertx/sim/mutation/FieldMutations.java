@@ -27,22 +27,22 @@ final class FieldMutations {
 
   private static List<Mutation> ofLoad() {
     return List.of(
-      bug("A leader takes commands that it cannot apply in time", "node/commands/OverloadGuard",
+      bug("A leader takes commands that it cannot apply in time", "node/commands/LogBacklog",
         "backlog < MIN_BACKLOG_ENTRIES",
-        "true", OverloadTest::new, OverloadTest::atTwiceItsCapacityItAnswersWhatItCanAndRejectsTheRest),
-      bug("The queue stays as long as the timeout during an overload", "node/commands/OverloadGuard",
-        "now - machineFullAt < CALM_MILLIS", "false", OverloadTest::new,
+        "true", OverloadTest::new, OverloadTest::theExcessOfABurstIsRejectedAndNotLeftUnknown),
+      bug("The queue stays as long as the timeout during an overload", "node/admission/AdmissionWindow",
+        "if (current == null) {", "if (current == null || bytes >= 0) {", OverloadTest::new,
         OverloadTest::atTwiceItsCapacityItAnswersWhatItCanAndRejectsTheRest),
-      bug("A wrong estimate of the speed rejects a burst", "node/commands/OverloadGuard",
-        "oldestWaited > shortQueue && ", "", OverloadTest::new,
-        OverloadTest::aBurstSucceedsThatIsMuchFasterThanTheCommandsBeforeIt),
+      bug("A command enters the log without time to commit", "node/commands/AdmissionQueue",
+        "if (overdue && (evaluated ||", "if (overdue && left < 0 && (evaluated ||", OverloadTest::new,
+        OverloadTest::theExcessOfABurstIsRejectedAndNotLeftUnknown),
       bug("Callers that wait for their responses need two syncs", "node/commands/FsyncSharingCommandDelay",
         "expected <= 1",
         "expected >= 0", SharedSyncTest::new, SharedSyncTest::callersThatWaitForTheirResponsesNeedOneSync),
       bug("Commands always wait for the callers before them", "node/commands/FsyncSharingCommandDelay",
         "penalty > TOLERATED_PENALTY", "false", SharedSyncTest::new, SharedSyncTest::independentCallersWaitForNobody),
-      bug("A burst is taken for an overload", "node/commands/OverloadGuard", "now - machineFullAt < CALM_MILLIS",
-        "true", OverloadTest::new, OverloadTest::aBurstThatFitsIntoTheTimeoutIsAnsweredEvenAfterAnOverload));
+      bug("A burst is taken for an overload", "node/admission/AdmissionWindow", "        limit = null;\n",
+        "", OverloadTest::new, OverloadTest::aBurstThatFitsIntoTheTimeoutIsAnsweredEvenAfterAnOverload));
   }
 
   private static List<Mutation> ofMembers() {

@@ -14,9 +14,9 @@ final class FieldRunMutations {
 
   static List<Mutation> all() {
     return List.of(
-      bug("A leader takes commands that its links cannot carry in time", "node/commands/OverloadGuard", "wait > most",
-        "false", SlowLinks.FAIR_SHARE),
-      bug("A leader takes more than its state machine can ever apply", "node/commands/OverloadGuard",
+      bug("A leader takes commands that its links cannot carry in time", "node/admission/AdmissionWindow",
+        "if (current == null) {", "if (current == null || bytes >= 0) {", SlowLinks.FAIR_SHARE),
+      bug("A leader takes more than its state machine can ever apply", "node/commands/LogBacklog",
         "backlog < MIN_BACKLOG_ENTRIES", "true", SlowLinks.FAIR_SHARE),
       bug("A leader whose state machine hangs goes on leading", "protocol/raft/LeaderPreference",
         "own.farBehind()", "false", SlowLinks.FAIR_SHARE),

@@ -16,8 +16,8 @@ final class LoadMutations {
 
   static List<Mutation> all() {
     return List.of(
-      Mutation.edit("A flood of requests keeps the event loop from the network", LOAD, "node/loop/InboxFloodThrottle",
-        "paused = now - awaitsNetworkSince >= MAX_NETWORK_DELAY_MILLIS;", "paused = false;", SteadyLeader.NAME)
+      Mutation.edit("A flood of requests keeps the event loop from the network", LOAD, "node/LoopBudget",
+        "return !spent && !turnOver;", "return true;", SteadyLeader.NAME)
         .by(LoadRuns::floodOfReads),
       blames("A server counts its own lateness against others", "protocol/raft/Lateness",
         "return Math.min(millis, limit());", "return 0;").by(LoadRuns::commonStarvation),

@@ -1,6 +1,7 @@
 package io.rafty.vertx.cluster.internal.directory;
 
 import io.rafty.vertx.ChunkSource;
+import io.rafty.vertx.node.BulkWork;
 import io.rafty.vertx.node.Env;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -14,12 +15,9 @@ import java.util.Optional;
  */
 final class PacedSnapshotChunks implements ChunkSource {
 
-  /** Processing this much JSON takes a few milliseconds. */
-  static final int BYTES_PER_SLICE = 128 << 10;
-
   private final ChunkSource chunks;
   private final Env env;
-  private long bytes;
+  private long lastBytes;
 
   PacedSnapshotChunks(ChunkSource chunks, Env env) {
     this.chunks = chunks;
@@ -34,12 +32,8 @@ final class PacedSnapshotChunks implements ChunkSource {
 
   @Override
   public Future<Optional<Buffer>> next() {
-    if (bytes >= BYTES_PER_SLICE) {
-      bytes = 0;
-      return Future.<Void>future(rested -> env.schedule(1, rested::complete)).compose(rested -> next());
-    }
-    return chunks.next().map(chunk -> {
-      bytes += chunk.map(Buffer::length).orElse(0);
+    return BulkWork.report(env, 1, lastBytes).compose(next -> chunks.next()).map(chunk -> {
+      lastBytes = chunk.map(Buffer::length).orElse(0);
       return chunk;
     });
   }

@@ -3,6 +3,7 @@ package io.rafty.vertx.cluster.internal.vertx;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.cluster.ClusterException;
 import io.rafty.vertx.cluster.internal.group.ClusterManagerExceptions;
+import io.rafty.vertx.node.BulkWork;
 import io.rafty.vertx.node.Env;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Completable;
@@ -46,9 +47,6 @@ final class SharedDataThrottle {
   /** A response up to this size is never rejected, so that a blocked caller does not stop small calls. */
   static final int SMALL_RESPONSE_BYTES = 4 << 10;
 
-  private static final int CALLS_PER_TURN = 500;
-  /** On a cold JVM that is short of CPU time, a call can take a millisecond. */
-  static final long MAX_TURN_MILLIS = 10;
 
   /** How a call is treated. */
   enum Kind {
@@ -79,6 +77,7 @@ final class SharedDataThrottle {
   }
 
   private final Env env;
+  private final BulkWork starting;
   private final long maxQueuedBytes;
   private final Queue<Call<?>> waiting = new ConcurrentLinkedQueue<>();
   private final AtomicLong waitingBytes = new AtomicLong();
@@ -97,6 +96,7 @@ final class SharedDataThrottle {
   /** {@code maxQueuedBytes} limits the waiting calls and, separately, the undelivered responses. */
   SharedDataThrottle(Env env, long maxQueuedBytes) {
     this.env = env;
+    this.starting = new BulkWork(env);
     this.maxQueuedBytes = maxQueuedBytes;
     env.whenOver(this::close);
   }
@@ -138,8 +138,8 @@ final class SharedDataThrottle {
   }
 
   private void takeTurn() {
-    long turnEnd = env.now() + MAX_TURN_MILLIS;
-    for (int i = 0; i < CALLS_PER_TURN && env.now() < turnEnd; i++) {
+    starting.begin(env.now());
+    while (starting.hasTime()) {
       Call<?> next = waiting.peek();
       if (next == null) {
         awake.set(false);
@@ -153,11 +153,11 @@ final class SharedDataThrottle {
         Call<?> taken = waiting.poll();
         if (taken != null) {
           begin(taken);
+          starting.spendTimed(taken.size.whileWaiting());
         }
       }
     }
-    // Netty runs all tasks before it looks at its sockets, so only a timer lets heartbeats in.
-    env.schedule(1, this::takeTurn);
+    starting.pause(this::takeTurn);
   }
 
   private <T> void begin(Call<T> call) {

@@ -2,6 +2,7 @@ package io.rafty.vertx.cluster.internal.vertx;
 
 import io.rafty.vertx.cluster.internal.group.ClusterManagerExceptions;
 import io.rafty.vertx.http.NameResolver;
+import io.rafty.vertx.node.BulkWork;
 import io.rafty.vertx.node.Env;
 import io.vertx.core.Completable;
 import io.vertx.core.Context;
@@ -36,7 +37,6 @@ import java.util.function.Supplier;
  */
 public final class Sidecar {
 
-  private static final int CALLS_PER_TURN = 500;
   private static final long CLOSE_MILLIS = 2_000;
 
   /** A resolver of its own would need a temporary folder, which the application may have moved or turned off. */
@@ -114,19 +114,21 @@ public final class Sidecar {
 
   /**
    * A closing Vertx removes all its consumers at once. Netty would run all those tasks before it looks at sockets and
-   * timers, and the node would look dead; so the rest of a flood waits for a timer.
+   * timers, and the node would look dead; so the rest of a flood waits for a later pass.
    */
   private void takeTurn() {
     Env env = Env.of(own);
-    long turnEnd = env.now() + SharedDataThrottle.MAX_TURN_MILLIS;
-    for (int i = 0; i < CALLS_PER_TURN && env.now() < turnEnd; i++) {
+    BulkWork work = new BulkWork(env);
+    work.begin(env.now());
+    do {
       // reports what a call throws, and goes on
       loop.dispatch(calls.remove());
+      work.spendTimed(0);
       if (backlog.decrementAndGet() == 0) {
         return;
       }
-    }
-    env.schedule(1, this::takeTurn);
+    } while (work.hasTime());
+    work.pause(this::takeTurn);
   }
 
   /** Blocks until work on the node's thread is done. {@code Future.await} is not allowed on a worker. */

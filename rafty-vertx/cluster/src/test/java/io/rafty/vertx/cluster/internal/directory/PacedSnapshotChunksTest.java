@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.ChunkSource;
+import io.rafty.vertx.node.BulkWork;
 import io.rafty.vertx.node.PassingTime;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -19,7 +20,7 @@ class PacedSnapshotChunksTest {
   @Test
   void aLargeSnapshotIsReadInSlices() {
     PassingTime time = new PassingTime();
-    Iterator<Buffer> chunks = Collections.nCopies(5, Buffer.buffer(new byte[PacedSnapshotChunks.BYTES_PER_SLICE / 2]))
+    Iterator<Buffer> chunks = Collections.nCopies(5, Buffer.buffer(new byte[BulkWork.BYTES_PER_PASS / 2]))
       .iterator();
     ChunkSource atOnce = () -> Future.succeededFuture(chunks.hasNext() ? Optional.of(chunks.next()) : Optional.empty());
     List<Long> readAt = new ArrayList<>();

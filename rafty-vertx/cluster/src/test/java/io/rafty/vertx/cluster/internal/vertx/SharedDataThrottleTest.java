@@ -138,7 +138,7 @@ class SharedDataThrottleTest {
     }
     time.pass(0);
 
-    assertEquals(SharedDataThrottle.MAX_TURN_MILLIS, begun.size());
+    assertEquals(10, begun.size());
   }
 
   @Test

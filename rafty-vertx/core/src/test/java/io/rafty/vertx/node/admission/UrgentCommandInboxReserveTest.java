@@ -1,4 +1,4 @@
-package io.rafty.vertx.node.loop;
+package io.rafty.vertx.node.admission;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 

@@ -1,8 +1,8 @@
-package io.rafty.vertx.node.loop;
+package io.rafty.vertx.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.rafty.vertx.node.Env;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -17,14 +17,14 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** A flood of tasks must not keep the event loop from its timers and from the network. */
-class InboxFloodThrottleTest implements Env {
+class BulkTasksTest implements Env {
 
   private final Deque<Runnable> tasks = new ArrayDeque<>();
   private final Deque<Runnable> nextPass = new ArrayDeque<>();
   private final List<Integer> done = new ArrayList<>();
   private final Map<Class<?>, Object> shared = new HashMap<>();
-  private final InboxFloodThrottle inbox = new InboxFloodThrottle(this);
-  private final InboxFloodThrottle other = new InboxFloodThrottle(this);
+  private final BulkTasks inbox = new BulkTasks(this);
+  private final BulkTasks other = new BulkTasks(this);
   private boolean eventLoop = true;
   private long now;
 
@@ -35,11 +35,11 @@ class InboxFloodThrottleTest implements Env {
   }
 
   /** The task takes four milliseconds. */
-  private void submit(InboxFloodThrottle throttle, int number) {
+  private void submit(BulkTasks throttle, int number) {
     throttle.run(() -> {
       done.add(number);
-      throttle.begun(now, InboxFloodThrottle.MAX_REQUESTS_PER_TASK);
       now += 4;
+      throttle.spend(1, 0);
     });
   }
 
@@ -71,9 +71,9 @@ class InboxFloodThrottleTest implements Env {
   @Test
   void tasksWaitInOrderForTheNetwork() {
     flood(20);
-    assertEquals(4, done.size());
+    assertEquals(3, done.size());
     runPass();
-    assertEquals(numbersBelow(8), done);
+    assertEquals(numbersBelow(6), done);
     submit(inbox, 20);
     runUntilIdle();
     assertEquals(numbersBelow(21), done);
@@ -81,11 +81,11 @@ class InboxFloodThrottleTest implements Env {
 
   @Test
   void theWorkInOnePassDoesNotGrowWithTheNumberOfGroups() {
-    List<InboxFloodThrottle> groups = Stream.generate(() -> new InboxFloodThrottle(this)).limit(250).toList();
+    List<BulkTasks> groups = Stream.generate(() -> new BulkTasks(this)).limit(250).toList();
     IntStream.range(0, 250).forEach(number -> submit(groups.get(number), number));
-    assertEquals(4, done.size());
+    assertEquals(3, done.size());
     runPass();
-    assertEquals(8, done.size());
+    assertEquals(6, done.size());
     runUntilIdle();
     assertEquals(numbersBelow(250), done);
   }
@@ -95,20 +95,60 @@ class InboxFloodThrottleTest implements Env {
     flood(20);
     submit(other, -1);
     runPass();
-    assertEquals(List.of(0, 1, 2, 3, 4, -1, 5, 6), done);
+    assertEquals(List.of(0, 1, 2, 3, 4, -1), done);
   }
 
   @Test
-  void aGroupWithSmallTasksGetsAsManyRequestsPerTurnAsAGroupWithFullTasks() {
-    flood(20);
-    for (int task = 0; task < 1500; task++) {
+  void aGroupWithQuickTasksGetsItsShareBesideAGroupWithSlowTasks() {
+    flood(100);
+    for (int task = 0; task < 400; task++) {
       other.run(() -> {
         done.add(-1);
-        other.begun(now, 1);
+        now++;
+        other.spend(1, 0);
       });
     }
+    IntStream.range(0, 30).forEach(pass -> runPass());
+    long quickMillis = done.stream().filter(number -> number < 0).count();
+    assertTrue(quickMillis > now / 5 && quickMillis < now / 2, quickMillis + " of " + now + " ms");
+  }
+
+  @Test
+  void lightWorkSchedulesNothing() {
+    for (int task = 0; task < 100; task++) {
+      inbox.run(() -> inbox.spend(1, 100));
+      now += 50;
+    }
+    assertEquals(0, nextPass.size() + tasks.size());
+  }
+
+  @Test
+  void bytesEndAPassAlthoughNoTimeHasPassed() {
+    IntStream.range(0, 3).forEach(number -> inbox.run(() -> {
+      done.add(number);
+      inbox.spend(1, BulkWork.BYTES_PER_PASS);
+    }));
+    assertEquals(numbersBelow(1), done);
     runPass();
-    assertEquals(InboxFloodThrottle.MAX_REQUESTS_PER_TASK, done.indexOf(5) - done.indexOf(4) - 1);
+    assertEquals(numbersBelow(2), done);
+  }
+
+  @Test
+  void theRestOfATaskComesBeforeLaterTasks() {
+    inbox.run(() -> inbox.continueWith(() -> done.add(0)));
+    inbox.runShort(() -> done.add(1));
+    runPass();
+    assertEquals(numbersBelow(2), done);
+  }
+
+  @Test
+  void waitingWorkGetsItsTurnAlthoughNewWorkSpendsEachPass() {
+    flood(5);
+    for (int pass = 0; pass < 2; pass++) {
+      nextPass.add(() -> new BulkWork(this).spend(1, BulkWork.BYTES_PER_PASS));
+      runPass();
+    }
+    assertEquals(numbersBelow(5), done);
   }
 
   @Test
@@ -116,7 +156,7 @@ class InboxFloodThrottleTest implements Env {
     eventLoop = false;
     flood(20);
     submit(other, -1);
-    assertEquals(List.of(0, 1, 2, 3, -1), done);
+    assertEquals(List.of(0, 1, 2, -1), done);
   }
 
   @Test

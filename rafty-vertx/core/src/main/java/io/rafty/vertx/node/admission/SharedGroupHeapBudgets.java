@@ -1,4 +1,4 @@
-package io.rafty.vertx.node;
+package io.rafty.vertx.node.admission;
 
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.options.HeapShare;
@@ -78,10 +78,6 @@ public final class SharedGroupHeapBudgets {
       long mine = own.get();
       return held > 0 && held + mine / HEADROOM_DIVISOR + more > limit
         && (mine > 0 || more > RequestLimits.URGENT_BYTES);
-    }
-
-    long usageOfOthers() {
-      return all.get() - own.get();
     }
 
     /** True if the groups should release memory that they keep only as a cache. */

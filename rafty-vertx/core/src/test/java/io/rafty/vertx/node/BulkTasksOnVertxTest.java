@@ -1,9 +1,8 @@
-package io.rafty.vertx.node.loop;
+package io.rafty.vertx.node;
 
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.rafty.vertx.node.Env;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -14,7 +13,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** Two verticles share a real event loop. */
-class InboxFloodThrottleOnVertxTest {
+class BulkTasksOnVertxTest {
 
   private final Vertx vertx = Vertx.vertx(new VertxOptions().setEventLoopPoolSize(1));
   private final List<Env> envs = new ArrayList<>();
@@ -38,10 +37,8 @@ class InboxFloodThrottleOnVertxTest {
     Promise<Boolean> ranOnOwnContext = Promise.promise();
     Promise<Boolean> ranImmediately = Promise.promise();
     flooded.execute(() -> {
-      InboxFloodThrottle throttle = new InboxFloodThrottle(flooded);
-      throttle.begun(0, InboxFloodThrottle.MAX_REQUESTS_PER_TASK);
-      throttle.begun(10, 1);
-      new InboxFloodThrottle(quiet).run(() -> ranOnOwnContext.complete(quiet.inContext()));
+      new BulkWork(flooded).spend(1, BulkWork.BYTES_PER_PASS);
+      new BulkTasks(quiet).run(() -> ranOnOwnContext.complete(quiet.inContext()));
       ranImmediately.complete(ranOnOwnContext.future().isComplete());
     });
     assertFalse(ranImmediately.future().await());

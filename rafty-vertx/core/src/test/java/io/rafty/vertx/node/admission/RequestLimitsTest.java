@@ -1,4 +1,4 @@
-package io.rafty.vertx.node;
+package io.rafty.vertx.node.admission;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -7,7 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.StateMachine;
-import io.rafty.vertx.node.RequestLimits.Priority;
+import io.rafty.vertx.node.NodeBench;
+import io.rafty.vertx.node.PassingTime;
+import io.rafty.vertx.node.admission.RequestLimits.Load;
+import io.rafty.vertx.node.admission.RequestLimits.Priority;
 import io.rafty.vertx.options.FixedLimits;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -44,7 +47,7 @@ class RequestLimitsTest {
     assertThrows(RejectedException.class, () -> {
       for (int i = 0; i < 100_000; i++) {
         admission.accept(body);
-        limits.enter(body);
+        limits.enter(0, Load.COMMAND, body);
       }
     });
     return limits.open() - before;
@@ -63,16 +66,16 @@ class RequestLimitsTest {
   @Test
   void aLargeEstimateCausesNoRejectionWhileTheNodeHasPlentyOfRoom() {
     options.setMaxPendingBytes(6 * KIB);
-    limits.enter(Buffer.buffer(new byte[3 * KIB]));
+    limits.enter(0, Load.COMMAND, Buffer.buffer(new byte[3 * KIB]));
     assertTrue(limits.refusalBeforeEncoding(1000 * KIB).isEmpty());
     Buffer more = Buffer.buffer(new byte[KIB]);
-    limits.enter(more);
+    limits.enter(0, Load.COMMAND, more);
     assertTrue(limits.refusalBeforeEncoding(2 * KIB).isEmpty());
     assertTrue(limits.refusalBeforeEncoding(2 * KIB + 1).isPresent());
-    limits.leave(more);
+    limits.leave(Load.COMMAND, more, 0, null);
     assertTrue(limits.refusalBeforeEncoding(2 * KIB + 1).isEmpty());
     options.setMaxPendingBytes(20 * KIB);
-    limits.enter(Buffer.buffer(new byte[13 * KIB]));
+    limits.enter(0, Load.COMMAND, Buffer.buffer(new byte[13 * KIB]));
     assertTrue(limits.refusalBeforeEncoding(1000 * KIB).isEmpty(), "the largest valid command still fits");
   }
 

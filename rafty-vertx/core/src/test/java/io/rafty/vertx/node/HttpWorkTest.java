@@ -1,4 +1,4 @@
-package io.rafty.vertx.eventloop;
+package io.rafty.vertx.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -15,7 +15,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-class LargeDataWorkThrottleTest {
+class HttpWorkTest {
   private final Vertx vertx = Vertx.vertx();
   private final Context context = vertx.getOrCreateContext();
   private final List<String> order = new CopyOnWriteArrayList<>();
@@ -27,16 +27,15 @@ class LargeDataWorkThrottleTest {
   }
 
   @Test
-  void largeItemsTakeOnePassEachAndSmallItemsDoNotWait() {
+  void largeBodiesTakeOnePassEach() {
     context.runOnContext(start -> {
-      LargeDataWorkThrottle.run(LargeDataWorkThrottle.BYTES_PER_PASS, () -> order.add("large 1"));
-      LargeDataWorkThrottle.run(LargeDataWorkThrottle.BYTES_PER_PASS, () -> order.add("large 2"));
-      LargeDataWorkThrottle.run(LargeDataWorkThrottle.BYTES_PER_PASS, done::complete);
-      LargeDataWorkThrottle.run(100, () -> order.add("small"));
+      HttpWork.BODIES.run(BulkWork.BYTES_PER_PASS, () -> order.add("large 1"));
+      HttpWork.BODIES.run(BulkWork.BYTES_PER_PASS, () -> order.add("large 2"));
+      HttpWork.BODIES.run(BulkWork.BYTES_PER_PASS, done::complete);
       context.runOnContext(later -> order.add("task"));
     });
     done.future().await();
-    assertEquals(List.of("large 1", "small", "task", "large 2"), order);
+    assertEquals(List.of("large 1", "task", "large 2"), order);
   }
 
   @Test
@@ -44,10 +43,10 @@ class LargeDataWorkThrottleTest {
     context.exceptionHandler(thrown -> order.add(thrown.getMessage()));
     Context request = ((ContextInternal) context).duplicate();
     context.runOnContext(start -> {
-      LargeDataWorkThrottle.run(LargeDataWorkThrottle.BYTES_PER_PASS, () -> {
+      HttpWork.BODIES.run(BulkWork.BYTES_PER_PASS, () -> {
         throw new IllegalStateException("thrown");
       });
-      request.runOnContext(hop -> LargeDataWorkThrottle.run(LargeDataWorkThrottle.BYTES_PER_PASS, () -> {
+      request.runOnContext(hop -> HttpWork.BODIES.run(BulkWork.BYTES_PER_PASS, () -> {
         order.add("own context: " + request.equals(Vertx.currentContext()));
         done.complete();
       }));
@@ -70,7 +69,7 @@ class LargeDataWorkThrottleTest {
       connected.future().await();
       context.runOnContext(busy -> {
         write(socket).onFailure(done::fail);
-        LargeDataWorkThrottle.afterNetwork(context, () -> {
+        Env.of(vertx).afterNetwork(() -> {
           order.add("after");
           done.complete();
         });

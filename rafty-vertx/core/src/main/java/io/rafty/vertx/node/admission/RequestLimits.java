@@ -1,8 +1,11 @@
-package io.rafty.vertx.node;
+package io.rafty.vertx.node.admission;
 
+import io.rafty.vertx.CommandFailedException;
+import io.rafty.vertx.Member;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.RejectedException.Reason;
+import io.rafty.vertx.node.NodeContext;
 import io.rafty.vertx.options.FixedLimits;
 import io.rafty.vertx.session.Envelope;
 import io.rafty.vertx.session.SessionMachine;
@@ -12,11 +15,13 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decides whether the node has memory for a request. A request takes memory in the inbox, then while it is open, and a
  * command also as an uncommitted entry. Each of the three is limited by the options, and by what the other groups of
- * the server hold. Beyond the limits lies one reserve, for small requests that cannot wait.
+ * the server hold. Beyond the limits lies one reserve, for small requests that cannot wait. Commands and reads
+ * must also fit into their {@link AdmissionWindow}.
  *
  * <p>Only {@link #refusalBeforeEncoding} and the methods for the inbox may be called from other threads.
  */
@@ -45,13 +50,19 @@ public final class RequestLimits {
     }
   }
 
+  /** Commands and reads have separate windows, so that a flood of either leaves room for the other. */
+  public enum Load { COMMAND, READ, OTHER }
+
+  private final NodeContext context;
   private final RaftOptions options;
   private final SessionMachine machine;
   private final SharedGroupHeapBudgets.Parts shared;
-  private final GroupOverloadLimit groupOverload;
+  private final AdmissionWindow commands;
+  private final AdmissionWindow reads;
   private final Supplier<String> leaderId;
   private final IntSupplier lingering;
   private final AtomicInteger inboxRequests = new AtomicInteger();
+  private final AtomicInteger inboxReads = new AtomicInteger();
   private final AtomicLong inboxBytes = new AtomicLong();
   /** Copies of {@link #open} and {@link #bytes} for other threads. */
   private final AtomicInteger publishedOpen = new AtomicInteger();
@@ -68,16 +79,19 @@ public final class RequestLimits {
    */
   public RequestLimits(NodeContext context, SharedGroupHeapBudgets.Parts shared, Supplier<String> leaderId,
                        IntSupplier lingering) {
+    this.context = context;
     this.options = context.options();
     this.machine = context.machine();
     this.shared = shared;
-    this.groupOverload = new GroupOverloadLimit(shared, context::now, options.getRequestTimeout());
+    this.commands = new AdmissionWindow(context.env(), options,
+      () -> Math.max(0, inboxRequests.get() - inboxReads.get()), inboxBytes::get);
+    this.reads = new AdmissionWindow(context.env(), options, inboxReads::get, () -> 0);
     this.leaderId = leaderId;
     this.lingering = lingering;
   }
 
   /** Why the inbox has no room for a request of so many bytes; empty if it has. */
-  public Optional<RejectedException> refusalAtInbox(int length) {
+  public Optional<RejectedException> refusalAtInbox(Load load, int length) {
     // with the open requests, or the node's thread would spend its time rejecting what the inbox has let in
     int requests = inboxRequests.get() + publishedOpen.get();
     long waiting = inboxBytes.get();
@@ -88,8 +102,8 @@ public final class RequestLimits {
       return Optional.of(overloaded("requests of " + waiting + " bytes are waiting for the node's thread; option"
         + " maxPendingBytes allows " + options.getMaxPendingBytes() + ". Retry a little later"));
     }
-    if (groupOverload.rejectsAtInbox(requests)) {
-      return Optional.of(groupOverload.rejection(requests, leaderId.get()));
+    if (window(load).rejects(length, true)) {
+      return Optional.of(tooSlow(window(load)));
     }
     return shared.inbox().lacks(length) ? Optional.of(shared.inbox().refusal(leaderId.get())) : Optional.empty();
   }
@@ -100,13 +114,13 @@ public final class RequestLimits {
     if (requests >= options.getMaxPendingRequests()) {
       return Optional.of(tooManyRequests(requests));
     }
-    if (groupOverload.rejectsOpen(requests)) {
-      return Optional.of(groupOverload.rejection(requests, leaderId.get()));
-    }
     long openBytes = publishedBytes.get();
     // the estimate may be far too high, and must not cause a rejection while the node has plenty of room
     long length = Math.min(expectedBytes, Math.min(options.getMaxCommandBytes(), options.getMaxPendingBytes() / 2));
-    return fits(openBytes, length) ? Optional.empty() : Optional.of(tooManyBytes(openBytes, expectedBytes));
+    if (!fits(openBytes, length)) {
+      return Optional.of(tooManyBytes(openBytes, expectedBytes));
+    }
+    return commands.rejects(length, false) ? Optional.of(tooSlow(commands)) : Optional.empty();
   }
 
   /** Present if no request may have so many bytes. */
@@ -119,32 +133,36 @@ public final class RequestLimits {
     return length <= URGENT_BYTES;
   }
 
-  /** So many requests with so many bytes have entered the inbox or, if both are negative, have left it. */
-  public void countInbox(int requests, long copied) {
+  /** So many requests with so many bytes have entered the inbox or, if all are negative, have left it. */
+  public void countInbox(int requests, int ofThemReads, long copied) {
     inboxRequests.addAndGet(requests);
+    if (ofThemReads != 0) {
+      inboxReads.addAndGet(ofThemReads);
+    }
     inboxBytes.addAndGet(copied);
     shared.inbox().add(requests, copied);
   }
 
   /** Rejects a query that would exceed the limits. */
   public void admit(Buffer query) {
-    if (!hasRoom(query, 0)) {
-      throw refusal(query);
+    if (!hasRoom(query, 0) || reads.rejects(query.length(), false)) {
+      throw refusal(reads, query);
     }
   }
 
   /** Rejects a command for the state machine {@code name} that would exceed the limits, unless it is urgent. */
   public void admit(String name, Buffer command) {
-    if (!hasRoom(command, 0) && !(fitsReserve(Priority.URGENT, command.length()) && machine.isUrgent(name, command))) {
-      throw refusal(command);
+    if ((!hasRoom(command, 0) || commands.rejects(command.length(), false))
+      && !(fitsReserve(Priority.URGENT, command.length()) && machine.isUrgent(name, command))) {
+      throw refusal(commands, command);
     }
   }
 
   /** The same for a command that another server has forwarded, in these bytes. */
   public void admit(Envelope command, Buffer body) {
-    if (!hasRoom(body, Envelope.MAX_OVERHEAD)
+    if ((!hasRoom(body, Envelope.MAX_OVERHEAD) || commands.rejects(body.length(), false))
       && !(fitsReserve(Priority.URGENT, body.length() - Envelope.MAX_OVERHEAD) && machine.isUrgent(command))) {
-      throw refusal(body);
+      throw refusal(commands, body);
     }
   }
 
@@ -170,8 +188,7 @@ public final class RequestLimits {
     if (body.length() > options.getMaxCommandBytes() + overhead) {
       throw tooLarge(body.length());
     }
-    return open() < options.getMaxPendingRequests() && hasOwnBytes(body) && !shared.requests().lacks(body.length())
-      && !groupOverload.rejectsOpen(open);
+    return open() < options.getMaxPendingRequests() && hasOwnBytes(body) && !shared.requests().lacks(body.length());
   }
 
   private boolean hasOwnBytes(Buffer body) {
@@ -188,16 +205,23 @@ public final class RequestLimits {
       && bytes <= Math.max(options.getMaxPendingBytes(), options.getMaxCommandBytes()) + priority.bytes;
   }
 
-  private RejectedException refusal(Buffer body) {
+  private RejectedException refusal(AdmissionWindow window, Buffer body) {
     if (open() >= options.getMaxPendingRequests()) {
       return tooManyRequests(open());
     }
     if (!hasOwnBytes(body)) {
       return tooManyBytes(bytes, body.length());
     }
-    // other threads may have ended either limit since it was checked
-    return shared.requests().lacks(body.length()) || !groupOverload.limitsOpen(open)
-      ? shared.requests().refusal(leaderId.get()) : groupOverload.rejection(open, leaderId.get());
+    return shared.requests().lacks(body.length()) ? shared.requests().refusal(leaderId.get()) : tooSlow(window);
+  }
+
+  private AdmissionWindow window(Load load) {
+    return load == Load.READ ? reads : commands;
+  }
+
+  private RejectedException tooSlow(AdmissionWindow window) {
+    return overloaded("requests arrive faster than they complete, and " + window.requests() + " are in progress. Retry"
+      + " a little later");
   }
 
   private RejectedException tooManyRequests(int requests) {
@@ -211,29 +235,61 @@ public final class RequestLimits {
   }
 
   /** Counts a request as open until {@link #leave} is called. */
-  public void enter(Buffer body) {
+  public void enter(long now, Load load, Buffer body) {
+    if (load != Load.OTHER) {
+      window(load).enter(now, body.length());
+    }
     publishedOpen.lazySet(++open);
     bytes += body.length();
     publishedBytes.lazySet(bytes);
     shared.requests().add(1, body.length());
   }
 
-  /** A request has ended. */
-  public void leave(Buffer body) {
+  /** A request with that deadline has ended; {@code failure} is null if it has succeeded. */
+  public void leave(Load load, Buffer body, long deadline, @Nullable Throwable failure) {
+    if (load != Load.OTHER) {
+      window(load).leave(body.length(), deadline, endOf(deadline, failure));
+    }
     publishedOpen.lazySet(--open);
     bytes -= body.length();
     publishedBytes.lazySet(bytes);
     shared.requests().add(-1, -body.length());
   }
 
-  /** An open command has timed out, or was rejected as overloaded. */
-  public void recordOverload() {
-    groupOverload.recordOverload();
+  private AdmissionWindow.End endOf(long deadline, @Nullable Throwable failure) {
+    if (failure == null || failure instanceof CommandFailedException) {
+      return AdmissionWindow.End.COMPLETED;
+    }
+    long left = deadline - context.now();
+    boolean expired = left <= 0 || (left < options.getRequestTimeout() / 2
+      && failure instanceof RejectedException rejected && rejected.isCausedByLoad());
+    return expired && !leaderId.get().equals(Member.NO_ID) ? AdmissionWindow.End.EXPIRED : AdmissionWindow.End.OTHER;
   }
 
-  /** Requests have waited so many milliseconds for the node's thread. */
-  public void recordInboxWait(long millis) {
-    groupOverload.recordInboxWait(millis);
+  /** Rejects a request that has used up its time while it waited for the node's thread. */
+  public void admitFromInbox(long now, Load load, long deadline) {
+    if (now >= deadline) {
+      window(load).enter(now, 0);
+      window(load).leave(0, deadline, AdmissionWindow.End.EXPIRED);
+      throw Deadlines.tooLate(options, deadline - now);
+    }
+  }
+
+  /** The deadline of a request that begins now. May be called from any thread. */
+  public long deadline(long now) {
+    return now + options.getRequestTimeout();
+  }
+
+  /** Time has passed. */
+  public void tick(long now) {
+    commands.tick(now);
+    reads.tick(now);
+  }
+
+  /** The time in which requests have waited for a new leader says nothing about its speed. */
+  public void leaderFound(long now) {
+    commands.restart(now);
+    reads.restart(now);
   }
 
   public int open() {

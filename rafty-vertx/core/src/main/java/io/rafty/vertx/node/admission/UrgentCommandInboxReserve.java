@@ -1,7 +1,7 @@
-package io.rafty.vertx.node.loop;
+package io.rafty.vertx.node.admission;
 
 import io.rafty.vertx.StateMachine;
-import io.rafty.vertx.node.RequestLimits;
+import io.rafty.vertx.node.admission.RequestLimits;
 import io.rafty.vertx.options.FixedLimits;
 import io.rafty.vertx.safecalls.ThreadSafeIsUrgentMarker;
 import io.rafty.vertx.session.Machines;
@@ -19,9 +19,9 @@ import java.util.function.Predicate;
  * whether they are. So each calling thread has its own share for each state machine, which a flood from other threads
  * cannot use. May be called from any thread.
  */
-final class UrgentCommandInboxReserve {
+public final class UrgentCommandInboxReserve {
 
-  static final int REQUESTS_PER_THREAD = 64;
+  public static final int REQUESTS_PER_THREAD = 64;
   /** Bounds a flood that has a new thread for each request. */
   private static final int THREADS_PER_MACHINE = 64;
 
@@ -29,7 +29,7 @@ final class UrgentCommandInboxReserve {
   private final Map<String, AtomicReference<Map<Thread, Integer>>> taken = new HashMap<>();
   private final Machines machines;
 
-  UrgentCommandInboxReserve(Machines machines) {
+  public UrgentCommandInboxReserve(Machines machines) {
     this.machines = machines;
     machines.names().stream().filter(name -> !isService(machines.named(name)))
       .forEach(name -> taken.put(name, new AtomicReference<>(Map.of())));
@@ -40,12 +40,12 @@ final class UrgentCommandInboxReserve {
   }
 
   /** False for a service, which has no urgent commands. */
-  boolean mayBeUsedBy(String machine) {
+  public boolean mayBeUsedBy(String machine) {
     return taken.containsKey(machine);
   }
 
   /** Takes room for a command of the current thread, and returns the task that frees it; empty if there is none. */
-  Optional<Runnable> take(String machine, Buffer command) {
+  public Optional<Runnable> take(String machine, Buffer command) {
     AtomicReference<Map<Thread, Integer>> shares = taken.get(machine);
     if (shares == null || !RequestLimits.mayBeUrgent(command.length())) {
       return Optional.empty();

@@ -1,0 +1,81 @@
+package io.rafty.vertx.node;
+
+import java.util.ArrayDeque;
+import java.util.Deque;
+
+/**
+ * Runs tasks in their order, as {@link BulkWork}. Each task reports its own work. Used only on the node's thread.
+ *
+ * <p>This class is internal, and may change in any release.
+ */
+public final class BulkTasks {
+
+  private final Env env;
+  private final BulkWork work;
+  private final Deque<Runnable> deferred = new ArrayDeque<>();
+  private boolean ended;
+
+  /** May be called from any thread. */
+  public BulkTasks(Env env) {
+    this.env = env;
+    this.work = new BulkWork(env);
+  }
+
+  /** Runs a task now, or after a pause. */
+  public void run(Runnable task) {
+    if (deferred.isEmpty() && (ended || work.begin(env.now()))) {
+      task.run();
+    } else {
+      deferred.add(task);
+      work.pause(this::runDeferred);
+    }
+  }
+
+  /** Runs a short task, which waits only for the earlier tasks. */
+  public void runShort(Runnable task) {
+    if (deferred.isEmpty()) {
+      task.run();
+    } else {
+      deferred.add(task);
+    }
+  }
+
+  /** True if no task waits. */
+  public boolean isIdle() {
+    return deferred.isEmpty();
+  }
+
+  /** The time, for the running task. */
+  public long now() {
+    return ended ? env.now() : work.now();
+  }
+
+  /** Reports work of the running task. Returns false if that must leave the rest to {@link #continueWith}. */
+  public boolean spend(int items, long bytes) {
+    return ended || work.spend(items, bytes);
+  }
+
+  /** Runs the rest of the running task after a pause, before all other tasks. */
+  public void continueWith(Runnable rest) {
+    deferred.addFirst(rest);
+    work.pause(this::runDeferred);
+  }
+
+  /** Runs all tasks without a pause from now on, because the node has stopped and its event loop may stop too. */
+  public void end() {
+    ended = true;
+    runDeferred();
+  }
+
+  private void runDeferred() {
+    try {
+      while (!deferred.isEmpty() && (ended || work.hasTime())) {
+        deferred.remove().run();
+      }
+    } finally {
+      if (!deferred.isEmpty()) {
+        work.pause(this::runDeferred);
+      }
+    }
+  }
+}

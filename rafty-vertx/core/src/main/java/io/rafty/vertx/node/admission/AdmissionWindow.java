@@ -1,0 +1,211 @@
+package io.rafty.vertx.node.admission;
+
+import io.rafty.vertx.RaftOptions;
+import io.rafty.vertx.node.BulkWork;
+import io.rafty.vertx.node.Env;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.IntSupplier;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The rule for overload: once a node has more requests than it can complete before their deadlines, it admits only as
+ * many as it completes in a short time. The others are rejected on their callers' threads, before they cost anything.
+ *
+ * <p>The rule compares the open requests with the speed at which requests complete. It therefore needs no knowledge of
+ * the bottleneck, which may be the state machine, a disk, a link, the leader, or other groups on the same CPU. Requests
+ * that are admitted stay admitted, so a burst may use its whole timeout.
+ *
+ * <p>Only {@link #rejects} may be called from other threads.
+ */
+final class AdmissionWindow {
+
+  /** How a request has ended. */
+  enum End {
+    /** It has its result. */
+    COMPLETED,
+    /** It has run out of time, although there is a leader. */
+    EXPIRED,
+    /** It has failed for a reason that says nothing about the speed. */
+    OTHER
+  }
+
+  /** The window of a node that has completed nothing, and so has no measured speed. */
+  static final int UNMEASURED_REQUESTS = 64;
+  /** The limit ends when it has rejected nothing for so long. */
+  static final long CALM_MILLIS = 1000;
+
+  /** The cost of a request is its size, plus so many bytes. */
+  private static final long REQUEST_COST = 4 << 10;
+  /** One pause, or a few slow requests, prove no overload. */
+  private static final int MIN_SLOW_PERIODS = 2;
+  private static final int MIN_SLOW_REQUESTS = 8;
+  /** A burst has this part of the timeout to arrive, while a cold JVM is still much slower than it will be. */
+  private static final int GRACE_DIVISOR = 4;
+  /** This part of the timeout is left for requests that are slower than the measured requests. */
+  private static final int MARGIN_DIVISOR = 3;
+  private static final long UNKNOWN = Long.MAX_VALUE;
+
+  private record Limit(int requests, long cost) {
+  }
+
+  private final Env env;
+  private final long timeout;
+  private final long shortQueue;
+  private final IntSupplier inboxRequests;
+  private final LongSupplier inboxBytes;
+  private final AtomicInteger open = new AtomicInteger();
+  private final AtomicLong smallCost = new AtomicLong();
+  private final AtomicLong largeCost = new AtomicLong();
+  /** Null unless the node is overloaded. */
+  private volatile @Nullable Limit limit;
+  private volatile boolean hasRejected;
+  private long rejectedAt = Long.MIN_VALUE / 2;
+  private boolean busy;
+  private long busySince;
+  /** The time at the last tick or new request, which is exact enough, and saves reading the clock. */
+  private long recently;
+  private long measuredSince;
+  /** The current period, which lasts at least until a request has completed or expired. */
+  private long periodBegan;
+  private long completedCost;
+  private int ended;
+  /** The periods in a row at whose speed the open requests would be late, and the requests that ended in them. */
+  private int slowPeriods;
+  private long slowRequests;
+  /** The completed cost and the time of all periods. Each period halves the weight of the earlier periods. */
+  private double recentCost;
+  private double recentMillis;
+  /** The latency of the quickest request, which has met no queue. */
+  private long unqueuedMillis = UNKNOWN;
+
+  /** The suppliers tell what waits for the node's thread, and are called from any thread. */
+  AdmissionWindow(Env env, RaftOptions options, IntSupplier inboxRequests, LongSupplier inboxBytes) {
+    this.env = env;
+    this.timeout = options.getRequestTimeout();
+    this.shortQueue = Deadlines.shortQueueMillis(options);
+    this.inboxRequests = inboxRequests;
+    this.inboxBytes = inboxBytes;
+  }
+
+  /**
+   * True if a new request of so many bytes must be rejected. Large requests do not count against a small request, which
+   * adds little to their queue.
+   *
+   * @param behindInbox false if the request is on the node's thread already
+   */
+  boolean rejects(long bytes, boolean behindInbox) {
+    Limit current = limit;
+    if (current == null) {
+      return false;
+    }
+    int queued = behindInbox ? inboxRequests.getAsInt() : 0;
+    long small = smallCost.get() + queued * REQUEST_COST;
+    long large = largeCost.get() + (behindInbox ? inboxBytes.getAsLong() : 0);
+    boolean full = open.get() + queued >= current.requests || (bytes < BulkWork.SMALL_BYTES
+      ? small > 0 && small + REQUEST_COST + bytes > current.cost
+      : large >= BulkWork.SMALL_BYTES && small + large + REQUEST_COST + bytes > current.cost);
+    if (full && !hasRejected) {
+      hasRejected = true;
+    }
+    return full;
+  }
+
+  /** A request of so many bytes is open until {@link #leave} is called. */
+  void enter(long now, int bytes) {
+    count(1, bytes);
+    if (!busy) {
+      busy = true;
+      busySince = now;
+      restart(now);
+    }
+    tick(now);
+  }
+
+  void leave(int bytes, long deadline, End end) {
+    count(-1, bytes);
+    if (end == End.COMPLETED) {
+      completedCost += REQUEST_COST + bytes;
+      unqueuedMillis = Math.min(unqueuedMillis, recently - Math.max(measuredSince, deadline - timeout));
+    }
+    ended += end == End.OTHER ? 0 : 1;
+    if (open.get() == 0 && inboxRequests.getAsInt() == 0) {
+      busy = false;
+      slowPeriods = 0;
+      slowRequests = 0;
+      if (limit != null) {
+        // idle time would make the node look slow, and keep it limited
+        long now = env.now();
+        endPeriod(now);
+        tick(now);
+      }
+    }
+  }
+
+  private void count(int requests, int bytes) {
+    open.lazySet(open.get() + requests);
+    AtomicLong cost = bytes < BulkWork.SMALL_BYTES ? smallCost : largeCost;
+    cost.lazySet(cost.get() + requests * (REQUEST_COST + bytes));
+  }
+
+  /** Forgets the time that has passed, for example because it was spent waiting for a leader. */
+  void restart(long now) {
+    periodBegan = now;
+    measuredSince = now;
+    completedCost = 0;
+    ended = 0;
+    unqueuedMillis = UNKNOWN;
+    if (limit == null) {
+      recentCost = 0;
+      recentMillis = 0;
+    }
+  }
+
+  void tick(long now) {
+    recently = now;
+    if (busy && ended > 0 && now - periodBegan >= shortQueue / 2) {
+      endPeriod(now);
+    }
+    if (limit != null) {
+      if (hasRejected) {
+        hasRejected = false;
+        rejectedAt = now;
+      }
+      if (slowPeriods == 0 && now - rejectedAt >= CALM_MILLIS) {
+        limit = null;
+      }
+    }
+  }
+
+  private void endPeriod(long now) {
+    long millis = Math.max(1, now - periodBegan);
+    long cost = smallCost.get() + largeCost.get() + inboxRequests.getAsInt() * REQUEST_COST + inboxBytes.getAsLong();
+    boolean slow = (double) cost * millis > (double) completedCost * (timeout - timeout / MARGIN_DIVISOR);
+    slowPeriods = slow ? slowPeriods + 1 : 0;
+    slowRequests = slow ? slowRequests + ended : 0;
+    if (completedCost > 0) {
+      recentCost = recentCost / 2 + completedCost;
+      recentMillis = recentMillis / 2 + millis;
+    }
+    boolean overloaded = slowPeriods >= MIN_SLOW_PERIODS && slowRequests >= MIN_SLOW_REQUESTS
+      && now - busySince >= timeout / GRACE_DIVISOR;
+    if (overloaded || (limit != null && completedCost > 0)) {
+      limit = recentCost == 0 ? new Limit(UNMEASURED_REQUESTS, Long.MAX_VALUE)
+        : new Limit(Integer.MAX_VALUE, (long) (recentCost / recentMillis * targetMillis()));
+    }
+    periodBegan = now;
+    completedCost = 0;
+    ended = 0;
+  }
+
+  /** The window must outlast a request that meets no queue, or it would shrink with each period. */
+  private long targetMillis() {
+    return unqueuedMillis == UNKNOWN ? shortQueue : Math.max(shortQueue, Math.min(timeout / 2, 2 * unqueuedMillis));
+  }
+
+  /** The requests that are open or wait for the node's thread. */
+  int requests() {
+    return open.get() + inboxRequests.getAsInt();
+  }
+}

@@ -1,0 +1,44 @@
+package io.rafty.vertx.node.admission;
+
+import io.rafty.vertx.RaftOptions;
+import io.rafty.vertx.RejectedException;
+
+/**
+ * The rule for deadlines: a request has one deadline, which is {@code requestTimeout} after the call, or after its
+ * arrival from another server. A command that has too little time left is rejected while that is still possible.
+ */
+public final class Deadlines {
+
+  /** A command needs at least this part of its timeout to be committed and applied. */
+  private static final int MARGIN_DIVISOR = 10;
+  private static final long SHORT_QUEUE_MILLIS = 500;
+
+  private Deadlines() {
+  }
+
+  /** A command that is not on its way into the log so many milliseconds before its deadline is rejected. */
+  public static long marginMillis(RaftOptions options) {
+    return options.getRequestTimeout() / MARGIN_DIVISOR;
+  }
+
+  /** How long requests wait during a lasting overload. */
+  public static long shortQueueMillis(RaftOptions options) {
+    return Math.min(SHORT_QUEUE_MILLIS, marginMillis(options));
+  }
+
+  /**
+   * True if a command has too little time left. An estimate alone never rejects a command that has hardly waited, since
+   * only such commands can correct a wrong estimate.
+   */
+  public static boolean isTooLate(RaftOptions options, long leftMillis, long estimatedMillis) {
+    return leftMillis <= marginMillis(options)
+      || (leftMillis <= estimatedMillis && leftMillis < options.getRequestTimeout() - shortQueueMillis(options));
+  }
+
+  /** The rejection of a request that has too little time left. */
+  public static RejectedException tooLate(RaftOptions options, long leftMillis) {
+    return new RejectedException(RejectedException.Reason.OVERLOADED, "the request has waited "
+      + (options.getRequestTimeout() - leftMillis) + " ms, and can no longer complete within the requestTimeout of "
+      + options.getRequestTimeout() + " ms. Retry a little later");
+  }
+}

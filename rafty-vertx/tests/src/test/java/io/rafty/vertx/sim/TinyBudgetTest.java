@@ -1,0 +1,34 @@
+package io.rafty.vertx.sim;
+
+import io.rafty.vertx.Depth;
+import io.rafty.vertx.Simulated;
+import io.rafty.vertx.scenario.BackgroundRun;
+import io.rafty.vertx.scenario.TransactionRun;
+import org.junit.jupiter.api.Test;
+
+/** No guarantee depends on where bulk work pauses. */
+@Simulated
+class TinyBudgetTest {
+
+  private static final long SEEDS = Depth.of("rafty.sim.budget.seeds", 3, 60);
+
+  @Test
+  void raftKeepsItsInvariants() {
+    Seeds.check("TinyBudgetTest", SEEDS, seed -> new SimRun(seed, new TinyBudget(seed)).run());
+  }
+
+  @Test
+  void transactionsKeepTheirGuarantees() {
+    Seeds.check("TinyBudgetTest", SEEDS, seed -> TransactionRun.run(seed, new TinyBudget(seed)));
+  }
+
+  @Test
+  void consumersAndMigrationsKeepTheirGuarantees() {
+    Seeds.check("TinyBudgetTest", SEEDS, seed -> BackgroundRun.run(seed, new TinyBudget(seed)));
+  }
+
+  @Test
+  void sharedDataKeepsItsGuarantees() {
+    Seeds.check("TinyBudgetTest", SEEDS, seed -> new SharedRun(seed, new TinyBudget(seed)).run());
+  }
+}
