@@ -5,7 +5,11 @@
  *
  * <p>Routes of an application use {@link io.rafty.vertx.http.Statuses} to answer failed requests, and {@link
  * io.rafty.vertx.http.IdempotencyKey} for requests that may be repeated. An application that mounts the routes on its
- * own server also needs {@link io.rafty.vertx.http.Security}. The other public classes serve this library's modules.
+ * own server also needs {@link io.rafty.vertx.http.Security}.
+ *
+ * <p>These types are internal. They stay public for compatibility, but applications should not use them: {@code
+ * ClientGate}, {@code ClusterGate}, {@code CommandNumber}, {@code GroupName}, {@code KeyCheck}, {@code KeyFile}, {@code
+ * MachineName}, {@code MessageKind}, {@code RouteAnswer}, {@code RouteExchange} and {@code RouteRequest}.
  *
  * <p>Between two servers there is one long-lived exchange in each direction: a POST whose request and response bodies
  * are both streams of frames. A frame is a length of 4 bytes, a correlation id of 8 bytes, and one message. Where a

@@ -8,8 +8,6 @@ import java.util.Map;
 /**
  * The bulk work of the HTTP routes. All connections of an event loop share one queue for each kind, so that thousands
  * of connections get no more turns than a node does.
- *
- * <p>This class is internal, and may change in any release.
  */
 public enum HttpWork {
 

@@ -112,7 +112,7 @@ public final class SharedDataOptions {
   /**
    * How long a server keeps its locks after it has last renewed its lease, in milliseconds; then others can take them.
    * With a short lease, others take over sooner after a crash, but a pause or a change of leader loses locks more
-   * easily: choose several election timeouts. While a lock is held, the lease is renewed four times in this period.
+   * easily: choose several election timeouts. While a lock is held, the lease is renewed several times in this period.
    */
   public long getLeaseMillis() {
     return leaseMillis;

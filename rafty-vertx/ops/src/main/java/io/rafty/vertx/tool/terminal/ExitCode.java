@@ -3,7 +3,7 @@ package io.rafty.vertx.tool.terminal;
 /** The exit codes of the program; from 64 on as in sysexits.h. */
 public enum ExitCode {
   OK(0, "success; status: the cluster is healthy; verify: everything is intact"),
-  DEGRADED(1, "status: the cluster works, but a server needs attention or time"),
+  DEGRADED(1, "status: the cluster works, but a server needs attention or is still catching up"),
   REPAIRABLE(1, "verify: the next start of the server repairs an incomplete write, and no durable data is lost"),
   STOPPED(2, "status: the cluster does not work"),
   DAMAGED(2, "durable data is damaged or missing; nothing was changed"),
