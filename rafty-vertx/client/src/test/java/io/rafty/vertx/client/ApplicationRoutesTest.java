@@ -28,6 +28,7 @@ import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
+import io.vertx.ext.web.handler.HttpException;
 import java.math.BigDecimal;
 import java.net.InetAddress;
 import java.time.DayOfWeek;
@@ -245,6 +246,32 @@ class ApplicationRoutesTest {
     assertEquals("503 ['OVERLOADED','','the service is unavailable, and nothing was changed: retry later']",
       responseTo(HttpMethod.GET, Future.failedFuture(new RejectedException(RejectedException.Reason.OVERLOADED,
         "advice for operators"))));
+  }
+
+  @Test
+  void aFailureAfterACommandNeverSaysThatNothingWasChanged() {
+    RejectedException noLeader = new RejectedException(RejectedException.Reason.NO_LEADER, "no leader");
+    assertStarts("504 ['UNKNOWN_OUTCOME','','the request may have taken effect", failAfter("a", noLeader));
+    assertStarts("504", failAfter("b", new HttpException(503)));
+    for (Throwable failure : List.of(new CommandFailedException(CommandFailedException.HANDLER_FAILED, "a bug"),
+      new CommandFailedException(Service.UNKNOWN_COMMAND, "too new"),
+      new RejectedException(RejectedException.Reason.NO_SUCH_MACHINE, "no machine"))) {
+      String response = failAfter("c", failure);
+      assertTrue(response.startsWith(Statuses.of(failure) + " ") && !response.contains("nothing"), response);
+    }
+    assertStarts("404", failAfter("d", new Missing("page")));
+    // this command is rejected
+    assertStarts("503", failAfter("spam", noLeader));
+
+    work = context -> Future.all(SERVICE.on(server.node()).request(context, new Write("ann", "still pending")),
+      Future.failedFuture(noLeader));
+    assertStarts("504", send(HttpMethod.POST, "/work", ""));
+  }
+
+  private String failAfter(String text, Throwable failure) {
+    work = context -> SERVICE.on(server.node()).request(context, new Write("ann", text))
+      .transform(any -> Future.failedFuture(failure));
+    return send(HttpMethod.POST, "/work", "");
   }
 
   @Test

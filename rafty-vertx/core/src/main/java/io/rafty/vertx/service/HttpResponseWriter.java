@@ -25,7 +25,8 @@ import org.jspecify.annotations.Nullable;
 final class HttpResponseWriter {
 
   private static final Buffer NULL = Buffer.buffer("null");
-  private static final String FAILED = "the server has failed, and nothing was changed";
+  private static final String FAILED = "the server has failed";
+  private static final String UNCHANGED = ", and nothing was changed";
 
   private final Service<?, ?> service;
   private final Optional<CustomErrorBody> errorBody;
@@ -85,7 +86,7 @@ final class HttpResponseWriter {
   void fail(RoutingContext context, Throwable cause) {
     errorBody.ifPresent(custom -> custom.applyTo(context, cause));
     Throwable failure = service.rejections().apply(cause);
-    Optional<Throwable> replacement = replacement(failure);
+    Optional<Throwable> replacement = replacement(failure, RouteCommands.mayHaveTakenEffect(context));
     if (replacement.isPresent()) {
       log(context, failure);
     }
@@ -99,16 +100,20 @@ final class HttpResponseWriter {
       context.request().method() + " " + context.request().path()) + " has failed", Optional.of(failure));
   }
 
-  private static Optional<Throwable> replacement(Throwable failure) {
-    if (failure instanceof CommandFailedException refusal) {
+  private static Optional<Throwable> replacement(Throwable failure, boolean afterCommand) {
+    String effect = afterCommand ? "" : UNCHANGED;
+    if (afterCommand && Statuses.of(failure) == 503) {
+      return Optional.of(unknownOutcome());
+    } else if (failure instanceof CommandFailedException refusal) {
       return switch (refusal.code()) {
-        case CommandFailedException.HANDLER_FAILED -> Optional.of(new CommandFailedException(refusal.code(), FAILED));
+        case CommandFailedException.HANDLER_FAILED ->
+          Optional.of(new CommandFailedException(refusal.code(), FAILED + effect));
         case Service.UNKNOWN_COMMAND -> Optional.of(new CommandFailedException(refusal.code(), "the request uses a"
-          + " feature that is not available yet, and nothing was changed"));
+          + " feature that is not available yet" + effect));
         default -> Optional.empty();
       };
     } else if (failure instanceof RejectedException rejected) {
-      return reason(rejected).map(why -> new RejectedException(rejected.reason(), why, rejected.leaderId(),
+      return reason(rejected, effect).map(why -> new RejectedException(rejected.reason(), why, rejected.leaderId(),
         rejected.overloadCause()));
     } else if (failure instanceof InvalidInputException invalid) {
       return Optional.of(invalid.status() == 400 ? new MalformedMessageException(invalid.forCallers())
@@ -117,19 +122,22 @@ final class HttpResponseWriter {
       || failure instanceof ChangesLostException || failure instanceof Statuses.HttpFailure) {
       return Optional.empty();
     } else if (failure instanceof RaftException) {
-      return Optional.of(new UnknownOutcomeException("the request may have taken effect. It is safe to retry only with"
-        + " the same Idempotency-Key"));
+      return Optional.of(unknownOutcome());
     }
-    String why = "the server has failed";
-    return Optional.of(failure instanceof UnsupportedOperationException ? new UnsupportedOperationException(why)
-      : new IllegalStateException(why));
+    return Optional.of(failure instanceof UnsupportedOperationException ? new UnsupportedOperationException(FAILED)
+      : new IllegalStateException(FAILED));
   }
 
-  private static Optional<String> reason(RejectedException rejected) {
+  private static UnknownOutcomeException unknownOutcome() {
+    return new UnknownOutcomeException("the request may have taken effect. It is safe to retry only with the same"
+      + " Idempotency-Key");
+  }
+
+  private static Optional<String> reason(RejectedException rejected, String effect) {
     return switch (rejected.reason()) {
       case KEY_REUSED, KEY_EXPIRED, TOO_LARGE -> Optional.empty();
-      default -> Optional.of(Statuses.of(rejected) == 503 ? "the service is unavailable, and nothing was changed:"
-        + " retry later" : FAILED);
+      default -> Optional.of(Statuses.of(rejected) == 503 ? "the service is unavailable" + effect + ": retry later"
+        : FAILED + effect);
     };
   }
 }

@@ -63,9 +63,12 @@ public final class ServiceNode<E> {
     return send(command, bytes -> machine.request(key, since, bytes));
   }
 
-  /** With the {@link IdempotencyKey} of an HTTP request, if it has one. */
+  /**
+   * With the {@link IdempotencyKey} of an HTTP request, if it has one. Unless the command is rejected, a later failure
+   * of the same HTTP request is served with 504 in place of 503, because 503 tells the caller that nothing was changed.
+   */
   public <R> Future<R> request(RoutingContext context, Command<R> command) {
-    return decoded(command, submit(context, command));
+    return decoded(command, RouteCommands.track(context, submit(context, command)));
   }
 
   /** As {@link ReplicatedMachine#read}. */
