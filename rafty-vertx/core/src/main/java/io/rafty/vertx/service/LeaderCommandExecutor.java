@@ -98,7 +98,7 @@ final class LeaderCommandExecutor<S, E> {
       });
     } catch (StatementLimitError | UnreadableValueException e) {
       return new IndexStatus(List.of(), false, Optional.of(new IllegalStateException("the indexes cannot be updated: "
-        + e.getMessage(), e)));
+        + indexes.describeStop().filter(any -> e instanceof StatementLimitError).orElse(e.getMessage()), e)));
     }
   }
 

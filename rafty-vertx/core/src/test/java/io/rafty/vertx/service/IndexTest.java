@@ -112,6 +112,33 @@ class IndexTest {
   }
 
   @Test
+  void anEndlessLoopInAFunctionIsReportedWithItsEntryAndTheWayOut() {
+    ScriptedService<Tagged, Void> old = new ScriptedService<>(Service.create("tags", Tagged.class));
+    old.run(state -> state.tags.putAll(Map.of(1, List.of(), 7, List.of("a"))));
+    TestLimits limits = new TestLimits();
+    ScriptedService<Tagged, Void> looping = new ScriptedService<>(Service.create("tags", Tagged.class)
+      .index(Index.on("size", Tagged::tags, (List<String> tags) -> {
+        while (!tags.isEmpty()) {
+          limits.now++;
+        }
+        return 0;
+      }).unique()));
+    looping.leader.machine.useLimits(limits);
+    looping.leader.restore(old.leader.snapshot());
+
+    // the second time, the function is not run
+    for (int i = 0; i < 2; i++) {
+      String problem = looping.leader.machine.maintainIndexes(() -> true).problem().orElseThrow().getMessage();
+      assertTrue(problem.contains("'size' was stopped at the entry 7 of") && problem.contains("Deploy"), problem);
+    }
+    looping.script((state, step) -> state.tags.remove(7));
+    assertTrue(looping.leader.commit(new ScriptedService.Run()).refusal().isPresent());
+
+    tagged.leader.restore(looping.leader.snapshot());
+    assertEquals("1", tagged.read(tagged.leader, state -> BY_TAG.find(state, "a").count()));
+  }
+
+  @Test
   void whileAnIndexIsBuiltOnlyRequestsThatNeedItWait() {
     restore(4, (state, part) -> IntStream.range(5000 * part, 5000 * part + 5000)
       .forEach(each -> state.users.put(each, new User("u" + each, 1))));

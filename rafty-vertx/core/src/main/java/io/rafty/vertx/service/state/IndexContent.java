@@ -34,6 +34,8 @@ final class IndexContent {
   private final NavigableMap<Object, Throwable> failed;
   /** The last entry that the build has visited. */
   private @Nullable Object builtUpTo;
+  /** The last entry at which the statement limit has stopped the function. */
+  private @Nullable Object stoppedAt;
   private boolean built;
   private long keysIndexed;
 
@@ -107,6 +109,7 @@ final class IndexContent {
       next = value == null ? next : map.shape.store().readOnly(() -> keysOf(value));
       failed.remove(primary);
     } catch (StatementLimitError stopped) {
+      stoppedAt = primary;
       throw stopped;
     } catch (Throwable thrown) {
       fail(primary, thrown);
@@ -162,6 +165,13 @@ final class IndexContent {
       + " of " + map.shape.field() + ", because " + (cause instanceof UnstorableException ? cause.getMessage()
       : "its function or the comparison of its key throws " + cause.getClass().getName())
       + (stored ? ". Deploy a corrected function, or replace or remove that entry" : ""), cause, stored);
+  }
+
+  /** Says where the statement limit has last stopped the function, and what to do. */
+  Optional<String> describeStop() {
+    return Optional.ofNullable(stoppedAt).map(primary -> "the function of the index '" + definition.name()
+      + "' was stopped at the entry " + shown(primary) + " of " + map.shape.field() + ", because it took too long."
+      + " Deploy code without an endless loop in that function, or without that index");
   }
 
   IndexFailedException duplicate(Object key) {

@@ -21,6 +21,8 @@ public final class StoredIndexes {
   private boolean writing;
   /** A handler may catch the exception, but must not succeed without the index. */
   private @Nullable IndexNotReadyException notReady;
+  /** The content at which the last {@link #maintain} was interrupted; null if it has ended. */
+  private @Nullable IndexContent interrupted;
 
   StoredIndexes(StateStore store) {
     this.store = store;
@@ -157,6 +159,7 @@ public final class StoredIndexes {
   public void maintain(BooleanSupplier mayBuild) {
     for (StoredIndex index : all) {
       IndexContent content = index.content();
+      interrupted = content;
       content.indexMarked(StoredIndex.MAX_ENTRIES_PER_LOOKUP, (primary, previous) -> { });
       while (!content.isBuilt() && mayBuild.getAsBoolean()) {
         content.build(KEYS_PER_BUILD_STEP);
@@ -165,6 +168,12 @@ public final class StoredIndexes {
         index.forgetCleared();
       }
     }
+    interrupted = null;
+  }
+
+  /** If the statement limit has stopped the last {@link #maintain} in a function, says where, and what to do. */
+  public Optional<String> describeStop() {
+    return Optional.ofNullable(interrupted).flatMap(IndexContent::describeStop);
   }
 
   /** True if {@link #maintain} has changed entries left. */
