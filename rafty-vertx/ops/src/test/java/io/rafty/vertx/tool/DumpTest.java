@@ -2,6 +2,7 @@ package io.rafty.vertx.tool;
 
 import static io.rafty.vertx.Waiting.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.Printable;
 import io.rafty.vertx.RaftGroups;
@@ -15,6 +16,7 @@ import io.rafty.vertx.kv.KvCommand;
 import io.rafty.vertx.service.Cell;
 import io.rafty.vertx.service.Command;
 import io.rafty.vertx.service.Service;
+import io.rafty.vertx.service.ServiceNode;
 import io.rafty.vertx.tool.terminal.ExitCode;
 import io.rafty.vertx.tool.terminal.ToolContext;
 import io.vertx.core.buffer.Buffer;
@@ -68,6 +70,15 @@ class DumpTest {
   }
 
   record Fill(int from, int count) implements Command<Void> {
+  }
+
+  record Odd(Map<String, Long> counts, JsonObject json, Map<Double, Float> fractions) {
+  }
+
+  record Odds(Map<Integer, Odd> all) {
+  }
+
+  record Swap(Odd odd) implements Command<String> {
   }
 
   private static final Service<Blog, String> BLOG = Service.create("blog", Blog.class, String.class)
@@ -140,6 +151,27 @@ class DumpTest {
       JsonObject article = servers.rafty("a", "dump", "articles/42").json().getJsonObject("value");
       await(servers.server("a").node().request(put(42, article.put("title", "fixed").encode())));
       assertEquals(article, servers.rafty("a", "dump", "articles/42").json().getJsonObject("value"));
+    }
+  }
+
+  @Test
+  void aDumpedValueCanBeSentBackWithoutAChange() throws IOException {
+    Odd odd = new Odd(Map.of("a" + (char) 0xd800, Long.MAX_VALUE, (char) 0xffff + "0041", Long.MIN_VALUE, "", 0L),
+      JsonObject.of("price", new BigDecimal("19.90"), "round", new BigDecimal("1E+3"), "double", 1e-7, "long",
+        new BigDecimal("0.12345678901234567890123"), "b" + (char) 0xdc00, "\0"), Map.of(0.1, 0.1f, -0.0, 1e30f));
+    Service<Odds, Void> odds = Service.create("odds", Odds.class)
+      .command(Swap.class, (state, swap, step) -> String.valueOf(state.all.put(1, swap.odd)));
+    try (Servers servers = new Servers(folder, odds::newMachine, "a")) {
+      servers.startTogether("a");
+      ServiceNode<Void> node = odds.on(servers.server("a").node());
+      await(node.request(new Swap(odd)));
+      String stored = await(node.request(new Swap(odd)));
+
+      String line = servers.rafty("a", "dump", "all/1").ends(ExitCode.OK).out();
+      await(node.machine().request(Buffer.buffer("{\"Swap\":{\"odd\":" + line.split("\"value\":")[1] + "}")));
+      assertEquals(Printable.of(stored), Printable.of(await(node.request(new Swap(odd)))));
+      assertTrue(line.contains("\"price\":19.90,"), line);
+      assertEquals(List.of(line("all/1/json/price", "19.90")), lines(servers.rafty("a", "dump", "all/1/json/price")));
     }
   }
 
@@ -234,6 +266,11 @@ class DumpTest {
       servers.rafty("a", "dump", "--group", "store").fails(ExitCode.NO_INPUT, "is not a Service");
       Program.run("dump", "--backup", all).fails(ExitCode.USAGE, "--group blog");
       Program.run("dump", "--backup", all, "--group", "shop").fails(ExitCode.NO_INPUT, "none of 'shop'");
+
+      Files.createFile(all.resolve("incomplete"));
+      Program unfinished = Program.run("dump", "--backup", all, "--group", "blog", "tags");
+      assertEquals(tags, lines(unfinished));
+      assertTrue(unfinished.err().contains("was not finished"), unfinished::err);
     }
   }
 

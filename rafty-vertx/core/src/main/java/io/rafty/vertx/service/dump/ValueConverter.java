@@ -8,6 +8,7 @@ import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.StreamWriteConstraints;
 import com.fasterxml.jackson.core.StreamWriteFeature;
 import io.rafty.vertx.service.dump.StoredType.Layout;
+import io.rafty.vertx.service.json.CommandJson;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.util.ArrayDeque;
@@ -93,8 +94,7 @@ final class ValueConverter {
         out.writeStartArray();
       }
     } else if (in.currentToken().isNumeric()) {
-      // keeps all digits
-      out.writeNumber(in.getText());
+      out.writeNumber(CommandJson.number(in.getText()));
     } else {
       out.copyCurrentEvent(in);
     }
@@ -103,7 +103,7 @@ final class ValueConverter {
   private void item(Open parent) throws IOException {
     if (parent.isObject) {
       String name = in.getText();
-      out.writeFieldName(name);
+      out.writeFieldName(parent.layout == Layout.MAP ? CommandJson.fieldName(name) : name);
       in.nextToken();
       begin(parent.layout == Layout.MAP ? parent.type.element() : parent.type.field(name));
     } else if (parent.layout == Layout.MAP) {

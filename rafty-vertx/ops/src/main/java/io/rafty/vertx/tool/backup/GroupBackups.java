@@ -71,6 +71,7 @@ record GroupBackups(ToolContext context, Format format, Path folder) {
 
   /** The backup of one group. */
   Path fileOf(Optional<String> group) throws IOException {
+    warnIfIncomplete();
     List<String> names = names();
     if (names.isEmpty()) {
       throw noBackups();
@@ -80,6 +81,13 @@ record GroupBackups(ToolContext context, Format format, Path folder) {
         + ": choose one, as in --group " + names.get(0));
     }
     return folder.resolve(group.get() + SUFFIX);
+  }
+
+  private void warnIfIncomplete() {
+    if (Files.exists(folder.resolve(INCOMPLETE))) {
+      context.err().println("rafty: warning: the backup in " + folder + " was not finished: groups may be missing, or"
+        + " be from an earlier backup");
+    }
   }
 
   private ToolException noBackups() {
@@ -110,10 +118,7 @@ record GroupBackups(ToolContext context, Format format, Path folder) {
     if (names.isEmpty()) {
       throw noBackups();
     }
-    if (Files.exists(folder.resolve(INCOMPLETE))) {
-      context.err().println("rafty: warning: the backup in " + folder + " was not finished: groups may be missing, or"
-        + " be from an earlier backup");
-    }
+    warnIfIncomplete();
     return new AllGroupsRunner(context, format).run(names, 1, "Restored", name -> {
       Path backup = folder.resolve(name + SUFFIX);
       DataFolder target = DataFolder.of(data.resolve("groups").resolve(name), Optional.empty());
