@@ -13,6 +13,7 @@ final class JsonLines implements Closeable {
 
   private final Writer target;
   private final JsonGenerator out;
+  private boolean hasRawCollection;
 
   JsonLines(Writer target) throws IOException {
     this.target = target;
@@ -27,7 +28,7 @@ final class JsonLines implements Closeable {
       out.writeRawValue(key);
     }
     out.writeFieldName("value");
-    ValueConverter.convert(in, type, out);
+    hasRawCollection |= ValueConverter.convert(in, type, out);
     end();
   }
 
@@ -37,6 +38,11 @@ final class JsonLines implements Closeable {
     out.writeFieldName("value");
     out.writeRawValue(json);
     end();
+  }
+
+  /** True if a line has a collection as it is stored, with its id. */
+  boolean hasRawCollection() {
+    return hasRawCollection;
   }
 
   private void begin(StatePath path) throws IOException {

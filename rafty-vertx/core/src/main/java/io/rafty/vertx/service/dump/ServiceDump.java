@@ -99,9 +99,10 @@ public final class ServiceDump {
   /**
    * Prints the part of the state that a path selects. May be called once.
    *
+   * @return true if a collection was printed as it is stored, because no schema describes its field
    * @throws DumpException if the state has nothing at the path; nothing has been printed then
    */
-  public void print(StatePath path, Writer out) throws IOException {
+  public boolean print(StatePath path, Writer out) throws IOException {
     StoredType state = metadata.format == REPLAYING_FORMAT ? StoredType.Unknown.PLAIN : metadata.schema
       .map(schema -> StoredType.Declared.of(schema, schema.state())).orElse(StoredType.Unknown.WITH_IDS);
     try (JsonLines lines = new JsonLines(out)) {
@@ -113,6 +114,7 @@ public final class ServiceDump {
         throw unreadable("it ends before the state");
       }
       new StateWalker(in, lines).dump(state, path, 0);
+      return lines.hasRawCollection();
     } catch (JsonProcessingException e) {
       throw unreadable("it is not valid JSON (" + e.getOriginalMessage() + ")");
     }

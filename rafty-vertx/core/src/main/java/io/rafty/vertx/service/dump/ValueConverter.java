@@ -47,14 +47,19 @@ final class ValueConverter {
   private final JsonParser in;
   private final JsonGenerator out;
   private final Deque<Open> open = new ArrayDeque<>();
+  private boolean hasRawCollection;
 
   private ValueConverter(JsonParser in, JsonGenerator out) {
     this.in = in;
     this.out = out;
   }
 
-  /** Converts the value that begins at the current token, and stops at its last token. */
-  static void convert(JsonParser in, StoredType type, JsonGenerator out) throws IOException {
+  /**
+   * Converts the value that begins at the current token, and stops at its last token.
+   *
+   * @return true if the value has a collection of an unknown kind, which was written as it is stored
+   */
+  static boolean convert(JsonParser in, StoredType type, JsonGenerator out) throws IOException {
     ValueConverter converter = new ValueConverter(in, out);
     converter.begin(type);
     while (!converter.open.isEmpty()) {
@@ -64,6 +69,7 @@ final class ValueConverter {
         converter.item(converter.open.element());
       }
     }
+    return converter.hasRawCollection;
   }
 
   /** The same as text, for a value that is known to be small. */
@@ -85,6 +91,7 @@ final class ValueConverter {
     } else if (layout != Layout.SCALAR) {
       Open value = new Open(type, layout);
       open.push(value);
+      hasRawCollection |= layout == Layout.UNKNOWN_COLLECTION;
       if (layout.hasId()) {
         in.nextToken();
       }

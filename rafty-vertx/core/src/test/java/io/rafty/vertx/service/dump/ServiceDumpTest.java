@@ -70,6 +70,13 @@ class ServiceDumpTest {
   }
 
   @Test
+  void aRawCollectionAmongOthersIsReported() throws IOException {
+    String snapshot = head(3, SCHEMA) + "{'all':[1,{'all':[2],'new':[3,'x']},{'all':[4],'new':5}]}";
+    assertTrue(ServiceDump.open(bytes(snapshot)).print(StatePath.ROOT, Writer.nullWriter()));
+    assertFalse(ServiceDump.open(bytes(snapshot)).print(StatePath.parse("all/1"), Writer.nullWriter()));
+  }
+
+  @Test
   void otherSnapshotsAreRejected() {
     for (String other : List.of("", "[]", "{'format':1}", "{'a", "\0\1")) {
       assertEquals(DumpException.Kind.NOT_A_SERVICE, failure(other, ""));

@@ -38,6 +38,9 @@ import picocli.CommandLine.Parameters;
     + " the command first downloads a backup to TMPDIR, which requires an operator's credentials."})
 public final class DumpCommand implements Callable<Integer> {
 
+  private static final String AS_STORED = "in the stored form: an array of an id and the elements, or of an id and"
+    + " alternating keys and values";
+
   private final ToolContext context;
 
   @Parameters(arity = "0..1", paramLabel = "PATH", description = "the part of the state, such as articles or"
@@ -113,10 +116,12 @@ public final class DumpCommand implements Callable<Integer> {
     try (Disk.DiskFile opened = disk.open(name)) {
       ServiceDump dump = open(new SnapshotStateFinder(new SnapshotDataStream(disk, name, opened)));
       if (dump.isRaw()) {
-        context.err().println("rafty: the snapshot has no schema, so each collection is printed as it is stored: an"
-          + " array of its id and its elements, or of its id and alternating keys and values");
+        context.err().println("rafty: the snapshot has no schema, so each collection is printed " + AS_STORED);
       }
-      dump.print(selected, new CheckedOutput(context.out()));
+      if (dump.print(selected, new CheckedOutput(context.out())) && !dump.isRaw()) {
+        context.err().println("rafty: some fields are newer than the schema in the snapshot, so their collections were"
+          + " printed " + AS_STORED + ". Repeat this when all servers run the same code");
+      }
     } catch (StreamCorruptedException | EOFException e) {
       throw new ToolException(ExitCode.NO_INPUT, "this release cannot read the snapshot, because "
         + Objects.requireNonNullElse(e.getMessage(), "it ends too early") + ": use the tool of the release that wrote"
