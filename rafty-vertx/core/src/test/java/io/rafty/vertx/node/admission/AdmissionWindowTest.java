@@ -9,6 +9,8 @@ import io.rafty.vertx.node.PassingTime;
 import io.rafty.vertx.node.admission.AdmissionWindow.End;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -121,6 +123,23 @@ class AdmissionWindowTest {
       stall(3_000, 1);
     }
     assertEquals(0, rejected);
+  }
+
+  @Test
+  void onePauseStartsNoLimitWheneverItBegins() {
+    Map<Integer, Long> rejectedByMoment = new TreeMap<>();
+    for (int moment = 2_000; moment < 2_250; moment++) {
+      AdmissionWindowTest server = new AdmissionWindowTest();
+      server.smallMillis = 0.1;
+      server.distanceMillis = 3;
+      server.run(moment, 1, SMALL);
+      server.stall(1_000, 1);
+      server.run(2_000, 1, SMALL);
+      if (server.rejected > 0) {
+        rejectedByMoment.put(moment, server.rejected);
+      }
+    }
+    assertEquals(Map.of(), rejectedByMoment);
   }
 
   @Test
