@@ -27,7 +27,7 @@ final class Effects {
     ".service.json.(TypeSerializers|ObjectSerializer|ClassLayout|KotlinClasses|Generics"
     + "|JacksonAnnotations?|JacksonPlaces|ValueClasses|KotlinDefaults|SerializationSettings|PolymorphicSerializer) "
     + ".service.(ServiceTypeMetadata|CellSerializer|ResultOrEventType|RequestHandlerRegistry|Service) "
-    + ".service.state.(AllowedStateTypes|StateCollectionSerializer)";
+    + ".service.state.(AllowedStateTypes|IndexKeys|StateCollectionSerializer)";
 
   static final ArchRule CLOCK = noClasses().that(not(named(ENVIRONMENT)))
     .should().accessTargetWhere(member("java.lang.System.(nanoTime|currentTimeMillis).*|java.time.\\w+.now\\(.*"

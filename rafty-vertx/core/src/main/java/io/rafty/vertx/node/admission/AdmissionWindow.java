@@ -38,8 +38,8 @@ final class AdmissionWindow {
 
   /** The cost of a request is its size, plus so many bytes. */
   private static final long REQUEST_COST = 4 << 10;
-  /** One pause, or a few slow requests, prove no overload. */
-  private static final int MIN_SLOW_PERIODS = 2;
+  /** A pause, which can slow down two periods, or a few slow requests prove no overload. */
+  private static final int MIN_SLOW_PERIODS = 3;
   private static final int MIN_SLOW_REQUESTS = 8;
   /** A burst has this part of the timeout to arrive, while a cold JVM is still much slower than it will be. */
   private static final int GRACE_DIVISOR = 4;
@@ -64,8 +64,6 @@ final class AdmissionWindow {
   private long rejectedAt = Long.MIN_VALUE / 2;
   private boolean busy;
   private long busySince;
-  /** The time at the last tick or new request, which is exact enough, and saves reading the clock. */
-  private long recently;
   private long measuredSince;
   /** The current period, which lasts at least until a request has completed or expired. */
   private long periodBegan;
@@ -127,7 +125,10 @@ final class AdmissionWindow {
     count(-1, bytes);
     if (end == End.COMPLETED) {
       completedCost += REQUEST_COST + bytes;
-      unqueuedMillis = Math.min(unqueuedMillis, recently - Math.max(measuredSince, deadline - timeout));
+      // a shorter latency would not change the window, so the clock need not be read
+      if (unqueuedMillis > shortQueue / 2) {
+        unqueuedMillis = Math.min(unqueuedMillis, env.now() - Math.max(measuredSince, deadline - timeout));
+      }
     }
     ended += end == End.OTHER ? 0 : 1;
     if (open.get() == 0 && inboxRequests.getAsInt() == 0) {
@@ -163,7 +164,6 @@ final class AdmissionWindow {
   }
 
   void tick(long now) {
-    recently = now;
     if (busy && ended > 0 && now - periodBegan >= shortQueue / 2) {
       endPeriod(now);
     }
@@ -181,7 +181,8 @@ final class AdmissionWindow {
   private void endPeriod(long now) {
     long millis = Math.max(1, now - periodBegan);
     long cost = smallCost.get() + largeCost.get() + inboxRequests.getAsInt() * REQUEST_COST + inboxBytes.getAsLong();
-    boolean slow = (double) cost * millis > (double) completedCost * (timeout - timeout / MARGIN_DIVISOR);
+    long maxWait = Math.max(timeout - timeout / MARGIN_DIVISOR, targetMillis());
+    boolean slow = (double) cost * millis > (double) completedCost * maxWait;
     slowPeriods = slow ? slowPeriods + 1 : 0;
     slowRequests = slow ? slowRequests + ended : 0;
     if (completedCost > 0) {
@@ -201,7 +202,8 @@ final class AdmissionWindow {
 
   /** The window must outlast a request that meets no queue, or it would shrink with each period. */
   private long targetMillis() {
-    return unqueuedMillis == UNKNOWN ? shortQueue : Math.max(shortQueue, Math.min(timeout / 2, 2 * unqueuedMillis));
+    return unqueuedMillis == UNKNOWN ? shortQueue
+      : Math.max(shortQueue, Math.min(2 * unqueuedMillis, (unqueuedMillis + timeout) / 2));
   }
 
   /** The requests that are open or wait for the node's thread. */

@@ -12,6 +12,7 @@ import io.rafty.vertx.session.SessionMachine;
 import io.vertx.core.buffer.Buffer;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
@@ -50,8 +51,14 @@ public final class RequestLimits {
     }
   }
 
-  /** Commands and reads have separate windows, so that a flood of either leaves room for the other. */
-  public enum Load { COMMAND, READ, OTHER }
+  /** Which window a request needs. With separate windows, a flood of commands leaves room for reads, and vice versa. */
+  public enum Load {
+    COMMAND,
+    /** A read that the leader must confirm. */
+    READ,
+    /** A read that needs no other server, or a request of an operator. It has no window. */
+    OTHER
+  }
 
   private final NodeContext context;
   private final RaftOptions options;
@@ -61,8 +68,7 @@ public final class RequestLimits {
   private final AdmissionWindow reads;
   private final Supplier<String> leaderId;
   private final IntSupplier lingering;
-  private final AtomicInteger inboxRequests = new AtomicInteger();
-  private final AtomicInteger inboxReads = new AtomicInteger();
+  private final AtomicIntegerArray inboxRequests = new AtomicIntegerArray(Load.values().length);
   private final AtomicLong inboxBytes = new AtomicLong();
   /** Copies of {@link #open} and {@link #bytes} for other threads. */
   private final AtomicInteger publishedOpen = new AtomicInteger();
@@ -83,17 +89,20 @@ public final class RequestLimits {
     this.options = context.options();
     this.machine = context.machine();
     this.shared = shared;
-    this.commands = new AdmissionWindow(context.env(), options,
-      () -> Math.max(0, inboxRequests.get() - inboxReads.get()), inboxBytes::get);
-    this.reads = new AdmissionWindow(context.env(), options, inboxReads::get, () -> 0);
+    this.commands = new AdmissionWindow(context.env(), options, () -> inInbox(Load.COMMAND), inboxBytes::get);
+    this.reads = new AdmissionWindow(context.env(), options, () -> inInbox(Load.READ), () -> 0);
     this.leaderId = leaderId;
     this.lingering = lingering;
+  }
+
+  private int inInbox(Load load) {
+    return inboxRequests.get(load.ordinal());
   }
 
   /** Why the inbox has no room for a request of so many bytes; empty if it has. */
   public Optional<RejectedException> refusalAtInbox(Load load, int length) {
     // with the open requests, or the node's thread would spend its time rejecting what the inbox has let in
-    int requests = inboxRequests.get() + publishedOpen.get();
+    int requests = inInbox(Load.COMMAND) + inInbox(Load.READ) + inInbox(Load.OTHER) + publishedOpen.get();
     long waiting = inboxBytes.get();
     if (requests >= options.getMaxPendingRequests()) {
       return Optional.of(tooManyRequests(requests));
@@ -102,7 +111,7 @@ public final class RequestLimits {
       return Optional.of(overloaded("requests of " + waiting + " bytes are waiting for the node's thread; option"
         + " maxPendingBytes allows " + options.getMaxPendingBytes() + ". Retry a little later"));
     }
-    if (window(load).rejects(length, true)) {
+    if (load != Load.OTHER && window(load).rejects(length, true)) {
       return Optional.of(tooSlow(window(load)));
     }
     return shared.inbox().lacks(length) ? Optional.of(shared.inbox().refusal(leaderId.get())) : Optional.empty();
@@ -133,19 +142,16 @@ public final class RequestLimits {
     return length <= URGENT_BYTES;
   }
 
-  /** So many requests with so many bytes have entered the inbox or, if all are negative, have left it. */
-  public void countInbox(int requests, int ofThemReads, long copied) {
-    inboxRequests.addAndGet(requests);
-    if (ofThemReads != 0) {
-      inboxReads.addAndGet(ofThemReads);
-    }
+  /** So many requests with so many bytes have entered the inbox or, if both are negative, have left it. */
+  public void countInbox(Load load, int requests, long copied) {
+    inboxRequests.addAndGet(load.ordinal(), requests);
     inboxBytes.addAndGet(copied);
     shared.inbox().add(requests, copied);
   }
 
   /** Rejects a query that would exceed the limits. */
-  public void admit(Buffer query) {
-    if (!hasRoom(query, 0) || reads.rejects(query.length(), false)) {
+  public void admit(Load load, Buffer query) {
+    if (!hasRoom(query, 0) || (load == Load.READ && reads.rejects(query.length(), false))) {
       throw refusal(reads, query);
     }
   }
@@ -171,7 +177,7 @@ public final class RequestLimits {
     // read indexes may come by the thousand, and must leave the urgent commands their part
     if (!fitsReserve(priority, body.length())
       || (priority == Priority.READ_INDEX && readIndexes >= FixedLimits.RESERVED_REQUESTS)) {
-      admit(body);
+      admit(Load.OTHER, body);
     }
   }
 
@@ -268,11 +274,13 @@ public final class RequestLimits {
 
   /** Rejects a request that has used up its time while it waited for the node's thread. */
   public void admitFromInbox(long now, Load load, long deadline) {
-    if (now >= deadline) {
+    if (now < deadline) {
+      return;
+    } else if (load != Load.OTHER) {
       window(load).enter(now, 0);
       window(load).leave(0, deadline, AdmissionWindow.End.EXPIRED);
-      throw Deadlines.tooLate(options, deadline - now);
     }
+    throw Deadlines.tooLate(options, deadline - now);
   }
 
   /** The deadline of a request that begins now. May be called from any thread. */

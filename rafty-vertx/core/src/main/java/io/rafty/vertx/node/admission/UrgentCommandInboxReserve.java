@@ -1,5 +1,6 @@
 package io.rafty.vertx.node.admission;
 
+import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.StateMachine;
 import io.rafty.vertx.node.admission.RequestLimits;
 import io.rafty.vertx.options.FixedLimits;
@@ -7,11 +8,16 @@ import io.rafty.vertx.safecalls.ThreadSafeIsUrgentMarker;
 import io.rafty.vertx.session.Machines;
 import io.rafty.vertx.transaction.HandlerReplayingStateMachine;
 import io.rafty.vertx.transaction.LeaderExecutedStateMachine;
+import io.vertx.core.Completable;
 import io.vertx.core.buffer.Buffer;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.WeakHashMap;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
 /**
@@ -27,6 +33,8 @@ public final class UrgentCommandInboxReserve {
 
   /** By state machine, the number of requests of each thread. The inner maps do not change. */
   private final Map<String, AtomicReference<Map<Thread, Integer>>> taken = new HashMap<>();
+  /** The threads that have filled most of a large share with commands that were not urgent. */
+  private final Set<Thread> flooding = Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
   private final Machines machines;
 
   public UrgentCommandInboxReserve(Machines machines) {
@@ -44,8 +52,12 @@ public final class UrgentCommandInboxReserve {
     return taken.containsKey(machine);
   }
 
-  /** Takes room for a command of the current thread, and returns the task that frees it; empty if there is none. */
-  public Optional<Runnable> take(String machine, Buffer command) {
+  /**
+   * Takes room for a command of the current thread, and returns the handler that frees it; empty if there is none.
+   *
+   * @param hasMemory whether the node is only too slow. A thread that has never flooded it then gets a large share
+   */
+  public Optional<Completable<Buffer>> take(String machine, Buffer command, BooleanSupplier hasMemory) {
     AtomicReference<Map<Thread, Integer>> shares = taken.get(machine);
     if (shares == null || !RequestLimits.mayBeUrgent(command.length())) {
       return Optional.empty();
@@ -54,12 +66,20 @@ public final class UrgentCommandInboxReserve {
     if (knowsUrgency && !machines.named(machine).isUrgent(command)) {
       return Optional.empty();
     }
-    int limit = knowsUrgency ? FixedLimits.URGENT_REQUESTS : REQUESTS_PER_THREAD;
     Thread caller = Thread.currentThread();
+    int limit = knowsUrgency || (!flooding.contains(caller) && hasMemory.getAsBoolean()) ? FixedLimits.URGENT_REQUESTS
+      : REQUESTS_PER_THREAD;
     Predicate<Map<Thread, Integer>> hasRoom = counts -> counts.containsKey(caller)
       ? counts.getOrDefault(caller, 0) < limit : counts.size() < THREADS_PER_MACHINE;
-    return hasRoom.test(shares.getAndUpdate(counts -> hasRoom.test(counts) ? plus(counts, caller, 1) : counts))
-      ? Optional.of(() -> shares.updateAndGet(counts -> plus(counts, caller, -1))) : Optional.empty();
+    if (!hasRoom.test(shares.getAndUpdate(counts -> hasRoom.test(counts) ? plus(counts, caller, 1) : counts))) {
+      return Optional.empty();
+    }
+    return Optional.of((result, failure) -> {
+      int used = shares.getAndUpdate(counts -> plus(counts, caller, -1)).getOrDefault(caller, 0);
+      if (used > FixedLimits.URGENT_REQUESTS / 2 && failure instanceof RejectedException) {
+        flooding.add(caller);
+      }
+    });
   }
 
   private static Map<Thread, Integer> plus(Map<Thread, Integer> counts, Thread caller, int requests) {

@@ -68,7 +68,12 @@ final class AdmissionQueue {
   }
 
   private void enqueue(long now, CommandBatcher.Command command) {
-    if (!resent.joinsOriginal(command)) {
+    if (resent.joinsOriginal(command)) {
+      return;
+    }
+    // behind commands with later deadlines, a command that has waited elsewhere would time out unnoticed
+    if (queue.isEmpty() || command.deadline() >= queue.getLast().command.deadline()
+      || !rejectIfLate(command, now, now, now - oldest().since)) {
       queue.add(new Waiting(resent.asOriginal(command), now));
     }
   }
@@ -130,12 +135,11 @@ final class AdmissionQueue {
   private boolean releaseFirst(long now) {
     Waiting first = queue.element();
     boolean evaluated = evaluator().evaluates(first.command.envelope().machine());
-    long left = first.command.deadline() - now;
-    boolean overdue = Deadlines.isTooLate(context.options(), left, batch.hasRoom() ? batch.estimatedMillis() : 0);
-    // an urgent command enters the log however full that is
-    if (overdue && (evaluated || !context.machine().isUrgent(first.command.envelope()))) {
-      batch.reject(queue.remove().command, (evaluated ? evaluator().whyDelayed(now, first.since)
-        : Optional.<RejectedException>empty()).orElseGet(() -> Deadlines.tooLate(context.options(), left)));
+    long estimate = batch.hasRoom() ? batch.estimatedMillis() : 0;
+    // an urgent command that is late enters the log however full that is
+    boolean overdue = Deadlines.isTooLate(context.options(), first.command.deadline() - now, estimate);
+    if (overdue && rejectIfLate(first.command, now, first.since, estimate)) {
+      queue.remove();
       work.spend(1, 0);
     } else if ((!overdue && !batch.hasRoom()) || (evaluated && !evaluator().isReady())) {
       return false;
@@ -148,6 +152,19 @@ final class AdmissionQueue {
       batch.add(queue.remove().command.envelope(), first.command.deadline(), first.command.handler());
       work.spend(1, first.command.envelope().length());
     }
+    return true;
+  }
+
+  /** Returns true if the command is rejected, because it is not urgent, and has too little time left. */
+  private boolean rejectIfLate(CommandBatcher.Command command, long now, long since, long estimatedMillis) {
+    long left = command.deadline() - now;
+    boolean evaluated = evaluator().evaluates(command.envelope().machine());
+    if (!Deadlines.isTooLate(context.options(), left, estimatedMillis)
+      || (!evaluated && context.machine().isUrgent(command.envelope()))) {
+      return false;
+    }
+    batch.reject(command, (evaluated ? evaluator().whyDelayed(now, since) : Optional.<RejectedException>empty())
+      .orElseGet(() -> Deadlines.tooLate(context.options(), left)));
     return true;
   }
 

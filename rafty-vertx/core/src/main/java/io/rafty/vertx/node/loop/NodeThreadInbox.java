@@ -120,11 +120,10 @@ final class NodeThreadInbox {
     if (refusal.isEmpty()) {
       return request(kind, length, work.apply(Buffer.buffer(length).appendBuffer(body)));
     }
-    Optional<Runnable> reserved = tooLarge.isEmpty() && kind == RequestKind.COMMAND ? reserve.take(machine, body)
-      : Optional.empty();
+    Optional<Completable<Buffer>> reserved = tooLarge.isEmpty() && kind == RequestKind.COMMAND
+      ? reserve.take(machine, body, () -> limits.refusalAtInbox(Load.OTHER, length).isEmpty()) : Optional.empty();
     return reserved.isEmpty() ? reject(kind, refusal.get())
-      : request(kind, length, work.apply(Buffer.buffer(length).appendBuffer(body)))
-        .onComplete(end -> reserved.get().run());
+      : request(kind, length, work.apply(Buffer.buffer(length).appendBuffer(body))).onComplete(reserved.get());
   }
 
   /** Rejects a command that is not encoded yet, if the node is full and the state machine has no urgent commands. */
@@ -138,7 +137,7 @@ final class NodeThreadInbox {
   }
 
   private static Load loadOf(RequestKind kind) {
-    return kind == RequestKind.COMMAND ? Load.COMMAND : Load.READ;
+    return kind == RequestKind.COMMAND ? Load.COMMAND : kind == RequestKind.READ ? Load.READ : Load.OTHER;
   }
 
   private Future<Buffer> reject(RequestKind kind, RejectedException refusal) {
@@ -192,7 +191,7 @@ final class NodeThreadInbox {
       begin(now, request);
       return request.future();
     }
-    limits.countInbox(1, kind == RequestKind.COMMAND ? 0 : 1, copied);
+    limits.countInbox(loadOf(kind), 1, copied);
     Request request =
       new Request(kind, copied, limits.deadline(now), work, env.promiseForCaller(), Vertx.currentContext());
     Task open = last;
@@ -268,19 +267,19 @@ final class NodeThreadInbox {
       }
     }
 
-    /** Begins the next requests, and returns whether there is time for more. */
+    /** Begins the next requests of one kind, and returns whether there is time for more. */
     private boolean beginSome() {
-      Request first = oldest;
+      Request first = Objects.requireNonNull(oldest);
+      RequestKind kind = first.kind;
       int requests = 0;
-      int reads = 0;
       long bytes = 0;
-      for (; oldest != null && requests < REQUESTS_PER_STEP && bytes < BulkWork.SMALL_BYTES; oldest = oldest.next) {
+      while (oldest != null && oldest.kind == kind && requests < REQUESTS_PER_STEP && bytes < BulkWork.SMALL_BYTES) {
         requests++;
-        reads += oldest.kind == RequestKind.COMMAND ? 0 : 1;
         bytes += oldest.copied;
+        oldest = oldest.next;
       }
       // subtract first, so that no request is counted both in the inbox and as open
-      limits.countInbox(-requests, -reads, -bytes);
+      limits.countInbox(loadOf(kind), -requests, -bytes);
       long now = tasks.now();
       for (int i = 0; i < requests; i++) {
         Request request = Objects.requireNonNull(first);

@@ -130,8 +130,9 @@ public final class Reads implements NodeLoopParticipant {
    */
   public Future<Buffer> read(long deadline, String name, Buffer query, long maxAgeMillis, boolean waits) {
     commands.refuseIfRetired();
-    Read read = admit(deadline, name, query);
-    if (env.now() - confirmedAt >= maxAgeMillis) {
+    boolean needsLeader = env.now() - confirmedAt >= maxAgeMillis;
+    Read read = admit(deadline, needsLeader ? Load.READ : Load.OTHER, name, query);
+    if (needsLeader) {
       (waits ? patient : impatient).add(read);
     } else {
       await(List.of(read), confirmedIndex);
@@ -140,7 +141,7 @@ public final class Reads implements NodeLoopParticipant {
   }
 
   public Future<Buffer> local(long deadline, String name, Buffer query) {
-    Read read = admit(deadline, name, query);
+    Read read = admit(deadline, Load.OTHER, name, query);
     read.confirmation = this::withoutState;
     await(List.of(read), localIndex);
     return read.caller.future();
@@ -158,10 +159,10 @@ public final class Reads implements NodeLoopParticipant {
     }
   }
 
-  private Read admit(long deadline, String name, Buffer query) {
+  private Read admit(long deadline, Load load, String name, Buffer query) {
     refuseWithoutState(name);
-    limits.admit(query);
-    return begin(deadline, Load.READ, query, () -> context.machines().read(name, "query()",
+    limits.admit(load, query);
+    return begin(deadline, load, query, () -> context.machines().read(name, "query()",
       machine -> machine.query(commands.timeForQueries(), query)));
   }
 
@@ -251,7 +252,7 @@ public final class Reads implements NodeLoopParticipant {
     for (boolean hasTime = work.begin(env.now()); hasTime && !due.isEmpty(); ) {
       answeredBytes = 0;
       answer(due.poll());
-      hasTime = work.spend(1, answeredBytes);
+      hasTime = work.spendTimed(answeredBytes);
     }
     answering = false;
     if (!due.isEmpty()) {

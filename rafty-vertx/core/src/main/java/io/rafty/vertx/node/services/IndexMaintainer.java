@@ -62,6 +62,10 @@ final class IndexMaintainer {
       status.problem().filter(problem -> problem.getCause() != null)
         .ifPresent(problem -> context.lines().trouble(String.valueOf(problem.getMessage()), problem));
     }
+    if (status.behind() && !work.isWaiting()) {
+      // thousands of changed entries were indexed
+      work.spend(0, BulkWork.BYTES_PER_PASS);
+    }
     if (status.behind() || (!status.building().isEmpty() && !stuck)) {
       context.pause(work, this::look);
     }

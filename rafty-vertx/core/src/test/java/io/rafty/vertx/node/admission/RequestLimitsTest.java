@@ -56,7 +56,7 @@ class RequestLimitsTest {
   @Test
   void noPriorityCrowdsOutAHigherOne() {
     options.setMaxPendingRequests(10);
-    assertEquals(10, admitted(1, limits::admit));
+    assertEquals(10, admitted(1, body -> limits.admit(Load.READ, body)));
     assertEquals(FixedLimits.URGENT_REQUESTS, admitted(KIB, body -> limits.admit("", body)));
     assertEquals(FixedLimits.RESERVED_REQUESTS, admitted(0, body -> limits.admit(Priority.READ_INDEX, body)));
     assertEquals(FixedLimits.RESERVED_REQUESTS,

@@ -2,11 +2,14 @@ package io.rafty.vertx.node.admission;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.rafty.vertx.OverloadCause;
+import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.StateMachine;
 import io.rafty.vertx.StateMachines;
 import io.rafty.vertx.options.FixedLimits;
 import io.rafty.vertx.safecalls.ThreadSafeIsUrgentMarker;
 import io.rafty.vertx.session.SessionMachine;
+import io.vertx.core.Completable;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;
@@ -40,19 +43,32 @@ class UrgentCommandInboxReserveTest {
   @Test
   void aFloodOnTheSameThreadTakesNoRoomFromTheRenewalsOfSharedData() {
     UrgentCommandInboxReserve reserve = of(new Locks());
-    assertEquals(Optional.empty(), reserve.take("", PUT));
+    assertEquals(Optional.empty(), reserve.take("", PUT, () -> false));
     assertEquals(FixedLimits.URGENT_REQUESTS,
-      Stream.generate(() -> reserve.take("", RENEW)).limit(5_000).filter(Optional::isPresent).count());
+      Stream.generate(() -> reserve.take("", RENEW, () -> false)).limit(5_000)
+        .filter(Optional::isPresent).count());
   }
 
   @Test
   void aThreadGetsItsShareBackWhenItsRequestsEnd() {
     UrgentCommandInboxReserve reserve = of((index, command) -> Future.succeededFuture(command));
     for (int round = 0; round < 2; round++) {
-      List<Runnable> taken = Stream.generate(() -> reserve.take("", PUT)).limit(100).flatMap(Optional::stream).toList();
+      List<Completable<Buffer>> taken =
+        Stream.generate(() -> reserve.take("", PUT, () -> false)).limit(100).flatMap(Optional::stream).toList();
       assertEquals(UrgentCommandInboxReserve.REQUESTS_PER_THREAD, taken.size());
-      taken.forEach(Runnable::run);
+      taken.forEach(Completable::succeed);
     }
-    assertEquals(Optional.empty(), reserve.take("unknown", PUT));
+    assertEquals(Optional.empty(), reserve.take("unknown", PUT, () -> false));
+  }
+
+  @Test
+  void aThreadLosesItsLargeShareOnceItHasFloodedTheNode() {
+    UrgentCommandInboxReserve reserve = of((index, command) -> Future.succeededFuture(command));
+    List<Completable<Buffer>> taken =
+      Stream.generate(() -> reserve.take("", PUT, () -> true)).limit(5_000).flatMap(Optional::stream).toList();
+    assertEquals(FixedLimits.URGENT_REQUESTS, taken.size());
+    taken.forEach(command -> command.fail(RejectedException.overloaded(OverloadCause.LOAD, "not urgent")));
+    assertEquals(UrgentCommandInboxReserve.REQUESTS_PER_THREAD,
+      Stream.generate(() -> reserve.take("", PUT, () -> true)).limit(5_000).filter(Optional::isPresent).count());
   }
 }
