@@ -22,6 +22,8 @@ final class BodyRejectionThrottle {
   private static final int LARGE_BODY_BYTES = 16 << 10;
   /** 50 MB per second, which takes a few percent of a CPU core. */
   private static final long BYTES_PER_MILLI = 50_000;
+  /** A body that was buffered and decoded before its rejection has cost so many times as much. */
+  private static final long DECODED_WEIGHT = 8;
   /** The burst allowance: a rejection whose delay would be shorter than this is not delayed. */
   private static final long BURST_MILLIS = 500;
   /** Half the usual timeout of proxies. */
@@ -45,7 +47,7 @@ final class BodyRejectionThrottle {
     long delay = delay(bytes);
     // a body that is only announced costs nothing, so it must not make others wait
     if (request.isEnded()) {
-      received(request.bytesRead(), delay);
+      received(DECODED_WEIGHT * request.bytesRead(), delay);
     } else {
       request.end().onSuccess(whole -> received(request.bytesRead(), delay));
     }

@@ -116,7 +116,7 @@ final class AdmissionWindow {
     if (!busy) {
       busy = true;
       busySince = now;
-      restart(now);
+      beginMeasuring(now);
     }
     tick(now);
   }
@@ -150,16 +150,23 @@ final class AdmissionWindow {
     cost.lazySet(cost.get() + requests * (REQUEST_COST + bytes));
   }
 
-  /** Forgets the time that has passed, for example because it was spent waiting for a leader. */
+  /** Forgets the latency of the previous leader, and the time that was spent waiting for the new leader. */
   void restart(long now) {
+    beginMeasuring(now);
+    unqueuedMillis = UNKNOWN;
+  }
+
+  private void beginMeasuring(long now) {
     periodBegan = now;
     measuredSince = now;
     completedCost = 0;
     ended = 0;
-    unqueuedMillis = UNKNOWN;
     if (limit == null) {
       recentCost = 0;
       recentMillis = 0;
+    } else {
+      // the window may have run empty because each request has become slower than the target
+      unqueuedMillis = UNKNOWN;
     }
   }
 
