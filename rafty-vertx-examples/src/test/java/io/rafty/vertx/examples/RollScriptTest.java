@@ -66,7 +66,7 @@ class RollScriptTest {
     old ready, old unready, new crashing        | waiting: 1 of 3 pods are ready
     new ready, new ready, new ready, old stopping | waiting: 3 of 3 pods are ready
     """)
-  void itNeverStopsARunningServerWhileAnotherIsBeingReplaced(String states, String expected) throws IOException {
+  void noRunningServerIsStoppedWhileAnotherIsBeingReplaced(String states, String expected) throws IOException {
     assertEquals(expected, firstRound("a", states));
   }
 }

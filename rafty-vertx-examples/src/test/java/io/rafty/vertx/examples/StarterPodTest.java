@@ -45,7 +45,7 @@ class StarterPodTest {
     """;
 
   @Test
-  void itsOwnPortServesOnlyItsRoutesAndTheProbes(@TempDir Path folder) throws IOException {
+  void theWebPortServesOnlyTheApplicationsRoutesAndTheProbes(@TempDir Path folder) throws IOException {
     List<String> ports = FreePorts.take(3).stream().map(String::valueOf).toList();
     Typist.in(folder, Map.of("CLASSPATH", System.getProperty("java.class.path"), "RAFTY_ID", "a",
         "RAFTY_WEB_PORT", ports.get(0), "RAFTY_PORT", ports.get(1), "RAFTY_CLIENT_PORT", ports.get(2),

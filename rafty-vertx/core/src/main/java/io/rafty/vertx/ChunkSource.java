@@ -2,8 +2,8 @@ package io.rafty.vertx;
 
 import io.rafty.vertx.folders.CheckpointTempFolders;
 import io.rafty.vertx.folders.ChunkLoop;
-import io.rafty.vertx.folders.FolderSnapshotChunkReader;
-import io.rafty.vertx.folders.FolderSnapshotFileOperations;
+import io.rafty.vertx.folders.FolderChunkReader;
+import io.rafty.vertx.folders.FolderSnapshotFiles;
 import io.rafty.vertx.folders.FolderSnapshotRestorer;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -39,7 +39,7 @@ public interface ChunkSource {
    * fails with a {@link FolderSnapshotException} at a symbolic link, and at a file that cannot be read.
    */
   static ChunkSource ofFolder(Vertx vertx, Path folder) {
-    return reading(new FolderSnapshotChunkReader(Objects.requireNonNull(vertx, "vertx"), folder, () -> { }));
+    return reading(new FolderChunkReader(Objects.requireNonNull(vertx, "vertx"), folder, () -> { }));
   }
 
   /**
@@ -53,7 +53,7 @@ public interface ChunkSource {
   static Future<ChunkSource> ofCheckpoint(Vertx vertx, Path parent, Checkpointer checkpointer) {
     Objects.requireNonNull(checkpointer, "checkpointer");
     return FolderSnapshotException.translated(CheckpointTempFolders.take(vertx, parent, checkpointer::create,
-      new FolderSnapshotFileOperations()))
+      new FolderSnapshotFiles()))
       .map(ChunkSource::reading);
   }
 
@@ -66,10 +66,10 @@ public interface ChunkSource {
    */
   static Future<Void> deleteLeftoverCheckpoints(Vertx vertx, Path parent) {
     return CheckpointTempFolders.deleteLeftovers(vertx, Objects.requireNonNull(parent, "parent"),
-      new FolderSnapshotFileOperations());
+      new FolderSnapshotFiles());
   }
 
-  private static ChunkSource reading(FolderSnapshotChunkReader folder) {
+  private static ChunkSource reading(FolderChunkReader folder) {
     return new ChunkSource() {
       @Override
       public Future<Optional<Buffer>> next() {
@@ -129,7 +129,7 @@ public interface ChunkSource {
    */
   default Future<Void> toFolder(Vertx vertx, Path folder) {
     return FolderSnapshotException.translated(FolderSnapshotRestorer.run(vertx, this::next, folder,
-      new FolderSnapshotFileOperations()));
+      new FolderSnapshotFiles()));
   }
 
   /** Releases the resources of this source, at the end or before it. Called once. */

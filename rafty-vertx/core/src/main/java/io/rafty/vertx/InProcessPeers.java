@@ -10,7 +10,7 @@ import io.rafty.vertx.message.JoinRequest;
 import io.rafty.vertx.message.JoinResponse;
 import io.rafty.vertx.message.RequestVote;
 import io.rafty.vertx.message.RequestVoteResponse;
-import io.rafty.vertx.safecalls.BuiltInSpiImplementation;
+import io.rafty.vertx.safecalls.BuiltInMarker;
 import io.rafty.vertx.safecalls.PendingPeerResponses;
 import io.rafty.vertx.spi.Peer;
 import io.rafty.vertx.spi.PeersProvider;
@@ -66,7 +66,7 @@ public final class InProcessPeers implements PeersProvider {
   }
 
   private record InProcessPeer(Map<String, RaftRequests> nodes, String address, PendingPeerResponses pending)
-    implements Peer, BuiltInSpiImplementation {
+    implements Peer, BuiltInMarker {
 
     private <T> Future<T> call(Function<RaftRequests, Future<T>> request) {
       RaftRequests node = nodes.get(address);

@@ -5,21 +5,21 @@ import io.rafty.vertx.groups.GroupCoordinator;
 import io.rafty.vertx.http.GroupName;
 import io.rafty.vertx.http.GroupRouter;
 import io.rafty.vertx.http.HttpPeers;
-import io.rafty.vertx.input.internal.MistypedFolderPathDetector;
+import io.rafty.vertx.input.internal.FolderTypoDetector;
 import io.rafty.vertx.log.FileSnapshots;
 import io.rafty.vertx.log.Journal;
-import io.rafty.vertx.log.files.StorageLocationAndFactory;
+import io.rafty.vertx.log.files.StorageLocation;
 import io.rafty.vertx.node.Env;
-import io.rafty.vertx.node.admission.SharedGroupHeapBudgets;
+import io.rafty.vertx.node.admission.SharedHeapBudgets;
+import io.rafty.vertx.node.loop.HostSettings;
 import io.rafty.vertx.node.loop.LocalNode;
-import io.rafty.vertx.node.loop.NodeSettingsFromOwner;
 import io.rafty.vertx.options.HeapShare;
 import io.rafty.vertx.safecalls.ExceptionSafeCalls;
 import io.rafty.vertx.server.DamagedJournalHandler;
 import io.rafty.vertx.server.IneffectiveOptionDetector;
 import io.rafty.vertx.server.NodeHost;
 import io.rafty.vertx.server.Ports;
-import io.rafty.vertx.server.RepairDiskSpaceReservations;
+import io.rafty.vertx.server.RepairSpaceReservations;
 import io.rafty.vertx.server.RepairableFolder;
 import io.rafty.vertx.server.Routers;
 import io.vertx.core.Context;
@@ -72,13 +72,13 @@ public final class RaftGroups extends VerticleBase {
 
   /** What the groups share while this verticle is deployed. */
   private record Shared(RaftOptions bound, GroupRouter router, HttpPeers peers, WorkerExecutor disks, Journal journal,
-                        GroupCoordinator roster, RepairDiskSpaceReservations repairSpace) {
+                        GroupCoordinator roster, RepairSpaceReservations repairSpace) {
   }
 
   private final RaftOptions options;
   private final Ports ports;
   private final AtomicInteger busyLeaders = new AtomicInteger();
-  private final SharedGroupHeapBudgets memory = new SharedGroupHeapBudgets();
+  private final SharedHeapBudgets memory = new SharedHeapBudgets();
   private Optional<Handler<RoutingContext>> authentication = Optional.empty();
   private volatile Optional<Shared> shared = Optional.empty();
   private volatile LongSupplier uptime = () -> 0;
@@ -242,7 +242,7 @@ public final class RaftGroups extends VerticleBase {
       router.answerAsServer(roster::respond);
       router.listAlso(roster::names, roster::servers);
       shared = Optional.of(new Shared(bound, router, peers, disks, journal, roster,
-        RepairDiskSpaceReservations.shared(env::now)));
+        RepairSpaceReservations.shared(env::now)));
       ports.routers().mount(router::mountPeers, ports::guard, authentication, router::mountClients);
       return bound;
     }).recover(failure -> ports.close().transform(ignored -> Future.failedFuture(failure)));
@@ -335,21 +335,21 @@ public final class RaftGroups extends VerticleBase {
       Routers routers = Routers.apart(onVertx);
       seated = Promise.promise();
       Future<?> own = onCaller(onVertx, server.roster.admit(name, seated.future())).compose(turn -> server.disks
-        .executeBlocking(() -> MistypedFolderPathDetector.requireExactCase("the group's folder", bound.getDataFolder()),
+        .executeBlocking(() -> FolderTypoDetector.requireExactCase("the group's folder", bound.getDataFolder()),
           false));
       int segmentBytes = bound.getSegmentBytes();
       return own.map(folder -> new NodeResources(bound, ports.security(), routers, guardedByTheServer -> { },
-        new StorageLocationAndFactory<>(bound.getDataFolder(), path -> server.journal.log(name, server.disks, path,
+        new StorageLocation<>(bound.getDataFolder(), path -> server.journal.log(name, server.disks, path,
           segmentBytes), segmentBytes),
-        new StorageLocationAndFactory<>(bound.getDataFolder() + "/" + RepairableFolder.SNAPSHOTS,
+        new StorageLocation<>(bound.getDataFolder() + "/" + RepairableFolder.SNAPSHOTS,
           path -> FileSnapshots.create(server.disks, path), 0),
         () -> server.peers.group(name, groupOptions.getPeers()),
         hosting(server), server.repairSpace, node -> serve(server, routers, node)));
     }
 
     /** A limit that was chosen holds as it is, so only the groups with the default share one. */
-    private NodeSettingsFromOwner hosting(Shared server) {
-      NodeSettingsFromOwner among = NodeSettingsFromOwner.forGroup(busyLeaders, () -> mayBeCalled(server))
+    private HostSettings hosting(Shared server) {
+      HostSettings among = HostSettings.forGroup(busyLeaders, () -> mayBeCalled(server))
         .withRegistry(() -> server.roster.registeredClusters(name));
       return groupOptions.getMaxPendingBytes() == RaftOptions.DEFAULT_MAX_PENDING_BYTES
         ? among.withSharedMemory(memory.join(HeapShare.heap())) : among;

@@ -2,7 +2,7 @@ package io.rafty.vertx;
 
 import io.rafty.vertx.http.RaftRouter;
 import io.rafty.vertx.node.loop.LocalNode;
-import io.rafty.vertx.server.ApplicationRouterNodeHost;
+import io.rafty.vertx.server.EmbeddedNodeHost;
 import io.rafty.vertx.server.NodeFactory;
 import io.rafty.vertx.server.NodeFactory.Part;
 import io.rafty.vertx.server.NodeHost;
@@ -231,7 +231,7 @@ public final class RaftVerticle extends VerticleBase {
   }
 
   private NodeHost hostFor(RaftOptions own) {
-    return applicationRouters.<NodeHost>map(routers -> new ApplicationRouterNodeHost(own, routers))
+    return applicationRouters.<NodeHost>map(routers -> new EmbeddedNodeHost(own, routers))
       .orElseGet(() -> new SingleNodeHost(own));
   }
 

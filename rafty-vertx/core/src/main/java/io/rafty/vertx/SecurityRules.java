@@ -1,6 +1,6 @@
 package io.rafty.vertx;
 
-import io.rafty.vertx.options.KeyStoreFileDetector;
+import io.rafty.vertx.options.KeyStoreDetector;
 import io.rafty.vertx.options.OptionBounds;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
@@ -27,7 +27,7 @@ final class SecurityRules {
   /** Refuses contradictory options instead of guessing, since a guess could let everybody in, or nobody. */
   static void check(SecurityOptions options, int port) {
     boolean trust = !options.getTrustPath().isEmpty() || options.getTrustOptions().isPresent();
-    boolean pem = !options.getKeyPath().isEmpty() && !KeyStoreFileDetector.isStore(options.getKeyPath());
+    boolean pem = !options.getKeyPath().isEmpty() && !KeyStoreDetector.isStore(options.getKeyPath());
     OptionBounds.require(pem == !options.getCertPath().isEmpty(), "security.certPath",
       "'" + options.getCertPath() + "'", "a file if keyPath is a PEM file, otherwise empty");
     OptionBounds.require(options.getKeyPath().isEmpty() || options.getKeyCertOptions().isEmpty(),
@@ -36,8 +36,8 @@ final class SecurityRules {
       "security.trustOptions", BY_PROGRAM, "only without trustPath");
     OptionBounds.require(options.isTls() == trust, "security.trustPath", "'" + options.getTrustPath() + "'",
       "a file with TLS, since servers verify each other, otherwise empty; keyPath is '" + options.getKeyPath() + "'");
-    boolean store = KeyStoreFileDetector.isStore(options.getKeyPath())
-      || KeyStoreFileDetector.isStore(options.getTrustPath());
+    boolean store = KeyStoreDetector.isStore(options.getKeyPath())
+      || KeyStoreDetector.isStore(options.getTrustPath());
     OptionBounds.require(store == !options.getStorePasswordPath().isEmpty(), "security.storePasswordPath",
       "'" + options.getStorePasswordPath() + "'", "a file if keyPath or trustPath is a store, otherwise empty");
     OptionBounds.require(options.isTls() || !options.isRequireClientCertificates(),

@@ -55,7 +55,7 @@ class SafeAdviceTest {
   }
 
   @Test
-  void suchAdviceIsFound() {
+  void adviceToDeleteAFolderIsFound() {
     assertEquals(1, advice("A.class", texts("\1\0AEmpty the data folder\1")).count());
     assertEquals(1, advice("a.adoc", "Delete its\nsnapshot files.").count());
     assertEquals(0, advice("a.adoc", "Never delete the files.").count());

@@ -31,7 +31,7 @@ class UpgradesPageTest {
     Map.entry("the journal of groups", List.of("log/journal/JournalRecord")),
     Map.entry("`*.snapshot`, backups", List.of("log/snapshots/SnapshotFile")),
     Map.entry("sessions in a snapshot", List.of("session/TableSnapshot")),
-    Map.entry("the snapshot of a `Service`", List.of("service/ReplicatedServiceMetadata")),
+    Map.entry("the snapshot of a `Service`", List.of("service/ServiceMetadata")),
     Map.entry("an entry of `Service.create`", List.of("session/TransactionEntry")),
     Map.entry("a folder in a snapshot", List.of("folders/FolderSnapshotFormat")),
     Map.entry("commands, results and snapshots of the key-value machine and of shared data",

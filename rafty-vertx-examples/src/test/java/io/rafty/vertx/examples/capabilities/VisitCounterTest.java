@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 class VisitCounterTest {
 
   @Test
-  void itCountsRejectsInvalidCommandsAndRestartsFromItsSnapshot() {
+  void theCounterCountsRejectsInvalidCommandsAndRestartsFromItsSnapshot() {
     try (TestCluster cluster = TestCluster.create(1, server -> new VisitCounter())) {
       assertEquals(5, cluster.request(Buffer.buffer().appendInt(5)).getLong(0));
       assertThrows(CommandFailedException.class, () -> cluster.request(Buffer.buffer().appendInt(-1)));

@@ -3,7 +3,7 @@ package io.rafty.vertx.client;
 import io.rafty.vertx.service.Command;
 import io.rafty.vertx.service.Query;
 import io.rafty.vertx.service.Service;
-import io.rafty.vertx.transaction.AllFieldsQueryMarker;
+import io.rafty.vertx.transaction.AllFieldsMarker;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.function.Function;
@@ -60,7 +60,7 @@ public final class ServiceClient {
   }
 
   private <A> Future<A> ask(Query<A> query, Function<Buffer, Future<Buffer>> transport) {
-    return transport.apply(AllFieldsQueryMarker.askingForAllFields(service.queries().encode(query)))
+    return transport.apply(AllFieldsMarker.askingForAllFields(service.queries().encode(query)))
       .map(service.answerTo(query)::decode);
   }
 }

@@ -14,7 +14,7 @@ import io.rafty.vertx.FreePorts;
 import io.rafty.vertx.SecurityOptions;
 import io.rafty.vertx.WrittenLog;
 import io.rafty.vertx.cluster.internal.HttpHost;
-import io.rafty.vertx.cluster.internal.group.DiscoveryRollCallResponse;
+import io.rafty.vertx.cluster.internal.group.RollCallResponse;
 import io.rafty.vertx.http.WireCodec;
 import io.rafty.vertx.verticle.TestKeys;
 import io.vertx.core.Future;
@@ -183,7 +183,7 @@ class HttpHostTest {
     String address = HERE + ":" + options.getPort();
     HttpHost host = await(HttpHost.open(plain, "watcher", options, name -> Future.succeededFuture(List.of())));
 
-    Future<DiscoveryRollCallResponse> watch = host.watch(address, id);
+    Future<RollCallResponse> watch = host.watch(address, id);
     assertEquals(id, await(host.watch(address, "an earlier node")).nodeId());
     assertFalse(watch.isComplete());
     await(watched.close());

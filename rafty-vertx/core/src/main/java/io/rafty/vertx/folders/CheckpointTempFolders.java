@@ -26,21 +26,21 @@ public final class CheckpointTempFolders {
   private CheckpointTempFolders() {
   }
 
-  public static Future<FolderSnapshotChunkReader> take(Vertx vertx, Path parent, Checkpointer checkpointer,
-                                                       FolderSnapshotFileOperations files) {
+  public static Future<FolderChunkReader> take(Vertx vertx, Path parent, Checkpointer checkpointer,
+                                                       FolderSnapshotFiles files) {
     String name = PREFIX + NUMBERS.incrementAndGet();
     Path folder = parent.toAbsolutePath().resolve(name);
     IN_USE.add(name);
     return vertx.executeBlocking(() -> {
       prepare(parent, name, files);
       checkpointer.create(folder);
-      return new FolderSnapshotChunkReader(vertx, folder, () -> discard(vertx, folder, files));
+      return new FolderChunkReader(vertx, folder, () -> discard(vertx, folder, files));
     }, false).recover(failure -> discard(vertx, folder, files).transform(ignored -> Future.failedFuture(failure)));
   }
 
-  private static void prepare(Path parent, String own, FolderSnapshotFileOperations files) {
+  private static void prepare(Path parent, String own, FolderSnapshotFiles files) {
     try {
-      FolderSnapshotFileOperations.createPrivate(parent);
+      FolderSnapshotFiles.createPrivate(parent);
       deleteUnused(parent, own, files);
     } catch (IOException e) {
       throw new FolderSnapshotFailure("no checkpoint can be made in " + parent, e,
@@ -49,15 +49,15 @@ public final class CheckpointTempFolders {
   }
 
   /** Never fails, since leftovers must not keep a server down. The next checkpoint reports the cause. */
-  public static Future<Void> deleteLeftovers(Vertx vertx, Path parent, FolderSnapshotFileOperations files) {
+  public static Future<Void> deleteLeftovers(Vertx vertx, Path parent, FolderSnapshotFiles files) {
     return vertx.executeBlocking(() -> {
       deleteUnused(parent, "", files);
       return parent;
     }, false).otherwiseEmpty().mapEmpty();
   }
 
-  private static void deleteUnused(Path parent, String own, FolderSnapshotFileOperations files) throws IOException {
-    for (Path child : FolderSnapshotFileOperations.children(parent)) {
+  private static void deleteUnused(Path parent, String own, FolderSnapshotFiles files) throws IOException {
+    for (Path child : FolderSnapshotFiles.children(parent)) {
       String name = child.getFileName().toString();
       // RocksDB, for one, builds a checkpoint under its name with a suffix
       String checkpoint = name.replaceFirst("\\..*", "");
@@ -68,7 +68,7 @@ public final class CheckpointTempFolders {
   }
 
   /** If this fails, the next checkpoint tries again, and reports the cause. */
-  private static Future<?> discard(Vertx vertx, Path folder, FolderSnapshotFileOperations files) {
+  private static Future<?> discard(Vertx vertx, Path folder, FolderSnapshotFiles files) {
     return vertx.executeBlocking(() -> {
       files.delete(folder);
       return folder;

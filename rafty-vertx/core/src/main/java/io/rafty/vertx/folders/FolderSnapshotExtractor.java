@@ -23,7 +23,7 @@ final class FolderSnapshotExtractor implements Closeable {
   private enum Part { START, ENTRY, NAME, NOTHING }
 
   private final Path root;
-  private final FolderSnapshotFileOperations files;
+  private final FolderSnapshotFiles files;
   private final List<Path> folders = new ArrayList<>();
   private Part expected = Part.START;
   private int missing = FolderSnapshotFormat.START_BYTES;
@@ -35,7 +35,7 @@ final class FolderSnapshotExtractor implements Closeable {
   private Path path;
   private @Nullable FileChannel file;
 
-  FolderSnapshotExtractor(Path root, FolderSnapshotFileOperations files) {
+  FolderSnapshotExtractor(Path root, FolderSnapshotFiles files) {
     this.root = root;
     this.path = root;
     this.files = files;

@@ -28,13 +28,13 @@ public final class FolderSnapshotRestorer {
 
   private final Context context;
   private final Supplier<Future<Optional<Buffer>>> chunks;
-  private final FolderSnapshotFileOperations files;
+  private final FolderSnapshotFiles files;
   private final Promise<Void> written = Promise.promise();
   private Path target;
   private @Nullable FolderSnapshotExtractor writer;
 
   private FolderSnapshotRestorer(Context context, Supplier<Future<Optional<Buffer>>> chunks, Path target,
-                                 FolderSnapshotFileOperations files) {
+                                 FolderSnapshotFiles files) {
     this.context = context;
     this.chunks = chunks;
     this.target = target.toAbsolutePath().normalize();
@@ -42,7 +42,7 @@ public final class FolderSnapshotRestorer {
   }
 
   public static Future<Void> run(Vertx vertx, Supplier<Future<Optional<Buffer>>> chunks, Path target,
-                                 FolderSnapshotFileOperations files) {
+                                 FolderSnapshotFiles files) {
     FolderSnapshotRestorer restore = new FolderSnapshotRestorer(vertx.getOrCreateContext(), chunks, target, files);
     return restore.context.executeBlocking(restore::prepare, false).compose(restore::fill)
       .recover(failure -> restore.onWorker(restore::abandon).transform(ignored -> Future.failedFuture(failure)));
@@ -61,7 +61,7 @@ public final class FolderSnapshotRestorer {
       createParents(target);
       files.delete(beside(OLD));
       files.delete(beside(NEW));
-      FolderSnapshotFileOperations.createPrivate(beside(NEW));
+      FolderSnapshotFiles.createPrivate(beside(NEW));
       writer = new FolderSnapshotExtractor(beside(NEW), files);
       return writer;
     } catch (IOException e) {
@@ -111,7 +111,7 @@ public final class FolderSnapshotRestorer {
 
   private void swap() throws IOException {
     if (Files.exists(target)) {
-      if (FolderSnapshotFileOperations.isPosix(target)) {
+      if (FolderSnapshotFiles.isPosix(target)) {
         Files.setPosixFilePermissions(beside(NEW), Files.getPosixFilePermissions(target));
       }
       files.rename(target, beside(OLD));

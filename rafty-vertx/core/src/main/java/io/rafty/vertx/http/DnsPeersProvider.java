@@ -4,7 +4,7 @@ import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.http.dns.ResolvConf;
 import io.rafty.vertx.options.Addresses;
 import io.rafty.vertx.options.HostNames;
-import io.rafty.vertx.safecalls.BuiltInSpiImplementation;
+import io.rafty.vertx.safecalls.BuiltInMarker;
 import io.rafty.vertx.spi.Peer;
 import io.rafty.vertx.spi.PeersProvider;
 import io.vertx.core.Future;
@@ -20,7 +20,7 @@ import java.util.Objects;
  * Finds servers through DNS: every address that a name has at the moment is a server, all on the same port. This suits
  * names such as those of headless services, whose servers come and go. DNS never affects the quorum.
  */
-public final class DnsPeersProvider implements PeersProvider, BuiltInSpiImplementation {
+public final class DnsPeersProvider implements PeersProvider, BuiltInMarker {
 
   private final NameResolver names;
   private final HttpPeers peers;

@@ -5,7 +5,7 @@ import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.RejectedException.Reason;
-import io.rafty.vertx.eventloop.WakeupAndWriteBatcher;
+import io.rafty.vertx.eventloop.WakeupBatcher;
 import io.rafty.vertx.http.exchange.Dispatcher;
 import io.rafty.vertx.http.exchange.PausedBody;
 import io.rafty.vertx.http.exchange.RaftCall;
@@ -293,7 +293,7 @@ public final class GroupRouter {
         miss(addressed.group());
         exchange.answer(id, size, call.answer(), null, missing(addressed.group()));
       } else {
-        WakeupAndWriteBatcher.pass(group.context, () -> exchange.answerLater(id, size, call.answer(),
+        WakeupBatcher.pass(group.context, () -> exchange.answerLater(id, size, call.answer(),
           ExceptionSafeCalls.call(() -> group.dispatcher.perform(call, addressed.message(), exchange))));
       }
     }

@@ -21,7 +21,7 @@ import io.rafty.vertx.message.JoinRequest;
 import io.rafty.vertx.message.JoinResponse;
 import io.rafty.vertx.message.RequestVote;
 import io.rafty.vertx.message.RequestVoteResponse;
-import io.rafty.vertx.safecalls.BuiltInSpiImplementation;
+import io.rafty.vertx.safecalls.BuiltInMarker;
 import io.rafty.vertx.spi.Peer;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -48,7 +48,7 @@ import java.util.function.Supplier;
  * <p>A peer runs on the context on which it was created. Its methods may be called from any thread; calls from that
  * context are the fastest. Futures complete on that context.
  */
-public final class HttpPeer implements Peer, BuiltInSpiImplementation {
+public final class HttpPeer implements Peer, BuiltInMarker {
 
   private final Link link;
   private final String group;

@@ -1,7 +1,7 @@
 package io.rafty.vertx.http;
 
 import io.rafty.vertx.input.WrittenText;
-import io.rafty.vertx.options.KeyStoreFileDetector;
+import io.rafty.vertx.options.KeyStoreDetector;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.net.JksOptions;
@@ -39,7 +39,7 @@ public record KeyFile(String name, Buffer content) {
 
   /** True if the file is a key store, and false for PEM. */
   public boolean isStore() {
-    return KeyStoreFileDetector.isStore(name);
+    return KeyStoreDetector.isStore(name);
   }
 
   /** The key in this file. A PEM key needs its {@code certificate}; a key store may need a {@code password}. */
@@ -87,7 +87,7 @@ public record KeyFile(String name, Buffer content) {
   }
 
   private KeyStoreOptionsBase store(KeyFile password, boolean forKey) {
-    boolean jks = KeyStoreFileDetector.isJks(name);
+    boolean jks = KeyStoreDetector.isJks(name);
     String why = "";
     for (String candidate : password.passwords()) {
       try {

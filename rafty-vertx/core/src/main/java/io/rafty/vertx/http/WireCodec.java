@@ -43,7 +43,7 @@ public final class WireCodec {
    *              and asks its {@link io.rafty.vertx.spi.PeersProvider} for a new peer
    */
   public static Peer peer(Function<Buffer, Future<Buffer>> send, Supplier<Future<Void>> close) {
-    return new ByteTransportPeerAdapter(Objects.requireNonNull(send, "send"), Objects.requireNonNull(close, "close"));
+    return new ByteTransportAdapter(Objects.requireNonNull(send, "send"), Objects.requireNonNull(close, "close"));
   }
 
   /**
@@ -63,7 +63,7 @@ public final class WireCodec {
    */
   public static Function<Buffer, Future<Buffer>> handler(RaftRequests node) {
     Objects.requireNonNull(node, "node");
-    return request -> ByteTransportPeerAdapter.handle(node, request);
+    return request -> ByteTransportAdapter.handle(node, request);
   }
 
   /** Encodes a message in the oldest version. */

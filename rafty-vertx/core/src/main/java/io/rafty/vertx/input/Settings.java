@@ -1,6 +1,6 @@
 package io.rafty.vertx.input;
 
-import io.rafty.vertx.options.UnexpandedShellSyntaxDetector;
+import io.rafty.vertx.options.ShellSyntaxDetector;
 import java.io.File;
 import java.math.BigInteger;
 import java.util.List;
@@ -117,8 +117,8 @@ public final class Settings {
   }
 
   private static boolean hasShellSyntax(String text) {
-    return QUOTED.matcher(text).matches() ? text.startsWith("\"") && UnexpandedShellSyntaxDetector.hasVariable(text)
-      : text.matches("(?s)[\"'#\\p{Pi}].*") || UnexpandedShellSyntaxDetector.isIn(text);
+    return QUOTED.matcher(text).matches() ? text.startsWith("\"") && ShellSyntaxDetector.hasVariable(text)
+      : text.matches("(?s)[\"'#\\p{Pi}].*") || ShellSyntaxDetector.isIn(text);
   }
 
   private static String unquoted(String written) {

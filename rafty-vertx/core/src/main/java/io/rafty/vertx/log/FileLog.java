@@ -3,13 +3,13 @@ package io.rafty.vertx.log;
 import io.rafty.vertx.CorruptLogException;
 import io.rafty.vertx.LogUnavailableException;
 import io.rafty.vertx.entries.EncodedEntryList;
-import io.rafty.vertx.log.files.StorageLocationAndFactory;
+import io.rafty.vertx.log.files.StorageLocation;
 import io.rafty.vertx.log.segments.AppliedIndexFile;
 import io.rafty.vertx.log.segments.Damage;
 import io.rafty.vertx.log.segments.ReadLimit;
 import io.rafty.vertx.log.segments.StateRecord;
 import io.rafty.vertx.log.segments.Storage;
-import io.rafty.vertx.safecalls.BuiltInSpiImplementation;
+import io.rafty.vertx.safecalls.BuiltInMarker;
 import io.rafty.vertx.spi.AppliedMark;
 import io.rafty.vertx.spi.DiskUsage;
 import io.rafty.vertx.spi.HardState;
@@ -42,7 +42,7 @@ import java.util.function.Function;
  * <p><b>Threading.</b> Methods may be called from any thread and never block. One thread of the {@link Disk} at a time
  * does all work on the files, except removals. Futures complete where the disk completes them.
  */
-public final class FileLog implements Log, BuiltInSpiImplementation {
+public final class FileLog implements Log, BuiltInMarker {
 
   /** The minimum size of a segment, in bytes. */
   public static final int MIN_SEGMENT_BYTES = 512;
@@ -66,7 +66,7 @@ public final class FileLog implements Log, BuiltInSpiImplementation {
   /** As {@link #storage}, only used within submitted work, and after the last of it. */
   private Future<Void> removing = Future.succeededFuture();
   private Optional<Storage> storage = Optional.empty();
-  private Optional<StorageLocationAndFactory<Log>> origin = Optional.empty();
+  private Optional<StorageLocation<Log>> origin = Optional.empty();
 
   FileLog(Disk disk, int segmentBytes, int firstSegmentBytes) {
     if (segmentBytes < MIN_SEGMENT_BYTES) {
@@ -104,7 +104,7 @@ public final class FileLog implements Log, BuiltInSpiImplementation {
   }
 
   private FileLog from(String folder, Function<String, Log> create) {
-    origin = Optional.of(new StorageLocationAndFactory<>(folder, create, segmentBytes));
+    origin = Optional.of(new StorageLocation<>(folder, create, segmentBytes));
     return this;
   }
 
@@ -113,7 +113,7 @@ public final class FileLog implements Log, BuiltInSpiImplementation {
    *
    * @hidden
    */
-  public Optional<StorageLocationAndFactory<Log>> origin() {
+  public Optional<StorageLocation<Log>> origin() {
     return origin;
   }
 

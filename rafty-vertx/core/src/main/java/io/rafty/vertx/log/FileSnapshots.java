@@ -1,8 +1,8 @@
 package io.rafty.vertx.log;
 
-import io.rafty.vertx.log.files.StorageLocationAndFactory;
+import io.rafty.vertx.log.files.StorageLocation;
 import io.rafty.vertx.log.snapshots.SnapshotFolder;
-import io.rafty.vertx.safecalls.BuiltInSpiImplementation;
+import io.rafty.vertx.safecalls.BuiltInMarker;
 import io.rafty.vertx.spi.DiskUsage;
 import io.rafty.vertx.spi.SnapshotMeta;
 import io.rafty.vertx.spi.SnapshotStore;
@@ -24,16 +24,16 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * <p><b>Threading.</b> Methods may be called from any thread and never block. One thread of the {@link Disk} at a time
  * does all work on the files. Futures complete where the disk completes them.
  */
-public final class FileSnapshots implements SnapshotStore, BuiltInSpiImplementation {
+public final class FileSnapshots implements SnapshotStore, BuiltInMarker {
 
   private final Disk disk;
   private final SnapshotFolder folder;
-  private final Optional<StorageLocationAndFactory<SnapshotStore>> origin;
+  private final Optional<StorageLocation<SnapshotStore>> origin;
   private final AtomicBoolean opened = new AtomicBoolean();
   private final AtomicBoolean closing = new AtomicBoolean();
   private final Promise<Void> closed = Promise.promise();
 
-  private FileSnapshots(Disk disk, Optional<StorageLocationAndFactory<SnapshotStore>> origin) {
+  private FileSnapshots(Disk disk, Optional<StorageLocation<SnapshotStore>> origin) {
     this.origin = origin;
     this.disk = Objects.requireNonNull(disk, "disk");
     this.folder = new SnapshotFolder(disk, closing::get);
@@ -47,7 +47,7 @@ public final class FileSnapshots implements SnapshotStore, BuiltInSpiImplementat
    */
   public static FileSnapshots create(Vertx vertx, String folder) {
     return new FileSnapshots(new SharedDisk(vertx, folder),
-      Optional.of(new StorageLocationAndFactory<>(folder, path -> create(vertx, path), 0)));
+      Optional.of(new StorageLocation<>(folder, path -> create(vertx, path), 0)));
   }
 
   /**
@@ -58,7 +58,7 @@ public final class FileSnapshots implements SnapshotStore, BuiltInSpiImplementat
    */
   public static FileSnapshots create(WorkerExecutor workers, String folder) {
     return new FileSnapshots(new SharedDisk(workers, folder),
-      Optional.of(new StorageLocationAndFactory<>(folder, path -> create(workers, path), 0)));
+      Optional.of(new StorageLocation<>(folder, path -> create(workers, path), 0)));
   }
 
   /** Creates a snapshot store on any disk. Closing the store closes the disk. */
@@ -71,7 +71,7 @@ public final class FileSnapshots implements SnapshotStore, BuiltInSpiImplementat
    *
    * @hidden
    */
-  public Optional<StorageLocationAndFactory<SnapshotStore>> origin() {
+  public Optional<StorageLocation<SnapshotStore>> origin() {
     return origin;
   }
 

@@ -2,10 +2,10 @@ package io.rafty.vertx.log;
 
 import io.rafty.vertx.LogUnavailableException;
 import io.rafty.vertx.conditions.DiskFullException;
-import io.rafty.vertx.input.internal.MistypedFolderPathDetector;
+import io.rafty.vertx.input.internal.FolderTypoDetector;
 import io.rafty.vertx.log.files.DescriptorReserve;
 import io.rafty.vertx.log.files.FolderLock;
-import io.rafty.vertx.log.files.NonAsciiDigitFileRenamer;
+import io.rafty.vertx.log.files.LocalizedFileRenamer;
 import io.rafty.vertx.log.files.PrivateFiles;
 import io.rafty.vertx.log.segments.LegacyFormatDetector;
 import io.rafty.vertx.spi.DiskUsage;
@@ -89,7 +89,7 @@ public class FolderDisk implements Disk {
 
   @Override
   public void lock() throws IOException {
-    MistypedFolderPathDetector.likelyMistake(OPTION, written).ifPresent(why -> {
+    FolderTypoDetector.likelyMistake(OPTION, written).ifPresent(why -> {
       throw new LogUnavailableException(why);
     });
     if (written.toString().isEmpty() && !Files.exists(folder.resolve(FolderLock.NAME))) {
@@ -97,7 +97,7 @@ public class FolderDisk implements Disk {
     }
     lock = Optional.of(FolderLock.take(folder));
     LegacyFormatDetector.refuseAbandoned(folder);
-    NonAsciiDigitFileRenamer.rename(folder);
+    LocalizedFileRenamer.rename(folder);
   }
 
   @Override

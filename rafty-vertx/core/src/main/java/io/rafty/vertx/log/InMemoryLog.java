@@ -3,7 +3,7 @@ package io.rafty.vertx.log;
 import io.rafty.vertx.entries.EncodedEntryList;
 import io.rafty.vertx.log.segments.ReadLimit;
 import io.rafty.vertx.log.segments.Storage;
-import io.rafty.vertx.safecalls.BuiltInSpiImplementation;
+import io.rafty.vertx.safecalls.BuiltInMarker;
 import io.rafty.vertx.spi.EntryType;
 import io.rafty.vertx.spi.HardState;
 import io.rafty.vertx.spi.Log;
@@ -22,7 +22,7 @@ import java.util.Optional;
  *
  * <p>All Futures are complete when they are returned. Not thread-safe.
  */
-public final class InMemoryLog implements Log, BuiltInSpiImplementation {
+public final class InMemoryLog implements Log, BuiltInMarker {
 
   private final CompactEntries entries = new CompactEntries();
   private long baseTerm;

@@ -1,6 +1,6 @@
 package io.rafty.vertx.log;
 
-import io.rafty.vertx.safecalls.BuiltInSpiImplementation;
+import io.rafty.vertx.safecalls.BuiltInMarker;
 import io.rafty.vertx.spi.SnapshotMeta;
 import io.rafty.vertx.spi.SnapshotStore;
 import io.vertx.core.Future;
@@ -17,7 +17,7 @@ import java.util.function.Supplier;
  *
  * <p>All Futures are complete when they are returned. Not thread-safe.
  */
-public final class InMemorySnapshots implements SnapshotStore, BuiltInSpiImplementation {
+public final class InMemorySnapshots implements SnapshotStore, BuiltInMarker {
 
   /** No piece is so large that a collector would need a region of the heap for it alone. */
   private static final int PIECE_BYTES = 64 << 10;

@@ -6,7 +6,7 @@ import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.ServerId;
 import io.rafty.vertx.entries.EntryPayload;
 import io.rafty.vertx.entries.LogEntryEncoder;
-import io.rafty.vertx.eventloop.WakeupAndWriteBatcher;
+import io.rafty.vertx.eventloop.WakeupBatcher;
 import io.rafty.vertx.log.journal.Backlog;
 import io.rafty.vertx.log.journal.JournalFolder;
 import io.rafty.vertx.log.journal.JournalRecord;
@@ -252,7 +252,7 @@ public final class Journal {
     Request request = new Request(record, checkpoint, Promise.promise());
     accepted.addAndGet(record.weight());
     waiting.add(request);
-    WakeupAndWriteBatcher.atEnd(writeWaiting);
+    WakeupBatcher.atEnd(writeWaiting);
     return request.durable.future();
   }
 
@@ -263,7 +263,7 @@ public final class Journal {
     List<Request> batch = new ArrayList<>();
     files.change(storage -> write(storage, takeWaiting(batch))).onComplete((due, failure) -> {
       if (failure == null) {
-        WakeupAndWriteBatcher.run(() -> batch.forEach(request -> request.durable.complete()));
+        WakeupBatcher.run(() -> batch.forEach(request -> request.durable.complete()));
         due.forEach(Runnable::run);
       } else {
         takeWaiting(batch).forEach(request -> request.durable.fail(failure));

@@ -7,7 +7,7 @@ import io.rafty.vertx.log.segments.Damage;
 import io.rafty.vertx.log.segments.ReadLimit;
 import io.rafty.vertx.log.segments.StateRecord;
 import io.rafty.vertx.log.segments.Storage;
-import io.rafty.vertx.safecalls.BuiltInSpiImplementation;
+import io.rafty.vertx.safecalls.BuiltInMarker;
 import io.rafty.vertx.spi.AppliedMark;
 import io.rafty.vertx.spi.DiskUsage;
 import io.rafty.vertx.spi.HardState;
@@ -41,7 +41,7 @@ import java.util.function.Supplier;
  * <p><b>Threading.</b> Methods may be called from any thread. An operation begins when the one before it has ended, and
  * only the current one uses the fields.
  */
-final class JournaledLog implements Log, BuiltInSpiImplementation {
+final class JournaledLog implements Log, BuiltInMarker {
 
   /** A ticket costs five syncs. A log gets or renews one after this many appends that could have shared theirs. */
   static final int BUSY_APPENDS = 8;

@@ -1,6 +1,6 @@
 package io.rafty.vertx.log;
 
-import io.rafty.vertx.log.files.NonAsciiDigitFileRenamer;
+import io.rafty.vertx.log.files.LocalizedFileRenamer;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -23,7 +23,7 @@ final class ReadOnlyDisk extends FolderDisk {
 
   @Override
   public List<String> list() throws IOException {
-    localDigits = NonAsciiDigitFileRenamer.find(folder());
+    localDigits = LocalizedFileRenamer.find(folder());
     return Stream.concat(super.list().stream(), localDigits.keySet().stream()).sorted().toList();
   }
 

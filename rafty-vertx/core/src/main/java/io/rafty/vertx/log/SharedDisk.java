@@ -2,7 +2,7 @@ package io.rafty.vertx.log;
 
 import static java.util.concurrent.TimeUnit.MINUTES;
 
-import io.rafty.vertx.input.internal.MistypedFolderPathDetector;
+import io.rafty.vertx.input.internal.FolderTypoDetector;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -63,7 +63,7 @@ final class SharedDisk extends FolderDisk {
   }
 
   private SharedDisk(WorkerExecutor workers, String folder, Supplier<@Nullable Context> caller) {
-    super(MistypedFolderPathDetector.of(OPTION, folder));
+    super(FolderTypoDetector.of(OPTION, folder));
     this.workers = workers;
     this.aside = workers;
     this.ownsThreads = false;
@@ -72,7 +72,7 @@ final class SharedDisk extends FolderDisk {
 
   /** A disk with a thread of its own until it is closed. One more thread does the removals of all such disks. */
   SharedDisk(Vertx vertx, String folder) {
-    super(MistypedFolderPathDetector.of(OPTION, folder));
+    super(FolderTypoDetector.of(OPTION, folder));
     this.workers = vertx.createSharedWorkerExecutor("rafty-log-" + describe(), 1, LONGEST_WORK_MINUTES, MINUTES);
     this.aside = vertx.createSharedWorkerExecutor("rafty-removal", 1, LONGEST_WORK_MINUTES, MINUTES);
     this.ownsThreads = true;

@@ -2,8 +2,8 @@ package io.rafty.vertx.log;
 
 import io.rafty.vertx.Configuration;
 import io.rafty.vertx.CorruptLogException;
-import io.rafty.vertx.input.internal.SnapshotLogConsistencyCheck;
-import io.rafty.vertx.input.internal.SnapshotLogConsistencyCheck.Mismatch;
+import io.rafty.vertx.input.internal.SnapshotLogCheck;
+import io.rafty.vertx.input.internal.SnapshotLogCheck.Mismatch;
 import io.rafty.vertx.log.Finding.Severity;
 import io.rafty.vertx.log.journal.Backlog;
 import io.rafty.vertx.log.journal.JournalFolder;
@@ -267,10 +267,10 @@ public final class Verifier {
   /** Checks that the log continues the newest snapshot, or overlaps with it. */
   private void together() {
     long covered = newest.map(SnapshotMeta::lastIncludedIndex).orElse(0L);
-    SnapshotLogConsistencyCheck.gap(newest, base.index()).filter(gap -> !newestDamaged).ifPresent(gap ->
+    SnapshotLogCheck.gap(newest, base.index()).filter(gap -> !newestDamaged).ifPresent(gap ->
       misfit(gap, snapshots.isPresent() ? "" : " in this place: if it is elsewhere, name its folder",
         "entries " + (covered + 1) + " to " + base.index()));
-    Optional<Mismatch> foreign = SnapshotLogConsistencyCheck.otherCluster(newest, hard);
+    Optional<Mismatch> foreign = SnapshotLogCheck.otherCluster(newest, hard);
     if (foreign.isPresent()) {
       misfit(foreign.get(), "", "everything, while this log and this snapshot are in the same folder");
       return;
@@ -280,7 +280,7 @@ public final class Verifier {
         configuration = meta.configuration();
         configurationIndex = meta.configurationIndex();
       }
-      if (SnapshotLogConsistencyCheck.replacesLog(meta, base.index(), lastIndex, this::termAt)) {
+      if (SnapshotLogCheck.replacesLog(meta, base.index(), lastIndex, this::termAt)) {
         if (endKnown && lastIndex > 0
           && findings.stream().noneMatch(finding -> finding.severity() == Severity.DAMAGE)) {
           findings.add(new Finding(Severity.REPAIRABLE, HardStateFile.NAME, 0, "the log ends with entry " + lastIndex

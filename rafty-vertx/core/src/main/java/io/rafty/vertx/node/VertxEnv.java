@@ -1,7 +1,7 @@
 package io.rafty.vertx.node;
 
 import io.rafty.vertx.Printable;
-import io.rafty.vertx.eventloop.WakeupAndWriteBatcher;
+import io.rafty.vertx.eventloop.WakeupBatcher;
 import io.rafty.vertx.options.HeapShare;
 import io.vertx.core.Closeable;
 import io.vertx.core.Context;
@@ -123,7 +123,7 @@ final class VertxEnv implements Env {
 
   @Override
   public void pass(Runnable task) {
-    WakeupAndWriteBatcher.pass(context, task);
+    WakeupBatcher.pass(context, task);
   }
 
   /** Unlike a timer of Vert.x, this has no minimum delay, and does not end with the context's verticle. */
@@ -135,7 +135,7 @@ final class VertxEnv implements Env {
 
   @Override
   public void held(long millis) {
-    WakeupAndWriteBatcher.held(millis);
+    WakeupBatcher.held(millis);
   }
 
   /** On a virtual thread, handlers may wait for the node: they must not run in the middle of its turn. */

@@ -5,10 +5,10 @@ import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.StateMachines;
 import io.rafty.vertx.log.FileLog;
 import io.rafty.vertx.log.FileSnapshots;
-import io.rafty.vertx.log.files.StorageLocationAndFactory;
+import io.rafty.vertx.log.files.StorageLocation;
 import io.rafty.vertx.node.Env;
+import io.rafty.vertx.node.loop.HostSettings;
 import io.rafty.vertx.node.loop.LocalNode;
-import io.rafty.vertx.node.loop.NodeSettingsFromOwner;
 import io.rafty.vertx.node.repair.DataFolderRepairOperations;
 import io.rafty.vertx.spi.Log;
 import io.rafty.vertx.spi.PeersProvider;
@@ -23,10 +23,10 @@ import java.util.Optional;
 public final class NodeFactory {
 
   /** A log or a snapshot store, with the origin of its files if it has any. */
-  public record Part<T>(T instance, Optional<StorageLocationAndFactory<T>> origin) {
+  public record Part<T>(T instance, Optional<StorageLocation<T>> origin) {
 
     /** A new instance. */
-    public static <T> Part<T> from(StorageLocationAndFactory<T> origin) {
+    public static <T> Part<T> from(StorageLocation<T> origin) {
       return new Part<>(origin.newInstance(), Optional.of(origin));
     }
 
@@ -46,11 +46,11 @@ public final class NodeFactory {
 
   /** Creates a node on the current context. */
   public static LocalNode create(Vertx vertx, RaftOptions options, Part<Log> log, Part<SnapshotStore> snapshots,
-                                 StateMachines machines, PeersProvider peers, NodeSettingsFromOwner hostContext,
-                                 RepairDiskSpaceReservations space) {
+                                 StateMachines machines, PeersProvider peers, HostSettings hostContext,
+                                 RepairSpaceReservations space) {
     Optional<DataFolderRepairOperations> folder = log.origin.flatMap(files -> snapshots.origin
       .or(() -> Optional.of(snapshots.instance).filter(SnapshotStore.none()::equals)
-        .map(none -> new StorageLocationAndFactory<>(files.folder() + "/" + RepairableFolder.SNAPSHOTS,
+        .map(none -> new StorageLocation<>(files.folder() + "/" + RepairableFolder.SNAPSHOTS,
           path -> none, 0)))
       .map(stores -> RepairableFolder.of(vertx, files, stores, space)));
     LocalNode node = LocalNode.create(Env.of(vertx), options, log.instance, snapshots.instance, machines, peers,
@@ -64,7 +64,7 @@ public final class NodeFactory {
   public static RaftNode createEmbedded(Vertx vertx, RaftOptions options, Log log, SnapshotStore snapshots,
                                         StateMachines machines, PeersProvider peers) {
     LocalNode node = create(vertx, options, Part.of(log), Part.of(snapshots), machines, peers,
-      NodeSettingsFromOwner.standalone(), RepairDiskSpaceReservations.UNSHARED);
+      HostSettings.standalone(), RepairSpaceReservations.UNSHARED);
     IneffectiveOptionDetector.ofEmbeddedNode(options).forEach(node::advise);
     node.adviseUnlessRouted(IneffectiveOptionDetector.withoutRoutes(options));
     return node;

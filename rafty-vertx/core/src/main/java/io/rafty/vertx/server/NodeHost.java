@@ -5,9 +5,9 @@ import io.rafty.vertx.RaftVerticle;
 import io.rafty.vertx.http.Security;
 import io.rafty.vertx.log.FileLog;
 import io.rafty.vertx.log.FileSnapshots;
-import io.rafty.vertx.log.files.StorageLocationAndFactory;
+import io.rafty.vertx.log.files.StorageLocation;
+import io.rafty.vertx.node.loop.HostSettings;
 import io.rafty.vertx.node.loop.LocalNode;
-import io.rafty.vertx.node.loop.NodeSettingsFromOwner;
 import io.rafty.vertx.spi.Log;
 import io.rafty.vertx.spi.PeersProvider;
 import io.rafty.vertx.spi.SnapshotStore;
@@ -32,9 +32,9 @@ public interface NodeHost {
    * @param serve     called after the routes are mounted: the node then receives requests
    */
   record NodeResources(RaftOptions options, Security security, Routers routers, Consumer<Router> guard,
-                       StorageLocationAndFactory<Log> log, StorageLocationAndFactory<SnapshotStore> snapshots,
-                       Supplier<PeersProvider> peers, NodeSettingsFromOwner hosting,
-                       RepairDiskSpaceReservations repairSpace, Consumer<LocalNode> serve) {
+                       StorageLocation<Log> log, StorageLocation<SnapshotStore> snapshots,
+                       Supplier<PeersProvider> peers, HostSettings hosting,
+                       RepairSpaceReservations repairSpace, Consumer<LocalNode> serve) {
 
     /** For the only node of a server, whose log and snapshots each have a thread. */
     static NodeResources alone(Vertx vertx, RaftOptions options, Security security, Routers routers,
@@ -42,10 +42,10 @@ public interface NodeHost {
       String folder = options.getDataFolder();
       int segmentBytes = options.getSegmentBytes();
       return new NodeResources(options, security, routers, clients -> Routers.guard(clients, options, security),
-        new StorageLocationAndFactory<>(folder, path -> FileLog.create(vertx, path, segmentBytes), segmentBytes),
-        new StorageLocationAndFactory<>(folder + "/" + RepairableFolder.SNAPSHOTS,
+        new StorageLocation<>(folder, path -> FileLog.create(vertx, path, segmentBytes), segmentBytes),
+        new StorageLocation<>(folder + "/" + RepairableFolder.SNAPSHOTS,
           path -> FileSnapshots.create(vertx, path), 0),
-        peers, NodeSettingsFromOwner.standalone(), RepairDiskSpaceReservations.UNSHARED, serve);
+        peers, HostSettings.standalone(), RepairSpaceReservations.UNSHARED, serve);
     }
   }
 

@@ -4,7 +4,7 @@ import io.rafty.vertx.Configuration;
 import io.rafty.vertx.log.Disk;
 import io.rafty.vertx.log.FileSnapshots;
 import io.rafty.vertx.log.Verifier;
-import io.rafty.vertx.log.files.StorageLocationAndFactory;
+import io.rafty.vertx.log.files.StorageLocation;
 import io.rafty.vertx.node.repair.DataFolderRepairOperations;
 import io.rafty.vertx.spi.DiskUsage;
 import io.rafty.vertx.spi.Log;
@@ -67,28 +67,28 @@ public final class RepairableFolder implements DataFolderRepairOperations {
 
   private final Disks disks;
   private final Supplier<Log> logs;
-  private final RepairDiskSpaceReservations space;
+  private final RepairSpaceReservations space;
   /** True if the files in the folder are those of the new copy. */
   private volatile boolean moved;
 
-  public RepairableFolder(Disks disks, Supplier<Log> logs, RepairDiskSpaceReservations space) {
+  public RepairableFolder(Disks disks, Supplier<Log> logs, RepairSpaceReservations space) {
     this.space = space;
     this.disks = disks;
     this.logs = logs;
   }
 
   /** The folders of a log and of its snapshots in the file system. */
-  public static RepairableFolder of(Vertx vertx, StorageLocationAndFactory<Log> log,
-                                    StorageLocationAndFactory<SnapshotStore> snapshots,
-                                    RepairDiskSpaceReservations space) {
-    return new RepairableFolder(new LogAndSnapshotFolders(vertx, log.folder(), snapshots), log::newInstance, space);
+  public static RepairableFolder of(Vertx vertx, StorageLocation<Log> log,
+                                    StorageLocation<SnapshotStore> snapshots,
+                                    RepairSpaceReservations space) {
+    return new RepairableFolder(new StorageFolders(vertx, log.folder(), snapshots), log::newInstance, space);
   }
 
   /** A data folder with the snapshots in its subfolder. */
   public static RepairableFolder of(Vertx vertx, String folder, Supplier<Log> logs) {
-    return of(vertx, new StorageLocationAndFactory<>(folder, same -> logs.get(), 0),
-      new StorageLocationAndFactory<>(folder + "/" + SNAPSHOTS, path -> FileSnapshots.create(vertx, path), 0),
-      RepairDiskSpaceReservations.UNSHARED);
+    return of(vertx, new StorageLocation<>(folder, same -> logs.get(), 0),
+      new StorageLocation<>(folder + "/" + SNAPSHOTS, path -> FileSnapshots.create(vertx, path), 0),
+      RepairSpaceReservations.UNSHARED);
   }
 
   private static String marker(Stage stage) {
@@ -201,17 +201,17 @@ public final class RepairableFolder implements DataFolderRepairOperations {
   }
 
   /** One demand for each volume. */
-  private Future<List<RepairDiskSpaceReservations.Demand>> demands(long more) {
+  private Future<List<RepairSpaceReservations.Demand>> demands(long more) {
     return disks.run(disks.at(""), () -> List.of(disks.volume(""), disks.volume(SNAPSHOTS))).compose(volumes -> {
-      List<Future<RepairDiskSpaceReservations.Demand>> all = volumes.get(0).equals(volumes.get(1))
+      List<Future<RepairSpaceReservations.Demand>> all = volumes.get(0).equals(volumes.get(1))
         ? List.of(demand(volumes.get(0), List.of("", SNAPSHOTS), more))
         : List.of(demand(volumes.get(0), List.of(""), more), demand(volumes.get(1), List.of(SNAPSHOTS), more));
       return Future.all(all).map(measured -> all.stream().map(Future::result).toList());
     });
   }
 
-  private Future<RepairDiskSpaceReservations.Demand> demand(String volume, List<String> paths, long more) {
-    return bytes(paths).map(bytes -> new RepairDiskSpaceReservations.Demand(owner(), volume, bytes + more,
+  private Future<RepairSpaceReservations.Demand> demand(String volume, List<String> paths, long more) {
+    return bytes(paths).map(bytes -> new RepairSpaceReservations.Demand(owner(), volume, bytes + more,
       () -> usage(paths.get(0)), () -> moved ? bytes(paths) : Future.succeededFuture(0L)));
   }
 

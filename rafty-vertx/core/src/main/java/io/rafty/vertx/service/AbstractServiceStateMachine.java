@@ -14,8 +14,8 @@ import io.rafty.vertx.service.json.JsonPrefixChecksum;
 import io.rafty.vertx.service.json.StrictRequestValidator;
 import io.rafty.vertx.service.json.TypeSerializer;
 import io.rafty.vertx.service.json.UnknownJsonNameException;
-import io.rafty.vertx.transaction.AllFieldsQueryMarker;
-import io.rafty.vertx.transaction.PendingConsumerAndMigrationWork;
+import io.rafty.vertx.transaction.AllFieldsMarker;
+import io.rafty.vertx.transaction.PendingBackgroundWork;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
@@ -34,7 +34,7 @@ abstract sealed class AbstractServiceStateMachine<S, E> implements StateMachine
     permits ReplayingServiceStateMachine, TransactionalServiceStateMachine {
 
   /** As a command, only advances the time. As a query, returns the number of the last event. */
-  static final Buffer NOTHING = Buffer.buffer(PendingConsumerAndMigrationWork.NO_COMMAND);
+  static final Buffer NOTHING = Buffer.buffer(PendingBackgroundWork.NO_COMMAND);
 
   /** The digest covers this much of the state's JSON. Commands wait while it is computed, for about a millisecond. */
   private static final int DIGEST_BYTES = 128 << 10;
@@ -43,7 +43,7 @@ abstract sealed class AbstractServiceStateMachine<S, E> implements StateMachine
   final Service<S, E> service;
   /** The codec for commands in the version that all members have reached. */
   final Codec<Command<?>> logged;
-  ReplicatedServiceMetadata ledger = new ReplicatedServiceMetadata();
+  ServiceMetadata metadata = new ServiceMetadata();
 
   AbstractServiceStateMachine(Service<S, E> service) {
     this.service = service;
@@ -58,13 +58,13 @@ abstract sealed class AbstractServiceStateMachine<S, E> implements StateMachine
 
   /** Decodes a command that a leader has accepted, or a handler has scheduled. */
   final Command<?> decode(Buffer bytes) {
-    return (Command<?>) Objects.requireNonNull(Json.decode(service.commandShape(), bytes,
-      new TypeSerializer.Rules(ledger.version(), TypeSerializer.Use.REQUEST)));
+    return (Command<?>) Objects.requireNonNull(Json.decode(service.commandSerializer(), bytes,
+      new TypeSerializer.Rules(metadata.version(), TypeSerializer.Use.REQUEST)));
   }
 
   /** Decodes a new command with all checks. */
   Object decodeNew(Buffer bytes) {
-    return Json.decodeInput(service.commandShape(), bytes, ledger.version(), TypeSerializer.View.STORED,
+    return Json.decodeInput(service.commandSerializer(), bytes, metadata.version(), TypeSerializer.View.STORED,
       StrictRequestValidator.ofCommand(service.isTransactional()));
   }
 
@@ -112,34 +112,34 @@ abstract sealed class AbstractServiceStateMachine<S, E> implements StateMachine
 
   @Override
   public Optional<Alarm> nextAlarm() {
-    long due = Math.min(earliestTimer(), ledger.timerQueue().nextRetry());
+    long due = Math.min(earliestTimer(), metadata.timerQueue().nextRetry());
     return due == Long.MAX_VALUE ? Optional.empty() : Optional.of(new Alarm(due, NOTHING));
   }
 
   /** The time of the first committed timer that is not postponed; {@link Long#MAX_VALUE} if there is none. */
   long earliestTimer() {
-    return ledger.timerQueue().earliest(Set.of());
+    return metadata.timerQueue().earliest(Set.of());
   }
 
   @Override
   public Future<ChangePage> changesAfter(long number) {
-    return Future.succeededFuture(ledger.after(number));
+    return Future.succeededFuture(metadata.after(number));
   }
 
   @Override
   public Future<Buffer> query(Buffer query) {
-    return query(ledger.time(), query);
+    return query(metadata.time(), query);
   }
 
   @Override
   public Future<Buffer> query(long clusterMillis, Buffer bytes) {
     if (NOTHING.equals(bytes)) {
-      return Future.succeededFuture(Buffer.buffer(Long.toString(ledger.lastChange())));
+      return Future.succeededFuture(Buffer.buffer(Long.toString(metadata.lastChange())));
     }
     return ExceptionSafeCalls.call(() -> {
       Query<?> query = decodeQuery(bytes);
-      Moment now = new Moment(Math.max(clusterMillis, ledger.time()), ledger.version(), ledger.lastChange());
-      TypeSerializer.View view = AllFieldsQueryMarker.asksForAllFields(bytes) ? TypeSerializer.View.STORED
+      Moment now = new Moment(Math.max(clusterMillis, metadata.time()), metadata.version(), metadata.lastChange());
+      TypeSerializer.View view = AllFieldsMarker.asksForAllFields(bytes) ? TypeSerializer.View.STORED
         : TypeSerializer.View.REDACTED;
       return Future.succeededFuture(guarded(query.getClass().getSimpleName(), bytes,
         () -> service.answer(state(), query, now, view)));
@@ -148,7 +148,8 @@ abstract sealed class AbstractServiceStateMachine<S, E> implements StateMachine
 
   private Query<?> decodeQuery(Buffer bytes) {
     try {
-      return (Query<?>) Json.decodeInput(service.queryShape(), bytes, Integer.MAX_VALUE, TypeSerializer.View.STORED,
+      return (Query<?>) Json.decodeInput(service.querySerializer(), bytes, Integer.MAX_VALUE,
+        TypeSerializer.View.STORED,
         StrictRequestValidator.ofQuery(service.isTransactional()));
     } catch (Exception e) {
       throw e instanceof CommandFailedException own && service.isTransactional() ? own
@@ -161,24 +162,24 @@ abstract sealed class AbstractServiceStateMachine<S, E> implements StateMachine
   @Override
   public Future<OptionalLong> stateDigest() {
     return ExceptionSafeCalls.call(() ->
-      Future.succeededFuture(OptionalLong.of(ledger.digest(ledger.version() == service.version())
-      + checksumOfState((shape, state) ->
-        JsonPrefixChecksum.of(shape, state, rules(ledger).in(TypeSerializer.View.DIGEST), DIGEST_BYTES)))));
+      Future.succeededFuture(OptionalLong.of(metadata.digest(metadata.version() == service.version())
+      + checksumOfState((serializer, state) ->
+        JsonPrefixChecksum.of(serializer, state, rules(metadata).in(TypeSerializer.View.DIGEST), DIGEST_BYTES)))));
   }
 
-  static TypeSerializer.Rules rules(ReplicatedServiceMetadata of) {
+  static TypeSerializer.Rules rules(ServiceMetadata of) {
     return new TypeSerializer.Rules(of.version(), TypeSerializer.Use.STATE);
   }
 
   /** Reads the first value of a snapshot. */
-  ReplicatedServiceMetadata readLedger(JsonParser in) throws IOException {
-    ReplicatedServiceMetadata read = (ReplicatedServiceMetadata) Objects.requireNonNull(
-      Json.next(in, ReplicatedServiceMetadata.SERIALIZER, TypeSerializer.Rules.LENIENT));
-    if (read.format() < ReplicatedServiceMetadata.REPLAYING_FORMAT
-        || read.format() > ReplicatedServiceMetadata.NEWEST_FORMAT) {
+  ServiceMetadata readMetadata(JsonParser in) throws IOException {
+    ServiceMetadata read = (ServiceMetadata) Objects.requireNonNull(
+      Json.next(in, ServiceMetadata.SERIALIZER, TypeSerializer.Rules.LENIENT));
+    if (read.format() < ServiceMetadata.REPLAYING_FORMAT
+        || read.format() > ServiceMetadata.NEWEST_FORMAT) {
       throw new IllegalStateException("the snapshot of '" + service.name() + "' has format " + read.format()
-        + ", but this release reads " + ReplicatedServiceMetadata.REPLAYING_FORMAT + " to "
-        + ReplicatedServiceMetadata.NEWEST_FORMAT
+        + ", but this release reads " + ServiceMetadata.REPLAYING_FORMAT + " to "
+        + ServiceMetadata.NEWEST_FORMAT
         + ": upgrade rafty-vertx on this server");
     }
     requireVersion(read.version());

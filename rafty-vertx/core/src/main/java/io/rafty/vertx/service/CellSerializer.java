@@ -13,8 +13,8 @@ import java.util.Optional;
 @SuppressWarnings("NullAway") // a cell may contain null
 record CellSerializer(TypeSerializer value) implements TypeSerializer {
 
-  static final TypeSerializers.Extension EXTENSION = (type, field, shapes) -> type.getRawType().equals(Cell.class)
-    ? Optional.of(new CellSerializer(shapes.of(type.getActualTypeArguments()[0]))) : Optional.empty();
+  static final TypeSerializers.Extension EXTENSION = (type, field, serializers) -> type.getRawType().equals(Cell.class)
+    ? Optional.of(new CellSerializer(serializers.of(type.getActualTypeArguments()[0]))) : Optional.empty();
 
   @Override
   public void writeValue(JsonGenerator out, Object cell, Rules rules) throws IOException {

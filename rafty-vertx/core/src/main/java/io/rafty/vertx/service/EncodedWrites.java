@@ -80,28 +80,28 @@ final class EncodedWrites {
     out.writeEndArray();
   }
 
-  /** Applies the writes to the store and to the ids of the ledger, and returns the other effects. */
-  static List<ServiceMetadataChange> apply(byte[] writes, StateStore store, ReplicatedServiceMetadata ledger) {
+  /** Applies the writes to the store and to the ids of the metadata, and returns the other effects. */
+  static List<ServiceMetadataChange> apply(byte[] writes, StateStore store, ServiceMetadata metadata) {
     if (writes.length == 0) {
       return List.of();
     }
     List<ServiceMetadataChange> effects = new ArrayList<>(2);
     try {
-      StateJson.readEntry(writes, in -> apply(in, store, ledger, effects));
+      StateJson.readEntry(writes, in -> apply(in, store, metadata, effects));
     } catch (IOException e) {
       throw new IllegalArgumentException("the writes cannot be read: " + e.getMessage(), e);
     }
     return effects;
   }
 
-  private static List<ServiceMetadataChange> apply(JsonParser in, StateStore store, ReplicatedServiceMetadata ledger,
+  private static List<ServiceMetadataChange> apply(JsonParser in, StateStore store, ServiceMetadata metadata,
                                                    List<ServiceMetadataChange> effects) throws IOException {
-    TypeSerializer.Rules rules = store.forWrites(AbstractServiceStateMachine.rules(ledger));
+    TypeSerializer.Rules rules = store.forWrites(AbstractServiceStateMachine.rules(metadata));
     in.nextToken();
     while (in.nextToken() == JsonToken.START_ARRAY) {
       String name = text(in);
       switch (name) {
-        case LAST_ID -> ledger.reset(in.nextLongValue(0), ledger.time());
+        case LAST_ID -> metadata.reset(in.nextLongValue(0), metadata.time());
         case NEXT_COLLECTION -> store.nextId(in.nextLongValue(0));
         default -> {
           Optional<ServiceMetadataChange> effect = ServiceMetadataChange.read(name, in);

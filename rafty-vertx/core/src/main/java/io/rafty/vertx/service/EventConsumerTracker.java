@@ -4,7 +4,7 @@ import io.rafty.vertx.CommandFailedException;
 import io.rafty.vertx.service.json.Json;
 import io.rafty.vertx.service.json.TypeSerializer;
 import io.rafty.vertx.service.json.ValueHooks;
-import io.rafty.vertx.transaction.PendingConsumerAndMigrationWork;
+import io.rafty.vertx.transaction.PendingBackgroundWork;
 import io.rafty.vertx.transaction.UnreadableEventException;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -58,13 +58,13 @@ final class EventConsumerTracker<E> {
   }
 
   /** True if events must be retained for at least one consumer. */
-  boolean exist(ReplicatedServiceMetadata ledger) {
-    return !service.consumers().isEmpty() || !ledger.positions().consumers().isEmpty();
+  boolean exist(ServiceMetadata metadata) {
+    return !service.consumers().isEmpty() || !metadata.positions().consumers().isEmpty();
   }
 
   /** The effects that must precede an event, so that no consumer defined in this code misses the event. */
-  List<ServiceMetadataChange> registrations(ReplicatedServiceMetadata ledger) {
-    return service.consumers().keySet().stream().filter(name -> !ledger.positions().consumers().containsKey(name))
+  List<ServiceMetadataChange> registrations(ServiceMetadata metadata) {
+    return service.consumers().keySet().stream().filter(name -> !metadata.positions().consumers().containsKey(name))
       .<ServiceMetadataChange>map(ServiceMetadataChange.AddConsumer::new).toList();
   }
 
@@ -78,30 +78,31 @@ final class EventConsumerTracker<E> {
     return neededCommands.contains(command.getClass()) && !latestCalls.values().stream().allMatch(Future::isComplete);
   }
 
-  List<PendingEvent> pendingEvents(ReplicatedServiceMetadata ledger) {
-    return ledger.positions().consumers().entrySet().stream().filter(stored -> stored.getValue() < ledger.lastChange())
-      .map(stored -> new PendingEvent(stored.getKey(), stored.getValue() + 1, ledger.lastChange() - stored.getValue(),
-        ledger.event(stored.getValue() + 1))).toList();
+  List<PendingEvent> pendingEvents(ServiceMetadata metadata) {
+    return metadata.positions().consumers().entrySet().stream()
+      .filter(stored -> stored.getValue() < metadata.lastChange())
+      .map(stored -> new PendingEvent(stored.getKey(), stored.getValue() + 1, metadata.lastChange() - stored.getValue(),
+        metadata.event(stored.getValue() + 1))).toList();
   }
 
   /** The effect that skips one event; empty if the consumer is past it. Throws unless it is the next event. */
-  Optional<ServiceMetadataChange> skip(String name, long event, ReplicatedServiceMetadata ledger) {
-    Long stored = ledger.positions().consumers().get(name);
+  Optional<ServiceMetadataChange> skip(String name, long event, ServiceMetadata metadata) {
+    Long stored = metadata.positions().consumers().get(name);
     if (stored == null) {
       throw new CommandFailedException(404, "", "there is no consumer '" + name + "'; the consumers are "
-        + ledger.positions().consumers().keySet());
+        + metadata.positions().consumers().keySet());
     }
     long next = Math.max(stored, handled.getOrDefault(name, 0L)) + 1;
-    if (event > next || event > ledger.lastChange()) {
-      throw new CommandFailedException(409, "", "the consumer '" + name + "' " + (next > ledger.lastChange()
+    if (event > next || event > metadata.lastChange()) {
+      throw new CommandFailedException(409, "", "the consumer '" + name + "' " + (next > metadata.lastChange()
         ? "has handled all events" : "is at event " + next) + ", so event " + event + " cannot be skipped");
     }
     return event < next ? Optional.empty() : Optional.of(new ServiceMetadataChange.Consumed(name, event));
   }
 
   /** The effects that replicate the progress of the consumers on this server. */
-  List<ServiceMetadataChange> progress(ReplicatedServiceMetadata ledger) {
-    return ledger.positions().consumers().entrySet().stream()
+  List<ServiceMetadataChange> progress(ServiceMetadata metadata) {
+    return metadata.positions().consumers().entrySet().stream()
       .filter(stored -> handled.getOrDefault(stored.getKey(), 0L) > stored.getValue())
       .<ServiceMetadataChange>map(stored ->
         new ServiceMetadataChange.Consumed(stored.getKey(), handled.getOrDefault(stored.getKey(), 0L))).toList();
@@ -116,18 +117,18 @@ final class EventConsumerTracker<E> {
     return new ServiceMetadataChange.RemoveConsumer(name);
   }
 
-  List<PendingConsumerAndMigrationWork.ConsumerState> states(ReplicatedServiceMetadata ledger) {
-    List<PendingConsumerAndMigrationWork.ConsumerState> states = new ArrayList<>();
-    ledger.positions().consumers().forEach((name, stored) -> {
+  List<PendingBackgroundWork.ConsumerState> states(ServiceMetadata metadata) {
+    List<PendingBackgroundWork.ConsumerState> states = new ArrayList<>();
+    metadata.positions().consumers().forEach((name, stored) -> {
       boolean defined = service.consumers().containsKey(name);
       long next = Math.max(stored, handled.getOrDefault(name, 0L)) + 1;
-      boolean ready = defined && next <= Math.min(ledger.lastChange(), stored + MAX_UNSTORED_EVENTS);
-      long bytes = stored == ledger.consumedByAll() ? ledger.backlogBytes() : 0;
-      states.add(new PendingConsumerAndMigrationWork.ConsumerState(name, defined, ledger.lastChange() - stored, ready
+      boolean ready = defined && next <= Math.min(metadata.lastChange(), stored + MAX_UNSTORED_EVENTS);
+      long bytes = stored == metadata.consumedByAll() ? metadata.backlogBytes() : 0;
+      states.add(new PendingBackgroundWork.ConsumerState(name, defined, metadata.lastChange() - stored, ready
         ? next : 0,
-        bytes >= maxBacklogBytes ? PendingConsumerAndMigrationWork.Backlog.FULL
-          : bytes >= maxBacklogBytes / 2 ? PendingConsumerAndMigrationWork.Backlog.HALF_FULL
-          : PendingConsumerAndMigrationWork.Backlog.SMALL));
+        bytes >= maxBacklogBytes ? PendingBackgroundWork.Backlog.FULL
+          : bytes >= maxBacklogBytes / 2 ? PendingBackgroundWork.Backlog.HALF_FULL
+          : PendingBackgroundWork.Backlog.SMALL));
     });
     return states;
   }
@@ -165,10 +166,10 @@ final class EventConsumerTracker<E> {
   }
 
   /** Throws instead of dropping an unknown field, since the consumer would not get the event a second time. */
-  @SuppressWarnings("unchecked") // the shape is that of E
+  @SuppressWarnings("unchecked") // the serializer is that of E
   E decode(String event) {
     try {
-      return (E) Objects.requireNonNull(Json.decode(service.eventOutput().shape(), Buffer.buffer(event),
+      return (E) Objects.requireNonNull(Json.decode(service.eventOutput().serializer(), Buffer.buffer(event),
         TypeSerializer.Rules.LENIENT.with(ValueHooks.LOSSLESS)));
     } catch (RuntimeException e) {
       throw new UnreadableEventException(PendingWorkCheck.whyUnreadable(e), e);

@@ -42,7 +42,7 @@ final class HttpResponseWriter {
   }
 
   /** Responds with a result. For {@code Service.of}, a missing result is JSON null. */
-  void respond(RoutingContext context, Future<Buffer> stored, ResultOrEventType output) {
+  void respond(RoutingContext context, Future<Buffer> stored, OutputType output) {
     boolean withStatuses = service.isTransactional();
     prepare(context);
     stored.map(output::forHttp).onComplete(json -> {

@@ -25,13 +25,13 @@ record JsonBodyReader(Service<?, ?> service) {
    * Passes the value or the failure to {@code then}. If the body cannot be received, {@link Bodies} responds instead,
    * and {@code then} is not called.
    */
-  void read(RoutingContext context, TypeSerializer shape, Handler<Future<Object>> then) {
+  void read(RoutingContext context, TypeSerializer serializer, Handler<Future<Object>> then) {
     Bodies.readText(context, MAX_BYTES, body ->
-      then.handle(ExceptionSafeCalls.call(() -> Future.succeededFuture(decode(context, shape, body)))));
+      then.handle(ExceptionSafeCalls.call(() -> Future.succeededFuture(decode(context, serializer, body)))));
   }
 
   /** The same as a Future that always completes. */
-  Future<Object> read(RoutingContext context, TypeSerializer shape) {
+  Future<Object> read(RoutingContext context, TypeSerializer serializer) {
     HttpServerResponse response = context.response();
     if (response.closed() || response.ended()) {
       return Future.failedFuture(notReceived(response));
@@ -42,7 +42,7 @@ record JsonBodyReader(Service<?, ?> service) {
         value.tryFail(notReceived(response));
       }
     });
-    read(context, shape, read -> read.onComplete(value::tryComplete, value::tryFail));
+    read(context, serializer, read -> read.onComplete(value::tryComplete, value::tryFail));
     return value.future();
   }
 
@@ -51,13 +51,13 @@ record JsonBodyReader(Service<?, ?> service) {
       + " was rejected or the caller has disconnected");
   }
 
-  private Object decode(RoutingContext context, TypeSerializer shape, String body) {
+  private Object decode(RoutingContext context, TypeSerializer serializer, String body) {
     // a page of another site can send the types of a form without the server's consent
     if (!Bodies.isJson(context)) {
       throw new HttpException(415, "send the body with the content type application/json");
     }
     try {
-      return Json.decodeInput(shape, Buffer.buffer(body), Integer.MAX_VALUE, TypeSerializer.View.HTTP,
+      return Json.decodeInput(serializer, Buffer.buffer(body), Integer.MAX_VALUE, TypeSerializer.View.HTTP,
         StrictRequestValidator.ofCommand(service.isTransactional()));
     } catch (CommandFailedException | InvalidInputException refusal) {
       throw refusal;

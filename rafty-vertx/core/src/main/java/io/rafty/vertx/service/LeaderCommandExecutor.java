@@ -15,7 +15,7 @@ import io.rafty.vertx.service.state.UnreadableValueException;
 import io.rafty.vertx.service.state.UnstorableException;
 import io.rafty.vertx.transaction.CommandHandlerOutcome;
 import io.rafty.vertx.transaction.IndexStatus;
-import io.rafty.vertx.transaction.PendingConsumerAndMigrationWork;
+import io.rafty.vertx.transaction.PendingBackgroundWork;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
@@ -39,7 +39,7 @@ final class LeaderCommandExecutor<S, E> {
 
   private final Service<S, E> service;
   private final StateStore store;
-  private final ReplicatedServiceMetadata ledger;
+  private final ServiceMetadata metadata;
   private final EventConsumerTracker<E> consumers;
   private final StateMigrationRunner<S, E> migrations;
   private final HandlerRunner handlers;
@@ -48,23 +48,23 @@ final class LeaderCommandExecutor<S, E> {
   /** True if a migration was unfinished during this batch. */
   private boolean migrating;
 
-  LeaderCommandExecutor(Service<S, E> service, StateStore store, ReplicatedServiceMetadata ledger,
+  LeaderCommandExecutor(Service<S, E> service, StateStore store, ServiceMetadata metadata,
                         EventConsumerTracker<E> consumers, StateMigrationRunner<S, E> migrations,
                         HandlerRunner handlers, PendingEvaluations pending) {
     this.service = service;
     this.store = store;
-    this.ledger = ledger;
+    this.metadata = metadata;
     this.consumers = consumers;
     this.migrations = migrations;
     this.handlers = handlers;
     this.pending = pending;
-    this.admission = new TransactionAdmission(store, ledger, consumers, handlers, pending);
+    this.admission = new TransactionAdmission(store, metadata, consumers, handlers, pending);
   }
 
   /** Called before each evaluation. */
   void advance(long clusterMillis) {
     pending.advance(clusterMillis);
-    migrating |= migrations.current(ledger) > 0;
+    migrating |= migrations.current(metadata) > 0;
   }
 
   /** The status reads the collections during a migration, and while a value is unreadable. No write stays then. */
@@ -79,11 +79,11 @@ final class LeaderCommandExecutor<S, E> {
   /** The timer that must run at {@code now}, before a command that has arrived at {@code arrivedAt}. */
   @Nullable Due nextTimer(long now, long arrivedAt) {
     admission.resumeTimers();
-    return ledger.timerQueue().next(now, arrivedAt);
+    return metadata.timerQueue().next(now, arrivedAt);
   }
 
-  Optional<PendingConsumerAndMigrationWork.MigrationState> migrationState() {
-    return migrations.state(store, ledger);
+  Optional<PendingBackgroundWork.MigrationState> migrationState() {
+    return migrations.state(store, metadata);
   }
 
   IndexStatus maintainIndexes(BooleanSupplier mayBuild) {
@@ -115,7 +115,7 @@ final class LeaderCommandExecutor<S, E> {
   CommandHandlerOutcome command(Supplier<Command<?>> decoder, Supplier<Buffer> request, @Nullable Due timer,
                                 int maxBytes) {
     int mark = store.mark();
-    long lastId = ledger.lastId();
+    long lastId = metadata.lastId();
     String name = "a command";
     try {
       Command<?> command = decoder.get();
@@ -161,50 +161,50 @@ final class LeaderCommandExecutor<S, E> {
   /** Rejects a command, or postpones a timer. */
   CommandHandlerOutcome retryLater(@Nullable Due timer, RetryLater later) {
     if (timer != null) {
-      TimerQueue queue = ledger.timerQueue();
+      TimerQueue queue = metadata.timerQueue();
       long millis = handlers.takeMillis();
       if (later.footprint().isPresent()) {
-        queue.limit(timer, later, ledger.time(), millis);
+        queue.limit(timer, later, metadata.time(), millis);
       } else {
-        queue.postpone(timer, later.why(), ledger.time(), millis);
+        queue.postpone(timer, later.why(), metadata.time(), millis);
       }
     }
     return CommandHandlerOutcome.rejected(later.toRejection());
   }
 
   private boolean isUpgrading() {
-    return ledger.version() < service.version();
+    return metadata.version() < service.version();
   }
 
   private void undo(int mark, long lastId) {
     store.undo(mark);
-    ledger.reset(lastId, ledger.time());
+    metadata.reset(lastId, metadata.time());
   }
 
   private CommandHandlerOutcome runBuiltIn(BuiltInCommand command) {
     if (command instanceof BuiltInCommand.RemoveConsumer removal) {
-      boolean had = ledger.positions().consumers().containsKey(removal.consumer());
+      boolean had = metadata.positions().consumers().containsKey(removal.consumer());
       return CommandHandlerOutcome.succeeded(Buffer.buffer(Boolean.toString(had)),
         writesOf(List.of(consumers.remove(removal.consumer()))), List.of());
     } else if (command instanceof BuiltInCommand.SkipEvent skip) {
-      List<ServiceMetadataChange> effects = consumers.skip(skip.consumer(), skip.event(), ledger).stream().toList();
+      List<ServiceMetadataChange> effects = consumers.skip(skip.consumer(), skip.event(), metadata).stream().toList();
       return CommandHandlerOutcome.succeeded(JsonObject.of("skipped", !effects.isEmpty()).toBuffer(),
         writesOf(effects), List.of());
     }
-    long before = ledger.lastId();
-    ledger.reset(Math.max(before, ((BuiltInCommand.RaiseIds) command).floor()), ledger.time());
-    return CommandHandlerOutcome.succeeded(Buffer.buffer(Long.toString(ledger.lastId())), writesOf(before, List.of()),
+    long before = metadata.lastId();
+    metadata.reset(Math.max(before, ((BuiltInCommand.RaiseIds) command).floor()), metadata.time());
+    return CommandHandlerOutcome.succeeded(Buffer.buffer(Long.toString(metadata.lastId())), writesOf(before, List.of()),
       List.of());
   }
 
   private Step<E> newStep(boolean scheduled) {
-    return new Step<>(service, ledger, scheduled, isUpgrading() ? store.warnings()::discarded : null,
+    return new Step<>(service, metadata, scheduled, isUpgrading() ? store.warnings()::discarded : null,
       store.statementLimit());
   }
 
   private CommandHandlerOutcome run(Command<?> command, Supplier<Buffer> request, @Nullable Due timer, int maxBytes) {
     int mark = store.mark();
-    long lastId = ledger.lastId();
+    long lastId = metadata.lastId();
     Step<E> step = newStep(timer != null);
     if (timer != null) {
       step.cancel(timer.key());
@@ -244,7 +244,7 @@ final class LeaderCommandExecutor<S, E> {
       }
     }
     store.indexes().end();
-    pending.add(writes, change, all, timer != null, consumers.exist(ledger));
+    pending.add(writes, change, all, timer != null, consumers.exist(metadata));
     return CommandHandlerOutcome.succeeded(logged, writes,
       store.warnings().isEmpty() ? List.of() : warnings("the handler of " + name));
   }
@@ -260,12 +260,12 @@ final class LeaderCommandExecutor<S, E> {
 
   /** Throws a rejection if the work uses a collection that is being migrated, or reads one that is not filled yet. */
   private <T> T guarded(Use use, Supplier<T> work) {
-    int version = migrations.current(ledger);
+    int version = migrations.current(metadata);
     if (version == 0 && !isUpgrading()) {
       return work.get();
     }
-    return store.locks().guard(version == 0 ? Set.of() : migrations.locked(store, ledger, use == Use.QUERY),
-      use == Use.ENCODING ? Set.of() : migrations.unfilled(store, ledger), work, locked -> {
+    return store.locks().guard(version == 0 ? Set.of() : migrations.locked(store, metadata, use == Use.QUERY),
+      use == Use.ENCODING ? Set.of() : migrations.unfilled(store, metadata), work, locked -> {
         String why = locked ? "the request uses data that is being migrated to version " + version + ": retry later"
           : "the request reads data that a migration fills once all members are upgraded: retry later";
         RetryLater later = new RetryLater(locked ? OverloadCause.MIGRATION : OverloadCause.UPGRADE, why);
@@ -293,26 +293,26 @@ final class LeaderCommandExecutor<S, E> {
   /** No consumer of this code may miss an event. */
   private List<ServiceMetadataChange> withRegistrations(List<ServiceMetadataChange> effects) {
     return !admission.keepsEvents(effects) ? effects
-      : Stream.concat(consumers.registrations(ledger).stream(), effects.stream()).toList();
+      : Stream.concat(consumers.registrations(metadata).stream(), effects.stream()).toList();
   }
 
   /** Encodes the writes since a mark. */
   private byte[] encode(int mark, long lastId, List<ServiceMetadataChange> effects, int maxBytes) {
-    return EncodedWrites.encode(store, mark, AbstractServiceStateMachine.rules(ledger), isUpgrading(),
-      ledger.lastId() == lastId ? 0 : ledger.lastId(), effects, maxBytes);
+    return EncodedWrites.encode(store, mark, AbstractServiceStateMachine.rules(metadata), isUpgrading(),
+      metadata.lastId() == lastId ? 0 : metadata.lastId(), effects, maxBytes);
   }
 
   /** Makes sure that the writes since a mark are what every server gets when it decodes them. */
   private StateChange putOnTrial(int mark, byte[] writes) {
-    if (!store.isUnchangedByDecoding(mark, ledger.version())) {
+    if (!store.isUnchangedByDecoding(mark, metadata.version())) {
       store.undo(mark);
-      EncodedWrites.apply(writes, store, ledger);
+      EncodedWrites.apply(writes, store, metadata);
     }
     return store.endTrial(mark);
   }
 
   private byte[] writesOf(List<ServiceMetadataChange> effects) {
-    return writesOf(ledger.lastId(), effects);
+    return writesOf(metadata.lastId(), effects);
   }
 
   /** Evaluates an entry that changes no collection. {@code lastId} is the last id before it. */
@@ -345,22 +345,22 @@ final class LeaderCommandExecutor<S, E> {
 
   /** Evaluates the entry without a command: the positions of the consumers, and the next step of a migration. */
   CommandHandlerOutcome background(int maxBytes, BooleanSupplier hasTime) {
-    List<ServiceMetadataChange> progress = consumers.progress(ledger);
+    List<ServiceMetadataChange> progress = consumers.progress(metadata);
     Optional<CommandHandlerOutcome.Bug> bug = Optional.empty();
     // if a failed step has used up the time, the next entry retries with a smaller step
-    for (boolean first = true; migrations.isStepDue(ledger, ledger.time()) && (first || hasTime.getAsBoolean());
+    for (boolean first = true; migrations.isStepDue(metadata, metadata.time()) && (first || hasTime.getAsBoolean());
          first = false) {
       int mark = store.mark();
-      long lastId = ledger.lastId();
+      long lastId = metadata.lastId();
       try {
-        String name = "the migration to version " + migrations.current(ledger);
+        String name = "the migration to version " + migrations.current(metadata);
         return CommandHandlerOutcome.succeeded(NO_RESULT, migrate(progress, maxBytes, hasTime), warnings(name));
       } catch (Throwable thrown) {
         undo(mark, lastId);
         if (isFinal(thrown) || !migrations.shrinkStep()) {
-          String what = "the migration to version " + migrations.current(ledger);
+          String what = "the migration to version " + migrations.current(metadata);
           bug = Optional.of(new CommandHandlerOutcome.Bug(what, thrown, false));
-          migrations.failed(ledger, thrown);
+          migrations.failed(metadata, thrown);
         }
       }
     }
@@ -374,13 +374,14 @@ final class LeaderCommandExecutor<S, E> {
 
   private byte[] migrate(List<ServiceMetadataChange> progress, int maxBytes, BooleanSupplier hasTime) {
     int mark = store.mark();
-    long lastId = ledger.lastId();
+    long lastId = metadata.lastId();
     Step<E> step = newStep(true);
     List<ServiceMetadataChange> effects = new ArrayList<>(progress);
     try {
-      effects.add(handlers.run(store.statementLimit(), "the migration to version " + migrations.current(ledger), false,
-        () -> Buffer.buffer(ledger.positions().running().toString()),
-        () -> withIndexes(true, () -> store.handle(() -> migrations.step(store, ledger, step, hasTime)))));
+      effects.add(handlers.run(store.statementLimit(), "the migration to version " + migrations.current(metadata),
+        false,
+        () -> Buffer.buffer(metadata.positions().running().toString()),
+        () -> withIndexes(true, () -> store.handle(() -> migrations.step(store, metadata, step, hasTime)))));
     } catch (IndexNotReadyException e) {
       throw withoutIndex(e);
     } finally {
@@ -395,7 +396,7 @@ final class LeaderCommandExecutor<S, E> {
     store.checkEntry(writes);
     StateChange change = putOnTrial(mark, writes);
     admission.checkQuota(transaction, true);
-    pending.add(writes, change, all, false, consumers.exist(ledger));
+    pending.add(writes, change, all, false, consumers.exist(metadata));
     migrations.succeeded(writes.length, maxBytes);
     return writes;
   }

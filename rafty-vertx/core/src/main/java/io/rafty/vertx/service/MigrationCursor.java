@@ -21,12 +21,12 @@ final class MigrationCursor<S, E> {
 
   /** Begins after the stored position of a running migration, or else before the first element. */
   MigrationCursor(StateStore store, StateMigrationRunner.Definition<S, E> migration, CollectionTraversal elements,
-                  Optional<ConsumerAndMigrationProgress.Migration> running) {
+                  Optional<BackgroundProgress.Migration> running) {
     this.store = store;
     this.migration = migration;
     this.elements = elements;
     running.ifPresent(begun -> elements.resumeAfter(begun.after()));
-    running.flatMap(ConsumerAndMigrationProgress.Migration::afterPart).ifPresent(position -> {
+    running.flatMap(BackgroundProgress.Migration::afterPart).ifPresent(position -> {
       if (migration.parts().isEmpty()) {
         throw new UnstorableException("the migration has visited some parts of an element, but this code visits whole"
           + " elements: deploy a version that finishes it part by part");
@@ -72,9 +72,9 @@ final class MigrationCursor<S, E> {
   }
 
   /** The position to store. Something must have been visited. */
-  ConsumerAndMigrationProgress.Migration position(Set<String> locked) {
+  BackgroundProgress.Migration position(Set<String> locked) {
     remainingParts().ifPresent(rest -> rest.requireSameCollection(findParts()));
-    return new ConsumerAndMigrationProgress.Migration(migration.version(), elements.path(), elements.position(), locked,
+    return new BackgroundProgress.Migration(migration.version(), elements.path(), elements.position(), locked,
       remainingParts().map(CollectionTraversal::position));
   }
 }

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * Holds the state of a service, and the evaluations whose entries are not applied yet. Their writes stay in the state,
  * so the leader neither undoes nor decodes them again, and the next batch need not wait.
  *
- * <p>Readers get the state only from {@link #committedState}. The {@link ReplicatedServiceMetadata} has only committed
+ * <p>Readers get the state only from {@link #committedState}. The {@link ServiceMetadata} has only committed
  * values, except for the ids, the time and the position of a migration during a batch.
  */
 final class PendingEvaluations {
@@ -23,11 +23,11 @@ final class PendingEvaluations {
   }
 
   /** The committed values that a batch changes. */
-  private record Committed(long lastId, long time, ConsumerAndMigrationProgress positions) {
+  private record Committed(long lastId, long time, BackgroundProgress positions) {
   }
 
   private final StateStore store;
-  private final ReplicatedServiceMetadata metadata;
+  private final ServiceMetadata metadata;
   private final long keptBytes;
   private final PendingTimers timers;
   /** The oldest first. Each has seen the applied state, and the evaluations before it. */
@@ -38,7 +38,7 @@ final class PendingEvaluations {
   private boolean withdrawn;
   private long eventBytes;
 
-  PendingEvaluations(StateStore store, ReplicatedServiceMetadata metadata, long keptBytes) {
+  PendingEvaluations(StateStore store, ServiceMetadata metadata, long keptBytes) {
     this.store = store;
     this.metadata = metadata;
     this.keptBytes = keptBytes;
@@ -91,7 +91,7 @@ final class PendingEvaluations {
     long bytes = 0;
     for (ServiceMetadataChange effect : effects) {
       if (effect instanceof ServiceMetadataChange.Emit emit) {
-        bytes += hasConsumers ? ReplicatedServiceMetadata.weight(emit.event()) : 0;
+        bytes += hasConsumers ? ServiceMetadata.weight(emit.event()) : 0;
       } else if (effect.timerKey().isPresent()) {
         timers.add(effect.timerKey().get(), effect, byTimer);
       } else if (effect instanceof ServiceMetadataChange.Migrating

@@ -1,6 +1,6 @@
 package io.rafty.vertx.service;
 
-import io.rafty.vertx.transaction.AllFieldsQueryMarker;
+import io.rafty.vertx.transaction.AllFieldsMarker;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -18,7 +18,7 @@ public record PendingEvent(String consumer, long number, long backlog, String js
 
   /** The stored events have their hidden fields, so the query must ask for all fields. */
   static final Buffer QUERY =
-    AllFieldsQueryMarker.askingForAllFields(Buffer.buffer("{\"" + BuiltInCommand.PREFIX + "pendingEvents\":{}}"));
+    AllFieldsMarker.askingForAllFields(Buffer.buffer("{\"" + BuiltInCommand.PREFIX + "pendingEvents\":{}}"));
 
   private static final String FIELD = "pendingEvents";
 

@@ -1,6 +1,6 @@
 package io.rafty.vertx.service;
 
-import io.rafty.vertx.service.ReplicatedServiceMetadata.Timer;
+import io.rafty.vertx.service.ServiceMetadata.Timer;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The changes of timers that a leader has evaluated, and not applied yet. They are in the {@link TimerQueue}, which
- * decides what the leader runs next. The timers in the {@link ReplicatedServiceMetadata} are always the committed ones.
+ * decides what the leader runs next. The timers in the {@link ServiceMetadata} are always the committed ones.
  */
 final class PendingTimers {
 
@@ -25,11 +25,11 @@ final class PendingTimers {
     }
   }
 
-  private final ReplicatedServiceMetadata metadata;
+  private final ServiceMetadata metadata;
   private final TimerQueue queue;
   private final Map<String, Changes> changes = new LinkedHashMap<>();
 
-  PendingTimers(ReplicatedServiceMetadata metadata) {
+  PendingTimers(ServiceMetadata metadata) {
     this.metadata = metadata;
     this.queue = metadata.timerQueue();
   }

@@ -21,11 +21,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class PendingWorkCheck {
 
-  private record UnreadableTimer(String key, ReplicatedServiceMetadata.Timer timer, RuntimeException report) {
+  private record UnreadableTimer(String key, ServiceMetadata.Timer timer, RuntimeException report) {
   }
 
   private final Service<?, ?> service;
-  private final ReplicatedServiceMetadata ledger;
+  private final ServiceMetadata metadata;
   private final EventConsumerTracker<?> consumers;
 
   private Optional<UnreadableTimer> unreadableTimer = Optional.empty();
@@ -36,9 +36,9 @@ final class PendingWorkCheck {
   /** The consumers check later events themselves. */
   private long lastEventToCheck = -1;
 
-  PendingWorkCheck(Service<?, ?> service, ReplicatedServiceMetadata ledger, EventConsumerTracker<?> consumers) {
+  PendingWorkCheck(Service<?, ?> service, ServiceMetadata metadata, EventConsumerTracker<?> consumers) {
     this.service = service;
-    this.ledger = ledger;
+    this.metadata = metadata;
     this.consumers = consumers;
   }
 
@@ -50,11 +50,11 @@ final class PendingWorkCheck {
   }
 
   /** Decodes the command of a timer. If that fails, the timer is reported, and the result is empty. */
-  Optional<Command<?>> decodeTimer(String key, ReplicatedServiceMetadata.Timer timer) {
+  Optional<Command<?>> decodeTimer(String key, ServiceMetadata.Timer timer) {
     try {
-      return Optional.of((Command<?>) Objects.requireNonNull(Json.decode(service.commandShape(),
+      return Optional.of((Command<?>) Objects.requireNonNull(Json.decode(service.commandSerializer(),
         Buffer.buffer(timer.command()),
-        new TypeSerializer.Rules(ledger.version(), TypeSerializer.Use.REQUEST).with(ValueHooks.LOSSLESS))));
+        new TypeSerializer.Rules(metadata.version(), TypeSerializer.Use.REQUEST).with(ValueHooks.LOSSLESS))));
     } catch (RuntimeException e) {
       if (unreadableTimer.isEmpty()) {
         unreadableTimer = Optional.of(new UnreadableTimer(key, timer, new IllegalStateException("the timer '"
@@ -66,14 +66,14 @@ final class PendingWorkCheck {
   }
 
   UnreadableData search(BooleanSupplier hasTime) {
-    if (unreadableTimer.filter(found -> !ledger.timer(found.key).equals(Optional.of(found.timer))).isPresent()) {
+    if (unreadableTimer.filter(found -> !metadata.timer(found.key).equals(Optional.of(found.timer))).isPresent()) {
       // a timer that was due may have been found before the search reached it
       lastCheckedTimer = timersChecked ? null : lastCheckedTimer;
       timersChecked = false;
       unreadableTimer = Optional.empty();
     }
     while (!timersChecked && unreadableTimer.isEmpty() && hasTime.getAsBoolean()) {
-      Optional<Map.Entry<String, ReplicatedServiceMetadata.Timer>> next = ledger.timerAfter(lastCheckedTimer);
+      Optional<Map.Entry<String, ServiceMetadata.Timer>> next = metadata.timerAfter(lastCheckedTimer);
       next.ifPresent(timer -> decodeTimer(timer.getKey(), timer.getValue()));
       timersChecked = next.isEmpty();
       lastCheckedTimer = next.map(Map.Entry::getKey).orElse(null);
@@ -84,9 +84,9 @@ final class PendingWorkCheck {
   }
 
   private boolean searchEvents(BooleanSupplier hasTime) {
-    lastEventToCheck = lastEventToCheck < 0 ? ledger.lastChange() : lastEventToCheck;
+    lastEventToCheck = lastEventToCheck < 0 ? metadata.lastChange() : lastEventToCheck;
     long handled = service.consumers().keySet().stream()
-      .mapToLong(name -> ledger.positions().consumers().getOrDefault(name, Long.MAX_VALUE)).min()
+      .mapToLong(name -> metadata.positions().consumers().getOrDefault(name, Long.MAX_VALUE)).min()
       .orElse(Long.MAX_VALUE);
     if (handled >= lastCheckedEvent) {
       lastCheckedEvent = Math.min(handled, lastEventToCheck);
@@ -94,7 +94,7 @@ final class PendingWorkCheck {
     }
     while (unreadableEvent.isEmpty() && lastCheckedEvent < lastEventToCheck && hasTime.getAsBoolean()) {
       try {
-        consumers.decode(ledger.event(++lastCheckedEvent));
+        consumers.decode(metadata.event(++lastCheckedEvent));
       } catch (UnreadableEventException e) {
         unreadableEvent = Optional.of(new IllegalStateException("event " + lastCheckedEvent + " is kept, but no"
           + " consumer can get it: " + e.getMessage() + ". Deploy code that reads it", e.getCause()));

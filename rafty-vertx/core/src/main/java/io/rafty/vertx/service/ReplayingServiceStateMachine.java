@@ -34,7 +34,7 @@ final class ReplayingServiceStateMachine<S, E> extends AbstractServiceStateMachi
   private static final String WORKERS = "rafty-service";
 
   /** The two values of a snapshot. */
-  private record Image(ReplicatedServiceMetadata ledger, Object state) {
+  private record Image(ServiceMetadata metadata, Object state) {
   }
 
   private Object state;
@@ -51,16 +51,16 @@ final class ReplayingServiceStateMachine<S, E> extends AbstractServiceStateMachi
 
   @Override
   long checksumOfState(ToLongBiFunction<TypeSerializer, Object> checksum) {
-    return checksum.applyAsLong(service.stateShape(), state);
+    return checksum.applyAsLong(service.stateSerializer(), state);
   }
 
   @Override
   public void versionReached(int version) {
     requireVersion(version);
-    if (version > ledger.version() && service.stateVersion() > ledger.version()) {
+    if (version > metadata.version() && service.stateVersion() > metadata.version()) {
       emptyNewFields();
     }
-    ledger.version(version);
+    metadata.version(version);
   }
 
   /**
@@ -68,8 +68,8 @@ final class ReplayingServiceStateMachine<S, E> extends AbstractServiceStateMachi
    * depends on when a server was upgraded, and on the snapshot from which it started.
    */
   private void emptyNewFields() {
-    RoundTripCopy copy = RoundTripCopy.in(ledger.version());
-    Object emptied = Objects.requireNonNull(copy.of(service.stateShape(), state));
+    RoundTripCopy copy = RoundTripCopy.in(metadata.version());
+    Object emptied = Objects.requireNonNull(copy.of(service.stateSerializer(), state));
     if (copy.hasEmptied()) {
       copy.requireFaithful();
       state = emptied;
@@ -78,23 +78,23 @@ final class ReplayingServiceStateMachine<S, E> extends AbstractServiceStateMachi
 
   @Override
   public Future<Buffer> apply(long index, Buffer command) {
-    return apply(index, ledger.time(), command);
+    return apply(index, metadata.time(), command);
   }
 
   @Override
   public Future<Buffer> apply(long index, long clusterMillis, Buffer bytes) {
     Optional<Command<?>> command = NOTHING.equals(bytes) ? Optional.empty() : Optional.of(logged.command(bytes));
-    ledger.advance(clusterMillis);
+    metadata.advance(clusterMillis);
     applyDue();
     if (command.isEmpty()) {
       // if more is due, the next alarm follows
       return Future.succeededFuture(Buffer.buffer());
     }
     Optional<Context> context = Optional.ofNullable(Vertx.currentContext());
-    while (context.isEmpty() && ledger.dueKey().isPresent()) {
+    while (context.isEmpty() && metadata.dueKey().isPresent()) {
       applyDue();
     }
-    if (ledger.dueKey().isEmpty()) {
+    if (metadata.dueKey().isEmpty()) {
       return Future.succeededFuture(run(command.get(), false));
     }
     return Future.future(result -> catchUp(context.orElseThrow().owner(), command.get(), result));
@@ -107,7 +107,7 @@ final class ReplayingServiceStateMachine<S, E> extends AbstractServiceStateMachi
   private void catchUp(Vertx vertx, Command<?> command, Promise<Buffer> result) {
     vertx.timer(1).onComplete(later -> ExceptionSafeCalls.run(() -> {
       applyDue();
-      if (ledger.dueKey().isPresent()) {
+      if (metadata.dueKey().isPresent()) {
         catchUp(vertx, command, result);
       } else {
         result.complete(run(command, false));
@@ -116,9 +116,9 @@ final class ReplayingServiceStateMachine<S, E> extends AbstractServiceStateMachi
   }
 
   private void applyDue() {
-    for (int i = 0; i < MAX_DUE_COMMANDS_PER_TURN && ledger.dueKey().isPresent(); i++) {
-      String key = ledger.dueKey().orElseThrow();
-      String json = ledger.cancel(key).orElseThrow().command();
+    for (int i = 0; i < MAX_DUE_COMMANDS_PER_TURN && metadata.dueKey().isPresent(); i++) {
+      String key = metadata.dueKey().orElseThrow();
+      String json = metadata.cancel(key).orElseThrow().command();
       ExceptionSafeCalls.run(() -> run(logged.decode(Buffer.buffer(json)), true)).ifPresent(thrown -> {
         if (thrown instanceof OutOfMemoryError error) {
           throw error;
@@ -133,9 +133,9 @@ final class ReplayingServiceStateMachine<S, E> extends AbstractServiceStateMachi
   }
 
   private Buffer run(Command<?> command, boolean scheduled) {
-    Step<E> step = new Step<>(service, ledger, scheduled, null, null);
+    Step<E> step = new Step<>(service, metadata, scheduled, null, null);
     Buffer result = service.apply(state, command, step);
-    step.effects().forEach(effect -> effect.applyTo(ledger, service.keptBytes()));
+    step.effects().forEach(effect -> effect.applyTo(metadata, service.keptBytes()));
     return result;
   }
 
@@ -148,8 +148,8 @@ final class ReplayingServiceStateMachine<S, E> extends AbstractServiceStateMachi
     Optional<Context> context = Optional.ofNullable(Vertx.currentContext());
     return onWorker(context, this::copy).map(image -> {
       Future<Deque<Buffer>> written = onWorker(context, () -> Json.chunks(out -> {
-        image.ledger().write(out);
-        service.stateShape().write(out, image.state(), rules(image.ledger()));
+        image.metadata().write(out);
+        service.stateSerializer().write(out, image.state(), rules(image.metadata()));
       }));
       return Optional.of(() -> written.map(chunks -> Optional.ofNullable(chunks.poll())));
     });
@@ -157,9 +157,9 @@ final class ReplayingServiceStateMachine<S, E> extends AbstractServiceStateMachi
 
   @Override
   public boolean mayBeUnsavable() {
-    RoundTripCopy sample = RoundTripCopy.sample(ledger.version());
+    RoundTripCopy sample = RoundTripCopy.sample(metadata.version());
     return ExceptionSafeCalls.run(() -> {
-      sample.of(service.stateShape(), state);
+      sample.of(service.stateSerializer(), state);
       sample.requireFaithful();
     }).isPresent();
   }
@@ -170,12 +170,12 @@ final class ReplayingServiceStateMachine<S, E> extends AbstractServiceStateMachi
   }
 
   private Image copy() {
-    RoundTripCopy copy = RoundTripCopy.in(ledger.version());
+    RoundTripCopy copy = RoundTripCopy.in(metadata.version());
     Image image = new Image(
-      (ReplicatedServiceMetadata) Objects.requireNonNull(copy.of(ReplicatedServiceMetadata.SERIALIZER, ledger)),
-      Objects.requireNonNull(copy.of(service.stateShape(), state)));
+      (ServiceMetadata) Objects.requireNonNull(copy.of(ServiceMetadata.SERIALIZER, metadata)),
+      Objects.requireNonNull(copy.of(service.stateSerializer(), state)));
     copy.requireFaithful();
-    ledger.copyEventsTo(image.ledger());
+    metadata.copyEventsTo(image.metadata());
     return image;
   }
 
@@ -189,18 +189,18 @@ final class ReplayingServiceStateMachine<S, E> extends AbstractServiceStateMachi
         state = service.newState();
         return onWorker(context, () -> (Image) Objects.requireNonNull(Json.read(all, this::image)));
       }).map(image -> {
-        ledger = image.ledger();
+        metadata = image.metadata();
         state = image.state();
         return image;
       }).mapEmpty();
   }
 
   private Image image(JsonParser in) throws IOException {
-    ReplicatedServiceMetadata read = readLedger(in);
-    if (read.format() != ReplicatedServiceMetadata.REPLAYING_FORMAT) {
+    ServiceMetadata read = readMetadata(in);
+    if (read.format() != ServiceMetadata.REPLAYING_FORMAT) {
       throw new WrongStateMachineKindException(service.name(), false);
     }
-    return new Image(read.restored(), Objects.requireNonNull(Json.next(in, service.stateShape(), rules(read))));
+    return new Image(read.restored(), Objects.requireNonNull(Json.next(in, service.stateSerializer(), rules(read))));
   }
 
   /** Runs work on a worker thread, or directly in a simulation, which has no context and no event loop. */

@@ -6,10 +6,11 @@ import java.util.HashMap;
 import java.util.Map;
 
 /** The command handlers or the query handlers of a service, by request class. Immutable. */
-record RequestHandlerRegistry<F>(PolymorphicSerializer shape, Map<Class<?>, RequestHandlerRegistry.Entry<F>> byType) {
+record RequestHandlerRegistry<F>(PolymorphicSerializer serializer,
+  Map<Class<?>, RequestHandlerRegistry.Entry<F>> byType) {
 
   /** The function for one class, and the type that it returns. */
-  record Entry<F>(F function, ResultOrEventType output) {
+  record Entry<F>(F function, OutputType output) {
   }
 
   static <F> RequestHandlerRegistry<F> none() {
@@ -17,12 +18,12 @@ record RequestHandlerRegistry<F>(PolymorphicSerializer shape, Map<Class<?>, Requ
   }
 
   /** Adds a class, or all classes of a sealed type; {@code marker} is the interface that declares their result type. */
-  RequestHandlerRegistry<F> with(TypeSerializers shapes, Class<?> type, Class<?> marker, F function) {
-    PolymorphicSerializer more = shape;
+  RequestHandlerRegistry<F> with(TypeSerializers serializers, Class<?> type, Class<?> marker, F function) {
+    PolymorphicSerializer more = serializer;
     Map<Class<?>, Entry<F>> all = new HashMap<>(byType);
     for (Class<?> kind : TypeSerializers.kinds(type)) {
-      more = more.with(kind, shapes);
-      all.put(kind, new Entry<>(function, ResultOrEventType.of(TypeSerializers.argument(kind, marker), shapes)));
+      more = more.with(kind, serializers);
+      all.put(kind, new Entry<>(function, OutputType.of(TypeSerializers.argument(kind, marker), serializers)));
     }
     return new RequestHandlerRegistry<>(more, all);
   }

@@ -35,10 +35,10 @@ final class RouteSerializers {
 
   /** Throws an {@link IllegalArgumentException} if a body cannot have that class. */
   TypeSerializer ofBody(Class<?> type, Vertx vertx) {
-    TypeSerializer shape = bodies.computeIfAbsent(type,
+    TypeSerializer serializer = bodies.computeIfAbsent(type,
       first -> declared.examine(first, CellSerializer.EXTENSION, warnings));
     logWarnings(vertx);
-    return shape;
+    return serializer;
   }
 
   /** Throws an {@link IllegalArgumentException} if the value contains an object that has no JSON form. */

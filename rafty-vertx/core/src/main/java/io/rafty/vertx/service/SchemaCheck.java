@@ -19,7 +19,8 @@ final class SchemaCheck {
 
   SchemaCheck(Service<?, ?> service) {
     this.service = service.name();
-    this.declared = new DeclaredSchema(service.version(), service.stateShape(), service.eventOutput().shape());
+    this.declared = new DeclaredSchema(service.version(), service.stateSerializer(),
+      service.eventOutput().serializer());
     this.id = idOf(declared.schema());
   }
 

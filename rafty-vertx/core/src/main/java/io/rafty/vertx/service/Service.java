@@ -124,8 +124,8 @@ public final class Service<S, E> {
     void migrate(S state, T element, P part, Step<E> step);
   }
 
-  private record Types<S>(String name, Class<S> state, TypeSerializer stateShape, int stateVersion,
-                          ResultOrEventType events,
+  private record Types<S>(String name, Class<S> state, TypeSerializer stateSerializer, int stateVersion,
+                          OutputType events,
     ServiceTypeMetadata declared, RouteSerializers routes, ExceptionMappings rejections) {
   }
 
@@ -159,13 +159,13 @@ public final class Service<S, E> {
 
   private static <S, E> Service<S, E> empty(String name, Class<S> state, Class<E> events,
                                             ServiceTypeMetadata declared) {
-    TypeSerializers shapes = declared.newShapes();
-    TypeSerializer stateShape = shapes.of(state);
-    Types<S> types = new Types<>(Objects.requireNonNull(name, "name"), state, stateShape, shapes.newest(),
-      ResultOrEventType.of(events, shapes), declared, new RouteSerializers(declared.codecs()), ExceptionMappings.NONE);
+    TypeSerializers serializers = declared.newSerializers();
+    TypeSerializer stateSerializer = serializers.of(state);
+    Types<S> types = new Types<>(Objects.requireNonNull(name, "name"), state, stateSerializer, serializers.newest(),
+      OutputType.of(events, serializers), declared, new RouteSerializers(declared.codecs()), ExceptionMappings.NONE);
     return new Service<>(types, RequestHandlerRegistry.none(), RequestHandlerRegistry.none(),
-      new Tasks<>(Map.of(), new TreeMap<>(), List.of()), shapes.newest(),
-      new Limits(DEFAULT_KEPT_BYTES, OptionalLong.empty()), List.copyOf(shapes.warnings()));
+      new Tasks<>(Map.of(), new TreeMap<>(), List.of()), serializers.newest(),
+      new Limits(DEFAULT_KEPT_BYTES, OptionalLong.empty()), List.copyOf(serializers.warnings()));
   }
 
   /** Creates a service without events: see {@link #create(String, Class, Class)}. */
@@ -221,7 +221,7 @@ public final class Service<S, E> {
   @Deprecated
   public static <S, E> Service<S, E> of(String name, Class<S> state, Class<E> events) {
     Service<S, E> service = empty(name, state, events, new ServiceTypeMetadata(true, List.of()));
-    if (state.isInterface() || !service.stateShape().isMutable()) {
+    if (state.isInterface() || !service.stateSerializer().isMutable()) {
       throw new IllegalArgumentException("the state type " + state.getName() + " is immutable or an interface, so"
         + " commands cannot change it: use a record with collections, or a final class with fields");
     }
@@ -233,17 +233,17 @@ public final class Service<S, E> {
   /** Returns a copy of this service with a handler for a command, or for all commands of a sealed interface. */
   public <C extends Command<R>, R> Service<S, E> command(Class<C> type, Applier<S, C, R, E> apply) {
     Objects.requireNonNull(apply, "apply");
-    TypeSerializers shapes = types.declared.newShapes();
-    return with(commands.with(shapes, type, Command.class,
-      (state, command, step) -> apply.apply(state, type.cast(command), step)), queries, shapes);
+    TypeSerializers serializers = types.declared.newSerializers();
+    return with(commands.with(serializers, type, Command.class,
+      (state, command, step) -> apply.apply(state, type.cast(command), step)), queries, serializers);
   }
 
   /** Returns a copy of this service with a handler for a query, or for all queries of a sealed interface. */
   public <Q extends Query<A>, A> Service<S, E> query(Class<Q> type, Answerer<S, Q, A> answer) {
     Objects.requireNonNull(answer, "answer");
-    TypeSerializers shapes = types.declared.newShapes();
-    return with(commands, queries.with(shapes, type, Query.class,
-      (state, query, now) -> answer.answer(state, type.cast(query), now)), shapes);
+    TypeSerializers serializers = types.declared.newSerializers();
+    return with(commands, queries.with(serializers, type, Query.class,
+      (state, query, now) -> answer.answer(state, type.cast(query), now)), serializers);
   }
 
   private Service<S, E> with(RequestHandlerRegistry<Applier<S, Object, Object, E>> allCommands,
@@ -291,7 +291,7 @@ public final class Service<S, E> {
       throw new IllegalArgumentException("there are two indexes named '" + index.name() + "': rename the new index");
     }
     // rejects an invalid map
-    newStore().indexes().add(index.definition(), types.declared::newShapes);
+    newStore().indexes().add(index.definition(), types.declared::newSerializers);
     return new Service<>(types, commands, queries, new Tasks<>(tasks.consumers, tasks.migrations,
       Stream.concat(tasks.indexes.stream(), Stream.of(index.definition())).toList()), version, limits, warnings);
   }
@@ -405,7 +405,7 @@ public final class Service<S, E> {
   public <X extends Exception> Service<S, E> rejectOn(Class<X> type,
                                                       Function<? super X, CommandFailedException> rejection) {
     requireTransactions("rejectOn");
-    return new Service<>(new Types<>(types.name, types.state, types.stateShape, types.stateVersion, types.events,
+    return new Service<>(new Types<>(types.name, types.state, types.stateSerializer, types.stateVersion, types.events,
       types.declared, types.routes, types.rejections.with(type, rejection)), commands, queries, tasks, version, limits,
       warnings);
   }
@@ -430,38 +430,38 @@ public final class Service<S, E> {
 
   /** The codec of the commands, for the test kit and for raw requests. */
   public Codec<Command<?>> commands() {
-    return codec(commands.shape(), TypeSerializer.Rules.STRICT);
+    return codec(commands.serializer(), TypeSerializer.Rules.STRICT);
   }
 
   /** The codec of the queries. */
   public Codec<Query<?>> queries() {
-    return codec(queries.shape(), TypeSerializer.Rules.STRICT);
+    return codec(queries.serializer(), TypeSerializer.Rules.STRICT);
   }
 
   /** The codec of the events. */
   public Codec<E> events() {
-    return codec(types.events.shape(), TypeSerializer.Rules.LENIENT);
+    return codec(types.events.serializer(), TypeSerializer.Rules.LENIENT);
   }
 
   /** The codec of a command's result. */
   public <R> Codec<R> resultOf(Command<R> command) {
-    return codec(outputOf(command).shape(), TypeSerializer.Rules.LENIENT);
+    return codec(outputOf(command).serializer(), TypeSerializer.Rules.LENIENT);
   }
 
   /** The codec of a query's result. */
   public <A> Codec<A> answerTo(Query<A> query) {
-    return codec(outputOf(query).shape(), TypeSerializer.Rules.LENIENT);
+    return codec(outputOf(query).serializer(), TypeSerializer.Rules.LENIENT);
   }
 
-  @SuppressWarnings({"unchecked", "NullAway"}) // the shape was made for this type, and a result may be null
-  private static <T> Codec<T> codec(TypeSerializer shape, TypeSerializer.Rules rules) {
-    return Codec.of(value -> Json.encode(shape, value, rules), bytes -> (T) Json.decode(shape, bytes, rules));
+  @SuppressWarnings({"unchecked", "NullAway"}) // the serializer was made for this type, and a result may be null
+  private static <T> Codec<T> codec(TypeSerializer serializer, TypeSerializer.Rules rules) {
+    return Codec.of(value -> Json.encode(serializer, value, rules), bytes -> (T) Json.decode(serializer, bytes, rules));
   }
 
   Buffer apply(Object state, Command<?> command, Step<E> step) {
     RequestHandlerRegistry.Entry<Applier<S, Object, Object, E>> handler = commands.of(command);
     try {
-      return Json.encode(handler.output().shape(), handler.function().apply(cast(state), command, step),
+      return Json.encode(handler.output().serializer(), handler.function().apply(cast(state), command, step),
         TypeSerializer.Rules.LENIENT);
     } catch (Exception thrown) {
       types.rejections.throwIfMapped(thrown);
@@ -472,7 +472,7 @@ public final class Service<S, E> {
   Buffer answer(Object state, Query<?> query, Moment now, TypeSerializer.View view) {
     RequestHandlerRegistry.Entry<Answerer<S, Object, Object>> handler = queries.of(query);
     try {
-      return Json.encode(handler.output().shape(), handler.function().answer(cast(state), query, now),
+      return Json.encode(handler.output().serializer(), handler.function().answer(cast(state), query, now),
         TypeSerializer.Rules.LENIENT.in(view));
     } catch (Exception thrown) {
       types.rejections.throwIfMapped(thrown);
@@ -492,11 +492,11 @@ public final class Service<S, E> {
     return types.state.cast(state);
   }
 
-  ResultOrEventType outputOf(Command<?> command) {
+  OutputType outputOf(Command<?> command) {
     return commands.of(command).output();
   }
 
-  ResultOrEventType outputOf(Query<?> query) {
+  OutputType outputOf(Query<?> query) {
     return queries.of(query).output();
   }
 
@@ -517,12 +517,12 @@ public final class Service<S, E> {
   }
 
   Object newState() {
-    return Objects.requireNonNull(Json.decode(stateShape(), Buffer.buffer("{}"), TypeSerializer.Rules.LENIENT));
+    return Objects.requireNonNull(Json.decode(stateSerializer(), Buffer.buffer("{}"), TypeSerializer.Rules.LENIENT));
   }
 
   StateStore newStore() {
     StateStore store = types.declared.newStore(types.state);
-    tasks.indexes.forEach(index -> store.indexes().add(index, types.declared::newShapes));
+    tasks.indexes.forEach(index -> store.indexes().add(index, types.declared::newSerializers));
     return store;
   }
 
@@ -531,20 +531,20 @@ public final class Service<S, E> {
     return types.stateVersion();
   }
 
-  TypeSerializer stateShape() {
-    return types.stateShape();
+  TypeSerializer stateSerializer() {
+    return types.stateSerializer();
   }
 
-  ResultOrEventType eventOutput() {
+  OutputType eventOutput() {
     return types.events;
   }
 
-  PolymorphicSerializer queryShape() {
-    return queries.shape();
+  PolymorphicSerializer querySerializer() {
+    return queries.serializer();
   }
 
-  PolymorphicSerializer commandShape() {
-    return commands.shape();
+  PolymorphicSerializer commandSerializer() {
+    return commands.serializer();
   }
 
   long keptBytes() {

@@ -10,12 +10,12 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * A change that a successful transaction makes to the {@link ReplicatedServiceMetadata}. It is logged as a JSON array
+ * A change that a successful transaction makes to the {@link ServiceMetadata}. It is logged as a JSON array
  * that begins with the name of the effect.
  */
 sealed interface ServiceMetadataChange {
 
-  void applyTo(ReplicatedServiceMetadata ledger, long keptBytes);
+  void applyTo(ServiceMetadata metadata, long keptBytes);
 
   /** The name, followed by the arguments. */
   List<Object> operation();
@@ -35,8 +35,8 @@ sealed interface ServiceMetadataChange {
       case AddConsumer.NAME -> new AddConsumer(EncodedWrites.text(in));
       case Consumed.NAME -> new Consumed(EncodedWrites.text(in), in.nextLongValue(0));
       case RemoveConsumer.NAME -> new RemoveConsumer(EncodedWrites.text(in));
-      case Migrating.NAME -> new Migrating((ConsumerAndMigrationProgress.Migration) Objects.requireNonNull(
-        Json.decode(ConsumerAndMigrationProgress.Migration.SHAPE, Buffer.buffer(EncodedWrites.text(in)),
+      case Migrating.NAME -> new Migrating((BackgroundProgress.Migration) Objects.requireNonNull(
+        Json.decode(BackgroundProgress.Migration.SERIALIZER, Buffer.buffer(EncodedWrites.text(in)),
           TypeSerializer.Rules.LENIENT)));
       case Migrated.NAME -> new Migrated(in.nextIntValue(0));
       default -> null;
@@ -49,8 +49,8 @@ sealed interface ServiceMetadataChange {
     private static final String NAME = "emit";
 
     @Override
-    public void applyTo(ReplicatedServiceMetadata ledger, long keptBytes) {
-      ledger.emit(event, keptBytes);
+    public void applyTo(ServiceMetadata metadata, long keptBytes) {
+      metadata.emit(event, keptBytes);
     }
 
     @Override
@@ -65,8 +65,8 @@ sealed interface ServiceMetadataChange {
     private static final String NAME = "schedule";
 
     @Override
-    public void applyTo(ReplicatedServiceMetadata ledger, long keptBytes) {
-      ledger.schedule(key, due, command);
+    public void applyTo(ServiceMetadata metadata, long keptBytes) {
+      metadata.schedule(key, due, command);
     }
 
     @Override
@@ -81,8 +81,8 @@ sealed interface ServiceMetadataChange {
     private static final String NAME = "cancel";
 
     @Override
-    public void applyTo(ReplicatedServiceMetadata ledger, long keptBytes) {
-      ledger.cancel(key);
+    public void applyTo(ServiceMetadata metadata, long keptBytes) {
+      metadata.cancel(key);
     }
 
     @Override
@@ -97,8 +97,9 @@ sealed interface ServiceMetadataChange {
     private static final String NAME = "addConsumer";
 
     @Override
-    public void applyTo(ReplicatedServiceMetadata ledger, long keptBytes) {
-      ledger.positions(ledger.positions().withConsumers(all -> all.putIfAbsent(name, ledger.lastChange())), keptBytes);
+    public void applyTo(ServiceMetadata metadata, long keptBytes) {
+      metadata.positions(metadata.positions().withConsumers(all -> all.putIfAbsent(name, metadata.lastChange())),
+        keptBytes);
     }
 
     @Override
@@ -113,8 +114,8 @@ sealed interface ServiceMetadataChange {
     private static final String NAME = "consumed";
 
     @Override
-    public void applyTo(ReplicatedServiceMetadata ledger, long keptBytes) {
-      ledger.positions(ledger.positions()
+    public void applyTo(ServiceMetadata metadata, long keptBytes) {
+      metadata.positions(metadata.positions()
         .withConsumers(all -> all.computeIfPresent(name, (key, before) -> Math.max(before, number))), keptBytes);
     }
 
@@ -130,8 +131,8 @@ sealed interface ServiceMetadataChange {
     private static final String NAME = "removeConsumer";
 
     @Override
-    public void applyTo(ReplicatedServiceMetadata ledger, long keptBytes) {
-      ledger.positions(ledger.positions().withConsumers(all -> all.remove(name)), keptBytes);
+    public void applyTo(ServiceMetadata metadata, long keptBytes) {
+      metadata.positions(metadata.positions().withConsumers(all -> all.remove(name)), keptBytes);
     }
 
     @Override
@@ -141,18 +142,18 @@ sealed interface ServiceMetadataChange {
   }
 
   /** Records the progress of a migration. */
-  record Migrating(ConsumerAndMigrationProgress.Migration migration) implements ServiceMetadataChange {
+  record Migrating(BackgroundProgress.Migration migration) implements ServiceMetadataChange {
 
     private static final String NAME = "migrating";
 
     @Override
-    public void applyTo(ReplicatedServiceMetadata ledger, long keptBytes) {
-      ledger.positions(ledger.positions().withRunning(migration), keptBytes);
+    public void applyTo(ServiceMetadata metadata, long keptBytes) {
+      metadata.positions(metadata.positions().withRunning(migration), keptBytes);
     }
 
     @Override
     public List<Object> operation() {
-      return List.of(NAME, Json.encodeText(ConsumerAndMigrationProgress.Migration.SHAPE, migration, migration.rules()));
+      return List.of(NAME, Json.encodeText(BackgroundProgress.Migration.SERIALIZER, migration, migration.rules()));
     }
   }
 
@@ -162,9 +163,9 @@ sealed interface ServiceMetadataChange {
     private static final String NAME = "migrated";
 
     @Override
-    public void applyTo(ReplicatedServiceMetadata ledger, long keptBytes) {
-      ledger.positions(ledger.positions().withFinished(version), keptBytes);
-      ledger.resumeTimers();
+    public void applyTo(ServiceMetadata metadata, long keptBytes) {
+      metadata.positions(metadata.positions().withFinished(version), keptBytes);
+      metadata.resumeTimers();
     }
 
     @Override

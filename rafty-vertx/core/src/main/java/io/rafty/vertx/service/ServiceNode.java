@@ -7,7 +7,7 @@ import io.rafty.vertx.http.IdempotencyKey;
 import io.rafty.vertx.http.Statuses;
 import io.rafty.vertx.safecalls.ExceptionSafeCalls;
 import io.rafty.vertx.service.json.TypeSerializer;
-import io.rafty.vertx.transaction.AllFieldsQueryMarker;
+import io.rafty.vertx.transaction.AllFieldsMarker;
 import io.rafty.vertx.transaction.RejectionBeforeEncoding;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -119,7 +119,7 @@ public final class ServiceNode<E> {
 
   private Buffer encode(Query<?> query) {
     Buffer bytes = service.queries().encode(query);
-    return service.outputOf(query).differsInHttp() ? AllFieldsQueryMarker.askingForAllFields(bytes) : bytes;
+    return service.outputOf(query).differsInHttp() ? AllFieldsMarker.askingForAllFields(bytes) : bytes;
   }
 
   /**
@@ -149,7 +149,7 @@ public final class ServiceNode<E> {
     });
   }
 
-  private void respond(RoutingContext context, ResultOrEventType output, Supplier<Future<Buffer>> request) {
+  private void respond(RoutingContext context, OutputType output, Supplier<Future<Buffer>> request) {
     responses.respond(context, ExceptionSafeCalls.call(request), output);
   }
 
@@ -160,9 +160,9 @@ public final class ServiceNode<E> {
    * io.rafty.vertx.http.Routes#withBody}; a body that was lost during such a step gets 500.
    */
   public void serveBody(RoutingContext context, Class<? extends Command<?>> type) {
-    TypeSerializer shape = service.commandShape().of(type);
+    TypeSerializer serializer = service.commandSerializer().of(type);
     responses.prepare(context);
-    new JsonBodyReader(service).read(context, shape, body -> body
+    new JsonBodyReader(service).read(context, serializer, body -> body
       .onSuccess(command -> ExceptionSafeCalls.run(() -> serve(context, (Command<?>) command))
         .ifPresent(failure -> serveFailure(context, failure)))
       .onFailure(failure -> serveFailure(context, failure)));
@@ -180,9 +180,9 @@ public final class ServiceNode<E> {
    */
   public <B> Future<B> readBody(RoutingContext context, Class<B> type) {
     service.requireTransactions("readBody");
-    TypeSerializer shape = service.routeSerializers().ofBody(type, context.vertx());
+    TypeSerializer serializer = service.routeSerializers().ofBody(type, context.vertx());
     responses.prepare(context);
-    return new JsonBodyReader(service).read(context, shape).map(type::cast);
+    return new JsonBodyReader(service).read(context, serializer).map(type::cast);
   }
 
   /**
@@ -257,7 +257,7 @@ public final class ServiceNode<E> {
    */
   public void serveChanges(RoutingContext context) {
     responses.prepare(context);
-    BrowserEventStreamResponse.serve(context, this, service);
+    BrowserEventStream.serve(context, this, service);
   }
 
   /**

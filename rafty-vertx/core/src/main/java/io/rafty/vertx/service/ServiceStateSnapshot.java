@@ -18,32 +18,32 @@ import java.util.Optional;
 
 /**
  * The snapshot of a {@link Service#create} service. It consists of six JSON values: the counters of the
- * {@link ReplicatedServiceMetadata}, the id of the next collection, the timers, the events, the
- * {@link ConsumerAndMigrationProgress}, and the state. The arrays of timers and events begin with 0.
+ * {@link ServiceMetadata}, the id of the next collection, the timers, the events, the
+ * {@link BackgroundProgress}, and the state. The arrays of timers and events begin with 0.
  */
 final class ServiceStateSnapshot implements ChunkSource {
 
-  private final ReplicatedServiceMetadata ledger;
-  private final ReplicatedServiceMetadata.Frozen frozen;
+  private final ServiceMetadata metadata;
+  private final ServiceMetadata.Frozen frozen;
   private final SnapshotWriter writer;
 
-  private ServiceStateSnapshot(ReplicatedServiceMetadata ledger, StateStore store, String cluster) {
-    this.ledger = ledger;
-    this.frozen = ledger.freeze(cluster);
+  private ServiceStateSnapshot(ServiceMetadata metadata, StateStore store, String cluster) {
+    this.metadata = metadata;
+    this.frozen = metadata.freeze(cluster);
     this.writer = store.beginSnapshot();
   }
 
   /** Begins a snapshot in constant time. Its chunks are written when they are read, on the node's thread. */
-  static ChunkSource begin(ReplicatedServiceMetadata ledger, StateStore store, String cluster) {
-    ServiceStateSnapshot snapshot = new ServiceStateSnapshot(ledger, store, cluster);
+  static ChunkSource begin(ServiceMetadata metadata, StateStore store, String cluster) {
+    ServiceStateSnapshot snapshot = new ServiceStateSnapshot(metadata, store, cluster);
     snapshot.writer.begin(out -> {
       snapshot.frozen.numbers().write(out);
       out.writeNumber(store.nextId());
       snapshot.writeArray(out, snapshot::writeTimer);
       snapshot.writeArray(out, snapshot::writeEvent);
-      ConsumerAndMigrationProgress positions = snapshot.frozen.numbers().positions();
-      ConsumerAndMigrationProgress.SHAPE.write(out, positions, positions.rules());
-      store.writeState(out, AbstractServiceStateMachine.rules(ledger));
+      BackgroundProgress positions = snapshot.frozen.numbers().positions();
+      BackgroundProgress.SERIALIZER.write(out, positions, positions.rules());
+      store.writeState(out, AbstractServiceStateMachine.rules(metadata));
     });
     return snapshot;
   }
@@ -56,7 +56,7 @@ final class ServiceStateSnapshot implements ChunkSource {
   }
 
   private boolean writeTimer(JsonGenerator out) throws IOException {
-    Map.Entry<String, ReplicatedServiceMetadata.Timer> timer = frozen.timers().next();
+    Map.Entry<String, ServiceMetadata.Timer> timer = frozen.timers().next();
     if (timer != null) {
       out.writeString(timer.getKey());
       out.writeNumber(timer.getValue().due());
@@ -83,30 +83,30 @@ final class ServiceStateSnapshot implements ChunkSource {
   @Override
   public void close() {
     writer.close();
-    ledger.release(frozen);
+    metadata.release(frozen);
   }
 
-  /** Reads the values that follow the ledger, in any snapshot format. */
-  static void read(JsonParser in, ReplicatedServiceMetadata ledger, StateStore store) throws IOException {
+  /** Reads the values that follow the metadata, in any snapshot format. */
+  static void read(JsonParser in, ServiceMetadata metadata, StateStore store) throws IOException {
     long nextCollection = 0;
-    if (ledger.format() == ReplicatedServiceMetadata.REPLAYING_FORMAT) {
-      ledger.restored();
+    if (metadata.format() == ServiceMetadata.REPLAYING_FORMAT) {
+      metadata.restored();
     } else {
       nextCollection = in.nextLongValue(0);
       beginArray(in);
       while (in.nextToken() != JsonToken.END_ARRAY) {
-        ledger.schedule(in.getText(), in.nextLongValue(0), in.nextTextValue());
+        metadata.schedule(in.getText(), in.nextLongValue(0), in.nextTextValue());
       }
       beginArray(in);
       while (in.nextToken() != JsonToken.END_ARRAY) {
-        ledger.load(in.nextTextValue());
+        metadata.load(in.nextTextValue());
       }
     }
-    if (ledger.format() > ReplicatedServiceMetadata.FORMAT_WITHOUT_POSITIONS) {
-      ledger.positions((ConsumerAndMigrationProgress) Objects.requireNonNull(Json.next(in,
-        ConsumerAndMigrationProgress.SHAPE, TypeSerializer.Rules.LENIENT)), Long.MAX_VALUE);
+    if (metadata.format() > ServiceMetadata.FORMAT_WITHOUT_POSITIONS) {
+      metadata.positions((BackgroundProgress) Objects.requireNonNull(Json.next(in,
+        BackgroundProgress.SERIALIZER, TypeSerializer.Rules.LENIENT)), Long.MAX_VALUE);
     }
-    store.restore(in, nextCollection, AbstractServiceStateMachine.rules(ledger));
+    store.restore(in, nextCollection, AbstractServiceStateMachine.rules(metadata));
   }
 
   private static void beginArray(JsonParser in) throws IOException {

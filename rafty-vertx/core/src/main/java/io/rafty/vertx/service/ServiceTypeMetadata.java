@@ -24,21 +24,21 @@ record ServiceTypeMetadata(boolean isReplaying, List<ValueCodec> codecs) impleme
   }
 
   /** For commands, results and events, and for the state of {@code Service.of}. */
-  TypeSerializers newShapes() {
+  TypeSerializers newSerializers() {
     return new TypeSerializers(this, isReplaying ? TypeSerializers.Extension.NONE : CellSerializer.EXTENSION);
   }
 
   /** The serializer of a class that is not part of the service's definition. Adds its warnings to the collection. */
   TypeSerializer examine(Class<?> type, TypeSerializers.Extension extension, Collection<String> warnings) {
-    TypeSerializers shapes = new TypeSerializers(this, extension);
-    TypeSerializer shape = shapes.of(type);
-    warnings.addAll(shapes.warnings());
-    return shape;
+    TypeSerializers serializers = new TypeSerializers(this, extension);
+    TypeSerializer serializer = serializers.of(type);
+    warnings.addAll(serializers.warnings());
+    return serializer;
   }
 
   /** The serializer of a class of the library, whose fields may have {@link Since}. */
   static TypeSerializer ofLibrary(Class<?> type) {
-    return new ServiceTypeMetadata(true, List.of()).newShapes().of(type);
+    return new ServiceTypeMetadata(true, List.of()).newSerializers().of(type);
   }
 
   /** Throws an {@link IllegalArgumentException} if changes of that state could not be replicated. */

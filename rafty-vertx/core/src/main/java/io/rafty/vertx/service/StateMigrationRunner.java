@@ -6,7 +6,7 @@ import io.rafty.vertx.service.state.EntryTooLargeException;
 import io.rafty.vertx.service.state.StateStore;
 import io.rafty.vertx.service.state.StatementLimitError;
 import io.rafty.vertx.service.state.UnstorableException;
-import io.rafty.vertx.transaction.PendingConsumerAndMigrationWork;
+import io.rafty.vertx.transaction.PendingBackgroundWork;
 import java.util.Collection;
 import java.util.Objects;
 import java.util.Optional;
@@ -49,7 +49,7 @@ final class StateMigrationRunner<S, E> {
   private record Counted(StateStore store, int version, String after, long elements) {
   }
 
-  private record Failure(Optional<ConsumerAndMigrationProgress.Migration> at, int version, String why, long retryAt) {
+  private record Failure(Optional<BackgroundProgress.Migration> at, int version, String why, long retryAt) {
   }
 
   private final Service<S, E> service;
@@ -61,43 +61,43 @@ final class StateMigrationRunner<S, E> {
     this.service = service;
   }
 
-  private Stream<Definition<S, E>> unfinished(ReplicatedServiceMetadata ledger) {
+  private Stream<Definition<S, E>> unfinished(ServiceMetadata metadata) {
     return service.migrations().values().stream()
-      .filter(each -> each.version <= ledger.version() && !ledger.positions().migrated().contains(each.version));
+      .filter(each -> each.version <= metadata.version() && !metadata.positions().migrated().contains(each.version));
   }
 
   /** The version whose migration is running or is next; 0 if there is none. */
-  int current(ReplicatedServiceMetadata ledger) {
-    if (ledger.positions().running().isPresent()) {
-      return ledger.positions().running().get().version();
+  int current(ServiceMetadata metadata) {
+    if (metadata.positions().running().isPresent()) {
+      return metadata.positions().running().get().version();
     }
-    return service.migrations().isEmpty() ? 0 : unfinished(ledger).findFirst().map(Definition::version).orElse(0);
+    return service.migrations().isEmpty() ? 0 : unfinished(metadata).findFirst().map(Definition::version).orElse(0);
   }
 
   /** A failure is cleared once any leader has made progress. */
-  private Optional<Failure> failure(ReplicatedServiceMetadata ledger) {
-    return failure.filter(last -> last.version == current(ledger) && last.at.equals(ledger.positions().running()));
+  private Optional<Failure> failure(ServiceMetadata metadata) {
+    return failure.filter(last -> last.version == current(metadata) && last.at.equals(metadata.positions().running()));
   }
 
-  boolean isStepDue(ReplicatedServiceMetadata ledger, long clusterMillis) {
-    return current(ledger) > 0 && failure(ledger).filter(last -> clusterMillis < last.retryAt).isEmpty();
+  boolean isStepDue(ServiceMetadata metadata, long clusterMillis) {
+    return current(metadata) > 0 && failure(metadata).filter(last -> clusterMillis < last.retryAt).isEmpty();
   }
 
   /** The first step precedes all commands, which could otherwise fill an empty source. */
-  boolean isFirstStepDue(ReplicatedServiceMetadata ledger, long clusterMillis) {
-    return ledger.positions().running().isEmpty() && isStepDue(ledger, clusterMillis);
+  boolean isFirstStepDue(ServiceMetadata metadata, long clusterMillis) {
+    return metadata.positions().running().isEmpty() && isStepDue(metadata, clusterMillis);
   }
 
-  Optional<PendingConsumerAndMigrationWork.MigrationState> state(StateStore store, ReplicatedServiceMetadata ledger) {
-    int version = current(ledger);
+  Optional<PendingBackgroundWork.MigrationState> state(StateStore store, ServiceMetadata metadata) {
+    int version = current(metadata);
     if (version == 0) {
       return Optional.empty();
     }
     // the next step reports why the source cannot be found
     long total = ExceptionSafeCalls.value(() -> traverse(store, version).size(), 0);
-    long done = ExceptionSafeCalls.value(() -> ledger.positions().running().map(running -> countDone(store, running))
+    long done = ExceptionSafeCalls.value(() -> metadata.positions().running().map(running -> countDone(store, running))
       .orElse(0L), 0L);
-    return Optional.of(new PendingConsumerAndMigrationWork.MigrationState(version, failure(ledger).map(Failure::why),
+    return Optional.of(new PendingBackgroundWork.MigrationState(version, failure(metadata).map(Failure::why),
       Math.max(0, total - done), total));
   }
 
@@ -106,7 +106,7 @@ final class StateMigrationRunner<S, E> {
   }
 
   /** Counts only the elements since the last call, because a range of a map does not know its size. */
-  private long countDone(StateStore store, ConsumerAndMigrationProgress.Migration running) {
+  private long countDone(StateStore store, BackgroundProgress.Migration running) {
     Optional<Counted> before = counted.filter(last -> last.store.equals(store) && last.version == running.version());
     long elements = before.map(Counted::elements).orElse(0L);
     if (before.filter(last -> last.after.equals(running.after())).isEmpty()) {
@@ -125,12 +125,12 @@ final class StateMigrationRunner<S, E> {
    *
    * @param readOnly true for a query, which may read a source that its migration has not changed
    */
-  Set<String> locked(StateStore store, ReplicatedServiceMetadata ledger, boolean readOnly) {
-    Optional<ConsumerAndMigrationProgress.Migration> running = ledger.positions().running();
-    Set<String> paths = new TreeSet<>(running.map(ConsumerAndMigrationProgress.Migration::locked).orElse(Set.of()));
+  Set<String> locked(StateStore store, ServiceMetadata metadata, boolean readOnly) {
+    Optional<BackgroundProgress.Migration> running = metadata.positions().running();
+    Set<String> paths = new TreeSet<>(running.map(BackgroundProgress.Migration::locked).orElse(Set.of()));
     Set<String> sources = new TreeSet<>(running.map(begun -> Set.of(begun.source())).orElse(Set.of()));
     boolean hasWork = running.isPresent();
-    for (Definition<S, E> migration : unfinished(ledger).toList()) {
+    for (Definition<S, E> migration : unfinished(metadata).toList()) {
       CollectionTraversal elements = migration.traverse(store, service);
       hasWork |= elements.hasNext();
       sources.add(elements.path());
@@ -141,18 +141,18 @@ final class StateMigrationRunner<S, E> {
   }
 
   /** The paths of the collections that a migration will fill once its version is reached. */
-  Set<String> unfilled(StateStore store, ReplicatedServiceMetadata ledger) {
+  Set<String> unfilled(StateStore store, ServiceMetadata metadata) {
     Set<String> paths = new TreeSet<>();
-    service.migrations().keySet().stream().filter(version -> version > ledger.version())
+    service.migrations().keySet().stream().filter(version -> version > metadata.version())
       .forEach(version -> paths.addAll(store.locks().newIn(version)));
     return paths;
   }
 
   /** Passes the next elements to the function, within a handler, and returns the effect that stores the position. */
-  ServiceMetadataChange step(StateStore store, ReplicatedServiceMetadata ledger, Step<E> step,
+  ServiceMetadataChange step(StateStore store, ServiceMetadata metadata, Step<E> step,
                              BooleanSupplier hasTime) {
-    int version = current(ledger);
-    Optional<ConsumerAndMigrationProgress.Migration> running = ledger.positions().running();
+    int version = current(metadata);
+    Optional<BackgroundProgress.Migration> running = metadata.positions().running();
     Definition<S, E> migration = service.migrations().get(version);
     CollectionTraversal elements = migration == null ? null : migration.traverse(store, service);
     if (migration == null || elements == null
@@ -165,7 +165,7 @@ final class StateMigrationRunner<S, E> {
     S state = service.cast(store.state());
     for (int visited = 0; cursor.hasNext(); visited++) {
       if (visited == stepElements || (visited > 0 && !hasTime.getAsBoolean())) {
-        Set<String> locked = new TreeSet<>(running.map(ConsumerAndMigrationProgress.Migration::locked)
+        Set<String> locked = new TreeSet<>(running.map(BackgroundProgress.Migration::locked)
           .orElse(Set.of()));
         locked.addAll(store.locks().newIn(version));
         locked.addAll(store.locks().writtenSince(mark));
@@ -190,7 +190,7 @@ final class StateMigrationRunner<S, E> {
   }
 
   /** An exception's message may contain application data, so only the library's own messages are kept. */
-  void failed(ReplicatedServiceMetadata ledger, Throwable cause) {
+  void failed(ServiceMetadata metadata, Throwable cause) {
     String why = cause instanceof EntryTooLargeException ? "the writes for one element are too large for the option"
       + " maxCommandBytes: visit the collection within that element part by part, by passing a function for the parts"
       + " to Service.migration, or raise the option on all servers"
@@ -198,7 +198,7 @@ final class StateMigrationRunner<S, E> {
         ? String.valueOf(cause.getMessage()) : cause.getClass().getName();
     // each retry of an endless loop would cost an election
     boolean retries = !(cause instanceof StatementLimitError stop && stop.isTimeout());
-    failure = Optional.of(new Failure(ledger.positions().running(), current(ledger), why,
-      retries ? ledger.time() + RETRY_DELAY_MILLIS : Long.MAX_VALUE));
+    failure = Optional.of(new Failure(metadata.positions().running(), current(metadata), why,
+      retries ? metadata.time() + RETRY_DELAY_MILLIS : Long.MAX_VALUE));
   }
 }

@@ -31,7 +31,7 @@ public final class Step<E> {
   private static final long EFFECT_OVERHEAD_BYTES = 100;
 
   private final Service<?, E> service;
-  private final ReplicatedServiceMetadata ledger;
+  private final ServiceMetadata metadata;
   private final long minDelayMillis;
   private final List<ServiceMetadataChange> effects = new ArrayList<>();
   /** Null unless a transaction is running while this code has a higher version than the cluster. */
@@ -41,12 +41,12 @@ public final class Step<E> {
   private boolean ended;
 
   /** A command that a scheduled command schedules is never due immediately, which prevents an endless loop. */
-  Step(Service<?, E> service, ReplicatedServiceMetadata ledger, boolean scheduled,
+  Step(Service<?, E> service, ServiceMetadata metadata, boolean scheduled,
        @Nullable Consumer<String> discarded, @Nullable StatementLimit limit) {
     this.discarded = discarded;
     this.limit = limit;
     this.service = service;
-    this.ledger = ledger;
+    this.metadata = metadata;
     this.minDelayMillis = scheduled ? 1 : 0;
   }
 
@@ -56,17 +56,17 @@ public final class Step<E> {
    */
   public long newId() {
     requireRunning();
-    return ledger.newId();
+    return metadata.newId();
   }
 
   /** The cluster time: see {@link StateMachine#apply(long, long, Buffer)}. */
   public long clusterMillis() {
-    return ledger.time();
+    return metadata.time();
   }
 
   /** The version that all members have reached. Check it before you do anything that older versions do not do. */
   public int version() {
-    return ledger.version();
+    return metadata.version();
   }
 
   /**
@@ -75,7 +75,7 @@ public final class Step<E> {
    * @throws IllegalArgumentException if readers would not get the event as it is, which fails the command
    */
   public void emit(E event) {
-    stored(service.eventOutput().shape(), Objects.requireNonNull(event, "event"), TypeSerializer.Use.OUTPUT)
+    stored(service.eventOutput().serializer(), Objects.requireNonNull(event, "event"), TypeSerializer.Use.OUTPUT)
       .ifPresent(json -> add(new ServiceMetadataChange.Emit(json)));
   }
 
@@ -88,7 +88,7 @@ public final class Step<E> {
    */
   public boolean schedule(String key, Duration delay, Command<?> command) {
     Objects.requireNonNull(key, "key");
-    Optional<String> json = stored(service.commandShape(), command, TypeSerializer.Use.REQUEST);
+    Optional<String> json = stored(service.commandSerializer(), command, TypeSerializer.Use.REQUEST);
     long millis = delay.isNegative() ? 0 : (delay.compareTo(MAX_DELAY) < 0 ? delay : MAX_DELAY).toMillis();
     long due = clusterMillis() + Math.max(minDelayMillis, millis);
     json.ifPresent(text -> add(new ServiceMetadataChange.Schedule(key, due, text)));
@@ -102,12 +102,12 @@ public final class Step<E> {
   }
 
   /** Encodes a value. Returns empty if the value has a type that an older member does not know. */
-  private Optional<String> stored(TypeSerializer shape, Object value, TypeSerializer.Use use) {
+  private Optional<String> stored(TypeSerializer serializer, Object value, TypeSerializer.Use use) {
     TypeSerializer.Rules rules = new TypeSerializer.Rules(version(), use);
     String what = use == TypeSerializer.Use.OUTPUT ? "the event " : "the scheduled command ";
     String json;
     try {
-      json = Json.encodeText(shape, value, discarded == null ? rules : rules.with(new OmittedFields(discarded)));
+      json = Json.encodeText(serializer, value, discarded == null ? rules : rules.with(new OmittedFields(discarded)));
     } catch (UnknownJsonNameException tooNew) {
       if (discarded != null) {
         discarded.accept(what + value.getClass().getSimpleName());
@@ -117,8 +117,8 @@ public final class Step<E> {
     if (service.isTransactional()) {
       // its readers come when the command can no longer fail
       try {
-        if (!ExceptionSafeCalls.value(() -> shape.isUnchangedByJson(value, version()), false)) {
-          Json.decode(shape, Buffer.buffer(json), rules.with(ValueHooks.UNCHANGED));
+        if (!ExceptionSafeCalls.value(() -> serializer.isUnchangedByJson(value, version()), false)) {
+          Json.decode(serializer, Buffer.buffer(json), rules.with(ValueHooks.UNCHANGED));
         }
       } catch (RuntimeException e) {
         throw UnstorableException.naming(what + value.getClass().getSimpleName(), e);

@@ -29,26 +29,26 @@ final class TransactionAdmission {
   }
 
   private final StateStore store;
-  private final ReplicatedServiceMetadata ledger;
+  private final ServiceMetadata metadata;
   private final EventConsumerTracker<?> consumers;
   private final HandlerRunner handlers;
   private final PendingEvaluations pending;
 
-  TransactionAdmission(StateStore store, ReplicatedServiceMetadata ledger, EventConsumerTracker<?> consumers,
+  TransactionAdmission(StateStore store, ServiceMetadata metadata, EventConsumerTracker<?> consumers,
                        HandlerRunner handlers, PendingEvaluations pending) {
     this.store = store;
-    this.ledger = ledger;
+    this.metadata = metadata;
     this.consumers = consumers;
     this.handlers = handlers;
     this.pending = pending;
   }
 
   boolean keepsEvents(List<ServiceMetadataChange> effects) {
-    return consumers.exist(ledger) && effects.stream().anyMatch(ServiceMetadataChange.Emit.class::isInstance);
+    return consumers.exist(metadata) && effects.stream().anyMatch(ServiceMetadataChange.Emit.class::isInstance);
   }
 
   private boolean isBacklogFull(int extraBacklogs) {
-    return consumers.isFull(ledger.backlogBytes() + pending.eventBytes(), extraBacklogs,
+    return consumers.isFull(metadata.backlogBytes() + pending.eventBytes(), extraBacklogs,
       handlers.limits().maxExtraBacklogBytes());
   }
 
@@ -58,7 +58,7 @@ final class TransactionAdmission {
 
   /** Lets the timers that wait for a limit run first, if that limit has ended. */
   void resumeTimers() {
-    TimerQueue queue = ledger.timerQueue();
+    TimerQueue queue = metadata.timerQueue();
     if (queue.hasLimited()
       && !(queue.limitCause().equals(OverloadCause.QUOTA) ? isReserveUsedUp() : isBacklogFull(1))) {
       queue.retryLimited();
@@ -70,7 +70,8 @@ final class TransactionAdmission {
     if (!store.indexes().isEmpty() && handlers.limits().headroom(false) <= 0) {
       store.indexes().measure();
     }
-    if (!ledger.timerQueue().hasLimited() && !(transaction.timer != null && (isBacklogFull(1) || isReserveUsedUp()))) {
+    if (!metadata.timerQueue().hasLimited()
+      && !(transaction.timer != null && (isBacklogFull(1) || isReserveUsedUp()))) {
       return handler.get();
     }
     try {
@@ -85,7 +86,7 @@ final class TransactionAdmission {
   }
 
   private boolean overtakesTimers(Transaction transaction, Command<?> command) {
-    TimerQueue queue = ledger.timerQueue();
+    TimerQueue queue = metadata.timerQueue();
     Due timer = transaction.timer;
     // those timers may be waiting for this consumer
     return queue.hasLimited() && !(timer == null ? consumers.needs(command) : queue.isLimited(timer))
@@ -114,14 +115,14 @@ final class TransactionAdmission {
 
   private RetryLater behindTimers(Transaction transaction) {
     return atLimit(transaction, OverloadCause.TIMERS, "postponed timers must first use the same data as this command,"
-      + " and they wait because " + ledger.timerQueue().whyLimited());
+      + " and they wait because " + metadata.timerQueue().whyLimited());
   }
 
   /** Throws if the events of a command or timer do not fit into the backlog. */
   void checkBacklog(Transaction transaction, Command<?> command) {
     // timers may have filled the room that a consumer needs
     int extraBacklogs =
-      transaction.timer != null ? 1 : !consumers.needs(command) ? 0 : ledger.timerQueue().hasLimited() ? 2 : 1;
+      transaction.timer != null ? 1 : !consumers.needs(command) ? 0 : metadata.timerQueue().hasLimited() ? 2 : 1;
     if (keepsEvents(transaction.effects) && isBacklogFull(extraBacklogs)) {
       throw atLimit(transaction, OverloadCause.CONSUMER, BACKLOG_FULL + ". The leader's condition consumer-behind shows"
         + " which consumer is behind");
@@ -130,7 +131,7 @@ final class TransactionAdmission {
 
   /** A consumer may be waiting for the collections that a migration locks, so only the heap limits its events. */
   void checkBacklogOfMigration(Transaction step) {
-    long bytes = ledger.backlogBytes() + pending.eventBytes();
+    long bytes = metadata.backlogBytes() + pending.eventBytes();
     if (keepsEvents(step.effects) && isBacklogFull(1) && bytes >= handlers.limits().headroom(true)) {
       throw atLimit(step, OverloadCause.CONSUMER, BACKLOG_FULL + ", and the quota has no room for more: fix the"
         + " consumer, or restart the servers with a larger heap");
@@ -158,10 +159,10 @@ final class TransactionAdmission {
     Map<String, Long> after = new HashMap<>();
     for (ServiceMetadataChange effect : effects) {
       effect.timerKey().ifPresent(key -> after.put(key, effect instanceof ServiceMetadataChange.Schedule schedule
-        ? ReplicatedServiceMetadata.heapBytes(key, schedule.command()) : 0));
+        ? ServiceMetadata.heapBytes(key, schedule.command()) : 0));
     }
     return after.entrySet().stream().mapToLong(each -> each.getValue() - pending.timers().timer(each.getKey())
-      .map(old -> ReplicatedServiceMetadata.heapBytes(each.getKey(), old.command())).orElse(0L)).sum();
+      .map(old -> ServiceMetadata.heapBytes(each.getKey(), old.command())).orElse(0L)).sum();
   }
 
   private RetryLater atLimit(Transaction transaction, String cause, String why) {

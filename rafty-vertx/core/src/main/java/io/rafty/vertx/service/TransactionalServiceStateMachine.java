@@ -15,7 +15,7 @@ import io.rafty.vertx.transaction.HandlerLimits;
 import io.rafty.vertx.transaction.IncompatibleCodeException;
 import io.rafty.vertx.transaction.IndexStatus;
 import io.rafty.vertx.transaction.LeaderExecutedStateMachine;
-import io.rafty.vertx.transaction.PendingConsumerAndMigrationWork;
+import io.rafty.vertx.transaction.PendingBackgroundWork;
 import io.rafty.vertx.transaction.SchemaStatus;
 import io.rafty.vertx.transaction.TimerStatus;
 import io.rafty.vertx.transaction.UnreadableData;
@@ -64,20 +64,21 @@ final class TransactionalServiceStateMachine<S, E> extends AbstractServiceStateM
     this.handlers = new HandlerRunner(service);
     this.schemaCheck = new SchemaCheck(service);
     this.schemaStatus = schemaCheck.compare(Optional.empty());
-    this.pendingWork = new PendingWorkCheck(service, ledger, consumers);
+    this.pendingWork = new PendingWorkCheck(service, metadata, consumers);
     StateStore store = service.newStore();
-    this.evaluations = new PendingEvaluations(store, ledger, service.keptBytes());
-    this.evaluator = new LeaderCommandExecutor<>(service, store, ledger, consumers, migrations, handlers, evaluations);
+    this.evaluations = new PendingEvaluations(store, metadata, service.keptBytes());
+    this.evaluator = new LeaderCommandExecutor<>(service, store, metadata, consumers, migrations, handlers,
+      evaluations);
   }
 
-  private void replaceState(StateStore store, ReplicatedServiceMetadata nextLedger) {
-    ledger = nextLedger;
-    pendingWork = new PendingWorkCheck(service, ledger, consumers);
+  private void replaceState(StateStore store, ServiceMetadata nextMetadata) {
+    metadata = nextMetadata;
+    pendingWork = new PendingWorkCheck(service, metadata, consumers);
     if (detectsChangedCopies) {
       store.detectChangedCopies();
     }
-    evaluations = new PendingEvaluations(store, ledger, service.keptBytes());
-    evaluator = new LeaderCommandExecutor<>(service, store, ledger, consumers, migrations, handlers, evaluations);
+    evaluations = new PendingEvaluations(store, metadata, service.keptBytes());
+    evaluator = new LeaderCommandExecutor<>(service, store, metadata, consumers, migrations, handlers, evaluations);
   }
 
   @Override
@@ -100,7 +101,7 @@ final class TransactionalServiceStateMachine<S, E> extends AbstractServiceStateM
   long checksumOfState(ToLongBiFunction<TypeSerializer, Object> checksum) {
     requireState();
     StateStore store = evaluations.committedState();
-    return store.serialize(state -> checksum.applyAsLong(store.stateShape(), state));
+    return store.serialize(state -> checksum.applyAsLong(store.stateSerializer(), state));
   }
 
   @Override
@@ -139,8 +140,8 @@ final class TransactionalServiceStateMachine<S, E> extends AbstractServiceStateM
     requireVersion(version);
     // the new version may decode the same writes differently
     evaluations.discard();
-    ledger.version(version);
-    ledger.resumeTimers();
+    metadata.version(version);
+    metadata.resumeTimers();
     if (version == service.version()) {
       evaluations.committedState().removedFields().forget();
     }
@@ -173,7 +174,7 @@ final class TransactionalServiceStateMachine<S, E> extends AbstractServiceStateM
   public Future<Buffer> query(long clusterMillis, Buffer bytes) {
     return !PendingEvent.QUERY.equals(bytes) ? super.query(clusterMillis, bytes) : ExceptionSafeCalls.call(() -> {
       requireState();
-      return Future.succeededFuture(PendingEvent.encode(consumers.pendingEvents(ledger)));
+      return Future.succeededFuture(PendingEvent.encode(consumers.pendingEvents(metadata)));
     });
   }
 
@@ -194,14 +195,14 @@ final class TransactionalServiceStateMachine<S, E> extends AbstractServiceStateM
 
   @Override
   public boolean hasDueTimer(long clusterMillis, long arrivedAt) {
-    long now = Math.max(clusterMillis, ledger.time());
+    long now = Math.max(clusterMillis, metadata.time());
     commandArrivedAt = arrivedAt < clusterMillis ? arrivedAt : now;
-    return migrations.isFirstStepDue(ledger, now) || evaluator.nextTimer(now, commandArrivedAt) != null;
+    return migrations.isFirstStepDue(metadata, now) || evaluator.nextTimer(now, commandArrivedAt) != null;
   }
 
   @Override
   public TimerStatus timerStatus(long clusterMillis) {
-    return ledger.timerQueue().status(Math.max(0, Math.max(clusterMillis, ledger.time()) - earliestTimer()));
+    return metadata.timerQueue().status(Math.max(0, Math.max(clusterMillis, metadata.time()) - earliestTimer()));
   }
 
   @Override
@@ -213,13 +214,13 @@ final class TransactionalServiceStateMachine<S, E> extends AbstractServiceStateM
   public CommandHandlerOutcome evaluate(long clusterMillis, Optional<Buffer> command, int maxBytes,
                                         BooleanSupplier hasTime) {
     evaluator.advance(clusterMillis);
-    if (command.isPresent() ? NOTHING.equals(command.get()) : migrations.isFirstStepDue(ledger, ledger.time())) {
+    if (command.isPresent() ? NOTHING.equals(command.get()) : migrations.isFirstStepDue(metadata, metadata.time())) {
       return evaluator.background(maxBytes, hasTime);
     } else if (command.isPresent()) {
       return evaluator.command(() -> takeDecoded(command.get()), command::get, null, maxBytes);
     }
     TimerQueue.Due timer = Objects.requireNonNull(
-      evaluator.nextTimer(ledger.time(), Math.min(ledger.time(), commandArrivedAt)));
+      evaluator.nextTimer(metadata.time(), Math.min(metadata.time(), commandArrivedAt)));
     return pendingWork.decodeTimer(timer.key(), evaluations.timers().timer(timer.key()).orElseThrow())
       .map(scheduled -> evaluator.command(() -> scheduled, () -> Buffer.buffer(timer.toString()), timer, maxBytes))
       .orElseGet(() -> evaluator.retryLater(timer,
@@ -242,17 +243,18 @@ final class TransactionalServiceStateMachine<S, E> extends AbstractServiceStateM
   }
 
   @Override
-  public PendingConsumerAndMigrationWork backgroundWork(long clusterMillis) {
-    if (ledger.positions().consumers().isEmpty() && migrations.current(ledger) == 0) {
-      return PendingConsumerAndMigrationWork.NONE;
+  public PendingBackgroundWork backgroundWork(long clusterMillis) {
+    if (metadata.positions().consumers().isEmpty() && migrations.current(metadata) == 0) {
+      return PendingBackgroundWork.NONE;
     }
-    return new PendingConsumerAndMigrationWork(consumers.states(ledger), evaluator.migrationState(),
-      migrations.isStepDue(ledger, Math.max(clusterMillis, ledger.time())) || !consumers.progress(ledger).isEmpty());
+    return new PendingBackgroundWork(consumers.states(metadata), evaluator.migrationState(),
+      migrations.isStepDue(metadata, Math.max(clusterMillis, metadata.time()))
+        || !consumers.progress(metadata).isEmpty());
   }
 
   @Override
   public Future<?> consume(String consumer, long number, String idempotencyKey) {
-    return consumers.call(consumer, ledger.event(number), idempotencyKey);
+    return consumers.call(consumer, metadata.event(number), idempotencyKey);
   }
 
   @Override
@@ -272,7 +274,7 @@ final class TransactionalServiceStateMachine<S, E> extends AbstractServiceStateM
 
   @Override
   public String clusterOfEvent(long number) {
-    return ledger.originOf(number).orElseGet(clusterId);
+    return metadata.originOf(number).orElseGet(clusterId);
   }
 
   @Override
@@ -283,8 +285,8 @@ final class TransactionalServiceStateMachine<S, E> extends AbstractServiceStateM
   @Override
   public void schemaRecorded(JsonObject schema) {
     if (schemaStatus.conflict().isEmpty()) {
-      ledger.schema(Schema.fromJson(schema.encode()));
-      schemaStatus = schemaCheck.compare(ledger.schema());
+      metadata.schema(Schema.fromJson(schema.encode()));
+      schemaStatus = schemaCheck.compare(metadata.schema());
     }
   }
 
@@ -297,7 +299,7 @@ final class TransactionalServiceStateMachine<S, E> extends AbstractServiceStateM
   public UnreadableData findUnreadable(BooleanSupplier hasTime) {
     Optional<UnreadableValueException> value = evaluator.unreadableValue();
     if (hadUnreadableValues && value.isEmpty()) {
-      ledger.resumeTimers();
+      metadata.resumeTimers();
     }
     hadUnreadableValues = value.isPresent();
     return value.map(found -> new UnreadableData(Optional.of(found), true))
@@ -310,7 +312,7 @@ final class TransactionalServiceStateMachine<S, E> extends AbstractServiceStateM
     indexStatus = evaluator.maintainIndexes(mayBuild);
     if (indexStatus.building().size() < before.building().size()
       || (before.problem().isPresent() && indexStatus.problem().isEmpty())) {
-      ledger.resumeTimers();
+      metadata.resumeTimers();
     }
     return indexStatus;
   }
@@ -344,7 +346,7 @@ final class TransactionalServiceStateMachine<S, E> extends AbstractServiceStateM
     return ExceptionSafeCalls.call(() -> {
       requireState();
       return Future.succeededFuture(
-        Optional.of(ServiceStateSnapshot.begin(ledger, evaluations.committedState(), clusterId.get())));
+        Optional.of(ServiceStateSnapshot.begin(metadata, evaluations.committedState(), clusterId.get())));
     });
   }
 
@@ -367,12 +369,12 @@ final class TransactionalServiceStateMachine<S, E> extends AbstractServiceStateM
     requireAttached();
     restoring = true;
     evaluations.committedState().closeSnapshot();
-    replaceState(service.newStore(), new ReplicatedServiceMetadata());
+    replaceState(service.newStore(), new ServiceMetadata());
     StateStore next = service.newStore();
     boolean mayConvert = conversionAllowed;
     return StreamingSnapshotParser.read(chunks, in -> {
-      ReplicatedServiceMetadata read = readLedger(in);
-      if (read.format() == ReplicatedServiceMetadata.REPLAYING_FORMAT && !mayConvert) {
+      ServiceMetadata read = readMetadata(in);
+      if (read.format() == ServiceMetadata.REPLAYING_FORMAT && !mayConvert) {
         throw new WrongStateMachineKindException(service.name(), true);
       }
       schemaCheck.compare(read.schema()).conflict().ifPresent(conflict -> {
@@ -381,9 +383,9 @@ final class TransactionalServiceStateMachine<S, E> extends AbstractServiceStateM
       ServiceStateSnapshot.read(in, read, next);
       return read;
     }).map(read -> {
-      replaceState(next, (ReplicatedServiceMetadata) read);
-      converted = ledger.format() == ReplicatedServiceMetadata.REPLAYING_FORMAT;
-      schemaStatus = schemaCheck.compare(ledger.schema());
+      replaceState(next, (ServiceMetadata) read);
+      converted = metadata.format() == ServiceMetadata.REPLAYING_FORMAT;
+      schemaStatus = schemaCheck.compare(metadata.schema());
       restoring = false;
       return true;
     }).recover(failure -> {

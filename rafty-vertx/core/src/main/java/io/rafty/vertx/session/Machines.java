@@ -24,10 +24,10 @@ import java.util.stream.Collectors;
 /** The state machines of a node. Each gets the commands for its name, and its part of each snapshot. */
 public final class Machines {
 
-  private final SortedMap<String, StateMachineProgress> byName = new TreeMap<>();
+  private final SortedMap<String, ManagedStateMachine> byName = new TreeMap<>();
   private final SortedMap<String, LeaderExecutedStateMachine> transactional = new TreeMap<>();
   /** Kept apart, because most commands are for this one. */
-  private final StateMachineProgress unnamed;
+  private final ManagedStateMachine unnamed;
   private final boolean stateless;
   private final boolean batches;
   private final boolean syncs;
@@ -50,7 +50,7 @@ public final class Machines {
   private Machines(StateMachines machines, Function<StateMachine, StateMachine> used, Consumer<Runnable> onContext,
                    boolean stateless) {
     machines.byName()
-      .forEach((name, machine) -> byName.put(name, new StateMachineProgress(name, used.apply(machine), onContext)));
+      .forEach((name, machine) -> byName.put(name, new ManagedStateMachine(name, used.apply(machine), onContext)));
     this.unnamed = byName.get(StateMachines.UNNAMED);
     this.stateless = stateless;
     byName.forEach((name, slot) -> {
@@ -62,8 +62,8 @@ public final class Machines {
     this.syncs = byName.values().stream().anyMatch(slot -> slot.machine() instanceof DiskStateMachine);
   }
 
-  StateMachineProgress get(String name) {
-    StateMachineProgress found = stateless || name.isEmpty() ? unnamed : byName.get(name);
+  ManagedStateMachine get(String name) {
+    ManagedStateMachine found = stateless || name.isEmpty() ? unnamed : byName.get(name);
     if (found == null) {
       throw new IllegalStateException("this server has no state machine '" + name + "', but other servers have used it:"
         + " start this server with a version that has it");
@@ -78,13 +78,13 @@ public final class Machines {
 
   /** Calls a method that reads the state of that name. */
   public <T> Future<T> read(String name, String method, Function<StateMachine, Future<T>> call) {
-    StateMachineProgress slot = get(name);
+    ManagedStateMachine slot = get(name);
     return slot.call(method, () -> call.apply(slot.machine()));
   }
 
   /** Closes each database when its open calls have ended. */
   public List<Future<Void>> close() {
-    return byName.values().stream().map(StateMachineProgress::close).toList();
+    return byName.values().stream().map(ManagedStateMachine::close).toList();
   }
 
   public List<String> names() {
@@ -156,7 +156,7 @@ public final class Machines {
 
   /** True once a command has been applied to any state machine. */
   public boolean haveChanged() {
-    return byName.values().stream().anyMatch(StateMachineProgress::hasChanged);
+    return byName.values().stream().anyMatch(ManagedStateMachine::hasChanged);
   }
 
   boolean isStateless() {
@@ -198,11 +198,11 @@ public final class Machines {
 
   /** The same after commands were applied or a snapshot was restored, as far as that is known. */
   long stored() {
-    return byName.values().stream().mapToLong(StateMachineProgress::stored).max().orElseThrow();
+    return byName.values().stream().mapToLong(ManagedStateMachine::stored).max().orElseThrow();
   }
 
   void forget() {
-    byName.values().forEach(StateMachineProgress::forget);
+    byName.values().forEach(ManagedStateMachine::forget);
     furthest = 0;
     restoredAt = 0;
     outdated = Optional.empty();
@@ -225,7 +225,7 @@ public final class Machines {
     byName.forEach((name, slot) -> all.put(name, slot.open()));
     return Future.all(List.copyOf(all.values())).map(done -> {
       all.forEach((name, index) -> byName.get(name).startedWith(index.result()));
-      furthest = byName.values().stream().mapToLong(StateMachineProgress::startedWith).max().orElseThrow();
+      furthest = byName.values().stream().mapToLong(ManagedStateMachine::startedWith).max().orElseThrow();
       return furthest;
     });
   }
@@ -290,7 +290,7 @@ public final class Machines {
     }
     return StateSnapshot.read(chunks, StateMachines.UNNAMED,
       (name, state) -> get(name).restore(notes, state, atStart)).map(done -> {
-        byName.values().forEach(StateMachineProgress::requireReplaced);
+        byName.values().forEach(ManagedStateMachine::requireReplaced);
         return null;
       });
   }

@@ -21,9 +21,9 @@ final class OutcomeChecksumRecorder {
     return compared ? Optional.of(checksum) : Optional.empty();
   }
 
-  void record(StateMachineProgress slot, long index, Answer answer, boolean unreadable) {
+  void record(ManagedStateMachine managed, long index, Answer answer, boolean unreadable) {
     if (answer.kind() == Answer.Kind.RESULT) {
-      slot.gaveResult(index);
+      managed.gaveResult(index);
       if (compared) {
         checksum.result(index, answer.bytes());
       }
@@ -35,16 +35,16 @@ final class OutcomeChecksumRecorder {
   }
 
   /** Records a result of which only the hash was kept. */
-  void result(StateMachineProgress slot, long index, long hash) {
-    slot.gaveResult(index);
+  void result(ManagedStateMachine managed, long index, long hash) {
+    managed.gaveResult(index);
     if (compared) {
       checksum.result(index, hash);
     }
   }
 
   /** Records a command that the state machine had applied before the node started. */
-  void unknown(StateMachineProgress slot, long index) {
-    slot.hadApplied(index);
+  void unknown(ManagedStateMachine managed, long index) {
+    managed.hadApplied(index);
     checksum.unknown(index);
   }
 

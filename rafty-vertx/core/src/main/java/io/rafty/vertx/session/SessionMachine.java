@@ -39,7 +39,7 @@ public final class SessionMachine implements StateMachine {
   private static final int MAX_BATCH_BYTES = 4 << 20;
 
   private final Machines machines;
-  private final UndecodableCommandFilter commandCheck;
+  private final CommandVersionCheck commandCheck;
   private final OutcomeChecksumRecorder outcomes = new OutcomeChecksumRecorder();
   /** The application; empty for a witness. */
   private final Optional<String> application;
@@ -49,7 +49,7 @@ public final class SessionMachine implements StateMachine {
   private Optional<Runnable> unrecorded = Optional.empty();
   /** The batch that takes the commands at the moment, instead of the state machine. */
   private Optional<StateMachineApplyBatch> collecting = Optional.empty();
-  private AdaptiveCommandBatchSize batchSize = new AdaptiveCommandBatchSize(HeapShare.RESULTS.bytes());
+  private AdaptiveBatchSize batchSize = new AdaptiveBatchSize(HeapShare.RESULTS.bytes());
   private boolean running;
   private long restoredBytes;
   private boolean restoredWhole = true;
@@ -62,7 +62,7 @@ public final class SessionMachine implements StateMachine {
 
   private SessionMachine(Machines machines, Optional<String> application) {
     this.machines = machines;
-    this.commandCheck = new UndecodableCommandFilter(machines, this::sessions);
+    this.commandCheck = new CommandVersionCheck(machines, this::sessions);
     this.application = application;
   }
 
@@ -93,8 +93,8 @@ public final class SessionMachine implements StateMachine {
   }
 
   /** The kinds of the services. */
-  public StateMachineKindMismatchDetector kinds() {
-    return new StateMachineKindMismatchDetector(machines);
+  public KindMismatchDetector kinds() {
+    return new KindMismatchDetector(machines);
   }
 
   SessionTable sessions() {
@@ -142,7 +142,7 @@ public final class SessionMachine implements StateMachine {
 
   /** Sets the size of the heap, of which the results of a batch get their share. Called before the node starts. */
   public SessionMachine inHeap(long heap) {
-    batchSize = new AdaptiveCommandBatchSize(HeapShare.RESULTS.of(heap));
+    batchSize = new AdaptiveBatchSize(HeapShare.RESULTS.of(heap));
     return this;
   }
 
@@ -157,7 +157,7 @@ public final class SessionMachine implements StateMachine {
   }
 
   /** The check of commands before the log. */
-  public UndecodableCommandFilter commandCheck() {
+  public CommandVersionCheck commandCheck() {
     return commandCheck;
   }
 
@@ -173,7 +173,7 @@ public final class SessionMachine implements StateMachine {
    */
   public Optional<StateMachineApplyBatch> collect(EncodedEntryList entries, int from, Boundary ends) {
     Optional<String> name = machineOf(entries.runAt(from), entries.firstIndex() + from);
-    Optional<StateMachineProgress> slot = name.filter(machines::has).map(machines::get);
+    Optional<ManagedStateMachine> slot = name.filter(machines::has).map(machines::get);
     if (slot.isEmpty() || !(slot.get().machine() instanceof BatchStateMachine machine)) {
       return Optional.empty();
     }
@@ -235,7 +235,7 @@ public final class SessionMachine implements StateMachine {
     if (skipped.contains(index)) {
       return through(index, run);
     }
-    StateMachineProgress slot = transactionSlot(run);
+    ManagedStateMachine slot = transactionSlot(run);
     if (!slot.isTransactional()) {
       throw slot.wrongKind();
     }
@@ -251,12 +251,12 @@ public final class SessionMachine implements StateMachine {
     return entry.answer().isPresent() ? commit(index, run, entry) : Future.succeededFuture(Answer.VOID);
   }
 
-  private StateMachineProgress transactionSlot(ArrayBackedBuffer run) {
+  private ManagedStateMachine transactionSlot(ArrayBackedBuffer run) {
     return machines.get(head.transactionalMachine(run.buffer()));
   }
 
   private Future<Answer> commit(long index, ArrayBackedBuffer run, TransactionEntry entry) {
-    StateMachineProgress slot = transactionSlot(run);
+    ManagedStateMachine slot = transactionSlot(run);
     Answer answer = entry.answer().orElseThrow();
     slot.applyWrites(index, table.time(), entry.writes());
     outcomes.record(slot, index, answer, false);
@@ -355,7 +355,7 @@ public final class SessionMachine implements StateMachine {
       return Future.succeededFuture(Answer.failed(new CommandFailedException("the state machine has failed at this"
         + " command, entry " + index + ", and an operator has skipped it")));
     }
-    StateMachineProgress slot = machines.get(name);
+    ManagedStateMachine slot = machines.get(name);
     if (index <= slot.startedWith()) {
       outcomes.unknown(slot, index);
       return Future.succeededFuture(Answer.FORGOTTEN);
@@ -379,7 +379,7 @@ public final class SessionMachine implements StateMachine {
     return answer;
   }
 
-  private Future<Buffer> call(StateMachineProgress slot, long index, Buffer command) {
+  private Future<Buffer> call(ManagedStateMachine slot, long index, Buffer command) {
     try {
       return slot.apply(index, table.time(), command);
     } catch (CommandFailedException e) {
@@ -388,7 +388,7 @@ public final class SessionMachine implements StateMachine {
   }
 
   /** Answers with a result or a rejection. Any other failure may be this server's alone, and is passed on. */
-  private static Future<Answer> answer(StateMachineProgress slot, Buffer command, AsyncResult<Buffer> end) {
+  private static Future<Answer> answer(ManagedStateMachine slot, Buffer command, AsyncResult<Buffer> end) {
     if (end.succeeded()) {
       return Answer.given(end.result());
     }

@@ -26,19 +26,19 @@ public final class StateMachineApplyBatch {
   /** Results up to this size are always kept, since the number of commands bounds their total. */
   private static final int SMALL_RESULT_BYTES = 1024;
 
-  private final StateMachineProgress slot;
+  private final ManagedStateMachine managed;
   private final BatchStateMachine machine;
   private final OutcomeChecksumRecorder outcomes;
-  private final AdaptiveCommandBatchSize size;
+  private final AdaptiveBatchSize size;
   private final List<Item> items = new ArrayList<>();
   /** One response per entry. Duplicate and skipped entries have a response too, but no item. */
   private final List<Answer> answers = new ArrayList<>();
   private long resultBytes;
   private long keptBytes;
 
-  StateMachineApplyBatch(StateMachineProgress slot, BatchStateMachine machine, OutcomeChecksumRecorder outcomes,
-                         AdaptiveCommandBatchSize size) {
-    this.slot = slot;
+  StateMachineApplyBatch(ManagedStateMachine managed, BatchStateMachine machine, OutcomeChecksumRecorder outcomes,
+                         AdaptiveBatchSize size) {
+    this.managed = managed;
     this.machine = machine;
     this.outcomes = outcomes;
     this.size = size;
@@ -72,8 +72,8 @@ public final class StateMachineApplyBatch {
     if (items.isEmpty()) {
       return Future.succeededFuture();
     }
-    slot.requireVersion();
-    return slot.call("apply()", () -> machine.apply(CommandBatch.of(items)))
+    managed.requireVersion();
+    return managed.call("apply()", () -> machine.apply(CommandBatch.of(items)))
       .map(done -> items.stream().map(Item::answer).toList()).mapEmpty();
   }
 
@@ -92,9 +92,9 @@ public final class StateMachineApplyBatch {
     IdentityHashMap<Answer, Answer> given = new IdentityHashMap<>(items.size());
     for (Item item : items) {
       if (item.answer().kind() == Answer.Kind.FORGOTTEN) {
-        outcomes.result(slot, item.index, item.droppedHash);
+        outcomes.result(managed, item.index, item.droppedHash);
       } else {
-        outcomes.record(slot, item.index, item.answer(), item.unreadable);
+        outcomes.record(managed, item.index, item.answer(), item.unreadable);
       }
       item.keeper.accept(item.answer());
       given.put(item.standIn, item.answer());
@@ -154,7 +154,7 @@ public final class StateMachineApplyBatch {
     @Override
     public void refuse(CommandFailedException why) {
       try {
-        slot.confirmRefusal(bytes, why);
+        managed.confirmRefusal(bytes, why);
       } catch (IllegalStateException e) {
         // the batch must fail even if the state machine catches this
         outdated = e;

@@ -28,7 +28,7 @@ public final class TransactionChain {
   private record CommandId(SessionId session, long number) {
   }
 
-  private record Link(StateMachineProgress service, long index) {
+  private record Link(ManagedStateMachine service, long index) {
   }
 
   private static final byte[] NO_WRITES = {};
@@ -38,7 +38,7 @@ public final class TransactionChain {
   private final int maxBytes;
   private final BooleanSupplier hasTime;
   /** The state machines with evaluations, and the index of the last evaluation. */
-  private final Map<StateMachineProgress, Long> predecessors = new HashMap<>();
+  private final Map<ManagedStateMachine, Long> predecessors = new HashMap<>();
   /** The indexes of the commands in flight, in their order. */
   private final Map<CommandId, Long> evaluated = new LinkedHashMap<>();
   private final Deque<Link> inFlight = new ArrayDeque<>();
@@ -54,7 +54,7 @@ public final class TransactionChain {
 
   /** True if a batch can follow: each state machine has the writes of its entries, whether applied or not. */
   public boolean canContinue() {
-    for (Map.Entry<StateMachineProgress, Long> last : predecessors.entrySet()) {
+    for (Map.Entry<ManagedStateMachine, Long> last : predecessors.entrySet()) {
       if (last.getValue() != last.getKey().lastTransaction() && !last.getKey().transactions().hasEvaluations()) {
         return false;
       }
@@ -64,7 +64,7 @@ public final class TransactionChain {
 
   /** True if a scheduled command must come before a command that has waited for timers for so many milliseconds. */
   public boolean hasDueTimer(String machine, long time, long waitedMillis) {
-    StateMachineProgress service = sessions.machines().get(machine);
+    ManagedStateMachine service = sessions.machines().get(machine);
     return service.acceptsVersion() && service.transactions().hasDueTimer(time, time - waitedMillis);
   }
 
@@ -101,8 +101,8 @@ public final class TransactionChain {
   }
 
   private Evaluated evaluate(Envelope envelope, Optional<Buffer> command, long time, long index) {
-    StateMachineProgress service = sessions.machines().get(envelope.machine());
-    long predecessor = predecessors.computeIfAbsent(service, StateMachineProgress::lastTransaction);
+    ManagedStateMachine service = sessions.machines().get(envelope.machine());
+    long predecessor = predecessors.computeIfAbsent(service, ManagedStateMachine::lastTransaction);
     CommandHandlerOutcome outcome = service.transactions().evaluate(time, command, maxBytes, hasTime);
     if (outcome.rejection().isPresent()) {
       return new Evaluated(envelope, Optional.empty(), List.of(), outcome.rejection());

@@ -1,11 +1,11 @@
 package io.rafty.vertx.spi;
 
-import io.rafty.vertx.safecalls.BuiltInSpiImplementation;
+import io.rafty.vertx.safecalls.BuiltInMarker;
 import io.vertx.core.Future;
 import java.util.Optional;
 
 /** The store of a server without snapshots. */
-enum NoSnapshots implements SnapshotStore, BuiltInSpiImplementation {
+enum NoSnapshots implements SnapshotStore, BuiltInMarker {
 
   INSTANCE;
 

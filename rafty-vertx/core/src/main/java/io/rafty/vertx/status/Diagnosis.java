@@ -35,7 +35,7 @@ public final class Diagnosis {
     this.status = new ClusterStatus(survey.own().id(), verdict.health(), wording.headline(), wording.next(),
       verdict.health() == ClusterStatus.Health.UNKNOWN ? OptionalInt.empty() : OptionalInt.of(verdict.margin()),
       survey.members().stream().map(member -> server(verdict, member)).toList(),
-      verdict.works() ? ZoneOutageToleranceCheck.describe(survey.configuration(), verdict::counts) : "");
+      verdict.works() ? ZoneOutageCheck.describe(survey.configuration(), verdict::counts) : "");
   }
 
   private static ServerStatus server(Verdict verdict, Member member) {

@@ -1,7 +1,7 @@
 package io.rafty.vertx.status;
 
 import io.rafty.vertx.conditions.HealthConditionKind;
-import io.rafty.vertx.conditions.MissingStatusReportCause;
+import io.rafty.vertx.conditions.MissingReportCause;
 import java.util.Map;
 import java.util.stream.Stream;
 
@@ -25,13 +25,13 @@ final class LegacyReportParser {
       .map(known -> ServerHealthFinding.of(known.getValue(), "", note));
   }
 
-  static MissingStatusReportCause.Cause cause(String id, String failure) {
+  static MissingReportCause.Cause cause(String id, String failure) {
     if (failure.contains("Connection refused") || failure.contains("node '" + id + "' is not running")) {
-      return MissingStatusReportCause.Cause.DOWN;
+      return MissingReportCause.Cause.DOWN;
     }
-    return !failure.contains(OTHER_CLUSTER) ? MissingStatusReportCause.Cause.UNKNOWN
-      : failure.contains(OTHER_CLUSTER + "''") ? MissingStatusReportCause.Cause.EMPTY
-      : MissingStatusReportCause.Cause.FOREIGN;
+    return !failure.contains(OTHER_CLUSTER) ? MissingReportCause.Cause.UNKNOWN
+      : failure.contains(OTHER_CLUSTER + "''") ? MissingReportCause.Cause.EMPTY
+      : MissingReportCause.Cause.FOREIGN;
   }
 
   /** Releases up to fdcaaf62 have no condition for a full disk. */

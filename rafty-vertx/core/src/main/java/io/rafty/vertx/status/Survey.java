@@ -5,7 +5,7 @@ import io.rafty.vertx.Member;
 import io.rafty.vertx.MemberRole;
 import io.rafty.vertx.NodeState;
 import io.rafty.vertx.conditions.HealthConditionKind;
-import io.rafty.vertx.conditions.MissingStatusReportCause;
+import io.rafty.vertx.conditions.MissingReportCause;
 import io.rafty.vertx.divergence.ReplicaComparison;
 import io.rafty.vertx.divergence.StateFingerprint;
 import io.rafty.vertx.quorum.Quorum;
@@ -29,7 +29,7 @@ final class Survey {
   private final NodeState own;
   private final Map<String, Report> reports = new TreeMap<>();
   private final Map<String, String> errors = new TreeMap<>();
-  private final Map<String, MissingStatusReportCause.Cause> missing = new TreeMap<>();
+  private final Map<String, MissingReportCause.Cause> missing = new TreeMap<>();
   private final Map<String, List<ServerHealthFinding>> findings = new TreeMap<>();
   private final Optional<Report> leader;
   private final Configuration configuration;
@@ -41,8 +41,8 @@ final class Survey {
     answers.forEach((id, answer) -> {
       if (answer.failed()) {
         errors.put(id, String.valueOf(answer.cause().getMessage()));
-        MissingStatusReportCause.Cause cause = MissingStatusReportCause.causeOf(answer.cause());
-        missing.put(id, cause != MissingStatusReportCause.Cause.UNKNOWN
+        MissingReportCause.Cause cause = MissingReportCause.causeOf(answer.cause());
+        missing.put(id, cause != MissingReportCause.Cause.UNKNOWN
           ? cause : LegacyReportParser.cause(id, detail(id)));
       } else {
         Report.read(answer.result()).filter(report -> id.equals(report.id())).ifPresentOrElse(
@@ -109,7 +109,7 @@ final class Survey {
   }
 
   boolean anyForeign() {
-    return missing.containsValue(MissingStatusReportCause.Cause.FOREIGN);
+    return missing.containsValue(MissingReportCause.Cause.FOREIGN);
   }
 
   /** The servers whose state differs, each with the first entry after which that is known. */
@@ -198,7 +198,7 @@ final class Survey {
 
   boolean down(String id) {
     return reports.containsKey(id) ? !reports.get(id).running()
-      : missing.get(id) == MissingStatusReportCause.Cause.DOWN;
+      : missing.get(id) == MissingReportCause.Cause.DOWN;
   }
 
   boolean removed(String id) {
@@ -250,11 +250,11 @@ final class Survey {
 
   /** True if a server of another cluster answers in place of the member, which may still run elsewhere. */
   boolean foreign(String id) {
-    return missing.get(id) == MissingStatusReportCause.Cause.FOREIGN;
+    return missing.get(id) == MissingReportCause.Cause.FOREIGN;
   }
 
   boolean empty(String id) {
-    return missing.get(id) == MissingStatusReportCause.Cause.EMPTY;
+    return missing.get(id) == MissingReportCause.Cause.EMPTY;
   }
 
   private boolean lastSeenLow(String id) {

@@ -96,7 +96,7 @@ public interface LeaderExecutedStateMachine extends StateMachine, MeasuredStateM
   String clusterOfEvent(long number);
 
   /** The state of its consumers and migrations. Not called during a batch of evaluations. */
-  PendingConsumerAndMigrationWork backgroundWork(long clusterMillis);
+  PendingBackgroundWork backgroundWork(long clusterMillis);
 
   /** Passes an event to a consumer. The Future may complete on any thread. */
   Future<?> consume(String consumer, long number, String idempotencyKey);

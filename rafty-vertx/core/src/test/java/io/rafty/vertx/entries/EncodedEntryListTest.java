@@ -76,7 +76,7 @@ class EncodedEntryListTest {
   }
 
   @Test
-  void theyAreCopiedOnceAndCannotChange() {
+  void entriesAreCopiedOnceAndCannotChange() {
     List<LogEntry> plain = new ArrayList<>(plain(5));
     EncodedEntryList entries = EncodedEntryList.of(plain);
     plain.clear();

@@ -113,7 +113,7 @@ class FolderSnapshotTest {
     ChunkSource single = divided(all, 1);
     AtomicInteger asked = new AtomicInteger();
     List<Integer> askedAtWrites = new ArrayList<>();
-    restore(() -> single.next().andThen(chunk -> asked.incrementAndGet()), new FolderSnapshotFileOperations() {
+    restore(() -> single.next().andThen(chunk -> asked.incrementAndGet()), new FolderSnapshotFiles() {
       @Override
       void write(FileChannel file, ByteBuffer bytes) throws IOException {
         assertTrue(Context.isOnWorkerThread());
@@ -147,7 +147,7 @@ class FolderSnapshotTest {
         ChunkSource.ofFolder(VERTX, source).toFolder(VERTX, again).await();
       }
       assertEquals(NEW, content(again));
-      assertEquals(List.of(again), FolderSnapshotFileOperations.children(again.getParent()));
+      assertEquals(List.of(again), FolderSnapshotFiles.children(again.getParent()));
     }
     assertEquals(List.of("old", "none", "new"), found.stream().distinct().toList());
   }
@@ -182,7 +182,7 @@ class FolderSnapshotTest {
 
   @Test
   void aFullDiskKeepsTheOldFolderAndGetsItsSpaceBack() throws IOException {
-    failed(restore(ChunkSource.ofFolder(VERTX, source), new FolderSnapshotFileOperations() {
+    failed(restore(ChunkSource.ofFolder(VERTX, source), new FolderSnapshotFiles() {
       @Override
       void write(FileChannel file, ByteBuffer bytes) throws IOException {
         throw new IOException("No space left on device");
@@ -198,13 +198,13 @@ class FolderSnapshotTest {
     };
     for (ChunkSource chunks : List.of(throwing, () -> Future.failedFuture(broken))) {
       assertSame(broken, assertThrows(RuntimeException.class, chunks.toFolder(VERTX, db)::await));
-      assertEquals(List.of(db), FolderSnapshotFileOperations.children(server));
+      assertEquals(List.of(db), FolderSnapshotFiles.children(server));
     }
   }
 
   @Test
   void aMountPointOrAFileIsRefusedAsTheTarget() throws IOException {
-    failed(restore(ChunkSource.ofFolder(VERTX, source), new FolderSnapshotFileOperations() {
+    failed(restore(ChunkSource.ofFolder(VERTX, source), new FolderSnapshotFiles() {
       @Override
       boolean isMountPoint(Path folder) {
         return true;
@@ -221,7 +221,7 @@ class FolderSnapshotTest {
     assertEquals(NEW, content(source));
     assertEquals(NEW, content(db));
 
-    new FolderSnapshotFileOperations().delete(db);
+    new FolderSnapshotFiles().delete(db);
     ChunkSource.ofFolder(VERTX, source).toFolder(VERTX, link).await();
     assertEquals(NEW, content(db));
     assertTrue(Files.isSymbolicLink(link));
@@ -258,8 +258,8 @@ class FolderSnapshotTest {
   void aCheckpointIsDeletedWhenItsChunksAreClosed() throws IOException {
     Path parent = temporary.resolve("checkpoints");
     Promise<Void> deleted = Promise.promise();
-    FolderSnapshotChunkReader chunks = CheckpointTempFolders.take(VERTX, parent, folder -> fill(folder, NEW),
-      new FolderSnapshotFileOperations() {
+    FolderChunkReader chunks = CheckpointTempFolders.take(VERTX, parent, folder -> fill(folder, NEW),
+      new FolderSnapshotFiles() {
         @Override
         void delete(Path path) throws IOException {
           super.delete(path);
@@ -268,7 +268,7 @@ class FolderSnapshotTest {
           }
         }
       }).await();
-    restore(chunks::next, new FolderSnapshotFileOperations()).await();
+    restore(chunks::next, new FolderSnapshotFiles()).await();
     assertEquals(NEW, content(db));
     assertNotEquals(Map.of(), content(parent));
     chunks.close();
@@ -325,10 +325,10 @@ class FolderSnapshotTest {
   private void leftAlone(String message, String why) throws IOException {
     assertTrue(message.contains(why), message);
     assertEquals(OLD, content(db));
-    assertEquals(List.of(db), FolderSnapshotFileOperations.children(server));
+    assertEquals(List.of(db), FolderSnapshotFiles.children(server));
   }
 
-  private Future<Void> restore(ChunkSource chunks, FolderSnapshotFileOperations files) {
+  private Future<Void> restore(ChunkSource chunks, FolderSnapshotFiles files) {
     return FolderSnapshotRestorer.run(VERTX, chunks::next, db, files);
   }
 
@@ -345,8 +345,8 @@ class FolderSnapshotTest {
     void before(String step) throws IOException;
   }
 
-  private FolderSnapshotFileOperations watched(Watcher watcher) {
-    return new FolderSnapshotFileOperations() {
+  private FolderSnapshotFiles watched(Watcher watcher) {
+    return new FolderSnapshotFiles() {
       @Override
       void syncFile(Path path, FileChannel file) throws IOException {
         watcher.before("sync " + server.relativize(path));

@@ -45,7 +45,7 @@ class GroupRegistryTest {
   }
 
   @Test
-  void itVouchesOnlyForFreeNamesAndAmongServersWithTheSamePeers() {
+  void theRegistryVouchesOnlyForFreeNamesAndAmongServersWithTheSamePeers() {
     GroupRegistry registry = new GroupRegistry();
     List.of(HEARD, EXISTS, new GroupRegistryEntry(Kind.EXISTS, "orders", "overtaken")).forEach(registry::add);
     assertEquals(List.of(new Member("b", "host2:8080/groups/users", MemberRole.VOTER)),

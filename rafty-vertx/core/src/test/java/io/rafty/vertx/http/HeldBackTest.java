@@ -178,7 +178,7 @@ class HeldBackTest {
   }
 
   @Test
-  void groupsGetThroughToo() {
+  void groupsWorkBehindABufferingProxy() {
     GroupRouter groups = GroupRouter.create(world.vertx, world.options);
     Router routes = Router.router(world.vertx);
     groups.mountPeers(routes);

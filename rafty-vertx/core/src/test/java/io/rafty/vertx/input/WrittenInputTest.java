@@ -13,7 +13,7 @@ import io.rafty.vertx.LogUnavailableException;
 import io.rafty.vertx.Member;
 import io.rafty.vertx.MemberRole;
 import io.rafty.vertx.MembershipChange;
-import io.rafty.vertx.input.internal.MistypedFolderPathDetector;
+import io.rafty.vertx.input.internal.FolderTypoDetector;
 import io.rafty.vertx.log.Disk;
 import io.rafty.vertx.log.FolderDisk;
 import io.vertx.core.buffer.Buffer;
@@ -132,11 +132,11 @@ class WrittenInputTest {
   @Test
   void onlyAShellKnowsTheTildeAndQuotes() {
     for (String name : List.of("~/rafty", "\"data\"", "'data'")) {
-      assertTrue(MistypedFolderPathDetector.likelyMistake("--data", Path.of(name)).orElseThrow()
+      assertTrue(FolderTypoDetector.likelyMistake("--data", Path.of(name)).orElseThrow()
         .contains("only a shell"), name);
     }
     for (String name : List.of("my data/a~1", "Shop$Orders", "Shop$1", "disk #2", "share$")) {
-      assertEquals(Optional.empty(), MistypedFolderPathDetector.likelyMistake("--data", place.resolve(name)), name);
+      assertEquals(Optional.empty(), FolderTypoDetector.likelyMistake("--data", place.resolve(name)), name);
     }
   }
 

@@ -52,12 +52,12 @@ class ReplacedSnapshotTest {
   }
 
   @Test
-  void inMemory() {
+  void aSnapshotInMemoryIsReplaced() {
     replacesOnlyOnCommit(InMemorySnapshots.create());
   }
 
   @Test
-  void inFiles(@TempDir Path folder) {
+  void aSnapshotInFilesIsReplaced(@TempDir Path folder) {
     replacesOnlyOnCommit(FileSnapshots.create(FolderDisk.of(folder)));
     SnapshotStore again = FileSnapshots.create(FolderDisk.of(folder));
     await(again.open());

@@ -123,7 +123,7 @@ class MistakesTest {
   }
 
   @Test
-  void soIsOneThatANewNodeReplaysItsLogTo() {
+  void aUsedInstanceToWhichANewNodeReplaysItsLogIsNamed() {
     Journal reused = new Journal();
     started(reused).stop();
     time.pass(1_000);

@@ -40,7 +40,7 @@ class BulkWorkTest {
   }
 
   @Test
-  void soIsPollingAQueueInALoop() {
+  void pollingAQueueInALoopIsOneWrite() {
     ScriptedService<History, Void> history = ScriptedService.of(History.class);
     history.run(state -> IntStream.range(0, 10).forEach(state.queue::add));
     assertEquals("[[\"deleteAll\",3,0,4],[\"deleteAll\",3,3,6]]", ScriptedService.text(history.run(state -> {
@@ -167,7 +167,7 @@ class BulkWorkTest {
   }
 
   @Test
-  void soArePartsThatTheMigrationHasReplaced() {
+  void partsThatTheMigrationHasReplacedAreRejected() {
     ScriptedService<Carts, Void> carts = new ScriptedService<>(Service.create("carts", Carts.class)
       .migration(1, state -> state.byUser.values(), Cell::get, (state, cart, item, step) -> {
         state.items.add(item);

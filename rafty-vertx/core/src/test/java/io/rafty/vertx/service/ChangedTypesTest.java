@@ -100,7 +100,7 @@ class ChangedTypesTest {
   }
 
   @Test
-  void soDoesAMoveOutOfARemovedField() {
+  void aMoveOutOfARemovedFieldStopsTheServerUntilThereIsASnapshot() {
     addPlain();
     commit(A.class, state -> state.all.get(0).notes.add(new ArrayList<>(List.of("note"))));
     Buffer snapshot = commit(A.class, state -> state.all.add(new Plain(state.all.get(0).notes.remove(0), List.of())))

@@ -40,13 +40,13 @@ record HttpForm<T>(Class<T> type, Service<?, T> service) {
   }
 
   private T input(String json, TypeSerializer.View view) {
-    return type.cast(Json.decodeInput(service.eventOutput().shape(), json(json), Integer.MAX_VALUE, view,
+    return type.cast(Json.decodeInput(service.eventOutput().serializer(), json(json), Integer.MAX_VALUE, view,
       StrictRequestValidator.ofCommand(service.isTransactional())));
   }
 
   /** Reads a command that has been accepted, such as that of a timer. */
   T accepted(String json) {
-    return type.cast(Json.decode(service.eventOutput().shape(), json(json), TypeSerializer.Rules.STRICT));
+    return type.cast(Json.decode(service.eventOutput().serializer(), json(json), TypeSerializer.Rules.STRICT));
   }
 
   String stored(T value) {

@@ -14,7 +14,7 @@ import io.rafty.vertx.service.json.InvalidInputException;
 import io.rafty.vertx.service.json.Json;
 import io.rafty.vertx.service.json.StrictRequestValidator;
 import io.rafty.vertx.service.json.TypeSerializer;
-import io.rafty.vertx.transaction.AllFieldsQueryMarker;
+import io.rafty.vertx.transaction.AllFieldsMarker;
 import io.rafty.vertx.transaction.CommandHandlerOutcome;
 import io.vertx.core.buffer.Buffer;
 import java.time.Instant;
@@ -76,7 +76,7 @@ class NamesTest {
   }
 
   private static Object body(Service<?, ?> service, String user) {
-    return Json.decodeInput(service.commandShape().of(Register.class),
+    return Json.decodeInput(service.commandSerializer().of(Register.class),
       Buffer.buffer(("{'user':{" + user + "}}").replace('\'', '"')), 0, TypeSerializer.View.HTTP,
       StrictRequestValidator.ofCommand(service.isTransactional()));
   }
@@ -126,7 +126,7 @@ class NamesTest {
     Buffer query = created.queries().encode(new First());
     assertFalse(replica.machine.query(query).await().toString().contains("private"));
     assertEquals(ANN,
-      created.answerTo(new First()).decode(replica.machine.query(AllFieldsQueryMarker.askingForAllFields(query))
+      created.answerTo(new First()).decode(replica.machine.query(AllFieldsMarker.askingForAllFields(query))
         .await()));
   }
 

@@ -2,7 +2,7 @@ package io.rafty.vertx.service;
 
 import io.rafty.vertx.ChunkSource;
 import io.rafty.vertx.transaction.CommandHandlerOutcome;
-import io.rafty.vertx.transaction.PendingConsumerAndMigrationWork;
+import io.rafty.vertx.transaction.PendingBackgroundWork;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.Optional;
@@ -67,7 +67,7 @@ final class Replica<S> {
     return service.answerTo(query).decode(machine.query(service.queries().encode(query)).await());
   }
 
-  PendingConsumerAndMigrationWork work() {
+  PendingBackgroundWork work() {
     return machine.backgroundWork(time);
   }
 

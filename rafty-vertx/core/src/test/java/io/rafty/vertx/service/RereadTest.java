@@ -93,7 +93,7 @@ class RereadTest {
   }
 
   @Test
-  void soDoesAConstructorThatChangesAValueWithinAnArgument() {
+  void aConstructorThatChangesAValueWithinAnArgumentFailsTheCommand() {
     ScriptedService.of(Mailbox.class).assertFails(
       (state, step) -> state.envelopes.add(new Envelope(new Payload(new JsonObject()))), "Envelope.payload");
   }

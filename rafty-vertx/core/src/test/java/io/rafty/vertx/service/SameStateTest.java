@@ -186,10 +186,11 @@ class SameStateTest {
 
   @Test
   void aRestoreDropsOnlyTheFieldsThatAreRemoved() {
-    String ledger = text(after((shop, step) -> { })).split(" ", -1)[0];
+    String metadata = text(after((shop, step) -> { })).split(" ", -1)[0];
     StateMachine smaller = Service.of("shop", Smaller.class).newMachine();
-    smaller.restore(1, ChunkSource.of(Buffer.buffer(ledger + " {\"notes\":[1]}"))).await();
-    String why = smaller.restore(1, ChunkSource.of(Buffer.buffer(ledger + " {\"waiting\":[1]}"))).cause().getMessage();
+    smaller.restore(1, ChunkSource.of(Buffer.buffer(metadata + " {\"notes\":[1]}"))).await();
+    String why = smaller.restore(1, ChunkSource.of(Buffer.buffer(metadata + " {\"waiting\":[1]}"))).cause()
+      .getMessage();
     assertTrue(why.startsWith("'Smaller.waiting' is unknown") && why.contains("@Removed"), why);
   }
 

@@ -58,7 +58,7 @@ class SchemaFormatTest {
   }
 
   @Test
-  void theyKeepTheirFormat() throws IOException {
+  void entriesAndSnapshotsWithASchemaKeepTheirFormat() throws IOException {
     try (Golden golden = Golden.open("service-schema-1.txt")) {
       Replica<Shop> leader = new Replica<>(SHOP);
       SessionMachine machine = started();

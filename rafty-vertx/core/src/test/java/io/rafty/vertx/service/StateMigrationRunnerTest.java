@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.safecalls.ExceptionSafeCalls;
-import io.rafty.vertx.transaction.PendingConsumerAndMigrationWork;
+import io.rafty.vertx.transaction.PendingBackgroundWork;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.nio.charset.StandardCharsets;
@@ -133,7 +133,7 @@ class StateMigrationRunnerTest {
   }
 
   @Test
-  void itLocksOnlyItsOwnCollectionsAndResumesOnAnotherServer() {
+  void aMigrationLocksOnlyItsOwnCollectionsAndResumesOnAnotherServer() {
     Replica<Shop> first = upgraded(indexing, 5000);
     assertTrue(first.machine.hasDueTimer(0, 0), "the first step precedes all commands");
     assertEquals(List.of("total"), available(first));
@@ -288,8 +288,8 @@ class StateMigrationRunnerTest {
     assertEquals(SNAPSHOT, replica.snapshot().toString());
 
     for (Replica<Shop> each : List.of(replica, restored)) {
-      assertEquals(List.of(new PendingConsumerAndMigrationWork.ConsumerState("mail", true, 1, 2,
-        PendingConsumerAndMigrationWork.Backlog.SMALL)), each.work().consumers());
+      assertEquals(List.of(new PendingBackgroundWork.ConsumerState("mail", true, 1, 2,
+        PendingBackgroundWork.Backlog.SMALL)), each.work().consumers());
       runUntilIdle(each);
       assertEquals(Map.of("ann", Set.of(1L), "bob", Set.of(2L)), each.state().byCustomer);
       assertEquals(2, each.state().total.get());

@@ -98,7 +98,7 @@ class StoredKeysTest {
   }
 
   @Test
-  void soDoesAnImmutableCollectionOfValuesThatAreCopied() {
+  void anImmutableCollectionThatWouldLoseACopiedElementFailsTheCommand() {
     ScriptedService<Documents, Void> documents = ScriptedService.of(Documents.class);
     documents.assertFails((state, step) -> state.bodies.add(Map.of(LOWER, new JsonObject(), UPPER, new JsonObject())),
       "Documents.bodies", "compareTo");

@@ -166,7 +166,7 @@ class UnreadableValuesTest {
   }
 
   @Test
-  void aMoveDoesNotStoreNullInItsPlace() {
+  void aMoveDoesNotStoreNullInPlaceOfAnUnreadableValue() {
     fill();
     EXPIRED.get().add("old");
     Replica<Hotel> server = replayed();
@@ -175,7 +175,7 @@ class UnreadableValuesTest {
   }
 
   @Test
-  void norDoesAnExchange() {
+  void anExchangeDoesNotStoreNullInPlaceOfAnUnreadableValue() {
     fill();
     hotel.run(state -> state.invoices.add(new Invoice(Optional.of(booking("valid")), new ArrayList<>())));
     EXPIRED.get().add("old");

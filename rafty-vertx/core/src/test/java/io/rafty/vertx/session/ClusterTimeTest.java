@@ -18,7 +18,7 @@ class ClusterTimeTest {
   }
 
   @Test
-  void itAdoptsTheTimeOfInheritedEntriesOnceTheyAreApplied() {
+  void aLeaderAdoptsTheTimeOfInheritedEntriesOnceTheyAreApplied() {
     time.lead(3, 1_000_000, true);
     assertEquals(700, time.of(1_000_000, 700));
     assertEquals(20_000, time.of(1_000_010, 20_000));

@@ -93,7 +93,7 @@ class NotesFormatTest {
   }
 
   @Test
-  void theyKeepTheirFormat() throws IOException {
+  void snapshotsAndTheFirstEntryOfATermKeepTheirFormat() throws IOException {
     try (Golden golden = Golden.open("sessions-2.txt")) {
       golden.check("first entry of a term", machine.commandCheck().firstEntryData());
       Buffer whole = golden.check("whole snapshot with notes", snapshotAtFive(true));

@@ -7,7 +7,7 @@ import io.rafty.vertx.node.Env;
 import io.rafty.vertx.shared.access.LeaseKeeper;
 import io.rafty.vertx.shared.access.NodeStopHook;
 import io.rafty.vertx.shared.access.StateAccess;
-import io.rafty.vertx.shared.access.StateSizeAndClockUpdater;
+import io.rafty.vertx.shared.access.StateSizeUpdater;
 import io.rafty.vertx.shared.format.Command;
 import io.rafty.vertx.shared.locks.Locks;
 import io.rafty.vertx.shared.maps.RaftCounter;
@@ -53,7 +53,7 @@ public final class RaftSharedData {
     this.options = options;
     this.locks = new Locks(access, options, acrossNodes ? LeaseKeeper.FREQUENT_RENEWALS : LeaseKeeper.RENEWALS);
     env.execute(() -> {
-      new StateSizeAndClockUpdater(access, options.getTickMillis()).begin();
+      new StateSizeUpdater(access, options.getTickMillis()).begin();
       locks.watchCopy();
       if (!acrossNodes) {
         stopHook.begin(env, access.node(), this::abandon);

@@ -4,7 +4,7 @@ import io.rafty.vertx.Alarm;
 import io.rafty.vertx.ChunkSource;
 import io.rafty.vertx.StateMachine;
 import io.rafty.vertx.log.InMemorySnapshots;
-import io.rafty.vertx.safecalls.ThreadSafeIsUrgentMarker;
+import io.rafty.vertx.safecalls.ThreadSafeUrgency;
 import io.rafty.vertx.shared.MapChange.Kind;
 import io.rafty.vertx.shared.format.Bytes;
 import io.rafty.vertx.shared.format.Change;
@@ -16,7 +16,7 @@ import io.rafty.vertx.shared.format.SharedReply;
 import io.rafty.vertx.shared.format.SharedReply.Status;
 import io.rafty.vertx.shared.maps.SharedMap;
 import io.rafty.vertx.shared.state.LongPolls;
-import io.rafty.vertx.shared.state.PagedMapQueryHandler;
+import io.rafty.vertx.shared.state.PagedMapQueries;
 import io.rafty.vertx.shared.state.SharedSnapshot;
 import io.rafty.vertx.shared.state.State;
 import io.rafty.vertx.shared.state.StateCapacityUsage;
@@ -38,7 +38,7 @@ import java.util.Optional;
  * <p>On a Vert.x context, long work is done in slices of a few milliseconds, so that the node keeps answering
  * heartbeats: a snapshot, a restore, and a command that removes many entries or concerns many watchers.
  */
-public final class SharedStateMachine implements StateMachine, ThreadSafeIsUrgentMarker {
+public final class SharedStateMachine implements StateMachine, ThreadSafeUrgency {
 
   /** A snapshot that keeps less than this, or than a quarter of the state, is not worth replacing. */
   private static final long NEGLIGIBLE_BYTES = 4 << 20;
@@ -54,7 +54,7 @@ public final class SharedStateMachine implements StateMachine, ThreadSafeIsUrgen
   private static final Buffer TICK = new Command.Tick().encode();
 
   private final LongPolls polls = new LongPolls();
-  private final PagedMapQueryHandler pages = new PagedMapQueryHandler();
+  private final PagedMapQueries pages = new PagedMapQueries();
   private final WorkSlicer pace;
   private WorkSlicer snapshotPace;
   private State state;

@@ -16,7 +16,7 @@ import java.util.TreeMap;
  */
 final class CommandHistory {
 
-  private record Applied(CommandAtLogIndex command, StateMachineResponse response, String server, int version,
+  private record Applied(LoggedCommand command, StateMachineResponse response, String server, int version,
                          String origin) {
   }
 
@@ -35,9 +35,9 @@ final class CommandHistory {
     labelled.put(CommandOrQuery.of(command.machine(), command.bytes()), command);
   }
 
-  CommandAtLogIndex command(String machine, long index, long clusterMillis, int reached, Buffer bytes) {
+  LoggedCommand command(String machine, long index, long clusterMillis, int reached, Buffer bytes) {
     CommandOrQuery plain = CommandOrQuery.of(machine, bytes);
-    return new CommandAtLogIndex(index, clusterMillis, reached, labelled.getOrDefault(plain, plain));
+    return new LoggedCommand(index, clusterMillis, reached, labelled.getOrDefault(plain, plain));
   }
 
   /** Records and compares a server's responses; {@code origin} describes how that server obtained its state. */
@@ -53,7 +53,7 @@ final class CommandHistory {
       now.origin);
   }
 
-  private static void compare(Applied first, CommandAtLogIndex command, StateMachineResponse response, String server,
+  private static void compare(Applied first, LoggedCommand command, StateMachineResponse response, String server,
                               String origin) {
     if (!first.response.equals(response)) {
       String second = server.equals(first.server) ? server + " after its restart" : server;
@@ -100,7 +100,7 @@ final class CommandHistory {
     return List.copyOf(resumptions);
   }
 
-  List<CommandAtLogIndex> commands(String machine) {
+  List<LoggedCommand> commands(String machine) {
     return applied.values().stream().map(Applied::command)
       .filter(command -> command.input().machine().equals(machine)).toList();
   }

@@ -13,19 +13,19 @@ final class CommandInProgress implements CommandBatch.Command {
   /** The points within a batch at which the state machine calls the test kit, and so is paused. */
   enum Call { INDEX, OUTCOME }
 
-  private final CommandAtLogIndex command;
+  private final LoggedCommand command;
   private final Buffer bytes;
   private final Consumer<Call> watcher;
   private Optional<StateMachineResponse> response = Optional.empty();
   private Optional<CommandFailedException> refusal = Optional.empty();
 
-  CommandInProgress(CommandAtLogIndex command, Consumer<Call> watcher) {
+  CommandInProgress(LoggedCommand command, Consumer<Call> watcher) {
     this.watcher = watcher;
     this.command = command;
     this.bytes = command.input().bytes().copy();
   }
 
-  CommandAtLogIndex command() {
+  LoggedCommand command() {
     return command;
   }
 

@@ -1,6 +1,6 @@
 package io.rafty.vertx.testkit;
 
-/** Why replicas differ, as determined by {@link DivergenceDiagnosisByReplay}. */
+/** Why replicas differ, as determined by {@link ReplayDiagnosis}. */
 enum DivergenceCause {
 
   NOT_DETERMINISTIC("the state machine is not deterministic",

@@ -26,9 +26,9 @@ record FailureReport(StateMachineTestEnvironment host, World world, CommandHisto
 
   private String cause(String machine, List<CommandOrQuery> queries) {
     try {
-      List<CommandAtLogIndex> commands = history.commands(machine);
+      List<LoggedCommand> commands = history.commands(machine);
       return new UpgradeCompatibilityCheck(host, commands, queries, world.split("upgrade")).changedPast(true)
-        .or(() -> new DivergenceDiagnosisByReplay(host, commands, queries, world.split("replays"))
+        .or(() -> new ReplayDiagnosis(host, commands, queries, world.split("replays"))
           .explain(history.resumptions()))
         .orElse(UNKNOWN);
     } catch (DetectedBug another) {

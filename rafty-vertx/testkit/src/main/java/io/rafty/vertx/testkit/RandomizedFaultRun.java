@@ -142,7 +142,7 @@ final class RandomizedFaultRun {
         + " was accepted, so nothing was" + " checked. Generate commands that the state machine accepts."
         + lastFailure.map(cause -> " The last failure: " + cause).orElse(""));
     }
-    DivergenceDiagnosisByReplay experiments = new DivergenceDiagnosisByReplay(simulation.host(), simulation.history()
+    ReplayDiagnosis experiments = new ReplayDiagnosis(simulation.host(), simulation.history()
       .commands(name),
       queries, random);
     experiments.refusalThatChanges().ifPresent(change -> {

@@ -22,7 +22,7 @@ sealed class SimulatedBatchStateMachine extends SimulatedStateMachine implements
 
   @Override
   public Future<Void> apply(CommandBatch batch) {
-    List<CommandAtLogIndex> commands = new ArrayList<>();
+    List<LoggedCommand> commands = new ArrayList<>();
     batch.forEach(each -> commands.add(command(each.index(), each.clusterMillis(), each.bytes())));
     return later(BATCH_MICROS, () -> Future.succeededFuture(record(commands))).map(outcomes -> {
       Iterator<CommandInProgress> next = outcomes.iterator();

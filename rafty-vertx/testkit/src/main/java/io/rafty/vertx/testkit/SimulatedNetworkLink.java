@@ -2,16 +2,16 @@ package io.rafty.vertx.testkit;
 
 import io.rafty.vertx.http.WireCodec;
 import io.rafty.vertx.sim.Network;
+import io.rafty.vertx.sim.PeerRequestAdapter;
 import io.rafty.vertx.sim.PeerRequestType;
 import io.rafty.vertx.sim.SimEnv;
-import io.rafty.vertx.sim.UniformPeerRequestAdapter;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
 
 /** The way from one process to another server, over the simulated network. */
 record SimulatedNetworkLink(Network network, String from, SimEnv caller, SimulatedServer to)
-    implements UniformPeerRequestAdapter {
+    implements PeerRequestAdapter {
 
   @Override
   public <Q, A> Future<A> call(PeerRequestType<Q, A> kind, Q request) {

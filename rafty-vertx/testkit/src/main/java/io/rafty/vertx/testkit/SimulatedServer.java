@@ -21,7 +21,7 @@ final class SimulatedServer {
   /** Small, because a simulated file is copied whenever it grows. */
   private static final int SEGMENT_BYTES = 16 << 10;
 
-  private record Incarnation(AutoAdvancingClockEnv env, RaftNode node, StateMachineInstances instance,
+  private record Incarnation(AutoAdvancingEnv env, RaftNode node, StateMachineInstances instance,
                              List<SimulatedStateMachine> machines) {
   }
 
@@ -69,7 +69,7 @@ final class SimulatedServer {
   Future<Void> start() {
     simulation.tell(id, starts == 0 ? "starts" : "restarts");
     RandomGenerator.SplittableGenerator random = simulation.world().split("life " + ++starts + " of " + id);
-    AutoAdvancingClockEnv env = new AutoAdvancingClockEnv(simulation, id, random.split());
+    AutoAdvancingEnv env = new AutoAdvancingEnv(simulation, id, random.split());
     InProcessPeers peers = InProcessPeers.create();
     simulation.servers()
       .forEach(to -> peers.register(to.id, new SimulatedNetworkLink(simulation.network(), id, env, to)));

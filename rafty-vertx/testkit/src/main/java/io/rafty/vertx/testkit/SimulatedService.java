@@ -5,7 +5,7 @@ import io.rafty.vertx.transaction.CommandHandlerOutcome;
 import io.rafty.vertx.transaction.HandlerLimits;
 import io.rafty.vertx.transaction.IndexStatus;
 import io.rafty.vertx.transaction.LeaderExecutedStateMachine;
-import io.rafty.vertx.transaction.PendingConsumerAndMigrationWork;
+import io.rafty.vertx.transaction.PendingBackgroundWork;
 import io.rafty.vertx.transaction.SchemaStatus;
 import io.rafty.vertx.transaction.TimerStatus;
 import io.rafty.vertx.transaction.UnreadableData;
@@ -26,7 +26,7 @@ import java.util.random.RandomGenerator;
  */
 final class SimulatedService extends SimulatedStateMachine implements LeaderExecutedStateMachine {
 
-  private static final Buffer NO_COMMAND = Buffer.buffer(PendingConsumerAndMigrationWork.NO_COMMAND);
+  private static final Buffer NO_COMMAND = Buffer.buffer(PendingBackgroundWork.NO_COMMAND);
 
   private final Simulation simulation;
 
@@ -178,7 +178,7 @@ final class SimulatedService extends SimulatedStateMachine implements LeaderExec
   }
 
   @Override
-  public PendingConsumerAndMigrationWork backgroundWork(long clusterMillis) {
+  public PendingBackgroundWork backgroundWork(long clusterMillis) {
     return get("the consumers and migrations", own -> own.backgroundWork(clusterMillis));
   }
 

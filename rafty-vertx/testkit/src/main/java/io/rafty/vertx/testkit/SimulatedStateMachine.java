@@ -104,13 +104,13 @@ sealed class SimulatedStateMachine implements StateMachine permits SimulatedBatc
     });
   }
 
-  CommandAtLogIndex command(long index, long clusterMillis, Buffer bytes) {
+  LoggedCommand command(long index, long clusterMillis, Buffer bytes) {
     simulation.saw(clusterMillis);
     return history().command(machine.name(), index, clusterMillis, machine.reached(), bytes);
   }
 
   /** Applies commands, and compares their outcomes with those on other servers. */
-  List<CommandInProgress> record(List<CommandAtLogIndex> commands) {
+  List<CommandInProgress> record(List<LoggedCommand> commands) {
     List<CommandInProgress> all = machine.apply(commands);
     history().applied(all, machine.server(), version, origin);
     return all;

@@ -33,7 +33,7 @@ final class Simulation implements AutoCloseable {
   private final Network network;
   private final FailureReport report;
   private final CommandHistory history = new CommandHistory();
-  private final EventConsumerCallRunner consumerCalls = new EventConsumerCallRunner(this);
+  private final EventConsumerRunner consumerCalls = new EventConsumerRunner(this);
   private final List<SimulatedServer> servers = new ArrayList<>();
   private final Set<String> isolated = new TreeSet<>();
   private final AtomicReference<@Nullable Thread> stepping = new AtomicReference<>();
@@ -74,7 +74,7 @@ final class Simulation implements AutoCloseable {
     return history;
   }
 
-  EventConsumerCallRunner consumerCalls() {
+  EventConsumerRunner consumerCalls() {
     return consumerCalls;
   }
 

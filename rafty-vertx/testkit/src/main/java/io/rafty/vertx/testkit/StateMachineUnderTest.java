@@ -145,12 +145,12 @@ final class StateMachineUnderTest {
   }
 
   /** Applies commands as one batch; exactly one command unless it {@link #takesBatches()}. */
-  List<CommandInProgress> apply(List<CommandAtLogIndex> commands) {
+  List<CommandInProgress> apply(List<LoggedCommand> commands) {
     return apply(commands, call -> { });
   }
 
   /** Applies commands, and runs {@code watcher} on the state machine's thread whenever it calls into the batch. */
-  List<CommandInProgress> apply(List<CommandAtLogIndex> commands, Consumer<CommandInProgress.Call> watcher) {
+  List<CommandInProgress> apply(List<LoggedCommand> commands, Consumer<CommandInProgress.Call> watcher) {
     reach(commands.get(0).reached());
     List<CommandInProgress> all = commands.stream().map(command -> new CommandInProgress(command, watcher)).toList();
     Supplier<String> what = () -> "On " + server + ", apply() of " + all.stream().filter(each -> !each.hasOutcome())

@@ -12,7 +12,7 @@ import java.util.random.RandomGenerator;
  * Compares the effects of the old and the new code for the commands that precede the new version. Both states are
  * inspected with the new code, so that a changed format does not count as a difference.
  */
-record UpgradeCompatibilityCheck(StateMachineTestEnvironment host, List<CommandAtLogIndex> commands,
+record UpgradeCompatibilityCheck(StateMachineTestEnvironment host, List<LoggedCommand> commands,
                                  List<CommandOrQuery> queries, RandomGenerator random) {
 
   /**

@@ -55,7 +55,7 @@ class WrongMachinesTest {
   }
 
   @Test
-  void aRandomNumber() {
+  void aRandomNumberIsFound() {
     finds(check(server -> new Tally() {
       @Override
       public Future<Buffer> apply(long index, Buffer command) {

@@ -69,7 +69,7 @@ class ArchitectureTest {
   }
 
   @Test
-  void soAreConstantsCastsAndLocalVariables() throws IOException {
+  void constantsCastsAndLocalVariablesOfOtherLayersAreFound() throws IOException {
     assertBroken(true, Layers.rules().toList(), in(".node",
       "String a() { return io.rafty.vertx.http.CommandNumber.HEADER; }",
       "Object a(Object b) { return (io.rafty.vertx.log.FileLog) b; }",

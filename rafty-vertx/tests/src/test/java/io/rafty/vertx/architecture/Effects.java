@@ -26,7 +26,7 @@ final class Effects {
   private static final String RECORDS =
     ".service.json.(TypeSerializers|ObjectSerializer|ClassLayout|KotlinClasses|Generics"
     + "|JacksonAnnotations?|JacksonPlaces|ValueClasses|KotlinDefaults|SerializationSettings|PolymorphicSerializer) "
-    + ".service.(ServiceTypeMetadata|CellSerializer|ResultOrEventType|RequestHandlerRegistry|Service) "
+    + ".service.(ServiceTypeMetadata|CellSerializer|OutputType|RequestHandlerRegistry|Service) "
     + ".service.state.(AllowedStateTypes|IndexKeys|StateCollectionSerializer)";
 
   static final ArchRule CLOCK = noClasses().that(not(named(ENVIRONMENT)))

@@ -20,13 +20,13 @@ final class Layers {
 
   private static final String API = ".* .spi.* .message.* .status.* .input.. .quorum.* .entries.* .safecalls.* "
     + ".conditions.* .options.(Addresses|FixedLimits|HeapShare|HostNames|ObjectSizes|StateQuotaSizes"
-    + "|UnexpandedShellSyntaxDetector) ";
+    + "|ShellSyntaxDetector) ";
   private static final String JDK = "java.. javax.. ";
   private static final String VERTX = "io.vertx.core.. ";
   private static final String BASE = API + JDK + VERTX + ".eventloop.* ";
   private static final String WEB = "io.vertx.ext.web.. ";
   private static final String HEADERS = "io.netty..(HttpHeaderNames|HttpHeaderValues|AsciiString) ";
-  private static final String PARTS = ".node.. .log.* .log.files.StorageLocationAndFactory .http.* .server.* " + WEB;
+  private static final String PARTS = ".node.. .log.* .log.files.StorageLocation .http.* .server.* " + WEB;
   private static final String CLUSTER = BASE + ".cluster.* .shared.* .node.Env .log.InMemory* .options.* "
     + ".http.(PeerAddress|NameResolver|GroupName) .cluster.internal.group.* ";
   private static final String HTTP = BASE + WEB + HEADERS + ".options.* io.netty.handler.codec.http.. ";
@@ -79,7 +79,7 @@ final class Layers {
       + ".protocol.raft.DerivedProtocolTimeout"),
     new Row(".kv.*", BASE + WEB + HEADERS + ".http.* .transaction.MeasuredStateMachine"),
     new Row(".client.*", JDK + VERTX + HEADERS + ".http.* .node.Env .options.* .service.* "
-      + ".transaction.AllFieldsQueryMarker .(Codec"
+      + ".transaction.AllFieldsMarker .(Codec"
       + "|CommandFailedException|MemberRole|OverloadCause|RaftNode|RaftOptions|RejectedException|SecurityOptions"
       + "|StateMachines|UnknownOutcomeException)"),
     new Row(".shared.*", BASE + ".shared.. .node.Env .http.Statuses .log.InMemorySnapshots .options.*"),
@@ -111,7 +111,7 @@ final class Layers {
     // they log what an application or its operator must correct
     new Row(".http.MissedBody .http.events.SlowReaders", ".node.Env"),
     // they prepare the routers of a node
-    new Row(".server.(Routers|ApplicationRouterNodeHost)", ".http.exchange.(PausedBody|MountedRouter)"),
+    new Row(".server.(Routers|EmbeddedNodeHost)", ".http.exchange.(PausedBody|MountedRouter)"),
     // the routes of a service may have their own error bodies
     new Row(".service.CustomErrorBody", ".http.exchange.ErrorBodyOverride"),
     // the routes count this, not the node
@@ -121,7 +121,7 @@ final class Layers {
     // a socket that cannot be opened is no proof either
     new Row("..MemberProbe", "io.netty.channel.ChannelException"),
     // rafty log
-    new Row("..(LogCommand|LogEntryFormatter)", ".log.journal.ReadOnlyLogEntryReader .session.CommandEntryForDisplay"),
+    new Row("..(LogCommand|LogEntryFormatter)", ".log.journal.OfflineLogReader .session.DecodedCommandEntry"),
     // rafty dump
     new Row("..DumpCommand", ".log.snapshots.SnapshotDataStream .session.SnapshotStateFinder .service.dump.*"),
     // loggers, the tracer, the end of a context, and a timer without a delay
@@ -139,7 +139,7 @@ final class Layers {
     new Row("..RecreatableSnapshotChunk .entries.ArrayBackedBuffer",
       "io.netty.buffer.* io.vertx.core.internal.buffer.BufferInternal"),
     // queues a task without waking its event loop
-    new Row(".eventloop.WakeupAndWriteBatcher", "io.netty.channel.* io.vertx.core.internal.ContextInternal"),
+    new Row(".eventloop.WakeupBatcher", "io.netty.channel.* io.vertx.core.internal.ContextInternal"),
     // the JDK's ThreadLocal costs several percent of a command
     new Row(".service.json.Reused(Parser|Generator)", "io.netty.util.concurrent.FastThreadLocal"),
     // leaves the context of a request for that of its port

@@ -13,8 +13,8 @@ import io.rafty.vertx.cluster.internal.directory.Registration;
 import io.rafty.vertx.cluster.internal.group.ApplicationIdentity;
 import io.rafty.vertx.cluster.internal.group.ClockReport;
 import io.rafty.vertx.cluster.internal.group.ClusterId;
-import io.rafty.vertx.cluster.internal.group.DiscoveryRollCallResponse;
 import io.rafty.vertx.cluster.internal.group.Fields;
+import io.rafty.vertx.cluster.internal.group.RollCallResponse;
 import io.rafty.vertx.cluster.internal.shared.DataGroup;
 import io.rafty.vertx.cluster.internal.vertx.Serialization;
 import io.rafty.vertx.release.StoredObjects;
@@ -41,12 +41,12 @@ class ClusterFormatTest {
   private static final List<Command> COMMANDS = List.of(new Command.Enroll("a", 2, "a.1", "host:7700"),
     new Command.Update("a", 2, 1, CHANGES), new Command.Remove("b", 5),
     new Command.Plan(DataPlan.NONE, new DataPlan("origin", true)));
-  private static final DiscoveryRollCallResponse PRESENCE =
-    new DiscoveryRollCallResponse(new ApplicationIdentity("shop", "shop.svc", "", false), "a", "10.0.0.2",
-    true, false, false, DiscoveryRollCallResponse.LastCertainCluster.NEW, List.of(
-      new DiscoveryRollCallResponse.ReplicaInfo(Directory.GROUP, ClusterId.parse("id.origin.17"), 3, "a.1", "host:7700",
+  private static final RollCallResponse PRESENCE =
+    new RollCallResponse(new ApplicationIdentity("shop", "shop.svc", "", false), "a", "10.0.0.2",
+    true, false, false, RollCallResponse.LastCertainCluster.NEW, List.of(
+      new RollCallResponse.ReplicaInfo(Directory.GROUP, ClusterId.parse("id.origin.17"), 3, "a.1", "host:7700",
         8, 9, 0, false, List.of("a.1")),
-      new DiscoveryRollCallResponse.ReplicaInfo(DataGroup.NAME, ClusterId.parse("recovered"), 1, "a.2", "", 0, 1,
+      new RollCallResponse.ReplicaInfo(DataGroup.NAME, ClusterId.parse("recovered"), 1, "a.2", "", 0, 1,
         0, false, List.of())),
     Map.of(), List.of(), Optional.empty());
 
@@ -64,27 +64,27 @@ class ClusterFormatTest {
       restored.restore(COMMANDS.size(), ChunkSource.of(snapshot));
       assertEquals(snapshot, snapshot(restored));
       assertEquals(PRESENCE,
-        DiscoveryRollCallResponse.of(Fields.of(golden.check("presence", PRESENCE.toJson().toBuffer()))));
+        RollCallResponse.of(Fields.of(golden.check("presence", PRESENCE.toJson().toBuffer()))));
       golden.check("application", Buffer.buffer(directory.application()));
     }
   }
 
   @Test
   void aRollCallCarriesMissingNodesAndDeclarationsInOptionalFields() {
-    DiscoveryRollCallResponse waiting = new DiscoveryRollCallResponse(PRESENCE.application(), "a", "10.0.0.2", true,
-      false, false, DiscoveryRollCallResponse.LastCertainCluster.NEW,
+    RollCallResponse waiting = new RollCallResponse(PRESENCE.application(), "a", "10.0.0.2", true,
+      false, false, RollCallResponse.LastCertainCluster.NEW,
       PRESENCE.replicas(), Map.of("b", "b:7700", "closed", ""), List.of("c:7700"), Optional.empty());
 
     assertEquals(PRESENCE.toJson().put("missing", JsonObject.of("b", "b:7700", "closed", ""))
       .put("declaredDead", JsonArray.of("c:7700")), waiting.toJson());
-    assertEquals(waiting, DiscoveryRollCallResponse.of(Fields.of(waiting.toJson().toBuffer())));
+    assertEquals(waiting, RollCallResponse.of(Fields.of(waiting.toJson().toBuffer())));
   }
 
   @Test
   void aRollCallCarriesTheClockInAnOptionalField() {
     JsonObject json = PRESENCE.toJson().put("clock", JsonObject.of("wallClock", 17L, "tokenTime", 15L));
 
-    DiscoveryRollCallResponse read = DiscoveryRollCallResponse.of(Fields.of(json.toBuffer()));
+    RollCallResponse read = RollCallResponse.of(Fields.of(json.toBuffer()));
 
     assertEquals(Optional.of(new ClockReport(17, Optional.of(15L))), read.clock());
     assertEquals(json, read.toJson());

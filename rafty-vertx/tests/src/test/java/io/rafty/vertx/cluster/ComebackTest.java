@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.Simulated;
 import io.rafty.vertx.cluster.internal.directory.Directory;
-import io.rafty.vertx.cluster.internal.group.DiscoveryRollCallResponse.ReplicaInfo;
+import io.rafty.vertx.cluster.internal.group.RollCallResponse.ReplicaInfo;
 import io.rafty.vertx.cluster.internal.shared.DataGroup;
 import io.rafty.vertx.shared.FencedLock;
 import io.rafty.vertx.shared.SharedDataOptions;

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.Simulated;
-import io.rafty.vertx.cluster.internal.group.DiscoveryRollCallResponse.ReplicaInfo;
+import io.rafty.vertx.cluster.internal.group.RollCallResponse.ReplicaInfo;
 import io.rafty.vertx.cluster.internal.shared.DataGroup;
 import java.util.List;
 import org.junit.jupiter.api.Test;

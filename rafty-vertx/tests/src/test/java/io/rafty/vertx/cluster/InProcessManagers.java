@@ -12,15 +12,15 @@ import io.rafty.vertx.Waiting;
 import io.rafty.vertx.cluster.internal.ClusterNode;
 import io.rafty.vertx.cluster.internal.directory.View;
 import io.rafty.vertx.cluster.internal.group.ClusterId;
-import io.rafty.vertx.cluster.internal.group.DiscoveryRollCallResponse;
 import io.rafty.vertx.cluster.internal.group.Host;
+import io.rafty.vertx.cluster.internal.group.RollCallResponse;
 import io.rafty.vertx.cluster.internal.group.Storage;
 import io.rafty.vertx.cluster.internal.vertx.ClusterData;
 import io.rafty.vertx.log.FileLog;
 import io.rafty.vertx.log.FileSnapshots;
 import io.rafty.vertx.node.Env;
+import io.rafty.vertx.node.loop.HostSettings;
 import io.rafty.vertx.node.loop.LocalNode;
-import io.rafty.vertx.node.loop.NodeSettingsFromOwner;
 import io.rafty.vertx.options.HostNames;
 import io.rafty.vertx.spi.Peer;
 import io.rafty.vertx.spi.PeersProvider;
@@ -153,19 +153,19 @@ public final class InProcessManagers implements AutoCloseable {
     }
 
     @Override
-    public Future<DiscoveryRollCallResponse> ask(String address) {
+    public Future<RollCallResponse> ask(String address) {
       return onContext(() -> nodes.stream().filter(node -> node.manager.self().address().equals(address)).findFirst()
         .map(node -> Future.succeededFuture(node.manager.presence(HOST, false)))
         .orElseGet(() -> Future.failedFuture("no node is at " + address)));
     }
 
     @Override
-    public Future<DiscoveryRollCallResponse> watch(String address, String nodeId) {
+    public Future<RollCallResponse> watch(String address, String nodeId) {
       return ask(address);
     }
 
     @Override
-    public Future<DiscoveryRollCallResponse> askThrough(String relay, String address) {
+    public Future<RollCallResponse> askThrough(String relay, String address) {
       return ask(address);
     }
 
@@ -183,7 +183,7 @@ public final class InProcessManagers implements AutoCloseable {
           public Peer connect(String address) {
             return network.connect(address);
           }
-        }, NodeSettingsFromOwner.managed());
+        }, HostSettings.managed());
       network.register(ofReplica.getAddress(), replica);
       replicas.add(replica);
       return replica;

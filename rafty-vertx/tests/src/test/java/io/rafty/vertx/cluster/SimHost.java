@@ -9,19 +9,19 @@ import io.rafty.vertx.SnapshotOptions;
 import io.rafty.vertx.StateMachines;
 import io.rafty.vertx.cluster.internal.directory.Directory;
 import io.rafty.vertx.cluster.internal.group.ApplicationIdentity;
-import io.rafty.vertx.cluster.internal.group.DiscoveryRollCallResponse;
 import io.rafty.vertx.cluster.internal.group.Fields;
 import io.rafty.vertx.cluster.internal.group.Host;
+import io.rafty.vertx.cluster.internal.group.RollCallResponse;
 import io.rafty.vertx.cluster.internal.group.Storage;
 import io.rafty.vertx.cluster.internal.shared.DataGroup;
 import io.rafty.vertx.node.Env;
+import io.rafty.vertx.node.loop.HostSettings;
 import io.rafty.vertx.node.loop.LocalNode;
-import io.rafty.vertx.node.loop.NodeSettingsFromOwner;
-import io.rafty.vertx.safecalls.BuiltInSpiImplementation;
+import io.rafty.vertx.safecalls.BuiltInMarker;
+import io.rafty.vertx.sim.PeerRequestAdapter;
 import io.rafty.vertx.sim.PeerRequestType;
 import io.rafty.vertx.sim.SimClock;
 import io.rafty.vertx.sim.SimEnv;
-import io.rafty.vertx.sim.UniformPeerRequestAdapter;
 import io.rafty.vertx.spi.Peer;
 import io.rafty.vertx.spi.PeersProvider;
 import io.vertx.core.AsyncResult;
@@ -48,7 +48,7 @@ final class SimHost implements Host {
   private final SimNode owner;
   private final SimEnv env;
   private final long clockError;
-  private final Promise<DiscoveryRollCallResponse> connections = Promise.promise();
+  private final Promise<RollCallResponse> connections = Promise.promise();
   private final Map<String, RaftNode> served = new HashMap<>();
   private final Set<String> watchers = new HashSet<>();
 
@@ -101,14 +101,14 @@ final class SimHost implements Host {
   }
 
   @Override
-  public Future<DiscoveryRollCallResponse> ask(String address) {
+  public Future<RollCallResponse> ask(String address) {
     if (fleet.denies(address)) {
       return Future.future(answer -> env.schedule(1,
         () -> answer.fail(new RejectedException(RejectedException.Reason.NOT_ALLOWED, address + " denies access"))));
     }
     if (fleet.isForeign(address)) {
       return Future.future(answer -> env.schedule(1,
-        () -> answer.complete(DiscoveryRollCallResponse.forOtherApplication(new ApplicationIdentity("another", "", "",
+        () -> answer.complete(RollCallResponse.forOtherApplication(new ApplicationIdentity("another", "", "",
           false)))));
     }
     return call(address, there -> Future.succeededFuture(presenceOf(there)));
@@ -116,7 +116,7 @@ final class SimHost implements Host {
 
   /** A real node responds every few seconds. More than the first response would only slow the simulation down. */
   @Override
-  public Future<DiscoveryRollCallResponse> watch(String address, String nodeId) {
+  public Future<RollCallResponse> watch(String address, String nodeId) {
     return call(address, there -> !there.id.equals(nodeId) ? Future.succeededFuture(presenceOf(there))
       : Future.future(answer -> {
         there.host.connections.future().onFailure(answer::tryFail);
@@ -126,14 +126,14 @@ final class SimHost implements Host {
       }));
   }
 
-  private DiscoveryRollCallResponse presenceOf(SimNode there) {
-    DiscoveryRollCallResponse response = there.manager.presence(fleet.callerHost(owner), false);
+  private RollCallResponse presenceOf(SimNode there) {
+    RollCallResponse response = there.manager.presence(fleet.callerHost(owner), false);
     if (!fleet.withoutClockReports.contains(owner.address) && !fleet.withoutClockReports.contains(there.address)) {
       return response;
     }
     JsonObject json = response.toJson();
     json.remove("clock");
-    return DiscoveryRollCallResponse.of(Fields.of(json.toBuffer()));
+    return RollCallResponse.of(Fields.of(json.toBuffer()));
   }
 
   /** As the operating system does when the process has ended. */
@@ -142,7 +142,7 @@ final class SimHost implements Host {
   }
 
   @Override
-  public Future<DiscoveryRollCallResponse> askThrough(String relay, String address) {
+  public Future<RollCallResponse> askThrough(String relay, String address) {
     return call(relay, there -> there.host.ask(address).onSuccess(answer -> there.manager.met(address)));
   }
 
@@ -179,7 +179,7 @@ final class SimHost implements Host {
         public Peer connect(String address) {
           return new Connection(group, address.split("/")[0]);
         }
-      }, NodeSettingsFromOwner.managed());
+      }, HostSettings.managed());
     node.onEvent(event -> {
       if (event instanceof RaftEvent.Stopped) {
         node.ended().onFailure(cause ->
@@ -208,7 +208,7 @@ final class SimHost implements Host {
   }
 
   /** Passes messages as they are: other simulations cover the codec. */
-  private final class Connection implements Peer, UniformPeerRequestAdapter, BuiltInSpiImplementation {
+  private final class Connection implements Peer, PeerRequestAdapter, BuiltInMarker {
 
     private final String group;
     private final String address;

@@ -11,8 +11,8 @@ import io.rafty.vertx.log.Disk;
 import io.rafty.vertx.log.FileLog;
 import io.rafty.vertx.log.FileSnapshots;
 import io.rafty.vertx.log.GroupLogs;
+import io.rafty.vertx.node.loop.HostSettings;
 import io.rafty.vertx.node.loop.LocalNode;
-import io.rafty.vertx.node.loop.NodeSettingsFromOwner;
 import io.rafty.vertx.sim.transport.SimProcess;
 import io.rafty.vertx.spi.Log;
 import io.rafty.vertx.spi.PeersProvider;
@@ -45,7 +45,7 @@ final class CountedServer {
     this.peers = HttpPeers.create(process.vertx(), options);
     if (groups == 1) {
       LocalNode node = start(options, FileLog.create(disks.get(), options.getSegmentBytes()), peers,
-        NodeSettingsFromOwner.standalone());
+        HostSettings.standalone());
       RaftRouter.create(process.vertx(), node, options).mountPeers(process.router());
     } else {
       startGroups(groups);
@@ -63,7 +63,7 @@ final class CountedServer {
         .setAddress(options.getAddress() + GroupName.path(name))
         .setPeers(options.getPeers().stream().map(peer -> peer + GroupName.path(name)).toList());
       LocalNode node = start(own, logs.of(name, disks.get(), options.getSegmentBytes()),
-        peers.group(name, options.getPeers()), NodeSettingsFromOwner.forGroup(busyLeaders, () -> false));
+        peers.group(name, options.getPeers()), HostSettings.forGroup(busyLeaders, () -> false));
       router.mount(name, node, process.router(), process.router());
     }
     Runnable pulse = peers.pulse(silent -> {
@@ -79,7 +79,7 @@ final class CountedServer {
     return "group-" + group;
   }
 
-  private LocalNode start(RaftOptions own, Log log, PeersProvider reached, NodeSettingsFromOwner hostContext) {
+  private LocalNode start(RaftOptions own, Log log, PeersProvider reached, HostSettings hostContext) {
     LocalNode node = LocalNode.create(process, own, log, FileSnapshots.create(disks.get()), StateMachines.of(MACHINE),
       reached, hostContext);
     nodes.add(node);

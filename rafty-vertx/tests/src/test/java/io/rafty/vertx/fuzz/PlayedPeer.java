@@ -3,16 +3,16 @@ package io.rafty.vertx.fuzz;
 import io.rafty.vertx.http.MalformedMessageException;
 import io.rafty.vertx.http.Messages;
 import io.rafty.vertx.http.WireCodec;
-import io.rafty.vertx.safecalls.BuiltInSpiImplementation;
+import io.rafty.vertx.safecalls.BuiltInMarker;
+import io.rafty.vertx.sim.PeerRequestAdapter;
 import io.rafty.vertx.sim.PeerRequestType;
-import io.rafty.vertx.sim.UniformPeerRequestAdapter;
 import io.rafty.vertx.spi.Peer;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
 
 /** The connection from one server to another. The cluster sees all messages, and may change the answers. */
-final class PlayedPeer implements Peer, UniformPeerRequestAdapter, BuiltInSpiImplementation {
+final class PlayedPeer implements Peer, PeerRequestAdapter, BuiltInMarker {
 
   private static final long DELAY_MICROS = 300;
 

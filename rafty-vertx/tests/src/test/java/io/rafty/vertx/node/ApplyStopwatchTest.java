@@ -68,7 +68,7 @@ class ApplyStopwatchTest {
   }
 
   @Test
-  void fullBatchesDo() {
+  void fullBatchesAddUpTheirTimes() {
     apply(10, 1024, 100, true);
     assertEquals(5000, stopwatch.millisFor(50 * 1024));
   }

@@ -8,7 +8,7 @@ import io.rafty.vertx.BatchStateMachine;
 import io.rafty.vertx.Simulated;
 import io.rafty.vertx.StateMachine;
 import io.rafty.vertx.UnknownOutcomeException;
-import io.rafty.vertx.node.loop.NodeSettingsFromOwner;
+import io.rafty.vertx.node.loop.HostSettings;
 import io.rafty.vertx.options.FixedLimits;
 import io.rafty.vertx.options.HeapShare;
 import io.rafty.vertx.sim.InHeap;
@@ -39,7 +39,7 @@ class BatchResultsTest {
   private final SimCluster cluster = SimCluster.of(3).plant(new Plant() {
     @Override
     public Nodes nodes() {
-      return new InHeap(HEAP, id -> NodeSettingsFromOwner.standalone());
+      return new InHeap(HEAP, id -> HostSettings.standalone());
     }
 
     @Override

@@ -108,7 +108,7 @@ class CheckpointTest {
   }
 
   @Test
-  void soIsAChunkThatCannotBeRead() {
+  void aChunkThatCannotBeReadIsAWarning() {
     checkpoint = journal -> Future.succeededFuture(Optional.of(() -> Future.failedFuture("no space")));
     assertWarnsAndGoesOn();
   }

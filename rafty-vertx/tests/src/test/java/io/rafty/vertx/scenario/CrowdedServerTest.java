@@ -10,8 +10,8 @@ import io.rafty.vertx.StateMachine;
 import io.rafty.vertx.StateMachines;
 import io.rafty.vertx.log.Disk;
 import io.rafty.vertx.node.Env;
+import io.rafty.vertx.node.loop.HostSettings;
 import io.rafty.vertx.node.loop.LocalNode;
-import io.rafty.vertx.node.loop.NodeSettingsFromOwner;
 import io.rafty.vertx.shared.SharedDataOptions;
 import io.rafty.vertx.sim.Nodes;
 import io.rafty.vertx.sim.Plant;
@@ -47,7 +47,7 @@ class CrowdedServerTest {
     public RaftNode node(Env env, RaftOptions options, Log log, SnapshotStore snapshots, StateMachine machine,
                          PeersProvider peers) {
       return LocalNode.create(env, options, log, snapshots, StateMachines.of(machine), peers,
-        NodeSettingsFromOwner.forGroup(busyLeaders, () -> true));
+        HostSettings.forGroup(busyLeaders, () -> true));
     }
 
     @Override

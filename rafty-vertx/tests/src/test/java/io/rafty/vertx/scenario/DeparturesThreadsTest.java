@@ -21,8 +21,8 @@ import io.rafty.vertx.message.CommandRequest;
 import io.rafty.vertx.message.CommandResponse;
 import io.rafty.vertx.message.RequestVote;
 import io.rafty.vertx.message.RequestVoteResponse;
+import io.rafty.vertx.sim.PeerRequestAdapter;
 import io.rafty.vertx.sim.PeerRequestType;
-import io.rafty.vertx.sim.UniformPeerRequestAdapter;
 import io.rafty.vertx.spi.EntryType;
 import io.rafty.vertx.spi.HardState;
 import io.rafty.vertx.spi.Log;
@@ -200,7 +200,7 @@ class DeparturesThreadsTest {
   }
 
   /** Records which threads forward commands. */
-  private record WatchedPeer(Peer peer, Set<String> threads) implements Peer, UniformPeerRequestAdapter {
+  private record WatchedPeer(Peer peer, Set<String> threads) implements Peer, PeerRequestAdapter {
 
     @Override
     public Future<CommandResponse> command(CommandRequest request) {

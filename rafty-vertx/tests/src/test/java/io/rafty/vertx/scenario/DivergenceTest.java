@@ -156,7 +156,7 @@ class DivergenceTest {
   }
 
   @Test
-  void andAfterTheLastCommand() {
+  void aDigestShowsADifferenceAfterTheLastCommand() {
     cluster.machines(() -> new Tally(2).withDigestOnly());
     tallies.start();
     diverge("b");

@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.Simulated;
-import io.rafty.vertx.node.admission.SharedGroupHeapBudgets;
-import io.rafty.vertx.node.loop.NodeSettingsFromOwner;
+import io.rafty.vertx.node.admission.SharedHeapBudgets;
+import io.rafty.vertx.node.loop.HostSettings;
 import io.rafty.vertx.options.HeapShare;
 import io.rafty.vertx.sim.InHeap;
 import io.rafty.vertx.sim.SimCluster;
@@ -28,12 +28,12 @@ class GroupMemoryTest {
   private static final long HEAP = 16 << 20;
   private static final int COMMAND = 50_000;
 
-  private final Map<String, SharedGroupHeapBudgets> servers = new HashMap<>();
+  private final Map<String, SharedHeapBudgets> servers = new HashMap<>();
   private final List<SimCluster> groups = IntStream.range(0, 4).mapToObj(this::group).toList();
 
   private SimCluster group(int seed) {
     SimCluster group = SimCluster.of(seed)
-      .plant(new InHeap(HEAP, id -> NodeSettingsFromOwner.standalone().withSharedMemory(memory(id).join(HEAP))))
+      .plant(new InHeap(HEAP, id -> HostSettings.standalone().withSharedMemory(memory(id).join(HEAP))))
       .machines(() -> (index, command) -> Future.succeededFuture(Buffer.buffer()))
       .limits(options -> new RaftOptions().setNodeId(options.getNodeId()).setAddress(options.getAddress())
         .setPriority(options.getNodeId().equals("1") ? 1 : 0));
@@ -43,8 +43,8 @@ class GroupMemoryTest {
     return group;
   }
 
-  private SharedGroupHeapBudgets memory(String id) {
-    return servers.computeIfAbsent(id, first -> new SharedGroupHeapBudgets());
+  private SharedHeapBudgets memory(String id) {
+    return servers.computeIfAbsent(id, first -> new SharedHeapBudgets());
   }
 
   private static List<Future<Buffer>> burst(SimCluster group, int commands, int bytes) {
@@ -77,8 +77,8 @@ class GroupMemoryTest {
   }
 
   private void assertNothingIsHeld() {
-    SharedGroupHeapBudgets.Parts probe = memory("1").join(HEAP);
-    for (SharedGroupHeapBudgets.Part part : List.of(probe.inbox(), probe.requests(), probe.entries())) {
+    SharedHeapBudgets.Parts probe = memory("1").join(HEAP);
+    for (SharedHeapBudgets.Part part : List.of(probe.inbox(), probe.requests(), probe.entries())) {
       assertFalse(part.lacks(HEAP), () -> part.refusal("").getMessage());
     }
   }

@@ -7,8 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.Simulated;
-import io.rafty.vertx.node.admission.SharedGroupHeapBudgets;
-import io.rafty.vertx.node.loop.NodeSettingsFromOwner;
+import io.rafty.vertx.node.admission.SharedHeapBudgets;
+import io.rafty.vertx.node.loop.HostSettings;
 import io.rafty.vertx.sim.InHeap;
 import io.rafty.vertx.sim.SimCluster;
 import io.rafty.vertx.sim.SimServer;
@@ -29,11 +29,11 @@ class GroupOverloadTest {
   private static final String COMMAND = "x".repeat(10_000);
   private static final int MAX_OPEN = 64;
 
-  private final Map<String, SharedGroupHeapBudgets> servers = new HashMap<>();
+  private final Map<String, SharedHeapBudgets> servers = new HashMap<>();
 
   private SimCluster group(int seed) {
-    SimCluster group = SimCluster.of(seed).plant(new InHeap(HEAP, id -> NodeSettingsFromOwner.standalone()
-      .withSharedMemory(servers.computeIfAbsent(id, first -> new SharedGroupHeapBudgets()).join(HEAP))));
+    SimCluster group = SimCluster.of(seed).plant(new InHeap(HEAP, id -> HostSettings.standalone()
+      .withSharedMemory(servers.computeIfAbsent(id, first -> new SharedHeapBudgets()).join(HEAP))));
     group.machines(() -> new TimedMachine(group, command -> 0))
       .limits(options -> new RaftOptions().setNodeId(options.getNodeId()).setAddress(options.getAddress())
         .setPriority(options.getNodeId().equals("1") ? 1 : 0));

@@ -40,7 +40,7 @@ class IdleTimeTest {
   }
 
   @Test
-  void itPassesUnderTheOldLeaderAndTheNewOneButNeverTooFast() {
+  void timePassesUnderTheOldAndTheNewLeaderButNeverTooFast() {
     long began = cluster.world().millis();
     long before = time();
     cluster.run(20_000);

@@ -62,7 +62,7 @@ class LateSkipTest {
   }
 
   @Test
-  void soDoesAFollowerThatWasDown() {
+  void aFollowerThatWasDownWaitsForTheDecision() {
     cluster.start("1", "2", "3");
     cluster.run(3_000);
     SimServer down = cluster.servers().stream().filter(server -> server != leader()).findFirst().orElseThrow();

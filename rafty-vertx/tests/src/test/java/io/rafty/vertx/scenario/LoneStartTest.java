@@ -60,7 +60,7 @@ public class LoneStartTest extends Story {
   }
 
   @Test
-  public void itJoinsTheClusterThatCallsIt() {
+  public void aServerWithoutPeersJoinsTheClusterThatCallsIt() {
     SimCluster cluster = grown(newCluster(), "b", "c");
     cluster.server("a").wipe();
     cluster.run(5000);
@@ -68,7 +68,7 @@ public class LoneStartTest extends Story {
   }
 
   @Test
-  public void itWaitsForTheCallOfAnIdleLeader() {
+  public void aServerWithoutPeersWaitsForTheCallOfAnIdleLeader() {
     SimCluster cluster = grown(newCluster().limits(options -> options.setIdleSlowdown(50)), "b", "c");
     cluster.server("a").wipe();
     cluster.run(120_000);
@@ -76,7 +76,7 @@ public class LoneStartTest extends Story {
   }
 
   @Test
-  public void itFoundsNothingBesideAClusterWithoutALeader() {
+  public void aServerWithoutPeersDoesNotBootstrapBesideAClusterWithoutALeader() {
     SimCluster cluster = grown(newCluster(), "b");
     cluster.server("a").wipe();
     cluster.run(5000);
@@ -87,7 +87,7 @@ public class LoneStartTest extends Story {
   }
 
   @Test
-  public void itSaysWhatToDoIfItCannotAskTheCaller() {
+  public void aServerWithoutPeersSaysWhatToDoIfItCannotAskTheCaller() {
     SimCluster cluster = grown(newCluster(), "b", "c");
     cluster.server("a").wipe();
     cluster.run(5000);

@@ -43,7 +43,7 @@ class NewCommandTest {
   }
 
   @Test
-  void soIsACommandAtWhichTheCodecRunsOutOfMemory() {
+  void aCommandAtWhichTheCodecRunsOutOfMemoryIsRefusedBeforeTheLog() {
     tallies.start();
     assertInstanceOf(CommandFailedException.class, failure(cluster.request("b", "-1")));
     assertEquals("Works; can lose 1 more", tallies.status().headline());

@@ -37,7 +37,7 @@ public class OldDiskTest extends Story {
   }
 
   @Test
-  public void itIsBroughtUpToDateWithoutAnElection() {
+  public void aFollowerWithAnOldDiskCatchesUpWithoutAnElection() {
     SimCluster cluster = newCluster().start("1", "2", "3");
     SimServer old = setBack(cluster);
     long term = leader(cluster).state().term();
@@ -50,7 +50,7 @@ public class OldDiskTest extends Story {
   }
 
   @Test
-  public void itIsNamedAndNotCountedUntilThen() {
+  public void aFollowerWithAnOldDiskIsNamedAndNotCountedUntilItHasCaughtUp() {
     SimCluster cluster = newCluster().limits(options -> options.setMaxEntriesPerAppend(1).setMaxAppendsInFlight(1))
       .start("1", "2", "3");
     SimServer old = setBack(cluster);
@@ -68,7 +68,7 @@ public class OldDiskTest extends Story {
   }
 
   @Test
-  public void itElectsNobodyWhoLacksWhatItHadAcknowledged() {
+  public void aFollowerWithAnOldDiskElectsNobodyWhoLacksWhatItHadAcknowledged() {
     SimCluster cluster = newCluster().start("1", "2", "3");
     SimServer leader = leader(cluster);
     SimServer old = followers(cluster).get(0);
@@ -98,7 +98,7 @@ public class OldDiskTest extends Story {
   }
 
   @Test
-  public void itDoesNotVoteAgainInTheTermOfItsLeader() {
+  public void aFollowerWithAnOldDiskDoesNotVoteAgainInTheTermOfItsLeader() {
     SimCluster cluster = newCluster().start("1", "2", "3");
     SimServer first = leader(cluster);
     SimServer old = followers(cluster).get(0);

@@ -82,19 +82,19 @@ public class OverloadTest extends Story {
   }
 
   @Test
-  public void atTwiceItsCapacityItAnswersWhatItCanAndRejectsTheRest() {
+  public void theExcessOfTwiceTheCapacityIsRejectedAtTheLeader() {
     SimCluster cluster = measured();
     bearsTwiceItsCapacity(cluster, leader(cluster).id());
   }
 
   @Test
-  public void thatHoldsThroughAFollower() {
+  public void theExcessOfTwiceTheCapacityIsRejectedThroughAFollower() {
     SimCluster cluster = measured();
     bearsTwiceItsCapacity(cluster, followers(cluster).get(0).id());
   }
 
   @Test
-  public void commandsOfVeryDifferentCostAreAnsweredToo() {
+  public void commandsOfVeryDifferentCostKeepTheStateMachineBusy() {
     for (int seed = 0; seed < Depth.of(4, 24); seed++) {
       SimCluster cluster = measured();
       List<String> costs = new SplittableRandom(seed).ints(5000, 0, 20).mapToObj(dice -> dice == 0 ? "200" : "1")

@@ -55,7 +55,7 @@ public class ReadReplicaTest extends Story {
   }
 
   @Test
-  void itForwardsCommandsAndServesAllKindsOfReads() {
+  void aReadReplicaForwardsCommandsAndServesAllKindsOfReads() {
     SimCluster cluster = withReplicas(0);
     RaftNode replica = cluster.server("r1").node();
 

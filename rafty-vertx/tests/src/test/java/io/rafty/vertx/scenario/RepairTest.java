@@ -118,7 +118,7 @@ class RepairTest extends Story {
   }
 
   @Test
-  void itsFilesAreKept() {
+  void theFilesOfABadCopyAreKept() {
     SimServer server = start(false);
     damage(server, "entry");
     List<String> files = server.disk().list();

@@ -83,7 +83,7 @@ public class ReplayTest extends Story {
   }
 
   @Test
-  public void itLetsTheOtherCampaignWhenTheLeaderDies() {
+  public void aReplayingServerLetsTheOtherCampaignWhenTheLeaderDies() {
     for (boolean connectionsClose : List.of(true, false)) {
       SimCluster cluster = withALongLog(10);
       SimServer preferred = replaying(cluster, cluster.server("a"));

@@ -116,7 +116,7 @@ class RestoredServerTest extends Story {
   }
 
   @Test
-  void aRecoveredServerGivesWayAsWell() {
+  void aRecoveredServerGivesWayToTheRunningCluster() {
     tool.recover(cluster.server("c"));
     start("c", List.of());
     cluster.run(3_000);

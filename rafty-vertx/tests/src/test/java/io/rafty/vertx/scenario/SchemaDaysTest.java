@@ -171,7 +171,7 @@ class SchemaDaysTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
-  void itsFirstServerCanBeRolledBackIfAnOldVoterWasAlwaysThere(int seed) {
+  void theFirstUpgradedServerCanBeRolledBackIfAnOldVoterWasAlwaysThere(int seed) {
     begin(seed * 4, Shops.FIRST);
     start(cluster.server("c"), Shops.FORGOTTEN_SINCE);
     for (int step = 0; step < STEPS; step++) {

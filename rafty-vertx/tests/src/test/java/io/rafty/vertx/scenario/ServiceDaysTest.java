@@ -23,7 +23,7 @@ class ServiceDaysTest {
 
   @ParameterizedTest
   @MethodSource("transactionSeeds")
-  void theSameHoldsForTransactions(int seed) {
+  void transactionsKeepTheirGuaranteesAmongFaults(int seed) {
     ServiceRun.runTransactions(seed);
   }
 

@@ -34,7 +34,7 @@ public class StalledVoterTest extends Story {
   }
 
   @Test
-  public void aRemovalThatLeavesItInEveryMajorityIsRejected() {
+  public void aRemovalThatLeavesAStalledVoterInEveryMajorityIsRejected() {
     SimCluster cluster = newCluster().start("1", "2", "3");
     List<SimServer> followers = stalled(cluster);
     write(cluster, "without it");
@@ -46,7 +46,7 @@ public class StalledVoterTest extends Story {
   }
 
   @Test
-  public void thatHoldsIfNoWriteHasShownTheStallYet() {
+  public void aDangerousRemovalIsRejectedBeforeAWriteHasShownTheStall() {
     SimCluster cluster = newCluster().start("1", "2", "3");
     List<SimServer> followers = stalled(cluster);
 
@@ -55,7 +55,7 @@ public class StalledVoterTest extends Story {
   }
 
   @Test
-  public void itCanBeRemovedItself() {
+  public void aStalledVoterCanBeRemoved() {
     SimCluster cluster = newCluster().start("1", "2", "3");
     List<SimServer> followers = stalled(cluster);
 

@@ -131,7 +131,7 @@ class StoredSchemaTest {
   }
 
   @Test
-  void suchAServerHandsOverBeforeItWrites() {
+  void aServerWithAChangedSchemaHandsOverBeforeItWrites() {
     start();
     deploy(Shops.FORGOTTEN_SINCE, "c");
     // only c can win the next election
@@ -149,7 +149,7 @@ class StoredSchemaTest {
   }
 
   @Test
-  void itsPriorityDoesNotMakeItTheLeader() {
+  void priorityDoesNotMakeAServerWithAChangedSchemaTheLeader() {
     start(options -> options.setPriority(5));
     deploy(Shops.FORGOTTEN_SINCE, "c");
     cluster.run(5_000);
@@ -175,7 +175,7 @@ class StoredSchemaTest {
   }
 
   @Test
-  void itRefusesASnapshotThatTheOldCodeCouldNotRead() {
+  void aServerWithAChangedSchemaRefusesASnapshotThatTheOldCodeCouldNotRead() {
     start();
     deploy(Shops.FORGOTTEN_SINCE, "c");
     Future<?> refused = node("c").snapshot();

@@ -72,7 +72,7 @@ class UncallableLeaderTest extends Story {
   }
 
   @Test
-  void itsPriorityBringsALeaderBackOnlyWhenItCanBeCalledAgain() {
+  void priorityBringsALeaderBackOnlyWhenItCanBeCalledAgain() {
     cluster.limits(options -> options.setPriority(options.getNodeId().equals("1") ? 9
       : options.getNodeId().equals("2") ? 5 : 1));
     SimServer preferred = start("1", "2", "3", "4", "5");

@@ -141,7 +141,7 @@ class VersionsTest {
   }
 
   @Test
-  void itRisesWithTheLastServerAndIsKnownWhileOneIsDown() {
+  void theVersionRisesWithTheLastServerAndIsKnownWhileAServerIsDown() {
     tallies.start();
     tallies.add(1);
     run("a", 2);

@@ -5,8 +5,8 @@ import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.StateMachine;
 import io.rafty.vertx.StateMachines;
 import io.rafty.vertx.node.Env;
+import io.rafty.vertx.node.loop.HostSettings;
 import io.rafty.vertx.node.loop.LocalNode;
-import io.rafty.vertx.node.loop.NodeSettingsFromOwner;
 import io.rafty.vertx.spi.Log;
 import io.rafty.vertx.spi.PeersProvider;
 import io.rafty.vertx.spi.SnapshotStore;
@@ -18,7 +18,7 @@ import java.util.function.Function;
  *
  * @param hosting gives the hosting of the server with an id
  */
-public record InHeap(long heap, Function<String, NodeSettingsFromOwner> hosting) implements ChangedEnv {
+public record InHeap(long heap, Function<String, HostSettings> hosting) implements ChangedEnv {
 
   @Override
   public RaftNode node(Env env, RaftOptions options, Log log, SnapshotStore snapshots, StateMachine machine,

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.rafty.vertx.Simulated;
 import io.rafty.vertx.UnknownOutcomeException;
-import io.rafty.vertx.node.loop.NodeSettingsFromOwner;
+import io.rafty.vertx.node.loop.HostSettings;
 import io.rafty.vertx.sim.transport.Host;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -20,7 +20,7 @@ class LargestResultTest {
   private static final int LARGEST = 3 << 20;
 
   private final SimCluster cluster =
-    SimCluster.of(5).plant(new InHeap(8L * LARGEST, id -> NodeSettingsFromOwner.standalone()))
+    SimCluster.of(5).plant(new InHeap(8L * LARGEST, id -> HostSettings.standalone()))
     .machines(() -> (index, command) -> Future.succeededFuture(Buffer.buffer(new byte[command.getInt(0)])));
 
   @BeforeEach

@@ -15,7 +15,7 @@ import java.util.function.Supplier;
  * @param caller the server that has sent the request which is being passed
  */
 record ObservedEndpoint(SimServer server, RaftEndpoint node, BooleanSupplier ended, Supplier<SimServer> caller)
-  implements RaftEndpoint, UniformPeerRequestAdapter {
+  implements RaftEndpoint, PeerRequestAdapter {
 
   @Override
   public <Q, A> Future<A> call(PeerRequestType<Q, A> kind, Q request) {

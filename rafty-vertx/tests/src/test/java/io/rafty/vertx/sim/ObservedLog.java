@@ -1,6 +1,6 @@
 package io.rafty.vertx.sim;
 
-import io.rafty.vertx.safecalls.BuiltInSpiImplementation;
+import io.rafty.vertx.safecalls.BuiltInMarker;
 import io.rafty.vertx.spi.AppliedMark;
 import io.rafty.vertx.spi.HardState;
 import io.rafty.vertx.spi.Log;
@@ -15,7 +15,7 @@ import java.util.Optional;
  * Records what a log has reported durable: the ground truth for the invariants. The record belongs to the server and
  * outlives its processes. It keeps entries that a snapshot covers, since the snapshot makes them durable.
  */
-final class ObservedLog implements Log, BuiltInSpiImplementation {
+final class ObservedLog implements Log, BuiltInMarker {
 
   /** The durable content of a server's log, entry {@code i} at position {@code i - 1}. */
   static final class Record {

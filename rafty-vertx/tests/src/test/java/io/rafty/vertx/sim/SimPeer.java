@@ -8,7 +8,7 @@ import io.rafty.vertx.http.Overtaking;
 import io.rafty.vertx.http.WireCodec;
 import io.rafty.vertx.message.JoinRequest;
 import io.rafty.vertx.message.JoinResponse;
-import io.rafty.vertx.safecalls.BuiltInSpiImplementation;
+import io.rafty.vertx.safecalls.BuiltInMarker;
 import io.rafty.vertx.spi.Peer;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -16,7 +16,7 @@ import io.vertx.core.buffer.Buffer;
 import java.net.ConnectException;
 
 /** A peer over the simulated network. Messages pass through the production codec. */
-final class SimPeer implements Peer, UniformPeerRequestAdapter, BuiltInSpiImplementation {
+final class SimPeer implements Peer, PeerRequestAdapter, BuiltInMarker {
 
   private final SimCluster cluster;
   private final SimServer from;

@@ -10,9 +10,9 @@ import io.rafty.vertx.StateMachine;
 import io.rafty.vertx.StateMachines;
 import io.rafty.vertx.log.Disk;
 import io.rafty.vertx.node.Env;
+import io.rafty.vertx.node.loop.HostSettings;
 import io.rafty.vertx.node.loop.LocalNode;
-import io.rafty.vertx.node.loop.NodeSettingsFromOwner;
-import io.rafty.vertx.server.RepairDiskSpaceReservations;
+import io.rafty.vertx.server.RepairSpaceReservations;
 import io.rafty.vertx.server.RepairableFolder;
 import io.rafty.vertx.sim.story.StoryEvent.Kind;
 import io.rafty.vertx.spi.EntryType;
@@ -247,9 +247,9 @@ public final class SimServer {
     SnapshotStore store = plant.nodes().snapshots(disks.snapshots());
     node = plant.node(this, !cluster.repairs() ? plant.nodes().node(env, options, observed, store, applier, peers())
       : LocalNode.create(env, options, observed, store, StateMachines.of(applier), peers(),
-        NodeSettingsFromOwner.standalone().withRegistry(registeredClusters).in(new RepairableFolder(
+        HostSettings.standalone().withRegistry(registeredClusters).in(new RepairableFolder(
           new SimFolder(disks, cluster.hasTwoFileSystems()), () -> newLog(plant),
-            RepairDiskSpaceReservations.UNSHARED))));
+            RepairSpaceReservations.UNSHARED))));
     transport.serve(node);
     node.onEvent(event -> cluster.judges().told(this, event));
     node.onChange(state -> {

@@ -180,13 +180,13 @@ class DelayedBodyTest {
   @Tag("full")
   @ParameterizedTest
   @EnumSource(names = "EMBEDDED", mode = EnumSource.Mode.EXCLUDE)
-  void soItDoesOnEveryOtherHost(Host host) {
+  void everyRouteGetsItsWholeBodyOnEveryOtherHost(Host host) {
     everyRouteGetsItsWholeBody(host);
   }
 
   @Test
   @Tag("full")
-  void soItDoesOnThePageOfTheClusterManager() throws IOException {
+  void thePageOfTheClusterManagerGetsItsWholeBody() throws IOException {
     Vertx clustered = await(Vertx.builder().withClusterManager(RaftClusterManager.create(new RaftClusterOptions()
       .setPort(FreePorts.take(1).get(0)).setLoopbackPorts(1))).buildClustered());
     try {

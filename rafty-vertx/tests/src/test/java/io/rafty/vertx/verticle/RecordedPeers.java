@@ -2,8 +2,8 @@ package io.rafty.vertx.verticle;
 
 import io.rafty.vertx.message.InstallSnapshot;
 import io.rafty.vertx.message.InstallSnapshotResponse;
+import io.rafty.vertx.sim.PeerRequestAdapter;
 import io.rafty.vertx.sim.PeerRequestType;
-import io.rafty.vertx.sim.UniformPeerRequestAdapter;
 import io.rafty.vertx.spi.Peer;
 import io.rafty.vertx.spi.PeersProvider;
 import io.vertx.core.Future;
@@ -25,7 +25,7 @@ record RecordedPeers(PeersProvider others, Consumer<InstallSnapshot> told, Consu
   }
 
   private record RecordedPeer(Peer peer, Consumer<InstallSnapshot> told, Consumer<InstallSnapshotResponse> answered)
-    implements Peer, UniformPeerRequestAdapter {
+    implements Peer, PeerRequestAdapter {
 
     @Override
     public Future<InstallSnapshotResponse> installSnapshot(InstallSnapshot request) {

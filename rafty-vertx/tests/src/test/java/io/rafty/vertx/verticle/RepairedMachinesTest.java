@@ -378,7 +378,7 @@ class RepairedMachinesTest {
 
   @Test
   @Tag("full")
-  void aStoredStateIsKeptInItsFirstProcessToo() {
+  void aStoredStateIsKeptByARepairInItsFirstProcess() {
     start(server -> verticle(server, new Stored(databases.get(server))));
     write("", "x");
     repair();

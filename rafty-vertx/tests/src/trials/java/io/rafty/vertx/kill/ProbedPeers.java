@@ -4,8 +4,8 @@ import io.rafty.vertx.message.AppendEntries;
 import io.rafty.vertx.message.AppendEntriesResponse;
 import io.rafty.vertx.message.InstallSnapshot;
 import io.rafty.vertx.message.InstallSnapshotResponse;
+import io.rafty.vertx.sim.PeerRequestAdapter;
 import io.rafty.vertx.sim.PeerRequestType;
-import io.rafty.vertx.sim.UniformPeerRequestAdapter;
 import io.rafty.vertx.spi.Peer;
 import io.rafty.vertx.spi.PeersProvider;
 import io.vertx.core.Future;
@@ -62,7 +62,7 @@ final class ProbedPeers implements PeersProvider {
     return new ProbedPeer(address, others.connect(address));
   }
 
-  private final class ProbedPeer implements Peer, UniformPeerRequestAdapter {
+  private final class ProbedPeer implements Peer, PeerRequestAdapter {
 
     private final String address;
     private final Peer peer;

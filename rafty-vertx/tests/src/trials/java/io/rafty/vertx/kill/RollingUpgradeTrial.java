@@ -40,7 +40,7 @@ class RollingUpgradeTrial {
 
   @ParameterizedTest
   @MethodSource("releases")
-  void soAreServersWithTwoBusyGroupsAndAnIdleOne(String release) throws IOException {
+  void serversWithBusyAndIdleGroupsAreUpgradedAndBack(String release) throws IOException {
     try (MixedCluster cluster = new MixedCluster(folder, List.of("orders", "users", ServerUpgrade.IDLE))) {
       new ServerUpgrade(cluster).playFrom(Build.released(release));
     }
@@ -48,7 +48,7 @@ class RollingUpgradeTrial {
 
   @ParameterizedTest
   @MethodSource("releases")
-  void soAreClusterManagersWithTheirDataInMemory(String release) throws IOException {
+  void clusterManagersWithTheirDataInMemoryAreUpgradedAndBack(String release) throws IOException {
     try (ManagerUpgrade upgrade = new ManagerUpgrade(folder, false)) {
       upgrade.playFrom(Build.released(release));
     }
@@ -56,7 +56,7 @@ class RollingUpgradeTrial {
 
   @ParameterizedTest
   @MethodSource("releases")
-  void soAreClusterManagersWithDataFolders(String release) throws IOException {
+  void clusterManagersWithDataFoldersAreUpgradedAndBack(String release) throws IOException {
     try (ManagerUpgrade upgrade = new ManagerUpgrade(folder, true)) {
       upgrade.playFrom(Build.released(release));
     }

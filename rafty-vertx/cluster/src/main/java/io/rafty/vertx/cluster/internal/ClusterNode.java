@@ -20,12 +20,12 @@ import io.rafty.vertx.cluster.internal.group.ApplicationIdentity;
 import io.rafty.vertx.cluster.internal.group.ClockWarning;
 import io.rafty.vertx.cluster.internal.group.ClusterId;
 import io.rafty.vertx.cluster.internal.group.ClusterManagerExceptions;
-import io.rafty.vertx.cluster.internal.group.DiscoveryRollCallResponse;
 import io.rafty.vertx.cluster.internal.group.Group;
 import io.rafty.vertx.cluster.internal.group.Host;
 import io.rafty.vertx.cluster.internal.group.Reaper;
 import io.rafty.vertx.cluster.internal.group.Replica;
 import io.rafty.vertx.cluster.internal.group.RollCall;
+import io.rafty.vertx.cluster.internal.group.RollCallResponse;
 import io.rafty.vertx.cluster.internal.group.Self;
 import io.rafty.vertx.cluster.internal.shared.DataGroup;
 import io.rafty.vertx.cluster.internal.shared.HeldLockTracker;
@@ -321,7 +321,7 @@ public final class ClusterNode implements Group.Owner<Directory> {
   public void called(RollCall roll) {
     view.called(roll);
     lastMet = lastMet.filter(address -> !roll.asked().contains(address) || roll.answers().containsKey(address));
-    List<DiscoveryRollCallResponse> members = roll.answers().values().stream()
+    List<RollCallResponse> members = roll.answers().values().stream()
       .filter(other -> !other.replicas().isEmpty())
       .toList();
     if (listedSince.isEmpty() && !members.isEmpty()
@@ -347,9 +347,9 @@ public final class ClusterNode implements Group.Owner<Directory> {
   }
 
   /** {@code olderRelease} is true for a caller of release 590f2758 or before. */
-  public DiscoveryRollCallResponse presence(String callerHost, boolean olderRelease) {
+  public RollCallResponse presence(String callerHost, boolean olderRelease) {
     self.fates().heardFrom(callerHost);
-    return new DiscoveryRollCallResponse(ApplicationIdentity.of(options), self.id(), callerHost, !left, self.durable(),
+    return new RollCallResponse(ApplicationIdentity.of(options), self.id(), callerHost, !left, self.durable(),
       data.holdsOtherData(), certainty.lastCertainCluster(), Stream.concat(group.seat().stream(), data.seat().stream())
       .map(seat -> olderRelease ? seat.forOlderRelease(certainty.isGathering()) : seat).toList(),
       self.fates().lastMissing(), self.fates().declaredDead(), Optional.of(self.tokenFloor().report()));

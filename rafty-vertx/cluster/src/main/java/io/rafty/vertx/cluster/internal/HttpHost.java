@@ -9,10 +9,10 @@ import io.rafty.vertx.cluster.ClusterException;
 import io.rafty.vertx.cluster.RaftClusterOptions;
 import io.rafty.vertx.cluster.internal.directory.Directory;
 import io.rafty.vertx.cluster.internal.group.ApplicationIdentity;
-import io.rafty.vertx.cluster.internal.group.DiscoveryRollCallResponse;
 import io.rafty.vertx.cluster.internal.group.Fields;
 import io.rafty.vertx.cluster.internal.group.Host;
-import io.rafty.vertx.cluster.internal.group.ListenAndAdvertisedAddress;
+import io.rafty.vertx.cluster.internal.group.NodeAddresses;
+import io.rafty.vertx.cluster.internal.group.RollCallResponse;
 import io.rafty.vertx.cluster.internal.group.Storage;
 import io.rafty.vertx.http.GroupRouter;
 import io.rafty.vertx.http.HttpPeers;
@@ -21,13 +21,13 @@ import io.rafty.vertx.http.RaftRouter;
 import io.rafty.vertx.http.SecretGate;
 import io.rafty.vertx.log.FileLog;
 import io.rafty.vertx.node.Env;
+import io.rafty.vertx.node.loop.HostSettings;
 import io.rafty.vertx.node.loop.LocalNode;
-import io.rafty.vertx.node.loop.NodeSettingsFromOwner;
 import io.rafty.vertx.options.HostNames;
 import io.rafty.vertx.server.NodeFactory;
 import io.rafty.vertx.server.PortProbe;
 import io.rafty.vertx.server.Ports;
-import io.rafty.vertx.server.RepairDiskSpaceReservations;
+import io.rafty.vertx.server.RepairSpaceReservations;
 import io.rafty.vertx.server.RepairableFolder;
 import io.rafty.vertx.server.Routers;
 import io.rafty.vertx.spi.Peer;
@@ -72,7 +72,7 @@ public final class HttpHost implements Host {
   private final Vertx vertx;
   private final Env env;
   private final RaftClusterOptions options;
-  private final ListenAndAdvertisedAddress binding;
+  private final NodeAddresses binding;
   private final RaftOptions bound;
   private final Ports ports;
   private final GroupRouter router;
@@ -89,7 +89,7 @@ public final class HttpHost implements Host {
     this.vertx = vertx;
     this.env = Env.of(vertx);
     this.options = options;
-    this.binding = new ListenAndAdvertisedAddress(options);
+    this.binding = new NodeAddresses(options);
     this.bound = bound;
     this.ports = ports;
     this.resolver = resolver;
@@ -113,7 +113,7 @@ public final class HttpHost implements Host {
 
   private static Future<HttpHost> open(Vertx vertx, String nodeId, RaftClusterOptions options,
                                        Function<String, Future<List<String>>> resolver, int from) {
-    ListenAndAdvertisedAddress binding = new ListenAndAdvertisedAddress(options);
+    NodeAddresses binding = new NodeAddresses(options);
     Future<Integer> free = binding.onLoopback() ? vertx.executeBlocking(() -> freePort(options, from))
       : Future.succeededFuture(from);
     return free.compose(port -> {
@@ -126,7 +126,7 @@ public final class HttpHost implements Host {
 
   /** Faster than trying to listen, which waits for a port to become free. */
   private static int freePort(RaftClusterOptions options, int from) throws IOException {
-    ListenAndAdvertisedAddress binding = new ListenAndAdvertisedAddress(options);
+    NodeAddresses binding = new NodeAddresses(options);
     if (!isFree(binding.bindHost(), 0)) {
       throw new BindException("option 'host' is '" + binding.bindHost() + "'; allowed: an address of this machine");
     }
@@ -179,7 +179,7 @@ public final class HttpHost implements Host {
     Optional.ofNullable(query.get(CLUSTER_NAME)).map(name -> new ApplicationIdentity(name,
         Objects.requireNonNullElse(query.get(DNS), ""), Objects.requireNonNullElse(query.get(PROGRAM), ""), false))
       .filter(caller -> own.reasonToIgnore(caller).isPresent())
-      .ifPresentOrElse(caller -> context.json(DiscoveryRollCallResponse.forOtherApplication(own.maskedFor(caller))
+      .ifPresentOrElse(caller -> context.json(RollCallResponse.forOtherApplication(own.maskedFor(caller))
         .toJson()),
         context::next);
   }
@@ -205,7 +205,7 @@ public final class HttpHost implements Host {
     }
     relayed++;
     Future<Buffer> answer = peers(Directory.GROUP).getOnce(address, PRESENCE);
-    answer.map(body -> DiscoveryRollCallResponse.of(Fields.of(body))).onComplete((presence, failure) -> {
+    answer.map(body -> RollCallResponse.of(Fields.of(body))).onComplete((presence, failure) -> {
       relayed--;
       if (failure == null && presence.reasonToIgnore(options).isEmpty()) {
         node.met(address);
@@ -257,7 +257,7 @@ public final class HttpHost implements Host {
   }
 
   @Override
-  public Future<DiscoveryRollCallResponse> ask(String address) {
+  public Future<RollCallResponse> ask(String address) {
     ApplicationIdentity own = ApplicationIdentity.of(options);
     return presence(address, "?" + parameter(CLUSTER_NAME, own.clusterName()) + "&" + parameter(DNS, own.dns()) + "&"
       + parameter(PROGRAM, own.program()))
@@ -272,12 +272,12 @@ public final class HttpHost implements Host {
 
   /** A node of release 2da5714d answers at once. */
   @Override
-  public Future<DiscoveryRollCallResponse> watch(String address, String nodeId) {
+  public Future<RollCallResponse> watch(String address, String nodeId) {
     return presence(address, "?" + parameter(WATCHED, nodeId));
   }
 
   @Override
-  public Future<DiscoveryRollCallResponse> askThrough(String relay, String address) {
+  public Future<RollCallResponse> askThrough(String relay, String address) {
     return presence(relay, "?" + parameter(RELAYED_TO, address));
   }
 
@@ -285,9 +285,9 @@ public final class HttpHost implements Host {
     return name + "=" + URLEncoder.encode(value, StandardCharsets.UTF_8);
   }
 
-  private Future<DiscoveryRollCallResponse> presence(String address, String query) {
+  private Future<RollCallResponse> presence(String address, String query) {
     return peers(Directory.GROUP).get(address, PRESENCE + query)
-      .map(body -> DiscoveryRollCallResponse.of(Fields.of(body)));
+      .map(body -> RollCallResponse.of(Fields.of(body)));
   }
 
   /** The JDK has no types for a reset connection or a broken pipe, but it has subtypes for all other failures. */
@@ -297,7 +297,7 @@ public final class HttpHost implements Host {
   }
 
   /** After most of these mistakes the node founds a cluster of its own, and nothing else would say why. */
-  private Optional<String> mistake(String address, AsyncResult<DiscoveryRollCallResponse> answer) {
+  private Optional<String> mistake(String address, AsyncResult<RollCallResponse> answer) {
     if (answer.succeeded()) {
       return answer.result().reasonToIgnore(options).map(why -> "the node at " + address + " is ignored: " + why);
     } else if (answer.cause() instanceof UnknownHostException) {
@@ -334,8 +334,8 @@ public final class HttpHost implements Host {
       }
     };
     LocalNode node = NodeFactory.create(vertx, secured, NodeFactory.Part.of(storage.log()),
-      NodeFactory.Part.of(storage.snapshots()), machines, provider, NodeSettingsFromOwner.managed(),
-      RepairDiskSpaceReservations.UNSHARED);
+      NodeFactory.Part.of(storage.snapshots()), machines, provider, HostSettings.managed(),
+      RepairSpaceReservations.UNSHARED);
     Routers routers = Routers.apart(vertx);
     RaftRouter.create(vertx, node, secured, ports.security()).mountClients(routers.clients());
     Optional.ofNullable(router.nodes().get(group)).ifPresent(earlier -> router.unmount(group, earlier));

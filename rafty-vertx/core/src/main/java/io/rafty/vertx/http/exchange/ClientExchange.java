@@ -3,7 +3,7 @@ package io.rafty.vertx.http.exchange;
 import io.netty.channel.ConnectTimeoutException;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.rafty.vertx.RejectedException.Reason;
-import io.rafty.vertx.eventloop.WakeupAndWriteBatcher;
+import io.rafty.vertx.eventloop.WakeupBatcher;
 import io.rafty.vertx.http.MalformedMessageException;
 import io.rafty.vertx.http.wire.FrameReader;
 import io.rafty.vertx.http.wire.Frames;
@@ -261,7 +261,7 @@ public final class ClientExchange {
       flush();
     } else if (state == State.STREAMING && out.length() > 0 && !flushScheduled) {
       flushScheduled = true;
-      WakeupAndWriteBatcher.pass(context, () -> {
+      WakeupBatcher.pass(context, () -> {
         flushScheduled = false;
         flush();
       });

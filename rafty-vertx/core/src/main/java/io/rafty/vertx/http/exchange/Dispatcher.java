@@ -1,6 +1,6 @@
 package io.rafty.vertx.http.exchange;
 
-import io.rafty.vertx.eventloop.WakeupAndWriteBatcher;
+import io.rafty.vertx.eventloop.WakeupBatcher;
 import io.rafty.vertx.http.MalformedMessageException;
 import io.rafty.vertx.message.AppendEntries;
 import io.rafty.vertx.message.AppendEntriesResponse;
@@ -92,7 +92,7 @@ public final class Dispatcher implements ServerExchange.Service {
       if (Vertx.currentContext() == context && Context.isOnEventLoopThread()) {
         end.accept(result, failure);
       } else {
-        WakeupAndWriteBatcher.pass(context, () -> end.accept(result, failure));
+        WakeupBatcher.pass(context, () -> end.accept(result, failure));
       }
     });
   }

@@ -2,7 +2,7 @@ package io.rafty.vertx.http.exchange;
 
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.rafty.vertx.RejectedException;
-import io.rafty.vertx.eventloop.WakeupAndWriteBatcher;
+import io.rafty.vertx.eventloop.WakeupBatcher;
 import io.rafty.vertx.http.MalformedMessageException;
 import io.rafty.vertx.http.wire.FrameReader;
 import io.rafty.vertx.http.wire.Frames;
@@ -267,7 +267,7 @@ public final class ServerExchange {
   private void scheduleFlush() {
     if (!flushScheduled) {
       flushScheduled = true;
-      WakeupAndWriteBatcher.pass(context, () -> {
+      WakeupBatcher.pass(context, () -> {
         flushScheduled = false;
         flush();
       });

@@ -1,7 +1,7 @@
 package io.rafty.vertx.http.link;
 
 import io.rafty.vertx.RejectedException.Reason;
-import io.rafty.vertx.eventloop.WakeupAndWriteBatcher;
+import io.rafty.vertx.eventloop.WakeupBatcher;
 import io.rafty.vertx.http.PeerAddress;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -63,7 +63,7 @@ public final class Link implements ReconnectingStream.Listener {
     if (isOnContext()) {
       route(pending);
     } else {
-      WakeupAndWriteBatcher.pass(context, () -> route(pending));
+      WakeupBatcher.pass(context, () -> route(pending));
     }
     return pending.promise().future();
   }

@@ -2,7 +2,7 @@ package io.rafty.vertx.http.link;
 
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.UnknownOutcomeException;
-import io.rafty.vertx.conditions.MissingStatusReportCause;
+import io.rafty.vertx.conditions.MissingReportCause;
 import io.rafty.vertx.http.exchange.ClientExchange;
 import io.rafty.vertx.http.exchange.RaftCall;
 import io.rafty.vertx.http.wire.Frames;
@@ -47,7 +47,7 @@ public record PendingCall<Q, A>(String group, RaftCall<Q, A> call, Q request, in
   public void connectionRefused(String why) {
     if (call == RaftCall.COMMAND) {
       promise.tryFail(new RejectedException(RejectedException.Reason.NO_LEADER, why)
-        .initCause(new MissingStatusReportCause(MissingStatusReportCause.Cause.DOWN)));
+        .initCause(new MissingReportCause(MissingReportCause.Cause.DOWN)));
     } else {
       lost(why);
     }

@@ -121,7 +121,7 @@ final class ProtocolFields {
     long lastIncludedIndex = in.number("lastIncludedIndex");
     long lastIncludedTerm = in.number("lastIncludedTerm");
     long configurationIndex = in.number("configurationIndex");
-    Configuration members = ZoneAndReadReplicaCodec.restored(ServiceFields.configuration(in), term);
+    Configuration members = PlacementCodec.restored(ServiceFields.configuration(in), term);
     long offset = in.number("offset");
     boolean done = in.flag("done");
     Buffer data = in.bytes("data");

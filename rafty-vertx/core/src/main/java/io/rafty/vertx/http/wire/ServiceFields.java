@@ -63,7 +63,7 @@ final class ServiceFields {
     out.text(message.clusterId());
     out.server(message.server());
     out.text(message.address());
-    out.list(ZoneAndReadReplicaCodec.peersWithPlacement(message), WireWriter::text);
+    out.list(PlacementCodec.peersWithPlacement(message), WireWriter::text);
     out.count(message.priority());
     out.flag(message.witness());
     out.number(message.process());
@@ -80,8 +80,8 @@ final class ServiceFields {
     boolean witness = in.flag("witness");
     long process = in.number("process");
     int flags = in.choice("flags", JOIN_FLAGS);
-    ZoneAndReadReplicaCodec.Placement placement = ZoneAndReadReplicaCodec.among(peers);
-    return new JoinRequest(clusterId, server, address, ZoneAndReadReplicaCodec.peersAmong(peers), priority, witness,
+    PlacementCodec.Placement placement = PlacementCodec.among(peers);
+    return new JoinRequest(clusterId, server, address, PlacementCodec.peersAmong(peers), priority, witness,
       process, (flags & NEVER_VOTED) != 0, in.text("application"), (flags & LEAVING) != 0, placement.zone(),
       placement.readReplica());
   }
@@ -100,7 +100,7 @@ final class ServiceFields {
     JoinResponse.Standing standing = in.choice("standing", STANDINGS);
     Configuration members = configuration(in);
     long term = in.number("term");
-    return new JoinResponse(server, standing, ZoneAndReadReplicaCodec.restored(members, term), term,
+    return new JoinResponse(server, standing, PlacementCodec.restored(members, term), term,
       in.text("leaderAddress"), peers(in));
   }
 
@@ -108,7 +108,7 @@ final class ServiceFields {
     out.text(configuration.clusterId());
     out.list(configuration.members(), ServiceFields::write);
     out.list(configuration.outgoing(), ServiceFields::write);
-    out.list(ZoneAndReadReplicaCodec.removedWithPlacements(configuration, term), WireWriter::server);
+    out.list(PlacementCodec.removedWithPlacements(configuration, term), WireWriter::server);
   }
 
   static Configuration configuration(WireReader in) {

@@ -3,7 +3,7 @@ package io.rafty.vertx.log.segments;
 import io.rafty.vertx.CorruptLogException;
 import io.rafty.vertx.LogUnavailableException;
 import io.rafty.vertx.UnknownFormatException;
-import io.rafty.vertx.input.internal.SnapshotLogConsistencyCheck;
+import io.rafty.vertx.input.internal.SnapshotLogCheck;
 import io.rafty.vertx.log.Disk;
 
 /** Builds the messages about damage: what is damaged, where, and what to do. */
@@ -13,7 +13,7 @@ public final class Damage {
   public static final String NEXT_START = "nothing: the next start repairs it";
   public static final String NO_JOURNAL = "its newest entries are in the journal of a server with groups, and that"
     + " journal is missing, or does not match this log";
-  public static final String REJOIN = SnapshotLogConsistencyCheck.REJOIN;
+  public static final String REJOIN = SnapshotLogCheck.REJOIN;
   public static final String BRING_JOURNAL = "deploy the group in a RaftGroups whose folder 'journal' was written"
     + " together with this folder. If that is lost, " + REJOIN;
   public static final String REPLACE = "leave the file as it is, and " + REJOIN;

@@ -63,7 +63,7 @@ public final class RequestLimits {
   private final NodeContext context;
   private final RaftOptions options;
   private final SessionMachine machine;
-  private final SharedGroupHeapBudgets.Parts shared;
+  private final SharedHeapBudgets.Parts shared;
   private final AdmissionWindow commands;
   private final AdmissionWindow reads;
   private final Supplier<String> leaderId;
@@ -83,7 +83,7 @@ public final class RequestLimits {
    * @param leaderId  the leader that a rejection names; called from any thread
    * @param lingering counts the requests that are still being carried out, although their callers may have given up
    */
-  public RequestLimits(NodeContext context, SharedGroupHeapBudgets.Parts shared, Supplier<String> leaderId,
+  public RequestLimits(NodeContext context, SharedHeapBudgets.Parts shared, Supplier<String> leaderId,
                        IntSupplier lingering) {
     this.context = context;
     this.options = context.options();

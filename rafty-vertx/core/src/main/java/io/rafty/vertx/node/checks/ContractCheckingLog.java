@@ -2,7 +2,7 @@ package io.rafty.vertx.node.checks;
 
 import io.rafty.vertx.NodeFailedException;
 import io.rafty.vertx.node.NodeContext;
-import io.rafty.vertx.safecalls.BuiltInSpiImplementation;
+import io.rafty.vertx.safecalls.BuiltInMarker;
 import io.rafty.vertx.safecalls.ExceptionSafeCalls;
 import io.rafty.vertx.spi.AppliedMark;
 import io.rafty.vertx.spi.DiskUsage;
@@ -25,7 +25,7 @@ import java.util.function.Supplier;
  * that reaches a new power of two in size, and each replaced tail. A failed read is not a violation: the node repairs
  * damage as it does in any log.
  */
-public final class ContractCheckingLog implements Log, BuiltInSpiImplementation {
+public final class ContractCheckingLog implements Log, BuiltInMarker {
 
   private static final long ANY_SIZE = Integer.MAX_VALUE;
 
@@ -48,7 +48,7 @@ public final class ContractCheckingLog implements Log, BuiltInSpiImplementation 
 
   /** Wraps an application's log. Returns a built-in log unchanged. */
   public static Log of(NodeContext context, Log log) {
-    return log instanceof BuiltInSpiImplementation ? log : new ContractCheckingLog(context, log);
+    return log instanceof BuiltInMarker ? log : new ContractCheckingLog(context, log);
   }
 
   /** Fails if the log is wrapped, and its entries do not match the result of {@link #open()}. */

@@ -1,7 +1,7 @@
 package io.rafty.vertx.node.checks;
 
 import io.rafty.vertx.node.NodeContext;
-import io.rafty.vertx.safecalls.BuiltInSpiImplementation;
+import io.rafty.vertx.safecalls.BuiltInMarker;
 import io.rafty.vertx.safecalls.ExceptionSafeCalls;
 import io.rafty.vertx.spi.DiskUsage;
 import io.rafty.vertx.spi.SnapshotMeta;
@@ -11,7 +11,7 @@ import io.vertx.core.buffer.Buffer;
 import java.util.Optional;
 
 /** Wraps the snapshot store of an application, so that each failure and each overdue call names its method. */
-public final class MonitoredSnapshotStore implements SnapshotStore, BuiltInSpiImplementation {
+public final class MonitoredSnapshotStore implements SnapshotStore, BuiltInMarker {
 
   private static final String READ = "SnapshotStore.Reader.read()";
 
@@ -25,7 +25,7 @@ public final class MonitoredSnapshotStore implements SnapshotStore, BuiltInSpiIm
 
   /** Wraps an application's store. Returns a built-in store unchanged. */
   public static SnapshotStore of(NodeContext context, SnapshotStore store) {
-    return store instanceof BuiltInSpiImplementation ? store : new MonitoredSnapshotStore(context, store);
+    return store instanceof BuiltInMarker ? store : new MonitoredSnapshotStore(context, store);
   }
 
   @Override

@@ -13,7 +13,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  * follower. They wait for the next turn, and briefly for the end of a write in progress, for which their answers
  * would have to wait anyway. If many groups of the server are busy, they even wait until the earlier entries are
  * committed: load that is spread over many groups otherwise gives each command its own messages and turns, which cost
- * several times as much as the command. They also wait for {@link FsyncSharingCommandDelay}. To the protocol, a held
+ * several times as much as the command. They also wait for {@link GroupCommitDelay}. To the protocol, a held
  * command is a command that arrives later.
  */
 final class CommandBatcher {
@@ -34,14 +34,14 @@ final class CommandBatcher {
 
   private final AtomicInteger busyLeaders;
   private final RaftOptions options;
-  private final FsyncSharingCommandDelay callers;
+  private final GroupCommitDelay callers;
   private List<Command> held = new ArrayList<>();
   private long bytes;
   private long since;
   private boolean busy;
 
   /** {@code busyLeaders} counts the nodes of the server that wait for a commit. */
-  CommandBatcher(AtomicInteger busyLeaders, RaftOptions options, FsyncSharingCommandDelay callers) {
+  CommandBatcher(AtomicInteger busyLeaders, RaftOptions options, GroupCommitDelay callers) {
     this.busyLeaders = busyLeaders;
     this.options = options;
     this.callers = callers;

@@ -77,7 +77,7 @@ public final class CommandRouter implements NodeLoopParticipant, RequestTable.Pe
     this.proposals =
       new Proposals(Math.max(options.getMaxCommandBytes(), HeapShare.largestMessage(context.env().heap())));
     this.logBacklog = new LogBacklog(options, stopwatch);
-    this.batcher = new CommandBatcher(busyLeaders, options, new FsyncSharingCommandDelay(context.env()));
+    this.batcher = new CommandBatcher(busyLeaders, options, new GroupCommitDelay(context.env()));
     this.batch = new LeaderAppendBatch(context, core, limits, logBacklog, proposals, quota);
     this.queue = new AdmissionQueue(context, core, batch);
     this.operations = new RequestTable(StateMachines.UNNAMED, context, limits, this);

@@ -10,7 +10,7 @@ import io.rafty.vertx.RaftyVersion;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.RejectedException.Reason;
 import io.rafty.vertx.conditions.HealthConditionKind;
-import io.rafty.vertx.conditions.MissingStatusReportCause;
+import io.rafty.vertx.conditions.MissingReportCause;
 import io.rafty.vertx.message.CommandRequest;
 import io.rafty.vertx.message.CommandResponse;
 import io.rafty.vertx.node.Env;
@@ -258,7 +258,7 @@ public final class Inspection {
   public Future<JsonObject> ask(Member member, String clusterId, Buffer question) {
     Promise<JsonObject> promise = env.promise();
     Env.Timer patience = env.schedule(context.options().getMaxElectionTimeout(),
-      () -> promise.tryFail(silent(member, "no response before the timeout", MissingStatusReportCause.Cause.UNKNOWN)));
+      () -> promise.tryFail(silent(member, "no response before the timeout", MissingReportCause.Cause.UNKNOWN)));
     promise.future().onComplete(end -> patience.cancel());
     send(member, clusterId, question).map(JsonObject::new).onComplete(answer -> env.execute(() -> {
       if (answer.succeeded()) {
@@ -282,18 +282,18 @@ public final class Inspection {
   }
 
   /** Completes on the node's thread. Only a server without data responds to a request that names no cluster. */
-  private Future<MissingStatusReportCause.Cause> causeOf(Throwable failure, Member member, Buffer question) {
+  private Future<MissingReportCause.Cause> causeOf(Throwable failure, Member member, Buffer question) {
     Reason reason = failure instanceof RejectedException rejected ? rejected.reason() : Reason.NONE;
     if (reason == Reason.FOREIGN_CLUSTER && question.length() == 0) {
       return Future.future(known -> send(member, Configuration.NO_CLUSTER, question).onComplete(again ->
-        env.execute(() -> known.complete(again.succeeded() ? MissingStatusReportCause.Cause.EMPTY
+        env.execute(() -> known.complete(again.succeeded() ? MissingReportCause.Cause.EMPTY
           : again.cause() instanceof RejectedException second && second.reason() == Reason.FOREIGN_CLUSTER
-            ? MissingStatusReportCause.Cause.FOREIGN : MissingStatusReportCause.Cause.UNKNOWN))));
+            ? MissingReportCause.Cause.FOREIGN : MissingReportCause.Cause.UNKNOWN))));
     }
     // from an application's own transport
     boolean refused = failure instanceof ConnectException && !(failure instanceof ConnectTimeoutException);
-    return Future.succeededFuture(refused || reason == Reason.STOPPED ? MissingStatusReportCause.Cause.DOWN
-      : MissingStatusReportCause.causeOf(failure));
+    return Future.succeededFuture(refused || reason == Reason.STOPPED ? MissingReportCause.Cause.DOWN
+      : MissingReportCause.causeOf(failure));
   }
 
   /**
@@ -320,8 +320,8 @@ public final class Inspection {
     return null;
   }
 
-  private static Throwable silent(Member member, String why, MissingStatusReportCause.Cause cause) {
+  private static Throwable silent(Member member, String why, MissingReportCause.Cause cause) {
     return new RejectedException(Reason.NOT_CONFIRMED, "server '" + member.id() + "' at " + member.address()
-      + " cannot be inspected: " + why).initCause(new MissingStatusReportCause(cause));
+      + " cannot be inspected: " + why).initCause(new MissingReportCause(cause));
   }
 }

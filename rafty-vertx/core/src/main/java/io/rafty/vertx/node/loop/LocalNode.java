@@ -22,7 +22,7 @@ import io.rafty.vertx.node.Env;
 import io.rafty.vertx.node.LogLines;
 import io.rafty.vertx.node.NodeContext;
 import io.rafty.vertx.node.admission.RequestLimits;
-import io.rafty.vertx.node.admission.UrgentCommandInboxReserve;
+import io.rafty.vertx.node.admission.UrgentInboxReserve;
 import io.rafty.vertx.node.checks.ContractCheckingLog;
 import io.rafty.vertx.node.checks.MonitoredSnapshotStore;
 import io.rafty.vertx.node.events.Announcer;
@@ -30,9 +30,9 @@ import io.rafty.vertx.node.events.Inspection;
 import io.rafty.vertx.node.events.Instrumentation;
 import io.rafty.vertx.node.machine.StateMachineLifecycle;
 import io.rafty.vertx.node.peers.PeerCache;
-import io.rafty.vertx.node.repair.ManualRepairRequestSender;
 import io.rafty.vertx.node.repair.RecentRepairReporter;
 import io.rafty.vertx.node.repair.RepairReason;
+import io.rafty.vertx.node.repair.RepairRequestSender;
 import io.rafty.vertx.node.repair.StartupRepair;
 import io.rafty.vertx.protocol.members.MemberManager;
 import io.rafty.vertx.protocol.raft.Beat;
@@ -69,7 +69,7 @@ public final class LocalNode implements RaftNode, RejectionBeforeEncoding {
 
   private final Env env;
   private final RaftOptions options;
-  private final NodeSettingsFromOwner hosting;
+  private final HostSettings hosting;
   private final PeerCache peerCache;
   private final PeersProvider provider;
   private final NodeContext context;
@@ -103,18 +103,18 @@ public final class LocalNode implements RaftNode, RejectionBeforeEncoding {
   /** Creates the only node of a server. */
   public static LocalNode create(Env env, RaftOptions options, Log log, SnapshotStore snapshots, StateMachines machines,
                                  PeersProvider peers) {
-    return create(env, options, log, snapshots, machines, peers, NodeSettingsFromOwner.standalone());
+    return create(env, options, log, snapshots, machines, peers, HostSettings.standalone());
   }
 
   /** Creates a node. Every node is made here, whoever serves it. */
   public static LocalNode create(Env env, RaftOptions options, Log log, SnapshotStore snapshots, StateMachines machines,
-                                 PeersProvider peers, NodeSettingsFromOwner hosting) {
+                                 PeersProvider peers, HostSettings hosting) {
     return new LocalNode(env, HeapLimits.of(new RaftOptions(options).validate(), env.heap()), log, snapshots, machines,
       peers, hosting);
   }
 
   private LocalNode(Env env, RaftOptions options, Log log, SnapshotStore snapshots, StateMachines machines,
-                    PeersProvider peers, NodeSettingsFromOwner hosting) {
+                    PeersProvider peers, HostSettings hosting) {
     String id = options.getNodeId();
     this.env = env;
     this.options = options;
@@ -132,7 +132,7 @@ public final class LocalNode implements RaftNode, RejectionBeforeEncoding {
     this.inspection = new Inspection(context, address -> peerCache.at(address, env.now()), instrumentation, announcer);
     this.limits = new RequestLimits(context, hosting.memory(), () -> state().leaderId().orElse(Member.NO_ID),
       () -> loop.isPresent() ? loop.get().lingering() : 0);
-    this.inbox = new NodeThreadInbox(env, limits, new UrgentCommandInboxReserve(context.machines()), instrumentation,
+    this.inbox = new NodeThreadInbox(env, limits, new UrgentInboxReserve(context.machines()), instrumentation,
       this::loop, this::fail);
     this.requests = machine(StateMachines.UNNAMED);
     this.endpoint = new NodeEndpoint(this, inbox, inspection);
@@ -206,7 +206,7 @@ public final class LocalNode implements RaftNode, RejectionBeforeEncoding {
     Objects.requireNonNull(memberId, "memberId");
     return inbox.call(() -> {
       refuseUnlessRunning();
-      return ManualRepairRequestSender.send(this, context, inspection, memberId);
+      return RepairRequestSender.send(this, context, inspection, memberId);
     });
   }
 

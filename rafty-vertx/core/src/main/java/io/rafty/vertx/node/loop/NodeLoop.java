@@ -51,7 +51,7 @@ final class NodeLoop {
 
   private final NodeContext context;
   private final Env env;
-  private final NodeSettingsFromOwner hosting;
+  private final HostSettings hosting;
   private final RaftCore core;
   private final Instrumentation instrumentation;
   private final RequestLimits limits;
@@ -72,7 +72,7 @@ final class NodeLoop {
   private final Supplier<NodeVitals> vitals = this::vitals;
   private final LoopTimer timer;
 
-  NodeLoop(NodeContext context, NodeSettingsFromOwner hosting, RequestLimits limits, PeerCache peerCache,
+  NodeLoop(NodeContext context, HostSettings hosting, RequestLimits limits, PeerCache peerCache,
            Announcer announcer, Instrumentation instrumentation, Inspection inspection,
            NodeStartup.InitialState beginning) {
     this.context = context;

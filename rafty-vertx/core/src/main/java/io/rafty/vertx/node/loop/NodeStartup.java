@@ -7,9 +7,9 @@ import io.rafty.vertx.NodeFailedException;
 import io.rafty.vertx.conditions.HealthConditionKind;
 import io.rafty.vertx.conditions.HealthConditions;
 import io.rafty.vertx.input.WrittenText;
+import io.rafty.vertx.input.internal.FolderTypoDetector;
 import io.rafty.vertx.input.internal.InvisibleCharacterDetector;
-import io.rafty.vertx.input.internal.MistypedFolderPathDetector;
-import io.rafty.vertx.input.internal.SnapshotLogConsistencyCheck;
+import io.rafty.vertx.input.internal.SnapshotLogCheck;
 import io.rafty.vertx.node.Env;
 import io.rafty.vertx.node.NodeContext;
 import io.rafty.vertx.node.checks.ContractCheckingLog;
@@ -143,7 +143,7 @@ final class NodeStartup {
     if (InvisibleCharacterDetector.isIn(id)) {
       return Optional.of(new IllegalArgumentException(InvisibleCharacterDetector.refusal("the nodeId", id)));
     }
-    if (MistypedFolderPathDetector.isForAShell(id, true)) {
+    if (FolderTypoDetector.isForAShell(id, true)) {
       return Optional.of(new IllegalArgumentException("the nodeId '" + id + "' has quotes or a variable, which only a"
         + " shell would replace: write the literal id"));
     }
@@ -153,15 +153,15 @@ final class NodeStartup {
   }
 
   private void checkTogether(RecoveredLog recovered, Optional<SnapshotMeta> snapshot) {
-    SnapshotLogConsistencyCheck.otherCluster(snapshot, recovered.hardState())
-      .or(() -> SnapshotLogConsistencyCheck.gap(snapshot, recovered.baseIndex())).ifPresent(found -> {
+    SnapshotLogCheck.otherCluster(snapshot, recovered.hardState())
+      .or(() -> SnapshotLogCheck.gap(snapshot, recovered.baseIndex())).ifPresent(found -> {
         throw mismatch(found.what(), found.remedy());
       });
   }
 
   /** A log and a snapshot or database that do not match are treated like damaged data. */
   private static LogUnavailableException mismatch(String what, String remedy) {
-    return new LogUnavailableException(what + ": " + remedy + ". Or " + SnapshotLogConsistencyCheck.REJOIN,
+    return new LogUnavailableException(what + ": " + remedy + ". Or " + SnapshotLogCheck.REJOIN,
       new CorruptLogException(what));
   }
 
@@ -199,7 +199,7 @@ final class NodeStartup {
 
   private Future<InitialState> restore(RecoveredLog found, Optional<SnapshotMeta> snapshot) {
     Optional<SnapshotMeta> newer =
-      snapshot.filter(meta -> SnapshotLogConsistencyCheck.replacesLog(meta, found.baseIndex(),
+      snapshot.filter(meta -> SnapshotLogCheck.replacesLog(meta, found.baseIndex(),
       found.lastIndex(), index -> TermRun.termAt(index, found.termRuns(), found.baseTerm())));
     RecoveredLog recovered = newer.map(meta -> replaced(meta, found)).orElse(found);
     Supplier<Future<Void>> replaceLog = () -> newer.isEmpty() ? Future.succeededFuture()

@@ -7,7 +7,7 @@ import io.rafty.vertx.node.CallerContextPromise;
 import io.rafty.vertx.node.Env;
 import io.rafty.vertx.node.admission.RequestLimits;
 import io.rafty.vertx.node.admission.RequestLimits.Load;
-import io.rafty.vertx.node.admission.UrgentCommandInboxReserve;
+import io.rafty.vertx.node.admission.UrgentInboxReserve;
 import io.rafty.vertx.node.events.Instrumentation;
 import io.rafty.vertx.spi.RaftMeasurements.RequestKind;
 import io.vertx.core.Completable;
@@ -49,14 +49,14 @@ final class NodeThreadInbox {
   private final Supplier<NodeLoop> loop;
   private final Consumer<Throwable> broken;
   private final BulkTasks tasks;
-  private final UrgentCommandInboxReserve reserve;
+  private final UrgentInboxReserve reserve;
   /** The number of requests of each kind that were rejected on other threads, and are not yet in the meters. */
   private final AtomicLongArray uncountedRejections = new AtomicLongArray(RequestKind.values().length);
   /** The task that was scheduled last, if no other call has followed it. */
   private volatile @Nullable Task last;
 
   /** {@code loop} throws a rejection if the node is not running. */
-  NodeThreadInbox(Env env, RequestLimits limits, UrgentCommandInboxReserve reserve, Instrumentation instrumentation,
+  NodeThreadInbox(Env env, RequestLimits limits, UrgentInboxReserve reserve, Instrumentation instrumentation,
                   Supplier<NodeLoop> loop,
         Consumer<Throwable> broken) {
     this.env = env;

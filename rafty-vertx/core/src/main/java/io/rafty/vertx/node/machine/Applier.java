@@ -8,7 +8,7 @@ import io.rafty.vertx.node.NodeContext;
 import io.rafty.vertx.node.NodeLoopParticipant;
 import io.rafty.vertx.node.changes.WaitingEventReaders;
 import io.rafty.vertx.node.commands.CommandRouter;
-import io.rafty.vertx.node.commands.ForwardedCommandResultCache;
+import io.rafty.vertx.node.commands.ForwardedResultCache;
 import io.rafty.vertx.node.commands.Proposals;
 import io.rafty.vertx.node.events.Inspection;
 import io.rafty.vertx.node.events.NodeEventPublisher;
@@ -50,7 +50,7 @@ public final class Applier implements NodeLoopParticipant {
 
   private final NodeContext context;
   private final RaftCore core;
-  private final ForwardedCommandResultCache localResults;
+  private final ForwardedResultCache localResults;
   private final CommandRouter commands;
   private final Proposals proposals;
   private final Reads reads;
@@ -83,7 +83,7 @@ public final class Applier implements NodeLoopParticipant {
                  SnapshotCoordinator snapshots, NodeEventPublisher events, Inspection inspection, Services services) {
     this.context = context;
     this.core = core;
-    this.localResults = new ForwardedCommandResultCache(context, core, commands, inspection);
+    this.localResults = new ForwardedResultCache(context, core, commands, inspection);
     this.commands = commands;
     this.proposals = commands.proposals();
     this.reads = reads;

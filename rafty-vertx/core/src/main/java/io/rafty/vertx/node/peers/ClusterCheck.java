@@ -36,7 +36,7 @@ public final class ClusterCheck {
   private final PeerCache peerCache;
   private final String clusterId;
   private final Configuration members;
-  private final Optional<RestoredClusterConflictCheck> restored;
+  private final Optional<RestoreConflictCheck> restored;
   private final int asked;
   private int silent;
   private boolean replaced;
@@ -47,8 +47,8 @@ public final class ClusterCheck {
     this.peerCache = peerCache;
     this.clusterId = hardState.clusterId();
     this.members = members;
-    this.restored = RestoredClusterConflictCheck.of(hardState.server().name(), context.options().getAddress(), members,
-      RestoredClusterConflictCheck.Stage.STARTING, !hardState.votedFor().equals(ServerId.NONE));
+    this.restored = RestoreConflictCheck.of(hardState.server().name(), context.options().getAddress(), members,
+      RestoreConflictCheck.Stage.STARTING, !hardState.votedFor().equals(ServerId.NONE));
     this.asked = asked;
     this.silent = asked;
   }
@@ -96,7 +96,7 @@ public final class ClusterCheck {
       ClusterLineage descent = ClusterLineage.of(answered, clusterId);
       if (descent == ClusterLineage.SUCCESSOR) {
         askMembers(address, answered);
-      } else if (descent != ClusterLineage.SIBLING || !RestoredClusterConflictCheck.isAlone(answer.configuration())) {
+      } else if (descent != ClusterLineage.SIBLING || !RestoreConflictCheck.isAlone(answer.configuration())) {
         foreign.put(address, answered);
       }
     }

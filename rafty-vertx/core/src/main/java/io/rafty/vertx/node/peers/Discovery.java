@@ -4,7 +4,7 @@ import io.rafty.vertx.conditions.HealthConditionKind;
 import io.rafty.vertx.conditions.HealthConditions;
 import io.rafty.vertx.node.NodeContext;
 import io.rafty.vertx.protocol.raft.Beat;
-import io.rafty.vertx.safecalls.BuiltInSpiImplementation;
+import io.rafty.vertx.safecalls.BuiltInMarker;
 import io.rafty.vertx.safecalls.ExceptionSafeCalls;
 import io.rafty.vertx.spi.PeersProvider;
 import java.util.List;
@@ -62,7 +62,7 @@ final class Discovery {
       patience = next;
       if (question > answered) {
         fail(Objects.requireNonNullElse(failure.getMessage(), failure)
-          + (provider instanceof BuiltInSpiImplementation ? "" : " (in " + ADDRESSES + ")"));
+          + (provider instanceof BuiltInMarker ? "" : " (in " + ADDRESSES + ")"));
       }
     });
   }

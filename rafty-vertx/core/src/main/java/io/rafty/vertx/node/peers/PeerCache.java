@@ -4,7 +4,7 @@ import io.rafty.vertx.Configuration;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.conditions.HealthConditionKind;
 import io.rafty.vertx.node.NodeContext;
-import io.rafty.vertx.safecalls.BuiltInSpiImplementation;
+import io.rafty.vertx.safecalls.BuiltInMarker;
 import io.rafty.vertx.safecalls.ExceptionSafeCalls;
 import io.rafty.vertx.spi.Peer;
 import io.rafty.vertx.spi.PeersProvider;
@@ -68,7 +68,7 @@ public final class PeerCache {
   /** The peers of this library have their own timeouts, and report their own failures. */
   private Peer open(String address) {
     Optional<Peer> first = ExceptionSafeCalls.value(() -> Optional.of(connect(address)), Optional.empty());
-    if (first.isPresent() && first.get() instanceof BuiltInSpiImplementation) {
+    if (first.isPresent() && first.get() instanceof BuiltInMarker) {
       return first.get();
     }
     customTransport |= first.isPresent();

@@ -27,7 +27,7 @@ import java.util.stream.Stream;
 /**
  * Detects a split brain while a node runs: other clusters that should be the same cluster as this node's. {@link
  * ClusterCheck} sees only those that respond at startup. The only voter of a restored cluster may have to stop serving
- * (see {@link RestoredClusterConflictCheck}); any other server only reports its rivals. Members are contacted anyway,
+ * (see {@link RestoreConflictCheck}); any other server only reports its rivals. Members are contacted anyway,
  * so this class probes only the peers that are not members.
  */
 final class RivalClusterDetector {
@@ -50,7 +50,7 @@ final class RivalClusterDetector {
   private List<String> peers = List.of();
   private boolean gaveWay;
   /** The state of this server when it stopped serving. */
-  private Optional<RestoredClusterConflictCheck> former = Optional.empty();
+  private Optional<RestoreConflictCheck> former = Optional.empty();
 
   /** {@code on} is false if the node's owner decides what happens when two clusters meet. */
   RivalClusterDetector(NodeContext context, RaftCore core, HealthConditions conditions, boolean on) {
@@ -68,13 +68,13 @@ final class RivalClusterDetector {
     }
   }
 
-  private Optional<RestoredClusterConflictCheck> restored() {
+  private Optional<RestoreConflictCheck> restored() {
     if (!on || gaveWay || !ClusterLineage.isRestored(core.clusterId())) {
       return Optional.empty();
     }
     NodeState state = core.state();
-    return RestoredClusterConflictCheck.of(state.id(), options.getAddress(), state.configuration(),
-      state.isLeader() ? RestoredClusterConflictCheck.Stage.LEADING : RestoredClusterConflictCheck.Stage.LISTENING,
+    return RestoreConflictCheck.of(state.id(), options.getAddress(), state.configuration(),
+      state.isLeader() ? RestoreConflictCheck.Stage.LEADING : RestoreConflictCheck.Stage.LISTENING,
       state.votedFor().isPresent());
   }
 

@@ -90,7 +90,7 @@ public final class DiskDamageRepair implements NodeLoopParticipant {
 
   /** Handles a request from another server; empty if the request is not about a repair. */
   public Optional<Future<JsonObject>> respond(JsonObject question) {
-    if (question.containsKey(ManualRepairRequestSender.ORDER)) {
+    if (question.containsKey(RepairRequestSender.ORDER)) {
       return Optional.of(manualRepair.answer(question).map(QuarantineDecision::toJson));
     }
     return question.containsKey(QuarantineDecision.REQUEST)

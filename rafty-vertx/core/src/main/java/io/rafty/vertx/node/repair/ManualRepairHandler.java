@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Handles a {@link ManualRepairRequestSender} on the server that is to be repaired. Everything that can fail or take
+ * Handles a {@link RepairRequestSender} on the server that is to be repaired. Everything that can fail or take
  * long happens before the node stops: getting the leader's permit, taking a snapshot, and reserving disk space. So a
  * rejected request does not take a voter out of service.
  */
@@ -41,7 +41,7 @@ final class ManualRepairHandler {
   Future<QuarantineDecision> answer(JsonObject order) {
     NodeState state = core.state();
     Optional<Member> own = state.configuration().member(state.id())
-      .filter(member -> member.serverId().toString().equals(order.getValue(ManualRepairRequestSender.INCARNATION)));
+      .filter(member -> member.serverId().toString().equals(order.getValue(RepairRequestSender.INCARNATION)));
     Optional<Member> leader = state.leaderId().flatMap(state.configuration()::member);
     if (own.isEmpty()) {
       return Future.succeededFuture(QuarantineDecision.never(self + " has rejoined, or is another server: check 'rafty"

@@ -5,7 +5,7 @@ import io.rafty.vertx.node.Env;
 import io.rafty.vertx.node.NodeContext;
 import io.rafty.vertx.safecalls.ExceptionSafeCalls;
 import io.rafty.vertx.transaction.LeaderExecutedStateMachine;
-import io.rafty.vertx.transaction.PendingConsumerAndMigrationWork;
+import io.rafty.vertx.transaction.PendingBackgroundWork;
 import io.rafty.vertx.transaction.UnreadableEventException;
 import io.vertx.core.Promise;
 import java.util.Optional;
@@ -51,7 +51,7 @@ final class EventConsumerDispatcher {
   }
 
   /** Starts the next call, if possible. Application code never runs within a turn of the node. */
-  void look(boolean leading, PendingConsumerAndMigrationWork.ConsumerState state) {
+  void look(boolean leading, PendingBackgroundWork.ConsumerState state) {
     if (backoff != null && leading && state.next() != event) {
       // an operator has skipped the event
       backoff.cancel();
@@ -114,7 +114,7 @@ final class EventConsumerDispatcher {
   }
 
   /** The detail of the consumer's condition, or empty. It omits figures that would change with each event. */
-  String trouble(PendingConsumerAndMigrationWork.ConsumerState state) {
+  String trouble(PendingBackgroundWork.ConsumerState state) {
     String backlog = switch (state.backlog()) {
       case SMALL -> "";
       case HALF_FULL -> ". Its pending events use half of their memory limit. At the limit, commands that emit events"

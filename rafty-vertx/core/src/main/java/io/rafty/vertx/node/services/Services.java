@@ -19,7 +19,7 @@ public final class Services implements NodeLoopParticipant {
   private final TransactionPipeline transactions;
   private final HandlerFailureReporter failures;
   private final HandlerMonitor handlers;
-  private final List<ConsumerAndMigrationDriver> tasks;
+  private final List<BackgroundWorkDriver> tasks;
   private final List<IndexMaintainer> indexes;
   private final StoredDataMonitor storedData;
   private final SchemaAgreement schemas;
@@ -33,7 +33,7 @@ public final class Services implements NodeLoopParticipant {
     this.transactions = new TransactionPipeline(context, core, failures);
     this.handlers = new HandlerMonitor(context, core, conditions, instrumentation, quota, commands::timeForQueries);
     this.tasks = context.machines().transactional().keySet().stream()
-      .map(name -> new ConsumerAndMigrationDriver(context, core, commands, conditions, instrumentation, name)).toList();
+      .map(name -> new BackgroundWorkDriver(context, core, commands, conditions, instrumentation, name)).toList();
     this.indexes = context.machines().transactional().keySet().stream()
       .map(name -> new IndexMaintainer(context, core, conditions, quota, name)).toList();
     this.storedData = new StoredDataMonitor(context, core, conditions);
@@ -53,7 +53,7 @@ public final class Services implements NodeLoopParticipant {
     transactions.applied();
     storedData.applied();
     indexes.forEach(IndexMaintainer::look);
-    tasks.forEach(ConsumerAndMigrationDriver::look);
+    tasks.forEach(BackgroundWorkDriver::look);
   }
 
   /** Called at each tick at which no command is being applied. */
@@ -86,7 +86,7 @@ public final class Services implements NodeLoopParticipant {
     if (!transactions.evaluatesAny()) {
       return;
     }
-    tasks.forEach(ConsumerAndMigrationDriver::look);
+    tasks.forEach(BackgroundWorkDriver::look);
     storedData.tick();
     indexes.forEach(IndexMaintainer::look);
     failures.tick(now);

@@ -33,7 +33,7 @@ public final class Replica {
   private final Writes writes;
   private final Membership membership;
   private final AppliedState applied;
-  private final StaleDiskVoteGuard hearsay = new StaleDiskVoteGuard(this);
+  private final StaleDiskGuard hearsay = new StaleDiskGuard(this);
   private final Lateness lateness = new Lateness(this);
   private final List<Ready.Send> sends = new ArrayList<>();
   private final List<Ready.Reply> replies = new ArrayList<>();
@@ -88,7 +88,7 @@ public final class Replica {
     return applied;
   }
 
-  public StaleDiskVoteGuard hearsay() {
+  public StaleDiskGuard hearsay() {
     return hearsay;
   }
 

@@ -43,32 +43,32 @@ public final class DeclaredSchema {
     return naturallyOrdered.contains(type);
   }
 
-  private int add(TypeSerializer shape) {
-    if (shape instanceof ScalarSerializer scalar) {
+  private int add(TypeSerializer serializer) {
+    if (serializer instanceof ScalarSerializer scalar) {
       return addScalar(scalar.isCustom() ? Schema.CODEC : scalar.type().getSimpleName());
-    } else if (shape instanceof VertxJsonSerializer json) {
+    } else if (serializer instanceof VertxJsonSerializer json) {
       return addScalar(json.isArray() ? Schema.JSON_ARRAY : Schema.JSON_OBJECT);
-    } else if (indexes.containsKey(shape)) {
-      return indexes.get(shape);
+    } else if (indexes.containsKey(serializer)) {
+      return indexes.get(serializer);
     }
     int index = types.size();
     List<Schema.Member> members = new ArrayList<>();
     // the members are added afterwards, because they may refer to this type
-    types.add(new Schema.Node(kindOf(shape), members));
-    indexes.put(shape, index);
-    if (shape instanceof ObjectSerializer record) {
+    types.add(new Schema.Node(kindOf(serializer), members));
+    indexes.put(serializer, index);
+    if (serializer instanceof ObjectSerializer record) {
       record.parts().forEach(part -> addMember(index, part.label(), part.storedName(), part.since(), add(part)));
-    } else if (shape instanceof PolymorphicSerializer sealed) {
+    } else if (serializer instanceof PolymorphicSerializer sealed) {
       sealed.kinds().forEach(kind ->
-        addMember(index, kind.type().getSimpleName(), kind.names().stored(), kind.since(), add(kind.shape())));
-    } else if (shape instanceof EnumSerializer constants) {
+        addMember(index, kind.type().getSimpleName(), kind.names().stored(), kind.since(), add(kind.serializer())));
+    } else if (serializer instanceof EnumSerializer constants) {
       constants.constants().forEach(each -> addMember(index, ((Enum<?>) each.value()).getDeclaringClass()
         .getSimpleName() + "." + ((Enum<?>) each.value()).name(), each.names().stored(), each.since(), Schema.NO_TYPE));
     } else {
-      shape.children().forEach(argument -> members.add(new Schema.Member("", 0, add(argument))));
+      serializer.children().forEach(argument -> members.add(new Schema.Member("", 0, add(argument))));
     }
-    KeyOrder order = shape instanceof SetSerializer set ? set.order()
-      : shape instanceof MapSerializer map ? map.order() : null;
+    KeyOrder order = serializer instanceof SetSerializer set ? set.order()
+      : serializer instanceof MapSerializer map ? map.order() : null;
     if (order != null && order.comparator() == null) {
       naturallyOrdered.add(index);
     }
@@ -76,7 +76,7 @@ public final class DeclaredSchema {
   }
 
   private int add(ObjectSerializer.Part field) {
-    return field.primitiveName().map(this::addScalar).orElseGet(() -> add(field.shape()));
+    return field.primitiveName().map(this::addScalar).orElseGet(() -> add(field.serializer()));
   }
 
   private int addScalar(String kind) {
@@ -92,12 +92,14 @@ public final class DeclaredSchema {
     members.add(new Schema.Member(name, since, type));
   }
 
-  private static String kindOf(TypeSerializer shape) {
-    if (shape instanceof ListSerializer list) {
+  private static String kindOf(TypeSerializer serializer) {
+    if (serializer instanceof ListSerializer list) {
       return list.empty() instanceof List ? Schema.LIST : Schema.DEQUE;
     }
-    return shape instanceof ObjectSerializer ? Schema.RECORD : shape instanceof PolymorphicSerializer ? Schema.SEALED
-      : shape instanceof EnumSerializer ? Schema.ENUM : shape instanceof OptionalSerializer ? Schema.OPTIONAL
-      : shape instanceof SetSerializer ? Schema.SET : shape instanceof MapSerializer ? Schema.MAP : Schema.CELL;
+    return serializer instanceof ObjectSerializer ? Schema.RECORD : serializer instanceof PolymorphicSerializer
+      ? Schema.SEALED
+      : serializer instanceof EnumSerializer ? Schema.ENUM : serializer instanceof OptionalSerializer ? Schema.OPTIONAL
+      : serializer instanceof SetSerializer ? Schema.SET : serializer instanceof MapSerializer ? Schema.MAP
+        : Schema.CELL;
   }
 }

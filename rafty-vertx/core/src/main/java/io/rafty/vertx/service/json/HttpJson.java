@@ -28,39 +28,40 @@ public final class HttpJson {
   }
 
   /** The conversion for values of that serializer. */
-  public static UnaryOperator<Buffer> of(TypeSerializer shape) {
-    if (shape.contains(HttpJson::renamesOrHides)) {
-      return stored -> Json.encode(shape, Json.decode(shape, stored, STORED), HTTP);
+  public static UnaryOperator<Buffer> of(TypeSerializer serializer) {
+    if (serializer.contains(HttpJson::renamesOrHides)) {
+      return stored -> Json.encode(serializer, Json.decode(serializer, stored, STORED), HTTP);
     }
-    return shape.contains(TypeSerializer::differsInHttp) ? stored -> convert(shape, stored) : stored -> stored;
+    return serializer.contains(TypeSerializer::differsInHttp) ? stored -> convert(serializer, stored)
+      : stored -> stored;
   }
 
-  private static boolean renamesOrHides(TypeSerializer shape) {
-    return shape instanceof ObjectSerializer object
+  private static boolean renamesOrHides(TypeSerializer serializer) {
+    return serializer instanceof ObjectSerializer object
       ? object.parts().stream().anyMatch(part -> part.names().differInHttp())
-      : !(shape instanceof ScalarSerializer) && shape.differsInHttp();
+      : !(serializer instanceof ScalarSerializer) && serializer.differsInHttp();
   }
 
-  private static Buffer convert(TypeSerializer shape, Buffer stored) {
+  private static Buffer convert(TypeSerializer serializer, Buffer stored) {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream(stored.length());
     Json.decode(stored, in -> {
       in.nextToken();
-      Json.write(bytes, out -> new HttpJson(in, out).value(shape));
+      Json.write(bytes, out -> new HttpJson(in, out).value(serializer));
       return null;
     });
     return Buffer.buffer(bytes.toByteArray());
   }
 
   /** Converts the value at the current token. Its serializer is null if nothing is known about it. */
-  private void value(@Nullable TypeSerializer shape) throws IOException {
-    if (shape instanceof ScalarSerializer && shape.differsInHttp()) {
-      shape.write(out, shape.read(in, STORED), HTTP);
-    } else if (shape != null && isWrapper(shape)) {
-      value(shape.children().get(0));
+  private void value(@Nullable TypeSerializer serializer) throws IOException {
+    if (serializer instanceof ScalarSerializer && serializer.differsInHttp()) {
+      serializer.write(out, serializer.read(in, STORED), HTTP);
+    } else if (serializer != null && isWrapper(serializer)) {
+      value(serializer.children().get(0));
     } else if (in.hasToken(JsonToken.START_OBJECT)) {
-      object(shape, false);
+      object(serializer, false);
     } else if (in.hasToken(JsonToken.START_ARRAY)) {
-      array(shape);
+      array(serializer);
     } else if (in.currentToken().isNumeric()) {
       out.writeNumber(in.getText());
     } else {
@@ -69,21 +70,22 @@ public final class HttpJson {
   }
 
   /** True for an {@code Optional} or a cell, which is written as its content. */
-  private static boolean isWrapper(TypeSerializer shape) {
-    return !(shape instanceof ObjectSerializer || shape instanceof PolymorphicSerializer || isCollection(shape))
-      && shape.children().size() == 1;
+  private static boolean isWrapper(TypeSerializer serializer) {
+    return !(serializer instanceof ObjectSerializer || serializer instanceof PolymorphicSerializer
+      || isCollection(serializer))
+      && serializer.children().size() == 1;
   }
 
-  private static boolean isCollection(@Nullable TypeSerializer shape) {
-    return shape instanceof ListSerializer || shape instanceof SetSerializer;
+  private static boolean isCollection(@Nullable TypeSerializer serializer) {
+    return serializer instanceof ListSerializer || serializer instanceof SetSerializer;
   }
 
-  private void array(@Nullable TypeSerializer shape) throws IOException {
-    TypeSerializer element = shape != null && isCollection(shape) ? shape.children().get(0) : null;
+  private void array(@Nullable TypeSerializer serializer) throws IOException {
+    TypeSerializer element = serializer != null && isCollection(serializer) ? serializer.children().get(0) : null;
     out.writeStartArray();
     while (in.nextToken() != JsonToken.END_ARRAY) {
-      if (shape instanceof MapSerializer) {
-        object(shape, true);
+      if (serializer instanceof MapSerializer) {
+        object(serializer, true);
       } else {
         value(element);
       }
@@ -92,29 +94,30 @@ public final class HttpJson {
   }
 
   /** An entry is the object with one key and its value, in a map that is written as an array. */
-  private void object(@Nullable TypeSerializer shape, boolean isEntry) throws IOException {
+  private void object(@Nullable TypeSerializer serializer, boolean isEntry) throws IOException {
     out.writeStartObject();
     while (in.nextToken() != JsonToken.END_OBJECT) {
       String name = in.currentName();
       in.nextToken();
-      if (shape instanceof MapSerializer map) {
+      if (serializer instanceof MapSerializer map) {
         out.writeFieldName(!isEntry && map.key() instanceof ScalarSerializer key && key.differsInHttp()
           ? key.text(key.parse(name, in, STORED), HTTP) : name);
         value(isEntry && name.equals(MapSerializer.KEY) ? map.key() : map.element());
-      } else if (!(shape instanceof ObjectSerializer && NestedOptionals.isMarker(name, in, STORED))) {
+      } else if (!(serializer instanceof ObjectSerializer && NestedOptionals.isMarker(name, in, STORED))) {
         out.writeFieldName(name);
-        value(member(shape, name));
+        value(member(serializer, name));
       }
     }
     out.writeEndObject();
   }
 
-  private static @Nullable TypeSerializer member(@Nullable TypeSerializer shape, String name) {
-    if (shape instanceof ObjectSerializer object) {
+  private static @Nullable TypeSerializer member(@Nullable TypeSerializer serializer, String name) {
+    if (serializer instanceof ObjectSerializer object) {
       return object.parts().stream().filter(part -> part.storedName().equals(name)).findAny()
-        .map(ObjectSerializer.Part::shape).orElse(null);
+        .map(ObjectSerializer.Part::serializer).orElse(null);
     }
-    return !(shape instanceof PolymorphicSerializer choice) ? null : choice.kinds().stream()
-      .filter(kind -> kind.names().stored().equals(name)).findAny().map(PolymorphicSerializer.Kind::shape).orElse(null);
+    return !(serializer instanceof PolymorphicSerializer choice) ? null : choice.kinds().stream()
+      .filter(kind -> kind.names().stored().equals(name)).findAny().map(PolymorphicSerializer.Kind::serializer)
+        .orElse(null);
   }
 }

@@ -48,26 +48,26 @@ public final class Json {
   }
 
   /** Writes a value as one line. */
-  public static Buffer encode(TypeSerializer shape, @Nullable Object value, TypeSerializer.Rules rules) {
-    return Buffer.buffer(bytes(shape, value, rules));
+  public static Buffer encode(TypeSerializer serializer, @Nullable Object value, TypeSerializer.Rules rules) {
+    return Buffer.buffer(bytes(serializer, value, rules));
   }
 
   /** The same as text. */
-  public static String encodeText(TypeSerializer shape, @Nullable Object value, TypeSerializer.Rules rules) {
-    return new String(bytes(shape, value, rules), StandardCharsets.UTF_8);
+  public static String encodeText(TypeSerializer serializer, @Nullable Object value, TypeSerializer.Rules rules) {
+    return new String(bytes(serializer, value, rules), StandardCharsets.UTF_8);
   }
 
-  private static byte[] bytes(TypeSerializer shape, @Nullable Object value, TypeSerializer.Rules rules) {
+  private static byte[] bytes(TypeSerializer serializer, @Nullable Object value, TypeSerializer.Rules rules) {
     try {
-      return GENERATOR.write(out -> shape.write(out, value, rules), anySize -> { });
+      return GENERATOR.write(out -> serializer.write(out, value, rules), anySize -> { });
     } catch (IOException e) {
       throw unwritable(e);
     }
   }
 
   /** Throws an {@link IllegalArgumentException} unless the bytes are one value of that serializer. */
-  public static @Nullable Object decode(TypeSerializer shape, Buffer bytes, TypeSerializer.Rules rules) {
-    return decode(bytes, in -> next(in, shape, rules));
+  public static @Nullable Object decode(TypeSerializer serializer, Buffer bytes, TypeSerializer.Rules rules) {
+    return decode(bytes, in -> next(in, serializer, rules));
   }
 
   static @Nullable Object decode(Buffer bytes, Reading reading) {
@@ -81,11 +81,11 @@ public final class Json {
   }
 
   /** Decodes a new request, which must also pass the checks. */
-  public static Object decodeInput(TypeSerializer shape, Buffer bytes, int version, TypeSerializer.View view,
+  public static Object decodeInput(TypeSerializer serializer, Buffer bytes, int version, TypeSerializer.View view,
                                    StrictRequestValidator check) {
     TypeSerializer.Rules rules = new TypeSerializer.Rules(version, TypeSerializer.Use.REQUEST, view, check);
     byte[] document = bytes.getBytes();
-    Reading reading = in -> next(in, shape, rules);
+    Reading reading = in -> next(in, serializer, rules);
     try {
       return ReusedParser.accepts(document) ? Objects.requireNonNull(INPUT_PARSER.read(document, reading))
         : readInput(document, reading);
@@ -149,12 +149,12 @@ public final class Json {
   }
 
   /** Reads the next value of a document. */
-  public static @Nullable Object next(JsonParser in, TypeSerializer shape, TypeSerializer.Rules rules)
+  public static @Nullable Object next(JsonParser in, TypeSerializer serializer, TypeSerializer.Rules rules)
       throws IOException {
     if (in.nextToken() == null) {
       throw TypeSerializer.wrong(in, "JSON, but is empty");
     }
-    return shape.read(in, rules);
+    return serializer.read(in, rules);
   }
 
   /** Reads a document to its end. */

@@ -17,10 +17,10 @@ public final class JsonPrefixChecksum extends OutputStream {
   }
 
   /** The checksum of the first {@code bytes} bytes of a value's JSON. */
-  public static long of(TypeSerializer shape, Object value, TypeSerializer.Rules rules, int bytes) {
+  public static long of(TypeSerializer serializer, Object value, TypeSerializer.Rules rules, int bytes) {
     JsonPrefixChecksum digest = new JsonPrefixChecksum(bytes);
     try {
-      Json.write(digest, out -> shape.write(out, value, rules));
+      Json.write(digest, out -> serializer.write(out, value, rules));
     } catch (IllegalArgumentException e) {
       if (digest.left > 0) {
         throw e;

@@ -11,21 +11,21 @@ import org.jspecify.annotations.Nullable;
 /** The order of a map or set: the natural order of its keys if they have one, and otherwise field by field. */
 public final class KeyOrder {
 
-  private record ByFields(TypeSerializer shape) implements Comparator<Object> {
+  private record ByFields(TypeSerializer serializer) implements Comparator<Object> {
 
     @Override
     public int compare(Object one, Object other) {
-      return shape.compare(Objects.requireNonNull(one), Objects.requireNonNull(other));
+      return serializer.compare(Objects.requireNonNull(one), Objects.requireNonNull(other));
     }
   }
 
   private final @Nullable Comparator<Object> comparator;
   private final boolean exact;
 
-  KeyOrder(Class<?> type, TypeSerializer shape) {
-    this.comparator = Comparable.class.isAssignableFrom(type) ? null : new ByFields(shape);
-    this.exact = shape instanceof EnumSerializer
-      || (shape instanceof ScalarSerializer scalar && !scalar.isCustom() && type != BigDecimal.class
+  KeyOrder(Class<?> type, TypeSerializer serializer) {
+    this.comparator = Comparable.class.isAssignableFrom(type) ? null : new ByFields(serializer);
+    this.exact = serializer instanceof EnumSerializer
+      || (serializer instanceof ScalarSerializer scalar && !scalar.isCustom() && type != BigDecimal.class
         && type != URI.class);
   }
 
@@ -40,9 +40,9 @@ public final class KeyOrder {
   }
 
   /** True if two keys that tie are also equal, or have the same JSON. An array in a record is equal only to itself. */
-  public static boolean isSameKey(TypeSerializer shape, Object one, Object other) {
-    return one.equals(other) || Json.encodeText(shape, one, TypeSerializer.Rules.LENIENT)
-      .equals(Json.encodeText(shape, other, TypeSerializer.Rules.LENIENT));
+  public static boolean isSameKey(TypeSerializer serializer, Object one, Object other) {
+    return one.equals(other) || Json.encodeText(serializer, one, TypeSerializer.Rules.LENIENT)
+      .equals(Json.encodeText(serializer, other, TypeSerializer.Rules.LENIENT));
   }
 
   /** Null for the natural order. */

@@ -37,11 +37,11 @@ final class MergedElements {
   }
 
   /** Called if a set had an element that ties with {@code added}. A new request may repeat the same element. */
-  static void checkRepeated(TypeSerializer shape, Set<Object> set, @Nullable Object added, JsonParser in,
+  static void checkRepeated(TypeSerializer serializer, Set<Object> set, @Nullable Object added, JsonParser in,
                             TypeSerializer.Rules rules) {
     checkRead(set.size() + 1, set.size(), in, rules);
     if (rules.input() != null && added != null && set instanceof NavigableSet<Object> tree
-      && !KeyOrder.isSameKey(shape, Objects.requireNonNull(tree.floor(added)), added)) {
+      && !KeyOrder.isSameKey(serializer, Objects.requireNonNull(tree.floor(added)), added)) {
       throw inRequest(in.getParsingContext().inArray() ? in.getParsingContext().getParent() : in.getParsingContext());
     }
   }

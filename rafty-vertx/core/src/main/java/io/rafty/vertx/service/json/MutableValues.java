@@ -11,18 +11,19 @@ public final class MutableValues {
   }
 
   /** Passes each such value with its serializer, unless a collection contains it. */
-  public static void forEach(TypeSerializer shape, @Nullable Object value, BiConsumer<TypeSerializer, Object> action) {
+  public static void forEach(TypeSerializer serializer, @Nullable Object value,
+    BiConsumer<TypeSerializer, Object> action) {
     if (value == null) {
       return;
     }
-    if (shape.isMutableValue()) {
-      action.accept(shape, value);
-    } else if (shape instanceof OptionalSerializer optional) {
+    if (serializer.isMutableValue()) {
+      action.accept(serializer, value);
+    } else if (serializer instanceof OptionalSerializer optional) {
       forEach(optional.element(), ((Optional<?>) value).orElse(null), action);
-    } else if (shape instanceof PolymorphicSerializer sealed) {
+    } else if (serializer instanceof PolymorphicSerializer sealed) {
       forEach(sealed.ofValue(value), value, action);
-    } else if (shape instanceof ObjectSerializer record) {
-      record.parts().forEach(part -> forEach(part.shape(), part.get(value), action));
+    } else if (serializer instanceof ObjectSerializer record) {
+      record.parts().forEach(part -> forEach(part.serializer(), part.get(value), action));
     }
   }
 }

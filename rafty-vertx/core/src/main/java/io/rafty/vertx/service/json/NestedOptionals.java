@@ -24,13 +24,13 @@ final class NestedOptionals {
   private NestedOptionals() {
   }
 
-  static boolean canBeCleared(TypeSerializer shape) {
-    return shape instanceof OptionalSerializer outer && !outer.replaying()
+  static boolean canBeCleared(TypeSerializer serializer) {
+    return serializer instanceof OptionalSerializer outer && !outer.replaying()
       && outer.element() instanceof OptionalSerializer;
   }
 
-  static boolean isCleared(TypeSerializer shape, @Nullable Object value) {
-    return canBeCleared(shape) && CLEARED.equals(value);
+  static boolean isCleared(TypeSerializer serializer, @Nullable Object value) {
+    return canBeCleared(serializer) && CLEARED.equals(value);
   }
 
   /** Writes the value of a cleared field, whose name has just been written. */

@@ -24,18 +24,18 @@ public final class ObjectSerializer implements TypeSerializer {
     private final String label;
     private final ClassLayout.Property property;
     private final JsonNames names;
-    private final TypeSerializer shape;
+    private final TypeSerializer serializer;
     private final int since;
     private final ValueClasses valueClasses;
     private final int primitiveBytes;
     private int index;
 
-    Part(String label, ClassLayout.Property property, JsonNames names, TypeSerializer shape, int since,
+    Part(String label, ClassLayout.Property property, JsonNames names, TypeSerializer serializer, int since,
          ValueClasses valueClasses) {
       this.label = label;
       this.property = property;
       this.names = names;
-      this.shape = shape;
+      this.serializer = serializer;
       this.since = since;
       this.valueClasses = valueClasses;
       Class<?> type = property.field().getType();
@@ -61,8 +61,8 @@ public final class ObjectSerializer implements TypeSerializer {
       return names;
     }
 
-    public TypeSerializer shape() {
-      return shape;
+    public TypeSerializer serializer() {
+      return serializer;
     }
 
     /** The version in which the field was added. */
@@ -94,7 +94,7 @@ public final class ObjectSerializer implements TypeSerializer {
 
     /** True if a request may omit the field. */
     private boolean isOptional() {
-      return since > 0 || property.nullable() || property.hasDefault() || shape instanceof OptionalSerializer;
+      return since > 0 || property.nullable() || property.hasDefault() || serializer instanceof OptionalSerializer;
     }
 
     /** Runs the checks of Kotlin's value classes, except on an empty value that the library has filled in. */
@@ -103,7 +103,7 @@ public final class ObjectSerializer implements TypeSerializer {
         return;
       }
       boolean mayBeFilledIn = !property.hasDefault() && (since > 0 || names.readOnly());
-      if (!mayBeFilledIn || !isSame(value, shape.empty())) {
+      if (!mayBeFilledIn || !isSame(value, serializer.empty())) {
         valueClasses.check(value);
       }
     }
@@ -141,8 +141,8 @@ public final class ObjectSerializer implements TypeSerializer {
       part.index = parts.size();
       parts.add(part);
     }
-    mutable = !layout.isImmutable() || all.stream().anyMatch(part -> part.shape.isMutable());
-    newest = all.stream().mapToInt(part -> Math.max(part.since, part.shape.newest())).max().orElse(0);
+    mutable = !layout.isImmutable() || all.stream().anyMatch(part -> part.serializer.isMutable());
+    newest = all.stream().mapToInt(part -> Math.max(part.since, part.serializer.newest())).max().orElse(0);
   }
 
   public List<Part> parts() {
@@ -176,10 +176,10 @@ public final class ObjectSerializer implements TypeSerializer {
       out.writeFieldName(part.names.in(rules));
       if (field == null && part.property.nullable()) {
         out.writeNull();
-      } else if (rules.use() != Use.STATE && NestedOptionals.isCleared(part.shape, field)) {
+      } else if (rules.use() != Use.STATE && NestedOptionals.isCleared(part.serializer, field)) {
         NestedOptionals.writeCleared(out, part.storedName(), rules);
       } else {
-        part.shape.write(out, field, part.names.within().applyTo(rules));
+        part.serializer.write(out, field, part.names.within().applyTo(rules));
       }
     }
     out.writeEndObject();
@@ -257,7 +257,8 @@ public final class ObjectSerializer implements TypeSerializer {
   private void clear(String name, @Nullable Object[] values, boolean[] given, Rules rules) {
     Integer index = indexes.find(name, rules);
     if (index != null && given[index]) {
-      values[index] = NestedOptionals.canBeCleared(parts.get(index).shape) ? NestedOptionals.CLEARED : values[index];
+      values[index] = NestedOptionals.canBeCleared(parts.get(index).serializer) ? NestedOptionals.CLEARED
+        : values[index];
     } else if (rules.requiresFields() && !removed.contains(name)) {
       throw unknownField(name, index == null ? 0 : parts.get(index).since, rules);
     }
@@ -273,14 +274,14 @@ public final class ObjectSerializer implements TypeSerializer {
 
   private static @Nullable Object read(Part part, JsonParser in, Rules rules) throws IOException {
     if (in.currentToken() != JsonToken.VALUE_NULL) {
-      return part.shape.read(in, part.names.within().applyTo(rules));
-    } else if (rules.view() == View.HTTP && NestedOptionals.canBeCleared(part.shape)) {
+      return part.serializer.read(in, part.names.within().applyTo(rules));
+    } else if (rules.view() == View.HTTP && NestedOptionals.canBeCleared(part.serializer)) {
       return NestedOptionals.CLEARED;
     } else if (part.property.nullable()) {
       return null;
     }
-    Object empty = rules.requiresFields() && part.since > 0 ? part.shape.empty() : null;
-    return empty != null ? empty : part.shape.read(in, rules);
+    Object empty = rules.requiresFields() && part.since > 0 ? part.serializer.empty() : null;
+    return empty != null ? empty : part.serializer.read(in, rules);
   }
 
   private static void requireDepth(int depth, Rules rules) {
@@ -343,17 +344,17 @@ public final class ObjectSerializer implements TypeSerializer {
 
   /** Copies the initial value, so that it has the same collection types and order as after a restore. */
   private static @Nullable Object initial(Part part, @Nullable Object fresh) {
-    Object initial = fresh == null ? null : RoundTripCopy.ofInitial(part.label, part.shape, part.get(fresh));
-    return initial != null || part.property.nullable() ? initial : part.shape.empty();
+    Object initial = fresh == null ? null : RoundTripCopy.ofInitial(part.label, part.serializer, part.get(fresh));
+    return initial != null || part.property.nullable() ? initial : part.serializer.empty();
   }
 
   /** The default value of a Kotlin property, with the library's own collection in place of an empty collection. */
   private static @Nullable Object storable(Part part, @Nullable Object value) {
-    Object empty = part.shape.empty();
+    Object empty = part.serializer.empty();
     if (value == null || isSame(value, empty)) {
       return value == null ? null : empty;
     }
-    part.shape.forEachContainer(value, (shape, container) -> {
+    part.serializer.forEachContainer(value, (serializer, container) -> {
       throw new IllegalArgumentException("the default value of " + part.label + " cannot be replicated: collections"
         + " and cells of the state begin empty, so fill it in a command");
     });
@@ -395,12 +396,12 @@ public final class ObjectSerializer implements TypeSerializer {
 
   @Override
   public List<TypeSerializer> children() {
-    return parts.stream().map(Part::shape).toList();
+    return parts.stream().map(Part::serializer).toList();
   }
 
   @Override
   public boolean differsInHttp() {
-    return parts.stream().anyMatch(part -> part.names.differInHttp() || NestedOptionals.canBeCleared(part.shape));
+    return parts.stream().anyMatch(part -> part.names.differInHttp() || NestedOptionals.canBeCleared(part.serializer));
   }
 
   @Override
@@ -408,7 +409,7 @@ public final class ObjectSerializer implements TypeSerializer {
     int order = 0;
     for (int i = 0; order == 0 && i < parts.size(); i++) {
       Part part = parts.get(i);
-      order = part.shape.compareNullable(part.get(one), part.get(other));
+      order = part.serializer.compareNullable(part.get(one), part.get(other));
     }
     return order;
   }
@@ -421,7 +422,7 @@ public final class ObjectSerializer implements TypeSerializer {
       Part part = parts.get(i);
       copy.at(part.label);
       if (part.since <= copy.version()) {
-        values[i] = copy.of(part.shape, part.get(value));
+        values[i] = copy.of(part.serializer, part.get(value));
       } else {
         values[i] = valueIfMissing(part, value);
         if (!isSame(part.get(value), values[i])) {
@@ -433,7 +434,7 @@ public final class ObjectSerializer implements TypeSerializer {
     Object created = create(values);
     // compare after construction, because a record's constructor may replace a collection
     for (Part part : parts) {
-      if (part.since <= copy.version() && part.shape.isMutable()) {
+      if (part.since <= copy.version() && part.serializer.isMutable()) {
         copy.at(part.label);
         copy.compare(part.get(value), part.get(created));
       }
@@ -446,9 +447,9 @@ public final class ObjectSerializer implements TypeSerializer {
   public void forEachContainer(Object value, BiConsumer<TypeSerializer, Object> action) {
     for (int i = 0; mutable && i < parts.size(); i++) {
       Part part = parts.get(i);
-      Object field = part.shape.isMutable() ? part.get(value) : null;
+      Object field = part.serializer.isMutable() ? part.get(value) : null;
       if (field != null) {
-        part.shape.forEachContainer(field, action);
+        part.serializer.forEachContainer(field, action);
       }
     }
   }
@@ -462,7 +463,7 @@ public final class ObjectSerializer implements TypeSerializer {
     boolean copied = false;
     for (int i = 0; i < values.length; i++) {
       Object field = values[i];
-      values[i] = field == null ? null : parts.get(i).shape.isolate(field);
+      values[i] = field == null ? null : parts.get(i).serializer.isolate(field);
       copied |= values[i] != field;
     }
     return copied ? create(values) : value;
@@ -476,12 +477,12 @@ public final class ObjectSerializer implements TypeSerializer {
     @Nullable Object[] values = new Object[parts.size()];
     for (int i = 0; i < values.length; i++) {
       Object field = parts.get(i).get(value);
-      values[i] = field == null ? null : parts.get(i).shape.reconstruct(field);
+      values[i] = field == null ? null : parts.get(i).serializer.reconstruct(field);
     }
     Object created = create(values);
     for (int i = 0; i < values.length; i++) {
       Object kept = parts.get(i).get(created);
-      if (!Objects.equals(values[i], kept) && parts.get(i).shape.compareNullable(values[i], kept) != 0) {
+      if (!Objects.equals(values[i], kept) && parts.get(i).serializer.compareNullable(values[i], kept) != 0) {
         throw new IllegalArgumentException("a restore would change " + parts.get(i).label);
       }
     }
@@ -500,7 +501,8 @@ public final class ObjectSerializer implements TypeSerializer {
       Object field = part.get(value);
       // an empty Optional is read as null if its field is nullable
       if (part.since > version || (field instanceof Optional && part.property.nullable())
-        || !(field == null ? part.shape instanceof ScalarSerializer : part.shape.isUnchangedByJson(field, version))) {
+        || !(field == null ? part.serializer instanceof ScalarSerializer
+          : part.serializer.isUnchangedByJson(field, version))) {
         return false;
       }
       values[i] = field;

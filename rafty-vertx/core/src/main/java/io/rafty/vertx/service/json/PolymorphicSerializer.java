@@ -19,17 +19,17 @@ import org.jspecify.annotations.Nullable;
 public final class PolymorphicSerializer implements TypeSerializer {
 
   /** One of the classes, which was added in version {@code since}. */
-  record Kind(Class<?> type, JsonNames names, TypeSerializer shape, int since) {
+  record Kind(Class<?> type, JsonNames names, TypeSerializer serializer, int since) {
   }
 
   private final JsonNames.Index<Kind> byName = new JsonNames.Index<>();
   private final Map<Class<?>, Kind> byType = new LinkedHashMap<>();
 
   /** Returns a copy of this serializer that also has the given class. */
-  public PolymorphicSerializer with(Class<?> type, TypeSerializers shapes) {
+  public PolymorphicSerializer with(Class<?> type, TypeSerializers serializers) {
     PolymorphicSerializer more = new PolymorphicSerializer();
     byType.values().forEach(more::add);
-    more.add(shapes.kind(type));
+    more.add(serializers.kind(type));
     return more;
   }
 
@@ -52,7 +52,7 @@ public final class PolymorphicSerializer implements TypeSerializer {
 
   /** The serializer of the class of a value. */
   TypeSerializer ofValue(Object value) {
-    return kindOf(value).shape;
+    return kindOf(value).serializer;
   }
 
   private Kind kindOfClass(Class<?> type) {
@@ -66,7 +66,7 @@ public final class PolymorphicSerializer implements TypeSerializer {
 
   /** The serializer of one of the classes, without the wrapper object that names the class. */
   public TypeSerializer of(Class<?> type) {
-    return kindOfClass(type).shape;
+    return kindOfClass(type).serializer;
   }
 
   @Override
@@ -77,7 +77,7 @@ public final class PolymorphicSerializer implements TypeSerializer {
     }
     out.writeStartObject();
     out.writeFieldName(kind.names.in(rules));
-    kind.shape.write(out, value, rules);
+    kind.serializer.write(out, value, rules);
     out.writeEndObject();
   }
 
@@ -93,7 +93,7 @@ public final class PolymorphicSerializer implements TypeSerializer {
       throw new UnknownJsonNameException(in.currentName(), kind == null ? 0 : kind.since, rules.version());
     }
     in.nextToken();
-    Object value = kind.shape.read(in, rules);
+    Object value = kind.serializer.read(in, rules);
     in.nextToken();
     TypeSerializer.expect(in, JsonToken.END_OBJECT, "an object with one field");
     return value;
@@ -101,40 +101,40 @@ public final class PolymorphicSerializer implements TypeSerializer {
 
   @Override
   public void forEachContainer(Object value, BiConsumer<TypeSerializer, Object> action) {
-    kindOf(value).shape.forEachContainer(value, action);
+    kindOf(value).serializer.forEachContainer(value, action);
   }
 
   @Override
   public Object reconstruct(Object value) {
-    return kindOf(value).shape.reconstruct(value);
+    return kindOf(value).serializer.reconstruct(value);
   }
 
   @Override
   public boolean isUnchangedByJson(Object value, int version) {
     Kind kind = kindOf(value);
-    return kind.since <= version && kind.shape.isUnchangedByJson(value, version);
+    return kind.since <= version && kind.serializer.isUnchangedByJson(value, version);
   }
 
   @Override
   public Object isolate(Object value) {
-    return kindOf(value).shape.isolate(value);
+    return kindOf(value).serializer.isolate(value);
   }
 
   @Override
   public Object copyValue(Object value, RoundTripCopy copy) {
-    return Objects.requireNonNull(copy.of(kindOf(value).shape, value));
+    return Objects.requireNonNull(copy.of(kindOf(value).serializer, value));
   }
 
   @Override
   public int compare(Object one, Object other) {
     Kind kind = kindOf(one);
     int byKind = kind.names.stored().compareTo(kindOf(other).names.stored());
-    return byKind != 0 ? byKind : kind.shape.compare(one, other);
+    return byKind != 0 ? byKind : kind.serializer.compare(one, other);
   }
 
   @Override
   public List<TypeSerializer> children() {
-    return byType.values().stream().map(Kind::shape).toList();
+    return byType.values().stream().map(Kind::serializer).toList();
   }
 
   @Override

@@ -30,25 +30,27 @@ final class RereadCheck {
     }
     @Nullable String[] texts = new String[values.length];
     for (int i = 0; i < values.length; i++) {
-      texts[i] = parts.get(i).shape().isMutable() ? modifiableContent(i, values[i], rules) : null;
+      texts[i] = parts.get(i).serializer().isMutable() ? modifiableContent(i, values[i], rules) : null;
     }
     return texts;
   }
 
   private String modifiableContent(int index, @Nullable Object value, TypeSerializer.Rules rules) {
-    TypeSerializer shape = parts.get(index).shape();
-    if (isModifiable(shape)) {
+    TypeSerializer serializer = parts.get(index).serializer();
+    if (isModifiable(serializer)) {
       return json(index, value, plain(rules));
     }
     StringBuilder within = new StringBuilder();
-    MutableValues.forEach(shape, value, (type, each) -> within.append(Json.encodeText(type, each, plain(rules))));
+    MutableValues.forEach(serializer, value, (type, each) -> within.append(Json.encodeText(type, each, plain(rules))));
     return within.toString();
   }
 
   /** The collections of a state are read-only in a constructor. */
-  private static boolean isModifiable(TypeSerializer shape) {
-    return shape instanceof OptionalSerializer optional ? isModifiable(optional.element()) : shape.isMutableValue()
-      || shape instanceof ListSerializer || shape instanceof SetSerializer || shape instanceof MapSerializer;
+  private static boolean isModifiable(TypeSerializer serializer) {
+    return serializer instanceof OptionalSerializer optional ? isModifiable(optional.element())
+      : serializer.isMutableValue()
+      || serializer instanceof ListSerializer || serializer instanceof SetSerializer
+        || serializer instanceof MapSerializer;
   }
 
   private static TypeSerializer.Rules plain(TypeSerializer.Rules rules) {
@@ -78,7 +80,8 @@ final class RereadCheck {
   boolean keeps(@Nullable Object[] values, Object record) {
     for (int i = 0; i < values.length; i++) {
       Object kept = parts.get(i).get(record);
-      if (kept != values[i] && !(parts.get(i).shape() instanceof ScalarSerializer && Objects.equals(values[i], kept))) {
+      if (kept != values[i]
+        && !(parts.get(i).serializer() instanceof ScalarSerializer && Objects.equals(values[i], kept))) {
         return false;
       }
     }
@@ -92,6 +95,6 @@ final class RereadCheck {
   }
 
   private String json(int index, @Nullable Object value, TypeSerializer.Rules rules) {
-    return Json.encodeText(parts.get(index).shape(), value, rules);
+    return Json.encodeText(parts.get(index).serializer(), value, rules);
   }
 }

@@ -90,20 +90,21 @@ public final class RoundTripCopy {
   }
 
   /** Copies an initial value. No command has seen it, so an unordered collection may become a sorted collection. */
-  static @Nullable Object ofInitial(String field, TypeSerializer shape, @Nullable Object value) {
+  static @Nullable Object ofInitial(String field, TypeSerializer serializer, @Nullable Object value) {
     RoundTripCopy copy = new RoundTripCopy(Integer.MAX_VALUE, true, field);
-    Object copied = copy.element(shape, value);
+    Object copied = copy.element(serializer, value);
     copy.requireFaithful();
     return copied;
   }
 
   /** Copies a value. The copy is valid only if {@link #requireFaithful} passes. */
-  public @Nullable Object of(TypeSerializer shape, @Nullable Object value) {
-    if (value == null || !shape.needsCopy(this) || flaw.isPresent() || (sample && seen.size() > MAX_SAMPLED_OBJECTS)) {
+  public @Nullable Object of(TypeSerializer serializer, @Nullable Object value) {
+    if (value == null || !serializer.needsCopy(this) || flaw.isPresent()
+      || (sample && seen.size() > MAX_SAMPLED_OBJECTS)) {
       return value;
     }
     boolean changes = !(value instanceof Record || value instanceof Optional || value instanceof Enum
-      || shape instanceof PolymorphicSerializer || !shape.isMutable() || isImmutable(value.getClass()));
+      || serializer instanceof PolymorphicSerializer || !serializer.isMutable() || isImmutable(value.getClass()));
     String first = changes ? seen.put(value, field) : null;
     if (first != null) {
       recordFlaw("holds an object that " + first + " holds too, and a restore would make two of it: keep it in one"
@@ -111,7 +112,7 @@ public final class RoundTripCopy {
       return value;
     }
     try {
-      return shape.copyValue(value, this);
+      return serializer.copyValue(value, this);
     } catch (RuntimeException e) {
       recordFlaw("cannot be restored (" + e + "): look for a null key or element, and a constructor that refuses it");
       return value;
@@ -119,8 +120,8 @@ public final class RoundTripCopy {
   }
 
   /** Like {@link #of}, for a value that no constructor can replace. */
-  @Nullable Object element(TypeSerializer shape, @Nullable Object value) {
-    Object copied = of(shape, value);
+  @Nullable Object element(TypeSerializer serializer, @Nullable Object value) {
+    Object copied = of(serializer, value);
     compare(value, copied);
     return copied;
   }

@@ -34,27 +34,28 @@ public final class TypeSerializers {
   /** Adds support for generic types, or changes how they are stored. */
   public interface Extension {
 
-    Extension NONE = (type, field, shapes) -> Optional.empty();
+    Extension NONE = (type, field, serializers) -> Optional.empty();
 
     /** The serializer for a type of that field; empty for the usual serializer. */
-    Optional<TypeSerializer> shapeOf(ParameterizedType type, String field, TypeSerializers shapes);
+    Optional<TypeSerializer> serializerOf(ParameterizedType type, String field, TypeSerializers serializers);
 
     /** The serializer for {@code Object} and for a type variable; empty to reject them. */
     default Optional<TypeSerializer> undeclared() {
       return Optional.empty();
     }
 
-    /** An extension with the same {@link #shapeOf}, and with a serializer for {@link #undeclared} types. */
-    default Extension withUndeclared(TypeSerializer shape) {
+    /** An extension with the same {@link #serializerOf}, and with a serializer for {@link #undeclared} types. */
+    default Extension withUndeclared(TypeSerializer serializer) {
       return new Extension() {
         @Override
-        public Optional<TypeSerializer> shapeOf(ParameterizedType type, String field, TypeSerializers shapes) {
-          return Extension.this.shapeOf(type, field, shapes);
+        public Optional<TypeSerializer> serializerOf(ParameterizedType type, String field,
+          TypeSerializers serializers) {
+          return Extension.this.serializerOf(type, field, serializers);
         }
 
         @Override
         public Optional<TypeSerializer> undeclared() {
-          return Optional.of(shape);
+          return Optional.of(serializer);
         }
       };
     }
@@ -161,12 +162,12 @@ public final class TypeSerializers {
   /** Throws an {@link IllegalArgumentException} if the type cannot be stored. */
   public TypeSerializer of(Type type) {
     openTypes++;
-    TypeSerializer shape = examine(type);
+    TypeSerializer serializer = examine(type);
     if (--openTypes == 0) {
       pendingChecks.forEach(Runnable::run);
       pendingChecks.clear();
     }
-    return shape;
+    return serializer;
   }
 
   private TypeSerializer examine(Type type) {
@@ -181,7 +182,7 @@ public final class TypeSerializers {
       throw new IllegalArgumentException(currentField + " has type arguments that are nested more than "
         + MAX_TYPE_DEPTH + " levels deep: use a record for a part of it");
     } else if (type instanceof ParameterizedType generic) {
-      Optional<TypeSerializer> special = extension.shapeOf(generic, currentField, this);
+      Optional<TypeSerializer> special = extension.serializerOf(generic, currentField, this);
       if (special.isPresent() || raw.getClassLoader() == null) {
         return special.orElseGet(() -> container(generic));
       }
@@ -216,7 +217,7 @@ public final class TypeSerializers {
     String field = currentField;
     pendingChecks.add(() -> {
       if (order.comparator() != null
-        && key.contains(shape -> shape instanceof ObjectSerializer fields && fields.hasRemovedFields())) {
+        && key.contains(serializer -> serializer instanceof ObjectSerializer fields && fields.hasRemovedFields())) {
         throw new IllegalArgumentException("the keys of " + field + " have a @Removed field, so different keys could"
           + " become equal: keep the field, or migrate the entries to a new collection with another type of keys");
       }
@@ -275,16 +276,16 @@ public final class TypeSerializers {
     inKotlinClass = ClassLayout.isKotlin(layout.type());
     Type type = Generics.resolve(field.getGenericType(), owner);
     ValueClasses valueClasses = ValueClasses.of(field);
-    TypeSerializer shape = valueClasses.adapt(of(type));
+    TypeSerializer serializer = valueClasses.adapt(of(type));
     currentField = outerField;
     inKotlinClass = outerKotlin;
     int since = since(field);
-    if (since > 0 && !property.nullable() && !property.hasDefault() && shape.empty() == null) {
+    if (since > 0 && !property.nullable() && !property.hasDefault() && serializer.empty() == null) {
       throw new IllegalArgumentException("the new field '" + field.getName() + "' of " + layout.type().getName()
         + " has no value in older data: declare it as an Optional");
     }
     JsonNames names = jackson.names(layout, property, storedName(field), valueClasses.declaredType(type));
-    return new ObjectSerializer.Part(label, property, names, shape, since, valueClasses);
+    return new ObjectSerializer.Part(label, property, names, serializer, since, valueClasses);
   }
 
   private IllegalArgumentException unsupportedType(Type type) {

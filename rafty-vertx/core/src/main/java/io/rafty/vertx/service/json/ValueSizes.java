@@ -38,45 +38,45 @@ public final class ValueSizes {
   }
 
   /** {@code containers} returns the estimate for each collection or cell in the value. */
-  public static long of(TypeSerializer shape, @Nullable Object value,
+  public static long of(TypeSerializer serializer, @Nullable Object value,
                         ToLongBiFunction<TypeSerializer, Object> containers) {
-    if (value == null || shape instanceof EnumSerializer) {
+    if (value == null || serializer instanceof EnumSerializer) {
       return 0;
-    } else if (shape instanceof ScalarSerializer scalar) {
+    } else if (serializer instanceof ScalarSerializer scalar) {
       return scalar.isCustom() && !(value instanceof UnreadableValue) ? ofCustom(scalar, value) : ofScalar(value);
-    } else if (shape instanceof ObjectSerializer record) {
+    } else if (serializer instanceof ObjectSerializer record) {
       return ofRecord(record, value, containers);
-    } else if (shape instanceof OptionalSerializer optional) {
+    } else if (serializer instanceof OptionalSerializer optional) {
       Object content = ((Optional<?>) value).orElse(null);
       return content == null ? 0 : OPTIONAL + of(optional.element(), content, containers);
-    } else if (shape instanceof PolymorphicSerializer sealed) {
+    } else if (serializer instanceof PolymorphicSerializer sealed) {
       return of(sealed.ofValue(value), value, containers);
     }
-    return shape instanceof VertxJsonSerializer ? ofJson(value) : containers.applyAsLong(shape, value);
+    return serializer instanceof VertxJsonSerializer ? ofJson(value) : containers.applyAsLong(serializer, value);
   }
 
   /** The estimate of a value minus that of the value that it replaces. It does not visit the fields that both share. */
-  public static long growth(TypeSerializer shape, @Nullable Object value, @Nullable Object old,
+  public static long growth(TypeSerializer serializer, @Nullable Object value, @Nullable Object old,
                             ToLongBiFunction<TypeSerializer, Object> containers) {
     if (value == old) {
       return 0;
-    } else if (value == null || old == null || !(shape instanceof ObjectSerializer)) {
-      return of(shape, value, containers) - of(shape, old, containers);
+    } else if (value == null || old == null || !(serializer instanceof ObjectSerializer)) {
+      return of(serializer, value, containers) - of(serializer, old, containers);
     }
-    List<ObjectSerializer.Part> parts = ((ObjectSerializer) shape).parts();
+    List<ObjectSerializer.Part> parts = ((ObjectSerializer) serializer).parts();
     long bytes = 0;
     for (int i = 0; i < parts.size(); i++) {
       ObjectSerializer.Part part = parts.get(i);
       if (part.primitiveBytes() == 0) {
-        bytes += growth(part.shape(), part.get(value), part.get(old), containers);
+        bytes += growth(part.serializer(), part.get(value), part.get(old), containers);
       }
     }
     return bytes;
   }
 
   /** True for a number, a text, bytes, or a value with a codec. */
-  public static boolean isScalar(TypeSerializer shape) {
-    return shape instanceof ScalarSerializer;
+  public static boolean isScalar(TypeSerializer serializer) {
+    return serializer instanceof ScalarSerializer;
   }
 
   private static long ofRecord(ObjectSerializer record, Object value,
@@ -90,7 +90,7 @@ public final class ValueSizes {
       primitiveBytes += part.primitiveBytes();
       if (part.primitiveBytes() == 0) {
         references++;
-        bytes += of(part.shape(), part.get(value), containers);
+        bytes += of(part.serializer(), part.get(value), containers);
       }
     }
     return bytes + ObjectSizes.object(references, primitiveBytes);

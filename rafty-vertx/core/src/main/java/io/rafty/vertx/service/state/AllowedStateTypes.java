@@ -30,7 +30,7 @@ record AllowedStateTypes(StateStore store) implements TypeSerializers.Extension 
     Deque.class, StateCollectionSerializer.Kind.DEQUE);
 
   @Override
-  public Optional<TypeSerializer> shapeOf(ParameterizedType type, String field, TypeSerializers shapes) {
+  public Optional<TypeSerializer> serializerOf(ParameterizedType type, String field, TypeSerializers serializers) {
     StateCollectionSerializer.Kind kind = kindOf(type.getRawType());
     if (kind == null && (type.getRawType().equals(Optional.class)
       || ((Class<?>) type.getRawType()).getClassLoader() != null)) {
@@ -41,10 +41,10 @@ record AllowedStateTypes(StateStore store) implements TypeSerializers.Extension 
         + " changes cannot be replicated: declare it as Map, NavigableMap, Set, NavigableSet, List, Deque or Cell");
     }
     List<Type> arguments = List.of(type.getActualTypeArguments());
-    List<TypeSerializer> parts = arguments.stream().map(shapes::of).toList();
+    List<TypeSerializer> parts = arguments.stream().map(serializers::of).toList();
     return Optional.of(new StateCollectionSerializer(store, kind, field, arguments, parts,
-      kind == StateCollectionSerializer.Kind.CELL ? parts.get(0) : shapes.container(type),
-      !List.<Type>of(Map.class, Set.class).contains(type.getRawType()), shapes));
+      kind == StateCollectionSerializer.Kind.CELL ? parts.get(0) : serializers.container(type),
+      !List.<Type>of(Map.class, Set.class).contains(type.getRawType()), serializers));
   }
 
   @Override
@@ -63,10 +63,10 @@ record AllowedStateTypes(StateStore store) implements TypeSerializers.Extension 
   }
 
   /** The serializer of the cell that contains the state. */
-  StateCollectionSerializer rootShape(Class<?> state, TypeSerializers shapes) {
-    TypeSerializer shape = shapes.of(state);
+  StateCollectionSerializer rootSerializer(Class<?> state, TypeSerializers serializers) {
+    TypeSerializer serializer = serializers.of(state);
     return new StateCollectionSerializer(store, StateCollectionSerializer.Kind.CELL, state.getSimpleName(),
-      List.of(state), List.of(shape), shape, false, shapes);
+      List.of(state), List.of(serializer), serializer, false, serializers);
   }
 
   /** The JSON of a new state. Nothing can replace the state itself, so each of its fields must be able to change. */
@@ -77,10 +77,10 @@ record AllowedStateTypes(StateStore store) implements TypeSerializers.Extension 
     }
     JsonObject records = new JsonObject();
     for (ObjectSerializer.Part field : fields.parts()) {
-      if (field.shape() instanceof ObjectSerializer nested
-        && nested.parts().stream().anyMatch(part -> part.shape() instanceof StateCollectionSerializer)) {
+      if (field.serializer() instanceof ObjectSerializer nested
+        && nested.parts().stream().anyMatch(part -> part.serializer() instanceof StateCollectionSerializer)) {
         records.put(field.storedName(), initialJson(field.label(), nested));
-      } else if (!(field.shape() instanceof StateCollectionSerializer)) {
+      } else if (!(field.serializer() instanceof StateCollectionSerializer)) {
         throw new IllegalArgumentException("commands cannot change the state field " + field.label() + ", because its"
           + " value cannot be replaced: declare it as a Cell, such as Cell<Long>");
       }

@@ -22,21 +22,22 @@ final class ChangedCopyDetector {
     TypeSerializer.Use.STATE);
 
   /** A value of the handler, the element of the state that has its twin, and its JSON when it was copied. */
-  private record Copy(String field, Object stored, TypeSerializer shape, Object value, String json) {
+  private record Copy(String field, Object stored, TypeSerializer serializer, Object value, String json) {
   }
 
   private final List<Copy> copies = new ArrayList<>();
 
   /** Called when an element has been copied, either for the state or for the handler. */
   void watch(StateCollectionSerializer collection, Object stored, Object ofHandler) {
-    MutableValues.forEach(collection.element(), ofHandler, (shape, value) ->
-      json(shape, value).ifPresent(json -> copies.add(new Copy(collection.field(), stored, shape, value, json))));
+    MutableValues.forEach(collection.element(), ofHandler, (serializer, value) ->
+      json(serializer, value)
+        .ifPresent(json -> copies.add(new Copy(collection.field(), stored, serializer, value, json))));
   }
 
   /** Stops watching the copies of the elements that the handler has removed or replaced: no change of these is lost. */
   void forgetRemoved(List<CollectionChange> writes) {
     Set<@Nullable Object> removed = Collections.newSetFromMap(new IdentityHashMap<>());
-    writes.stream().filter(write -> write.target().shape.copiesValues())
+    writes.stream().filter(write -> write.target().serializer.copiesValues())
       .forEach(write -> write.target().removedBy(write).forEachRemaining(removed::add));
     copies.removeIf(copy -> removed.contains(copy.stored));
   }
@@ -46,7 +47,7 @@ final class ChangedCopyDetector {
     String writes = new String(entry, StandardCharsets.UTF_8);
     for (Copy copy : copies) {
       // all these types are stored as strings
-      if (json(copy.shape, copy.value).filter(now -> !now.equals(copy.json)
+      if (json(copy.serializer, copy.value).filter(now -> !now.equals(copy.json)
         && !writes.contains(now.substring(1, now.length() - 1))).isPresent()) {
         warnings.mistake("it changes a " + copy.value.getClass().getSimpleName() + " of " + copy.field + " without"
           + " putting it back. The state has its own copy, so the change is lost: put the value back, or call copy()"
@@ -56,9 +57,9 @@ final class ChangedCopyDetector {
   }
 
   /** Empty for a value that cannot be stored, which fails the command if it is written. */
-  private static Optional<String> json(TypeSerializer shape, Object value) {
+  private static Optional<String> json(TypeSerializer serializer, Object value) {
     try {
-      return Optional.of(Json.encodeText(shape, value, STORED));
+      return Optional.of(Json.encodeText(serializer, value, STORED));
     } catch (RuntimeException e) {
       return Optional.empty();
     }

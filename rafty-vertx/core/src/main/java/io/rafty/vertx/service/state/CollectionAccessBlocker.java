@@ -40,17 +40,17 @@ public final class CollectionAccessBlocker {
 
   private List<Outermost> outermost() {
     List<Outermost> all = new ArrayList<>();
-    collect("", 0, store.stateShape(), store.storedState(), all);
+    collect("", 0, store.stateSerializer(), store.storedState(), all);
     return all;
   }
 
-  private static void collect(String path, int since, TypeSerializer shape, @Nullable Object value,
+  private static void collect(String path, int since, TypeSerializer serializer, @Nullable Object value,
                               List<Outermost> all) {
     if (value instanceof StoredCollection.View view) {
       all.add(new Outermost(path, since, Objects.requireNonNull(view.whole())));
-    } else if (value != null && shape instanceof ObjectSerializer fields) {
+    } else if (value != null && serializer instanceof ObjectSerializer fields) {
       fields.parts().forEach(part -> collect((path.isEmpty() ? "" : path + ".") + part.storedName(),
-        Math.max(since, part.since()), part.shape(), part.get(value), all));
+        Math.max(since, part.since()), part.serializer(), part.get(value), all));
     }
   }
 

@@ -36,7 +36,7 @@ record CollectionChange(Operation operation, StoredCollection target, Object key
 
   /** A top-level map that is cleared gets a new tree, which its indexes notice by themselves. */
   void markInIndexes() {
-    StateStore store = target.shape.store();
+    StateStore store = target.serializer.store();
     if (operation != Operation.CLEAR || (target.owner != null && !store.isRoot(target.owner))) {
       store.indexes().changing(target, key, value);
     }

@@ -22,7 +22,7 @@ final class CollectionPlacer {
     StateChange change = new StateChange(undoLog.writesSince(mark));
     boolean nests = false;
     for (int i = 0; i < change.writes.size(); i++) {
-      nests |= change.writes.get(i).target().shape.isNesting();
+      nests |= change.writes.get(i).target().serializer.isNesting();
     }
     if (nests) {
       placeNested(change, checked);
@@ -32,8 +32,8 @@ final class CollectionPlacer {
   }
 
   private void placeNested(StateChange change, boolean checked) {
-    NestedCollectionMoveTracker moves = new NestedCollectionMoveTracker(store, change.writes, true);
-    Map<StoredCollection, List<NestedCollectionMoveTracker.Place>> places = new LinkedHashMap<>();
+    CollectionMoveTracker moves = new CollectionMoveTracker(store, change.writes, true);
+    Map<StoredCollection, List<CollectionMoveTracker.Place>> places = new LinkedHashMap<>();
     moves.affected().forEach(collection -> places.put(collection, moves.livePlaces(collection)));
     for (StoredCollection cleared : moves.cleared()) {
       undoLog.add(() -> cleared.epoch--);
@@ -52,15 +52,15 @@ final class CollectionPlacer {
     }
     for (CollectionChange write : change.writes) {
       StoredCollection target = write.target();
-      if (write.operation() == CollectionChange.Operation.CLEAR && target.shape.isNesting()) {
+      if (write.operation() == CollectionChange.Operation.CLEAR && target.serializer.isNesting()) {
         change.cleared.add(new RemovedCollectionSweeper.Elements(target, target.epoch, target.removedBy(write)));
       }
     }
   }
 
-  private void move(StoredCollection collection, List<NestedCollectionMoveTracker.Place> places) {
+  private void move(StoredCollection collection, List<CollectionMoveTracker.Place> places) {
     if (places.size() > 1) {
-      throw new UnstorableException("the constructor of a record puts " + collection.shape.field() + " into two"
+      throw new UnstorableException("the constructor of a record puts " + collection.serializer.field() + " into two"
         + " fields: keep each argument in its own field");
     }
     StoredCollection owner = collection.owner;

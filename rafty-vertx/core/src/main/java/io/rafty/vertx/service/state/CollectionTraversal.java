@@ -74,7 +74,7 @@ public final class CollectionTraversal {
 
   @SuppressWarnings("ReferenceEquality") // an equal list may have been computed
   private boolean isFieldOf(@Nullable Object element, Collection<?> list) {
-    StateCollectionSerializer shape = Objects.requireNonNull(collection).shape;
+    StateCollectionSerializer serializer = Objects.requireNonNull(collection).serializer;
     List<Object> fields = new ArrayList<>();
     BiConsumer<TypeSerializer, @Nullable Object> collect = (type, value) -> {
       if (value != null) {
@@ -82,10 +82,10 @@ public final class CollectionTraversal {
       }
     };
     if (element instanceof Map.Entry<?, ?> entry) {
-      collect.accept(shape.key(), entry.getKey());
-      collect.accept(shape.element(), entry.getValue());
+      collect.accept(serializer.key(), entry.getKey());
+      collect.accept(serializer.element(), entry.getValue());
     } else {
-      collect.accept(elements instanceof Set ? shape.key() : shape.element(), element);
+      collect.accept(elements instanceof Set ? serializer.key() : serializer.element(), element);
     }
     return fields.stream().anyMatch(field -> field == list);
   }
@@ -119,14 +119,15 @@ public final class CollectionTraversal {
   /** The position as JSON. An element must have been visited. */
   public String position() {
     Object last = Objects.requireNonNull(position);
-    return collection instanceof StoredMap ? store.elementCopies().json(collection.shape, last).toString()
+    return collection instanceof StoredMap ? store.elementCopies().json(collection.serializer, last).toString()
       : last.toString();
   }
 
   /** Continues after a position. */
   public void resumeAfter(String json) {
     position = collection instanceof StoredMap
-      ? Json.decode(collection.shape.key(), Buffer.buffer(json), TypeSerializer.Rules.LENIENT) : Integer.valueOf(json);
+      ? Json.decode(collection.serializer.key(), Buffer.buffer(json), TypeSerializer.Rules.LENIENT)
+        : Integer.valueOf(json);
     if (!position().equals(json)) {
       throw new UnstorableException("the fields of the keys of " + field() + " have changed, and with them the order of"
         + " its elements: deploy a version with the old keys until the migration has ended");
@@ -134,7 +135,7 @@ public final class CollectionTraversal {
   }
 
   private String field() {
-    return Objects.requireNonNull(collection).shape.field();
+    return Objects.requireNonNull(collection).serializer.field();
   }
 
   private @Nullable Object following() {

@@ -17,7 +17,7 @@ final class DequeView extends AbstractCollection<Object>
 
   private final ListView list;
 
-  DequeView(StoredListOrQueue stored) {
+  DequeView(StoredSequence stored) {
     this.list = new ListView(stored);
   }
 

@@ -13,12 +13,12 @@ import java.util.function.Supplier;
 final class DiscardedFields implements ValueHooks {
 
   private final List<CollectionChange> writes;
-  private final Supplier<NestedCollectionMoveTracker> moves;
+  private final Supplier<CollectionMoveTracker> moves;
   private final HandlerWarnings warnings;
 
   private boolean checkedRemovals;
 
-  DiscardedFields(List<CollectionChange> writes, Supplier<NestedCollectionMoveTracker> moves,
+  DiscardedFields(List<CollectionChange> writes, Supplier<CollectionMoveTracker> moves,
                   HandlerWarnings warnings) {
     this.writes = writes;
     this.moves = moves;
@@ -33,33 +33,33 @@ final class DiscardedFields implements ValueHooks {
   @Override
   public void omitted(ObjectSerializer.Part field, Object value) {
     warnings.discarded("a write to " + field.label());
-    field.shape().forEachContainer(value, (type, container) ->
+    field.serializer().forEachContainer(value, (type, container) ->
       check(field, (StateCollectionSerializer) type, container));
   }
 
-  private void check(ObjectSerializer.Part field, StateCollectionSerializer shape, Object container) {
-    Collection<?> elements = shape.elementsOf(container);
+  private void check(ObjectSerializer.Part field, StateCollectionSerializer serializer, Object container) {
+    Collection<?> elements = serializer.elementsOf(container);
     if (elements.isEmpty()) {
       return;
     }
-    StoredCollection stored = shape.stored(container);
+    StoredCollection stored = serializer.stored(container);
     if (stored != null && stored.id != StoredCollection.NO_ID) {
       // in its only other place, it would be stored too
       if (moves.get().livePlaces(stored).size() < 2) {
-        throw new EarlyMoveException(stored.shape.field(), field);
+        throw new EarlyMoveException(stored.serializer.field(), field);
       }
       return;
     }
     // a new cell is usually a counter
-    if (shape.kind() != StateCollectionSerializer.Kind.CELL && !checkedRemovals) {
+    if (serializer.kind() != StateCollectionSerializer.Kind.CELL && !checkedRemovals) {
       checkedRemovals = true;
       NetWrites.losingElements(writes).filter(old -> old.id != StoredCollection.NO_ID).findFirst().ifPresent(old -> {
-        throw new EarlyMoveException(old.shape.field(), field);
+        throw new EarlyMoveException(old.serializer.field(), field);
       });
     }
-    for (Object element : shape.isNesting() ? elements : List.of()) {
+    for (Object element : serializer.isNesting() ? elements : List.of()) {
       if (element != null) {
-        shape.element().forEachContainer(element, (type, nested) ->
+        serializer.element().forEachContainer(element, (type, nested) ->
           check(field, (StateCollectionSerializer) type, nested));
       }
     }

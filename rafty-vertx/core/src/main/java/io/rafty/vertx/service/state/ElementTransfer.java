@@ -36,55 +36,56 @@ final class ElementTransfer {
   }
 
   /** Returns an element of the state for application code. */
-  @Nullable Object read(StateCollectionSerializer shape, @Nullable Object element) {
-    requireReadable(shape, element);
-    if (element == null || direct || !shape.copiesValues()) {
+  @Nullable Object read(StateCollectionSerializer serializer, @Nullable Object element) {
+    requireReadable(serializer, element);
+    if (element == null || direct || !serializer.copiesValues()) {
       return element;
     }
     Object copy;
     try {
-      copy = shape.element().isolate(element);
+      copy = serializer.element().isolate(element);
     } catch (UnreadableValueException e) {
       throw e;
     } catch (RuntimeException e) {
-      throw new UnreadableValueException(shape.field(), "its constructor or codec throws " + e.getClass().getName(), e,
+      throw new UnreadableValueException(serializer.field(), "its constructor or codec throws "
+        + e.getClass().getName(), e,
         false);
     }
     if (changedCopies != null) {
-      changedCopies.watch(shape, element, copy);
+      changedCopies.watch(serializer, element, copy);
     }
     return copy;
   }
 
-  void requireReadable(StateCollectionSerializer shape, @Nullable Object element) {
+  void requireReadable(StateCollectionSerializer serializer, @Nullable Object element) {
     UnreadableValue unreadable = UnreadableValue.in(element);
     if (unreadable != null && !direct) {
-      throw new UnreadableValueException(shape.field(), unreadable.reason(), unreadable.cause(), true);
+      throw new UnreadableValueException(serializer.field(), unreadable.reason(), unreadable.cause(), true);
     }
   }
 
   /** Returns an element that a handler has replaced, or null if it is unreadable. */
-  @Nullable Object replaced(StateCollectionSerializer shape, @Nullable Object element) {
-    Object copy = readOrNull(shape, element);
+  @Nullable Object replaced(StateCollectionSerializer serializer, @Nullable Object element) {
+    Object copy = readOrNull(serializer, element);
     if (copy == null && element != null) {
-      replacedUnreadable = shape.field();
+      replacedUnreadable = serializer.field();
     }
     return copy;
   }
 
-  private @Nullable Object readOrNull(StateCollectionSerializer shape, @Nullable Object element) {
+  private @Nullable Object readOrNull(StateCollectionSerializer serializer, @Nullable Object element) {
     try {
-      return UnreadableValue.in(element) != null ? null : read(shape, element);
+      return UnreadableValue.in(element) != null ? null : read(serializer, element);
     } catch (UnreadableValueException e) {
       return null;
     }
   }
 
   /** Returns an element that a handler has removed, or null if it is unreadable. */
-  @Nullable Object removed(StateCollectionSerializer shape, @Nullable Object element) {
-    Object copy = readOrNull(shape, element);
+  @Nullable Object removed(StateCollectionSerializer serializer, @Nullable Object element) {
+    Object copy = readOrNull(serializer, element);
     if (copy == null && element != null) {
-      removedUnreadable = shape.field();
+      removedUnreadable = serializer.field();
     }
     return copy;
   }
@@ -97,23 +98,23 @@ final class ElementTransfer {
   }
 
   /** Returns an element of application code for the state. */
-  @Nullable Object written(StateCollectionSerializer shape, @Nullable Object element) {
+  @Nullable Object written(StateCollectionSerializer serializer, @Nullable Object element) {
     if (element == null && replacedUnreadable != null) {
       // as in Collections.swap, which stores what set() has returned
       removedUnreadable = replacedUnreadable;
     }
-    if (element == null || !shape.copiesValues()) {
+    if (element == null || !serializer.copiesValues()) {
       return element;
     }
-    Object copy = shape.element().isolate(element);
+    Object copy = serializer.element().isolate(element);
     if (changedCopies != null) {
-      changedCopies.watch(shape, copy, element);
+      changedCopies.watch(serializer, copy, element);
     }
     return copy;
   }
 
   /** Returns a key of the state for application code. */
-  @Nullable Object readKey(StateCollectionSerializer shape, @Nullable Object key) {
-    return key == null || direct || !shape.copiesValues() ? key : shape.key().isolate(key);
+  @Nullable Object readKey(StateCollectionSerializer serializer, @Nullable Object key) {
+    return key == null || direct || !serializer.copiesValues() ? key : serializer.key().isolate(key);
   }
 }

@@ -44,9 +44,9 @@ final class IndexContent {
     this.keys = keys;
     this.map = map;
     this.source = map.entries();
-    this.tree = new IndexTree(keys, map.shape.order(), definition.unique());
-    this.marked = new TreeSet<>(map.shape.order().comparator());
-    this.failed = new TreeMap<>(map.shape.order().comparator());
+    this.tree = new IndexTree(keys, map.serializer.order(), definition.unique());
+    this.marked = new TreeSet<>(map.serializer.order().comparator());
+    this.failed = new TreeMap<>(map.serializer.order().comparator());
     this.built = source.isEmpty();
   }
 
@@ -99,14 +99,14 @@ final class IndexContent {
   /** Indexes an entry now, and returns its previous keys. */
   Object[] index(Object primary) {
     Map.Entry<Object, @Nullable Object> entry = source.floorEntry(primary);
-    return entry == null || map.shape.order().compare(entry.getKey(), primary) != 0 ? index(primary, null)
+    return entry == null || map.serializer.order().compare(entry.getKey(), primary) != 0 ? index(primary, null)
       : index(entry.getKey(), entry.getValue());
   }
 
   private Object[] index(Object primary, @Nullable Object value) {
     Object[] next = IndexTree.NO_KEYS;
     try {
-      next = value == null ? next : map.shape.store().readOnly(() -> keysOf(value));
+      next = value == null ? next : map.serializer.store().readOnly(() -> keysOf(value));
       failed.remove(primary);
     } catch (StatementLimitError stopped) {
       stoppedAt = primary;
@@ -128,12 +128,13 @@ final class IndexContent {
   }
 
   private void fail(Object primary, Throwable thrown) {
-    boolean isNew = map.shape.store().indexes().isWriting() || failed.isEmpty();
+    boolean isNew = map.serializer.store().indexes().isWriting() || failed.isEmpty();
     failed.put(primary, isNew ? thrown : failed.firstEntry().getValue());
   }
 
   private Object[] keysOf(Object value) {
-    Iterable<?> given = definition.keys().apply(Objects.requireNonNull(map.shape.transfer().read(map.shape, value)));
+    Iterable<?> given = definition.keys()
+      .apply(Objects.requireNonNull(map.serializer.transfer().read(map.serializer, value)));
     List<Object> all = new ArrayList<>(2);
     for (Object key : given == null ? List.of() : given) {
       if (key != null) {
@@ -162,7 +163,7 @@ final class IndexContent {
   IndexFailedException failure(Object primary, boolean stored) {
     Throwable cause = Objects.requireNonNull(failed.get(primary));
     return new IndexFailedException("the index '" + definition.name() + "' fails for the entry " + shown(primary)
-      + " of " + map.shape.field() + ", because " + (cause instanceof UnstorableException ? cause.getMessage()
+      + " of " + map.serializer.field() + ", because " + (cause instanceof UnstorableException ? cause.getMessage()
       : "its function or the comparison of its key throws " + cause.getClass().getName())
       + (stored ? ". Deploy a corrected function, or replace or remove that entry" : ""), cause, stored);
   }
@@ -170,18 +171,19 @@ final class IndexContent {
   /** Says where the statement limit has last stopped the function, and what to do. */
   Optional<String> describeStop() {
     return Optional.ofNullable(stoppedAt).map(primary -> "the function of the index '" + definition.name()
-      + "' was stopped at the entry " + shown(primary) + " of " + map.shape.field() + ", because it took too long."
+      + "' was stopped at the entry " + shown(primary) + " of " + map.serializer.field() + ", because it took too long."
       + " Deploy code without an endless loop in that function, or without that index");
   }
 
   IndexFailedException duplicate(Object key) {
     return new IndexFailedException("the unique index '" + definition.name() + "' has the same key for the entries "
       + tree.entriesWith(key).stream().limit(2).map(this::shown).collect(Collectors.joining(" and ")) + " of "
-      + map.shape.field() + ", which were stored without that index. Change or remove all but one of them", null, true);
+      + map.serializer.field() + ", which were stored without that index. Change or remove all but one of them", null,
+        true);
   }
 
   private String shown(Object primary) {
-    String json = map.shape.store().elementCopies().json(map.shape, primary).toString();
+    String json = map.serializer.store().elementCopies().json(map.serializer, primary).toString();
     return json.length() <= MAX_SHOWN_CHARS ? json : json.substring(0, MAX_SHOWN_CHARS) + "...";
   }
 }

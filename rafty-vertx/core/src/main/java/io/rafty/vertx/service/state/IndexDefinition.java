@@ -19,7 +19,7 @@ public record IndexDefinition(String name, Function<Object, Map<?, ?>> map,
   /** The indexed map. Throws an {@link IllegalArgumentException} unless it is a whole map in a field of the state. */
   StoredMap mapIn(Object state) {
     if (map.apply(state) instanceof MapView view && view.whole() instanceof StoredMap stored && stored.owner != null
-      && stored.shape.store().isRoot(stored.owner)) {
+      && stored.serializer.store().isRoot(stored.owner)) {
       return stored;
     }
     throw new IllegalArgumentException("the index '" + name + "' needs a whole map in a field of the state of"

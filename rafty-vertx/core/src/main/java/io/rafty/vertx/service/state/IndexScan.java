@@ -47,7 +47,7 @@ public final class IndexScan {
 
   /** All entries of an index of that state. */
   public static IndexScan of(IndexDefinition definition, Object state) {
-    StoredIndexes indexes = definition.mapIn(state).shape.store().indexes();
+    StoredIndexes indexes = definition.mapIn(state).serializer.store().indexes();
     indexes.requireHandler(definition);
     return new IndexScan(indexes.get(definition), null, null, false, null);
   }
@@ -84,8 +84,8 @@ public final class IndexScan {
       StoredMap map = index.content().map;
       Object primary = Objects.requireNonNull(at.primary);
       return mapper.map(index.keys.isolated(at.key),
-        Objects.requireNonNull(map.shape.transfer().readKey(map.shape, primary)),
-        Objects.requireNonNull(map.shape.transfer().read(map.shape, map.entries().get(primary))));
+        Objects.requireNonNull(map.serializer.transfer().readKey(map.serializer, primary)),
+        Objects.requireNonNull(map.serializer.transfer().read(map.serializer, map.entries().get(primary))));
     });
   }
 

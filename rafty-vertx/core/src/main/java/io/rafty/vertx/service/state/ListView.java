@@ -15,9 +15,9 @@ import java.util.stream.IntStream;
 final class ListView extends AbstractList<Object> implements RandomAccess, StoredCollection.View,
   CollectionTraversal.View {
 
-  private final StoredListOrQueue stored;
+  private final StoredSequence stored;
 
-  ListView(StoredListOrQueue stored) {
+  ListView(StoredSequence stored) {
     this.stored = stored;
   }
 
@@ -35,11 +35,11 @@ final class ListView extends AbstractList<Object> implements RandomAccess, Store
   @Override
   public Object get(int index) {
     stored.requireReadable();
-    return stored.shape.transfer().read(stored.shape, stored.get(index));
+    return stored.serializer.transfer().read(stored.serializer, stored.get(index));
   }
 
   private Object written(Object element) {
-    return stored.shape.transfer().written(stored.shape, element);
+    return stored.serializer.transfer().written(stored.serializer, element);
   }
 
   /** Ignores a write of the same element: a sort sets every element, but only moved elements need to be logged. */
@@ -47,7 +47,7 @@ final class ListView extends AbstractList<Object> implements RandomAccess, Store
   public Object set(int index, Object element) {
     stored.requireWritable();
     return stored.get(index) == element ? element
-      : stored.shape.transfer().replaced(stored.shape, stored.set(index, written(element)));
+      : stored.serializer.transfer().replaced(stored.serializer, stored.set(index, written(element)));
   }
 
   @Override
@@ -80,7 +80,7 @@ final class ListView extends AbstractList<Object> implements RandomAccess, Store
     stored.requireWritable();
     Object old = stored.delete(index);
     modCount++;
-    return stored.shape.transfer().removed(stored.shape, old);
+    return stored.serializer.transfer().removed(stored.serializer, old);
   }
 
   @Override
@@ -110,14 +110,14 @@ final class ListView extends AbstractList<Object> implements RandomAccess, Store
 
   /** Compares mutable values by content. Arrays use identity, so a handler could not find the copy that it has read. */
   private boolean isSame(Object wanted, Object element) {
-    stored.shape.transfer().requireReadable(stored.shape, element);
-    return Objects.equals(wanted, element) || (stored.shape.copiesValues() && wanted != null && element != null
-      && wanted.getClass() == element.getClass() && stored.shape.element().compare(wanted, element) == 0);
+    stored.serializer.transfer().requireReadable(stored.serializer, element);
+    return Objects.equals(wanted, element) || (stored.serializer.copiesValues() && wanted != null && element != null
+      && wanted.getClass() == element.getClass() && stored.serializer.element().compare(wanted, element) == 0);
   }
 
   private boolean isAmong(Collection<?> wanted, Object element) {
     return wanted.contains(element)
-      || (stored.shape.copiesValues() && wanted.stream().anyMatch(each -> isSame(each, element)));
+      || (stored.serializer.copiesValues() && wanted.stream().anyMatch(each -> isSame(each, element)));
   }
 
   @Override
@@ -130,7 +130,7 @@ final class ListView extends AbstractList<Object> implements RandomAccess, Store
     BitSet matches = new BitSet();
     stored.requireUnlocked();
     for (int index = 0; index < stored.size(); index++) {
-      matches.set(index, filter.test(stored.shape.transfer().read(stored.shape, stored.get(index))));
+      matches.set(index, filter.test(stored.serializer.transfer().read(stored.serializer, stored.get(index))));
     }
     return removeAt(matches);
   }

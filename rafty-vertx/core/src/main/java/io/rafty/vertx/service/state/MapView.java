@@ -51,11 +51,11 @@ final class MapView extends AbstractMap<Object, Object> implements NavigableMap<
       return null;
     }
     Object value = isolatedValue(entry.getValue());
-    return stored.shape.copiesValues() ? new SimpleImmutableEntry<>(isolatedKey(entry.getKey()), value) : entry;
+    return stored.serializer.copiesValues() ? new SimpleImmutableEntry<>(isolatedKey(entry.getKey()), value) : entry;
   }
 
   private Object isolatedKey(Object key) {
-    return stored.shape.transfer().readKey(stored.shape, key);
+    return stored.serializer.transfer().readKey(stored.serializer, key);
   }
 
   /** See {@link StoredCollection#writing}. */
@@ -70,9 +70,9 @@ final class MapView extends AbstractMap<Object, Object> implements NavigableMap<
 
   /** Warns if a write of that key is about to affect another key. */
   void checkTie(Object key) {
-    Object other = stored.shape.warnsOfTies() ? stored.storedKey(key) : null;
-    if (other != null && !KeyOrder.isSameKey(stored.shape.key(), other, key)) {
-      stored.shape.store().warnings().mistake("it writes to " + stored.shape.field() + " with a key for which"
+    Object other = stored.serializer.warnsOfTies() ? stored.storedKey(key) : null;
+    if (other != null && !KeyOrder.isSameKey(stored.serializer.key(), other, key)) {
+      stored.serializer.store().warnings().mistake("it writes to " + stored.serializer.field() + " with a key for which"
         + " compareTo returns 0 against a different stored key. Maps and sets treat both as the same key: let compareTo"
         + " compare all fields, or declare the field as a SortedMap or SortedSet if that is intended");
     }
@@ -129,10 +129,11 @@ final class MapView extends AbstractMap<Object, Object> implements NavigableMap<
       // rejects a key outside the range
       range.apply(stored.entries()).headMap(key, true);
     }
-    Object safeKey = stored.shape.store().elementCopies().safeKey(stored.shape, key);
+    Object safeKey = stored.serializer.store().elementCopies().safeKey(stored.serializer, key);
     checkTie(key);
-    Object old = stored.put(safeKey, isSet() ? value : stored.shape.transfer().written(stored.shape, value));
-    return old == CollectionChange.ABSENT ? null : isSet() ? old : stored.shape.transfer().replaced(stored.shape, old);
+    Object old = stored.put(safeKey, isSet() ? value : stored.serializer.transfer().written(stored.serializer, value));
+    return old == CollectionChange.ABSENT ? null : isSet() ? old
+      : stored.serializer.transfer().replaced(stored.serializer, old);
   }
 
   @Override
@@ -143,7 +144,8 @@ final class MapView extends AbstractMap<Object, Object> implements NavigableMap<
     }
     checkTie(Objects.requireNonNull(key));
     Object old = stored.remove(key);
-    return old == CollectionChange.ABSENT ? null : isSet() ? old : stored.shape.transfer().removed(stored.shape, old);
+    return old == CollectionChange.ABSENT ? null : isSet() ? old
+      : stored.serializer.transfer().removed(stored.serializer, old);
   }
 
   @Override
@@ -184,12 +186,12 @@ final class MapView extends AbstractMap<Object, Object> implements NavigableMap<
   }
 
   private boolean isSet() {
-    return stored.shape.kind() == StateCollectionSerializer.Kind.SET;
+    return stored.serializer.kind() == StateCollectionSerializer.Kind.SET;
   }
 
   /** The values behind the elements of a set have no serializer. */
   private Object isolatedValue(Object value) {
-    return isSet() ? value : stored.shape.transfer().read(stored.shape, value);
+    return isSet() ? value : stored.serializer.transfer().read(stored.serializer, value);
   }
 
   @Override
@@ -439,7 +441,7 @@ final class MapView extends AbstractMap<Object, Object> implements NavigableMap<
 
     @Override
     public boolean hasNext() {
-      stored.shape.store().statementLimit().count();
+      stored.serializer.store().statementLimit().count();
       return iterator.hasNext();
     }
 

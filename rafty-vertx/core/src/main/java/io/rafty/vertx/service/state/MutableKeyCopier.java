@@ -14,8 +14,8 @@ import java.util.Objects;
  */
 final class MutableKeyCopier {
 
-  private static final NestedCollectionJsonWriter WITHOUT_IDS =
-    (out, shape, value, rules) -> shape.writeContent(out, StoredCollection.NO_ID, value, rules);
+  private static final NestedCollectionWriter WITHOUT_IDS =
+    (out, serializer, value, rules) -> serializer.writeContent(out, StoredCollection.NO_ID, value, rules);
 
   private record Added(StateCollectionSerializer set, Object original, Buffer json) {
   }
@@ -28,19 +28,20 @@ final class MutableKeyCopier {
   }
 
   /** Returns the key itself if the collection's tree can safely keep it, and otherwise a copy. */
-  Object safeKey(StateCollectionSerializer shape, Object key) {
-    if (shape.order().compare(key, key) != 0) {
-      throw new UnstorableException(shape.field() + " got an element that could never be found again: its compareTo"
+  Object safeKey(StateCollectionSerializer serializer, Object key) {
+    if (serializer.order().compare(key, key) != 0) {
+      throw new UnstorableException(serializer.field()
+        + " got an element that could never be found again: its compareTo"
         + " must return 0 for equal elements");
     }
-    if (!shape.key().isMutable()) {
+    if (!serializer.key().isMutable()) {
       return key;
-    } else if (shape.key().isMutableValue()) {
-      return shape.key().isolate(key);
+    } else if (serializer.key().isMutableValue()) {
+      return serializer.key().isolate(key);
     }
-    Buffer json = json(shape, key);
-    added.add(new Added(shape, key, json));
-    return Objects.requireNonNull(Json.decode(shape.key(), json, TypeSerializer.Rules.LENIENT));
+    Buffer json = json(serializer, key);
+    added.add(new Added(serializer, key, json));
+    return Objects.requireNonNull(Json.decode(serializer.key(), json, TypeSerializer.Rules.LENIENT));
   }
 
   /** Called when the handler has returned, since a later change of an original would be lost. */
@@ -57,9 +58,9 @@ final class MutableKeyCopier {
     added.clear();
   }
 
-  Buffer json(StateCollectionSerializer shape, Object key) {
+  Buffer json(StateCollectionSerializer serializer, Object key) {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-    store.write(WITHOUT_IDS, bytes, out -> shape.key().write(out, key, TypeSerializer.Rules.LENIENT));
+    store.write(WITHOUT_IDS, bytes, out -> serializer.key().write(out, key, TypeSerializer.Rules.LENIENT));
     return Buffer.buffer(bytes.toByteArray());
   }
 }

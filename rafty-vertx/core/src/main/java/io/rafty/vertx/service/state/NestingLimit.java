@@ -18,7 +18,7 @@ final class NestingLimit {
       depth++;
     }
     if (checked && depth + collection.height > MAX_DEPTH && depth + measure(collection) > MAX_DEPTH) {
-      throw new UnstorableException(collection.shape.field() + " would be part of more than " + MAX_DEPTH
+      throw new UnstorableException(collection.serializer.field() + " would be part of more than " + MAX_DEPTH
         + " nested collections: keep the elements in a map, and link them by their keys");
     }
     int height = collection.height;
@@ -29,8 +29,8 @@ final class NestingLimit {
 
   private static int measure(StoredCollection collection) {
     collection.height = 0;
-    if (collection.shape.isNesting()) {
-      collection.forEachElement((slot, element) -> collection.shape.forEachNested(element, true,
+    if (collection.serializer.isNesting()) {
+      collection.forEachElement((slot, element) -> collection.serializer.forEachNested(element, true,
         nested -> collection.height = Math.max(collection.height, measure(nested) + 1)));
     }
     return collection.height;

@@ -90,7 +90,7 @@ final class NetWrites {
 
   private static boolean hasInexactKeys(CollectionChange write) {
     return write.target() instanceof StoredMap && write.operation() != CollectionChange.Operation.CLEAR
-      && !write.target().shape.order().isExact();
+      && !write.target().serializer.order().isExact();
   }
 
   private static List<Span> spans(List<CollectionChange> writes) {
@@ -108,10 +108,10 @@ final class NetWrites {
       Span later = null;
       if (write.operation() == CollectionChange.Operation.CLEAR) {
         cleared.add(target);
-      } else if (target instanceof StoredMap || target.shape.kind() == StateCollectionSerializer.Kind.CELL) {
+      } else if (target instanceof StoredMap || target.serializer.kind() == StateCollectionSerializer.Kind.CELL) {
         later = keys.computeIfAbsent(target, NetWrites::newKeys).putIfAbsent(write.key(), span);
       } else {
-        int sizeAfter = sizes.getOrDefault(target, ((StoredListOrQueue) target).size());
+        int sizeAfter = sizes.getOrDefault(target, ((StoredSequence) target).size());
         span.deletesLast = write.operation() == CollectionChange.Operation.DELETE && write.key().equals(sizeAfter);
         sizes.put(target, sizeAfter - growth(write));
       }
@@ -136,7 +136,7 @@ final class NetWrites {
 
   /** An empty map for the keys of that map, or for the index of a cell. */
   static <V> Map<Object, V> newKeys(StoredCollection target) {
-    return new TreeMap<>(target instanceof StoredMap ? target.shape.order().comparator() : null);
+    return new TreeMap<>(target instanceof StoredMap ? target.serializer.order().comparator() : null);
   }
 
   /**

@@ -29,7 +29,7 @@ final class RemovedCollectionSweeper {
     removed.slot = null;
     ids.remove(removed);
     size.removed(removed);
-    if (removed.shape.isNesting()) {
+    if (removed.serializer.isNesting()) {
       add(new Elements(removed, Long.MAX_VALUE, removed.elements()));
     }
   }
@@ -48,7 +48,7 @@ final class RemovedCollectionSweeper {
       }
       Object element = next.rest.next();
       if (element != null) {
-        next.owner.shape.forEachNested(element, true, nested -> {
+        next.owner.serializer.forEachNested(element, true, nested -> {
           if (nested.owner == next.owner && nested.ownerEpoch < next.beforeEpoch) {
             add(nested);
           }

@@ -18,21 +18,21 @@ final class SharedCollectionDetector {
   private record Shared(String field, List<String> places) {
   }
 
-  private final NestedCollectionMoveTracker moves;
+  private final CollectionMoveTracker moves;
   private final IdentityHashMap<Object, Shared> byIdentity = new IdentityHashMap<>();
   private final List<Shared> inOrder = new ArrayList<>();
 
-  private SharedCollectionDetector(NestedCollectionMoveTracker moves) {
+  private SharedCollectionDetector(CollectionMoveTracker moves) {
     this.moves = moves;
   }
 
   /** Follows the handler's writes, since a collection that was written twice may only have moved. */
-  static void report(List<CollectionChange> writes, NestedCollectionMoveTracker moves, HandlerWarnings warnings) {
+  static void report(List<CollectionChange> writes, CollectionMoveTracker moves, HandlerWarnings warnings) {
     SharedCollectionDetector detector = new SharedCollectionDetector(moves);
     writes.forEach(detector::follow);
     for (StoredCollection stored : List.copyOf(moves.affected())) {
-      detector.inOrder.add(new Shared(stored.shape.field(),
-        moves.livePlaces(stored).stream().map(place -> place.owner().shape.field()).toList()));
+      detector.inOrder.add(new Shared(stored.serializer.field(),
+        moves.livePlaces(stored).stream().map(place -> place.owner().serializer.field()).toList()));
     }
     detector.inOrder.stream().filter(shared -> shared.places.size() > 1).forEach(shared ->
       warnings.mistake("it stores one collection of " + shared.field + " in two places, in "
@@ -42,12 +42,12 @@ final class SharedCollectionDetector {
 
   private void follow(CollectionChange write) {
     StoredCollection target = write.target();
-    if (!target.shape.isNesting() || (moves.affected().contains(target) && moves.livePlaces(target).isEmpty())) {
+    if (!target.serializer.isNesting() || (moves.affected().contains(target) && moves.livePlaces(target).isEmpty())) {
       return;
     }
-    String place = target.shape.field();
-    target.removedBy(write).forEachRemaining(old -> forEachOwn(target.shape, old, places -> places.remove(place)));
-    forEachOwn(target.shape, write.value(), places -> places.add(place));
+    String place = target.serializer.field();
+    target.removedBy(write).forEachRemaining(old -> forEachOwn(target.serializer, old, places -> places.remove(place)));
+    forEachOwn(target.serializer, write.value(), places -> places.add(place));
   }
 
   /** Passes the places of each mutable collection in an element that the handler has created. */
@@ -56,19 +56,19 @@ final class SharedCollectionDetector {
       return;
     }
     owner.element().forEachContainer(element, (type, container) -> {
-      StateCollectionSerializer shape = (StateCollectionSerializer) type;
-      StoredCollection stored = shape.stored(container);
+      StateCollectionSerializer serializer = (StateCollectionSerializer) type;
+      StoredCollection stored = serializer.stored(container);
       if (stored != null && stored.isLive()) {
         return;
       }
       if (!StateCollectionSerializer.isImmutable(container) && !FIXED_SIZE.contains(container.getClass().getName())) {
         action.accept(byIdentity.computeIfAbsent(container, first -> {
-          inOrder.add(new Shared(shape.field(), new ArrayList<>()));
+          inOrder.add(new Shared(serializer.field(), new ArrayList<>()));
           return inOrder.get(inOrder.size() - 1);
         }).places);
       }
-      if (shape.isNesting()) {
-        shape.elementsOf(container).forEach(each -> forEachOwn(shape, each, action));
+      if (serializer.isNesting()) {
+        serializer.elementsOf(container).forEach(each -> forEachOwn(serializer, each, action));
       }
     });
   }

@@ -12,14 +12,14 @@ public abstract class SingleValueView implements Supplier<Object>, StoredCollect
   /** The interface with which cells are declared, and how to create that subclass. */
   public record Type(Class<?> declared, Supplier<SingleValueView> factory) {
 
-    SingleValueView viewOf(StoredListOrQueue content) {
+    SingleValueView viewOf(StoredSequence content) {
       SingleValueView view = factory.get();
       view.stored = content;
       return view;
     }
   }
 
-  private StoredListOrQueue stored;
+  private StoredSequence stored;
 
   @Override
   public final StoredCollection whole() {
@@ -29,7 +29,7 @@ public abstract class SingleValueView implements Supplier<Object>, StoredCollect
   @Override
   public final Object get() {
     stored.requireReadable();
-    return stored.shape.transfer().read(stored.shape, stored.get(0));
+    return stored.serializer.transfer().read(stored.serializer, stored.get(0));
   }
 
   /** Replaces the value by the result of a function, and returns that. */
@@ -42,6 +42,6 @@ public abstract class SingleValueView implements Supplier<Object>, StoredCollect
   /** Replaces the value. */
   public final void set(Object value) {
     stored.requireWritable();
-    stored.set(0, stored.shape.transfer().written(stored.shape, value));
+    stored.set(0, stored.serializer.transfer().written(stored.serializer, value));
   }
 }

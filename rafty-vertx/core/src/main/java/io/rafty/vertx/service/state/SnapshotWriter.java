@@ -68,12 +68,12 @@ public final class SnapshotWriter {
     gaps.add(new Gap(text.size(), elements));
   }
 
-  private void write(JsonGenerator out, StateCollectionSerializer shape, Object value, TypeSerializer.Rules rules)
+  private void write(JsonGenerator out, StateCollectionSerializer serializer, Object value, TypeSerializer.Rules rules)
       throws IOException {
-    StoredCollection stored = shape.stored(value);
+    StoredCollection stored = serializer.stored(value);
     if (stored == null) {
       // a constructor has made it immutable
-      shape.writeContent(out, StoredCollection.NO_ID, value, rules);
+      serializer.writeContent(out, StoredCollection.NO_ID, value, rules);
       return;
     }
     out.writeStartArray();

@@ -69,7 +69,7 @@ final class StateCollectionSerializer implements TypeSerializer {
 
   /** Creates the serializer; {@code parts} are the serializers of the type arguments. */
   StateCollectionSerializer(StateStore store, Kind kind, String field, List<Type> arguments, List<TypeSerializer> parts,
-                            TypeSerializer plain, boolean declaredSorted, TypeSerializers shapes) {
+                            TypeSerializer plain, boolean declaredSorted, TypeSerializers serializers) {
     this.store = store;
     this.kind = kind;
     this.field = field;
@@ -77,8 +77,8 @@ final class StateCollectionSerializer implements TypeSerializer {
     this.key = parts.get(0);
     this.element = parts.get(parts.size() - 1);
     this.plain = plain;
-    this.order = kind == Kind.MAP || kind == Kind.SET ? shapes.order(arguments.get(0), key) : null;
-    this.ofKotlin = shapes.isInKotlinClass();
+    this.order = kind == Kind.MAP || kind == Kind.SET ? serializers.order(arguments.get(0), key) : null;
+    this.ofKotlin = serializers.isInKotlinClass();
     this.warnsOfTies = order != null && !order.isExact() && !declaredSorted;
   }
 
@@ -179,7 +179,7 @@ final class StateCollectionSerializer implements TypeSerializer {
   /** The collection behind a value of this type; null if the value is any other object. */
   @Nullable StoredCollection stored(Object value) {
     StoredCollection stored = value instanceof StoredCollection.View view ? view.whole() : null;
-    return stored != null && stored.shape.store == store && stored.shape.fits(this) ? stored : null;
+    return stored != null && stored.serializer.store == store && stored.serializer.fits(this) ? stored : null;
   }
 
   /** True if a constructor may have made this value, so that a snapshot could not store its id. */
@@ -204,9 +204,9 @@ final class StateCollectionSerializer implements TypeSerializer {
     return switch (kind) {
       case MAP -> new MapView((StoredMap) stored);
       case SET -> new SetView(new MapView((StoredMap) stored), true);
-      case LIST -> new ListView((StoredListOrQueue) stored);
-      case DEQUE -> new DequeView((StoredListOrQueue) stored);
-      case CELL -> store.cells().viewOf((StoredListOrQueue) stored);
+      case LIST -> new ListView((StoredSequence) stored);
+      case DEQUE -> new DequeView((StoredSequence) stored);
+      case CELL -> store.cells().viewOf((StoredSequence) stored);
     };
   }
 
@@ -214,7 +214,7 @@ final class StateCollectionSerializer implements TypeSerializer {
   @SuppressWarnings("unchecked") // plain has created it
   StoredCollection create(long id, @Nullable Object content) {
     if (kind == Kind.CELL) {
-      return new StoredListOrQueue(this, id, Collections.singleton(content));
+      return new StoredSequence(this, id, Collections.singleton(content));
     } else if (kind == Kind.MAP) {
       return new StoredMap(this, id, (NavigableMap<Object, @Nullable Object>) Objects.requireNonNull(content));
     }
@@ -224,7 +224,7 @@ final class StateCollectionSerializer implements TypeSerializer {
       elements.forEach(each -> keys.put(each, true));
       return new StoredMap(this, id, keys);
     }
-    return new StoredListOrQueue(this, id, elements);
+    return new StoredSequence(this, id, elements);
   }
 
   @Override
@@ -294,8 +294,8 @@ final class StateCollectionSerializer implements TypeSerializer {
     }
     if (in.currentToken() == JsonToken.VALUE_NUMBER_INT) {
       StoredCollection moved = store.require(in.getLongValue());
-      if (!moved.shape.fits(this)) {
-        throw new IllegalArgumentException(moved.shape.field + " has another type than " + field);
+      if (!moved.serializer.fits(this)) {
+        throw new IllegalArgumentException(moved.serializer.field + " has another type than " + field);
       }
       return view(moved);
     }
@@ -331,7 +331,7 @@ final class StateCollectionSerializer implements TypeSerializer {
       Object each = element.read(in, rules);
       elements.add(kind == Kind.DEQUE ? Objects.requireNonNull(each, "a queue contains null") : each);
     }
-    return new StoredListOrQueue(this, id, elements);
+    return new StoredSequence(this, id, elements);
   }
 
   /** Reads a key or the element of a set, beginning at the current token. */
@@ -372,8 +372,8 @@ final class StateCollectionSerializer implements TypeSerializer {
    * @param decoded true if the library has created the element: only a constructor can have added other collections
    */
   void forEachNested(Object value, boolean decoded, Consumer<StoredCollection> action) {
-    element.forEachContainer(value, (shape, container) -> {
-      StateCollectionSerializer nested = (StateCollectionSerializer) shape;
+    element.forEachContainer(value, (serializer, container) -> {
+      StateCollectionSerializer nested = (StateCollectionSerializer) serializer;
       StoredCollection stored = nested.stored(container);
       nested.keptByConstructor = decoded ? stored != null : nested.keptByConstructor;
       if (stored != null && (decoded || stored.isLive())) {

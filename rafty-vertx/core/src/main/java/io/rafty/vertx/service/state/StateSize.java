@@ -72,7 +72,7 @@ final class StateSize {
   /** The same for a put without an undo record. */
   void put(StoredMap map, Object key, @Nullable Object value, @Nullable Object old) {
     if (map.bytes != 0) {
-      change(map, deltaOfPut(map.shape, key, value, old));
+      change(map, deltaOfPut(map.serializer, key, value, old));
     }
   }
 
@@ -82,49 +82,51 @@ final class StateSize {
   }
 
   private long delta(CollectionChange write) {
-    StateCollectionSerializer shape = write.target().shape;
+    StateCollectionSerializer serializer = write.target().serializer;
     return switch (write.operation()) {
-      case PUT -> deltaOfPut(shape, write.key(), write.value(), write.old());
-      case REMOVE -> -ENTRY - ofKey(shape, write.key()) - ofElement(shape, write.old());
-      case SET -> ofReplacement(shape, write.value(), write.old());
-      case INSERT -> SLOT + ofElement(shape, write.value());
+      case PUT -> deltaOfPut(serializer, write.key(), write.value(), write.old());
+      case REMOVE -> -ENTRY - ofKey(serializer, write.key()) - ofElement(serializer, write.old());
+      case SET -> ofReplacement(serializer, write.value(), write.old());
+      case INSERT -> SLOT + ofElement(serializer, write.value());
       case DELETE, DELETE_ALL -> {
         long bytes = 0;
         for (Iterator<@Nullable Object> removed = write.target().removedBy(write); removed.hasNext(); ) {
-          bytes -= SLOT + ofElement(shape, removed.next());
+          bytes -= SLOT + ofElement(serializer, removed.next());
         }
         yield bytes;
       }
-      case CLEAR -> Math.min(0, ofEmpty(shape) - write.target().bytes);
+      case CLEAR -> Math.min(0, ofEmpty(serializer) - write.target().bytes);
     };
   }
 
-  private long deltaOfPut(StateCollectionSerializer shape, Object key, @Nullable Object value, @Nullable Object old) {
-    return old == CollectionChange.ABSENT ? ENTRY + ofKey(shape, key) + ofElement(shape, value)
-      : ofReplacement(shape, value, old);
+  private long deltaOfPut(StateCollectionSerializer serializer, Object key, @Nullable Object value,
+    @Nullable Object old) {
+    return old == CollectionChange.ABSENT ? ENTRY + ofKey(serializer, key) + ofElement(serializer, value)
+      : ofReplacement(serializer, value, old);
   }
 
-  private long ofReplacement(StateCollectionSerializer shape, @Nullable Object element, @Nullable Object old) {
-    return shape.kind() == StateCollectionSerializer.Kind.SET ? 0
-      : ValueSizes.growth(shape.element(), element, old, this::unlessLive);
+  private long ofReplacement(StateCollectionSerializer serializer, @Nullable Object element, @Nullable Object old) {
+    return serializer.kind() == StateCollectionSerializer.Kind.SET ? 0
+      : ValueSizes.growth(serializer.element(), element, old, this::unlessLive);
   }
 
-  private long ofKey(StateCollectionSerializer shape, Object key) {
-    return ValueSizes.of(shape.key(), key, (nested, container) -> ofContent(nested, container, true));
+  private long ofKey(StateCollectionSerializer serializer, Object key) {
+    return ValueSizes.of(serializer.key(), key, (nested, container) -> ofContent(nested, container, true));
   }
 
-  private long ofElement(StateCollectionSerializer shape, @Nullable Object element) {
-    return shape.kind() == StateCollectionSerializer.Kind.SET ? 0
-      : ValueSizes.of(shape.element(), element, this::unlessLive);
+  private long ofElement(StateCollectionSerializer serializer, @Nullable Object element) {
+    return serializer.kind() == StateCollectionSerializer.Kind.SET ? 0
+      : ValueSizes.of(serializer.element(), element, this::unlessLive);
   }
 
   /** A live collection has its own estimate. Any other is immutable, and counts as a part of its element. */
-  private long unlessLive(TypeSerializer shape, Object container) {
-    return ((StateCollectionSerializer) shape).stored(container) != null ? 0 : ofContent(shape, container, false);
+  private long unlessLive(TypeSerializer serializer, Object container) {
+    return ((StateCollectionSerializer) serializer).stored(container) != null ? 0
+      : ofContent(serializer, container, false);
   }
 
-  private static long ofEmpty(StateCollectionSerializer shape) {
-    return switch (shape.kind()) {
+  private static long ofEmpty(StateCollectionSerializer serializer) {
+    return switch (serializer.kind()) {
       case MAP -> MAP;
       case SET -> SET;
       case LIST, DEQUE, CELL -> LIST;
@@ -132,32 +134,32 @@ final class StateSize {
   }
 
   long ownBytes(StoredCollection collection) {
-    long bytes = ofEmpty(collection.shape);
+    long bytes = ofEmpty(collection.serializer);
     if (collection instanceof StoredMap map) {
       for (Map.Entry<Object, @Nullable Object> entry : map.entries().entrySet()) {
-        bytes += deltaOfPut(map.shape, entry.getKey(), entry.getValue(), CollectionChange.ABSENT);
+        bytes += deltaOfPut(map.serializer, entry.getKey(), entry.getValue(), CollectionChange.ABSENT);
       }
       return bytes;
     }
-    StoredListOrQueue list = (StoredListOrQueue) collection;
+    StoredSequence list = (StoredSequence) collection;
     for (int index = 0; index < list.size(); index++) {
-      bytes += SLOT + ofElement(list.shape, list.get(index));
+      bytes += SLOT + ofElement(list.serializer, list.get(index));
     }
     return bytes;
   }
 
   /** A collection within a key, or one that a constructor has copied or wrapped. */
   private long ofContent(TypeSerializer type, Object container, boolean inKey) {
-    StateCollectionSerializer shape = (StateCollectionSerializer) type;
+    StateCollectionSerializer serializer = (StateCollectionSerializer) type;
     return store.transfer().directly(() -> {
-      long bytes = ofEmpty(shape) / 2;
+      long bytes = ofEmpty(serializer) / 2;
       if (container instanceof Map<?, ?> map) {
-        bytes += map.keySet().stream().mapToLong(key -> ofKey(shape, key)).sum();
+        bytes += map.keySet().stream().mapToLong(key -> ofKey(serializer, key)).sum();
       }
-      for (Object element : shape.elementsOf(container)) {
+      for (Object element : serializer.elementsOf(container)) {
         bytes += (container instanceof List ? SLOT : ENTRY / 2) + (inKey || container instanceof Set
-          ? ValueSizes.of(shape.element(), element, (nested, inner) -> ofContent(nested, inner, true))
-          : ofElement(shape, element));
+          ? ValueSizes.of(serializer.element(), element, (nested, inner) -> ofContent(nested, inner, true))
+          : ofElement(serializer, element));
       }
       return bytes;
     });
@@ -165,17 +167,19 @@ final class StateSize {
 
   /** What a handler's write adds to the heap until it is undone. Its collections may still change, and count as 0. */
   static long ofUndoRecord(CollectionChange write) {
-    StateCollectionSerializer shape = write.target().shape;
+    StateCollectionSerializer serializer = write.target().serializer;
     long bytes = 2 * ENTRY;
     if (write.operation() == CollectionChange.Operation.PUT && write.old() == CollectionChange.ABSENT) {
-      bytes += ValueSizes.of(shape.key(), write.key(), (nested, container) -> 0);
+      bytes += ValueSizes.of(serializer.key(), write.key(), (nested, container) -> 0);
     }
-    if (write.value() == null || write.value() == write.old() || shape.kind() == StateCollectionSerializer.Kind.SET) {
+    if (write.value() == null || write.value() == write.old()
+      || serializer.kind() == StateCollectionSerializer.Kind.SET) {
       return bytes;
     }
     // a new record usually shares most of its fields with the record that it replaces
     Object shared = write.old() == CollectionChange.ABSENT || write.value() instanceof String ? null : write.old();
-    return bytes + Math.max(0, ValueSizes.growth(shape.element(), write.value(), shared, (nested, container) -> 0));
+    return bytes + Math.max(0,
+      ValueSizes.growth(serializer.element(), write.value(), shared, (nested, container) -> 0));
   }
 
   /**
@@ -214,7 +218,7 @@ final class StateSize {
   private long minusRemoved(long bytes, StoredCollection owner, Iterator<@Nullable Object> elements,
                             Set<StoredCollection> seen) {
     long left = bytes;
-    while (left > 0 && owner.shape.isNesting() && elements.hasNext()) {
+    while (left > 0 && owner.serializer.isNesting() && elements.hasNext()) {
       List<StoredCollection> nested = new ArrayList<>();
       forEachNested(owner, elements.next(), nested::add);
       for (StoredCollection each : nested) {
@@ -228,8 +232,8 @@ final class StateSize {
 
   private static void forEachNested(StoredCollection owner, @Nullable Object element,
                                     Consumer<StoredCollection> action) {
-    if (element != null && owner.shape.isNesting()) {
-      owner.shape.forEachNested(element, true, action);
+    if (element != null && owner.serializer.isNesting()) {
+      owner.serializer.forEachNested(element, true, action);
     }
   }
 }

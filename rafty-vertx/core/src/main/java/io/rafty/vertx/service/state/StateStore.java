@@ -46,7 +46,7 @@ public final class StateStore {
   private final CollectionsById ids = new CollectionsById();
   private final StateSize size = new StateSize(this);
   private final RemovedCollectionSweeper sweeper = new RemovedCollectionSweeper(ids, size);
-  private final RemovedFieldCollectionIds removedFields = new RemovedFieldCollectionIds();
+  private final RemovedCollectionIds removedFields = new RemovedCollectionIds();
   private final MutableKeyCopier elementCopies = new MutableKeyCopier(this);
   private final CollectionAccessBlocker locks = new CollectionAccessBlocker(this);
   private final ElementTransfer transfer = new ElementTransfer();
@@ -54,13 +54,13 @@ public final class StateStore {
   private final StoredIndexes indexes = new StoredIndexes(this);
   private final HandlerWarnings warnings = new HandlerWarnings();
   private final SingleValueView.Type cells;
-  private final StateCollectionSerializer rootShape;
+  private final StateCollectionSerializer rootSerializer;
   private final UndoLog undoLog = new UndoLog();
   private final StatementLimit statementLimit = new StatementLimit(this::mergeOverwrites);
   private final CollectionPlacer placer = new CollectionPlacer(this, ids, undoLog);
-  private StoredListOrQueue root;
+  private StoredSequence root;
   private long nextId = ROOT_ID + 1;
-  private NestedCollectionJsonWriter writer = NestedCollectionJsonWriter.PLAIN;
+  private NestedCollectionWriter writer = NestedCollectionWriter.PLAIN;
   private @Nullable Thread handlerThread;
   /** Only the writes after it may be merged, because a migration takes marks while its handler runs. */
   private int lastMark;
@@ -81,24 +81,26 @@ public final class StateStore {
    * @throws IllegalArgumentException if the type cannot be a state; the message names the field
    */
   public StateStore(Class<?> state, SingleValueView.Type cells,
-                    Function<TypeSerializers.Extension, TypeSerializers> shapes) {
+                    Function<TypeSerializers.Extension, TypeSerializers> serializers) {
     this.cells = cells;
     AllowedStateTypes types = new AllowedStateTypes(this);
-    this.rootShape = types.rootShape(state, shapes.apply(types));
-    TypeSerializer stateShape = rootShape.element();
-    this.root = rootOf(Json.decode(stateShape, AllowedStateTypes.initialJson(state.getName(), stateShape).toBuffer(),
+    this.rootSerializer = types.rootSerializer(state, serializers.apply(types));
+    TypeSerializer stateSerializer = rootSerializer.element();
+    this.root = rootOf(Json.decode(stateSerializer,
+      AllowedStateTypes.initialJson(state.getName(), stateSerializer).toBuffer(),
       TypeSerializer.Rules.LENIENT));
-    stateShape.forEachContainer(state(), (shape, value) -> {
-      if (((StateCollectionSerializer) shape).stored(value) == null) {
+    stateSerializer.forEachContainer(state(), (serializer, value) -> {
+      if (((StateCollectionSerializer) serializer).stored(value) == null) {
         throw new IllegalArgumentException("the record's constructor replaces the state field "
-          + ((StateCollectionSerializer) shape).field() + " with another object, whose changes would not be stored:"
+          + ((StateCollectionSerializer) serializer).field()
+            + " with another object, whose changes would not be stored:"
           + " assign the constructor's argument without copying it");
       }
     });
   }
 
-  private StoredListOrQueue rootOf(@Nullable Object state) {
-    StoredListOrQueue cell = (StoredListOrQueue) rootShape.create(ROOT_ID, Objects.requireNonNull(state));
+  private StoredSequence rootOf(@Nullable Object state) {
+    StoredSequence cell = (StoredSequence) rootSerializer.create(ROOT_ID, Objects.requireNonNull(state));
     attachElements(cell);
     ids.add(cell);
     size.added(cell);
@@ -108,7 +110,7 @@ public final class StateStore {
 
   /** The application's record. */
   public Object state() {
-    return Objects.requireNonNull(transfer.read(rootShape, root.get(0)));
+    return Objects.requireNonNull(transfer.read(rootSerializer, root.get(0)));
   }
 
   /** The application's record, or what takes its place if it is unreadable. */
@@ -134,8 +136,8 @@ public final class StateStore {
    * The serializer of the application's record. Outside an entry or a snapshot, it writes the JSON of
    * {@code Service.of}.
    */
-  public TypeSerializer stateShape() {
-    return rootShape.element();
+  public TypeSerializer stateSerializer() {
+    return rootSerializer.element();
   }
 
   SingleValueView.Type cells() {
@@ -231,12 +233,14 @@ public final class StateStore {
 
   void requireWritable(StoredCollection collection) {
     if (!Thread.currentThread().equals(handlerThread)) {
-      throw new IllegalStateException(collection.shape.field() + " can be changed only by the handler of a command,"
+      throw new IllegalStateException(collection.serializer.field()
+        + " can be changed only by the handler of a command,"
         + " while that runs: in a query, a constructor or another thread, change a copy");
     }
     requireIntact();
     if (!collection.isLive()) {
-      throw new IllegalStateException("this " + collection.shape.field() + " is not part of the state: do not keep a"
+      throw new IllegalStateException("this " + collection.serializer.field()
+        + " is not part of the state: do not keep a"
         + " collection after its command, and do not change a collection within the element of a set");
     }
   }
@@ -252,7 +256,8 @@ public final class StateStore {
 
   private void requireIntact() {
     if (interrupted != null) {
-      throw new IllegalStateException("the handler has ignored an Error in a write to " + interrupted.shape.field());
+      throw new IllegalStateException("the handler has ignored an Error in a write to "
+        + interrupted.serializer.field());
     }
   }
 
@@ -322,7 +327,7 @@ public final class StateStore {
     try {
       encodedVerbatim = encoder.encode(out, rules.in(TypeSerializer.View.EXACT), upgrading);
     } finally {
-      writer = NestedCollectionJsonWriter.PLAIN;
+      writer = NestedCollectionWriter.PLAIN;
     }
   }
 
@@ -335,7 +340,8 @@ public final class StateStore {
   public Optional<String> bulkRemoval(int mark) {
     List<CollectionChange> writes = writesSince(mark);
     return writes.stream().filter(write -> write.operation() == CollectionChange.Operation.REMOVE)
-      .collect(Collectors.groupingBy(write -> write.target().shape.field(), Collectors.counting())).entrySet().stream()
+      .collect(Collectors.groupingBy(write -> write.target().serializer.field(), Collectors.counting())).entrySet()
+        .stream()
       .filter(removals -> removals.getValue() > Math.max(1, writes.size() / 2)).map(Map.Entry::getKey).findFirst();
   }
 
@@ -370,7 +376,7 @@ public final class StateStore {
   }
 
   /** The collections that this version has removed. */
-  public RemovedFieldCollectionIds removedFields() {
+  public RemovedCollectionIds removedFields() {
     return removedFields;
   }
 
@@ -396,12 +402,12 @@ public final class StateStore {
     Object element = Objects.requireNonNull(owner.elementAt(Objects.requireNonNull(changed.slot)));
     List<StoredCollection> kept = new ArrayList<>();
     try {
-      owner.shape.forEachNested(owner.shape.element().reconstruct(element), true, kept::add);
+      owner.serializer.forEachNested(owner.serializer.element().reconstruct(element), true, kept::add);
     } catch (RuntimeException e) {
-      throw UnstorableException.naming(changed.shape.field(), e);
+      throw UnstorableException.naming(changed.serializer.field(), e);
     }
     if (!kept.contains(changed)) {
-      throw new UnstorableException("the constructor of the record replaces " + changed.shape.field() + " only"
+      throw new UnstorableException("the constructor of the record replaces " + changed.serializer.field() + " only"
         + " sometimes, so a restored server would differ: always keep the argument, or always copy it");
     }
   }
@@ -478,16 +484,16 @@ public final class StateStore {
 
   // JSON
 
-  NestedCollectionJsonWriter writer() {
+  NestedCollectionWriter writer() {
     return writer;
   }
 
-  void write(NestedCollectionJsonWriter collections, OutputStream bytes, Json.Writing writing) {
+  void write(NestedCollectionWriter collections, OutputStream bytes, Json.Writing writing) {
     writer = collections;
     try {
       StateJson.write(bytes, writing);
     } finally {
-      writer = NestedCollectionJsonWriter.PLAIN;
+      writer = NestedCollectionWriter.PLAIN;
     }
   }
 
@@ -523,7 +529,7 @@ public final class StateStore {
 
   /** Writes the state as a part of {@link SnapshotWriter#begin}. */
   public void writeState(JsonGenerator out, TypeSerializer.Rules rules) throws IOException {
-    stateShape().write(out, storedState(), rules);
+    stateSerializer().write(out, storedState(), rules);
   }
 
   /**
@@ -536,7 +542,7 @@ public final class StateStore {
     size.reset();
     converting = restoredNextId == 0;
     nextId = Math.max(nextId, restoredNextId);
-    root = rootOf(Json.next(in, stateShape(), rules.with(converting ? ValueHooks.LOSSLESS : unreadable)));
+    root = rootOf(Json.next(in, stateSerializer(), rules.with(converting ? ValueHooks.LOSSLESS : unreadable)));
     unreadable.committed(List.of());
     restoring = false;
     converting = false;
@@ -558,9 +564,9 @@ public final class StateStore {
   }
 
   private void attachElements(StoredCollection owner) {
-    if (owner.shape.isNesting()) {
-      owner.forEachElement((slot, element) -> owner.shape.forEachNested(element, true, nested -> {
-        if (nested.id == StoredCollection.NO_ID && nested.shape.kind() == StateCollectionSerializer.Kind.CELL) {
+    if (owner.serializer.isNesting()) {
+      owner.forEachElement((slot, element) -> owner.serializer.forEachNested(element, true, nested -> {
+        if (nested.id == StoredCollection.NO_ID && nested.serializer.kind() == StateCollectionSerializer.Kind.CELL) {
           // a new cell was not read, but it may contain an empty collection
           attachElements(nested);
         }

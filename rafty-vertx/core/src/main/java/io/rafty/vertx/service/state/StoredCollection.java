@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * The content of a map, set, list, queue or cell in the state, and its place in the tree of collections. Handlers see
  * it through a view that implements the JDK interface.
  */
-abstract sealed class StoredCollection permits StoredMap, StoredListOrQueue {
+abstract sealed class StoredCollection permits StoredMap, StoredSequence {
 
   /** The id of a collection that no entry has assigned an id yet, such as that of a field which older data lacks. */
   static final long NO_ID = 0;
@@ -35,7 +35,7 @@ abstract sealed class StoredCollection permits StoredMap, StoredListOrQueue {
     @Nullable StoredCollection whole();
   }
 
-  final StateCollectionSerializer shape;
+  final StateCollectionSerializer serializer;
   /** The same on all servers, and never reused. */
   final long id;
   /** The collection with the element that contains this collection; null for the root, and once it is removed. */
@@ -54,10 +54,10 @@ abstract sealed class StoredCollection permits StoredMap, StoredListOrQueue {
   long bytes;
   Access access = Access.OPEN;
 
-  StoredCollection(StateCollectionSerializer shape, long id) {
-    this.shape = shape;
+  StoredCollection(StateCollectionSerializer serializer, long id) {
+    this.serializer = serializer;
     this.id = id;
-    this.doneInSnapshot = shape.store().snapshotNumber();
+    this.doneInSnapshot = serializer.store().snapshotNumber();
   }
 
   /** True if the collection is part of the state. While a handler runs, true if it was when the handler began. */
@@ -66,20 +66,20 @@ abstract sealed class StoredCollection permits StoredMap, StoredListOrQueue {
     for (StoredCollection next = owner; next != null && current.ownerEpoch == next.epoch; next = next.owner) {
       current = next;
     }
-    return shape.store().isRoot(current);
+    return serializer.store().isRoot(current);
   }
 
   final void requireUnlocked() {
-    shape.store().statementLimit().count();
+    serializer.store().statementLimit().count();
     if (access != Access.OPEN && access != Access.WRITE_ONLY) {
-      shape.store().locks().touched(this);
+      serializer.store().locks().touched(this);
     }
   }
 
   final void requireReadable() {
-    shape.store().statementLimit().count();
+    serializer.store().statementLimit().count();
     if (access != Access.OPEN) {
-      shape.store().locks().touched(this);
+      serializer.store().locks().touched(this);
     }
   }
 
@@ -98,7 +98,7 @@ abstract sealed class StoredCollection permits StoredMap, StoredListOrQueue {
 
   final void requireWritable() {
     requireUnlocked();
-    shape.store().requireWritable(this);
+    serializer.store().requireWritable(this);
   }
 
   /** Makes this collection a part of an element of its new owner. */

@@ -52,8 +52,8 @@ final class StoredIndex {
     this.definition = definition;
     this.keys = keys;
     this.content = new IndexContent(definition, keys, definition.mapIn(store.state()));
-    this.written = new TreeMap<>(content.map.shape.order().comparator());
-    this.unwatched = new TreeSet<>(content.map.shape.order().comparator());
+    this.written = new TreeMap<>(content.map.serializer.order().comparator());
+    this.unwatched = new TreeSet<>(content.map.serializer.order().comparator());
   }
 
   long bytes() {

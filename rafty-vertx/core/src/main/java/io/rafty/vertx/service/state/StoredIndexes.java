@@ -68,7 +68,7 @@ public final class StoredIndexes {
       top = top.owner;
     }
     if (top instanceof StoredMap map) {
-      boolean unwatched = writing && value != null && target.shape.isNesting() && isUnwatched(target, key, value);
+      boolean unwatched = writing && value != null && target.serializer.isNesting() && isUnwatched(target, key, value);
       for (int i = 0; i < all.size(); i++) {
         all.get(i).mark(map, primary, unwatched);
       }
@@ -78,7 +78,7 @@ public final class StoredIndexes {
   /** True if a later change within a value that a handler stores would not mark the value's new place. */
   private static boolean isUnwatched(StoredCollection target, Object key, Object value) {
     boolean[] unwatched = {false};
-    target.shape.element().forEachContainer(value, (type, container) -> {
+    target.serializer.element().forEachContainer(value, (type, container) -> {
       StateCollectionSerializer nested = (StateCollectionSerializer) type;
       StoredCollection stored = nested.stored(container);
       unwatched[0] |= stored == null ? nested.isNesting() || !StateCollectionSerializer.isFrozen(container)

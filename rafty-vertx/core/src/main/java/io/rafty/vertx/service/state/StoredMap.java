@@ -20,8 +20,8 @@ final class StoredMap extends StoredCollection {
 
   private NavigableMap<Object, @Nullable Object> entries;
 
-  StoredMap(StateCollectionSerializer shape, long id, NavigableMap<Object, @Nullable Object> entries) {
-    super(shape, id);
+  StoredMap(StateCollectionSerializer serializer, long id, NavigableMap<Object, @Nullable Object> entries) {
+    super(serializer, id);
     this.entries = entries;
   }
 
@@ -33,13 +33,13 @@ final class StoredMap extends StoredCollection {
   /** The stored key that ties with this key, or null. */
   @Nullable Object storedKey(Object key) {
     Object floor = entries.floorKey(key);
-    return floor != null && shape.order().compare(floor, key) == 0 ? floor : null;
+    return floor != null && serializer.order().compare(floor, key) == 0 ? floor : null;
   }
 
   /** Returns the previous value, or {@link CollectionChange#ABSENT}. As in a {@code TreeMap}, a stored key is kept. */
   @Nullable Object put(Object key, @Nullable Object value) {
     Object old = entries.getOrDefault(key, CollectionChange.ABSENT);
-    Object kept = old == CollectionChange.ABSENT || shape.order().isExact() ? key
+    Object kept = old == CollectionChange.ABSENT || serializer.order().isExact() ? key
       : Objects.requireNonNullElse(storedKey(key), key);
     write(new CollectionChange(CollectionChange.Operation.PUT, this, kept, value, old), () -> entries.put(kept, value));
     return old;
@@ -48,10 +48,10 @@ final class StoredMap extends StoredCollection {
   /** A put that is never undone and moves no collection, and so needs neither an undo record nor the previous value. */
   void putForGood(Object key, @Nullable Object value) {
     saveForSnapshot(key);
-    shape.store().indexes().changing(this, key, value);
+    serializer.store().indexes().changing(this, key, value);
     int size = entries.size();
     Object old = entries.put(key, value);
-    shape.store().size().put(this, key, value, entries.size() == size ? old : CollectionChange.ABSENT);
+    serializer.store().size().put(this, key, value, entries.size() == size ? old : CollectionChange.ABSENT);
   }
 
   /** Returns the previous value, or {@link CollectionChange#ABSENT}. */
@@ -62,7 +62,7 @@ final class StoredMap extends StoredCollection {
   /** Removes a key for an iterator, which must perform the removal itself to stay valid. */
   @Nullable Object remove(Object key, Runnable removal) {
     Map.Entry<Object, @Nullable Object> old = entries.floorEntry(Objects.requireNonNull(key));
-    if (old == null || shape.order().compare(old.getKey(), key) != 0) {
+    if (old == null || serializer.order().compare(old.getKey(), key) != 0) {
       return CollectionChange.ABSENT;
     }
     write(new CollectionChange(CollectionChange.Operation.REMOVE, this, old.getKey(), null, old.getValue()), removal);
@@ -71,16 +71,16 @@ final class StoredMap extends StoredCollection {
 
   @Override
   void clear() {
-    NavigableMap<Object, @Nullable Object> empty = shape.newTree();
+    NavigableMap<Object, @Nullable Object> empty = serializer.newTree();
     if (!entries.isEmpty()) {
-      shape.store().frozen(this);
-      shape.store().record(new CollectionChange(CollectionChange.Operation.CLEAR, this, 0, null, entries));
+      serializer.store().frozen(this);
+      serializer.store().record(new CollectionChange(CollectionChange.Operation.CLEAR, this, 0, null, entries));
       entries = empty;
     }
   }
 
   private void write(CollectionChange write, Runnable change) {
-    StateStore store = shape.store();
+    StateStore store = serializer.store();
     try {
       saveForSnapshot(write.key());
       store.record(write);
@@ -93,7 +93,7 @@ final class StoredMap extends StoredCollection {
   }
 
   private void saveForSnapshot(Object key) {
-    if (shape.store().frozen(this) instanceof FrozenEntries frozen) {
+    if (serializer.store().frozen(this) instanceof FrozenEntries frozen) {
       frozen.map.beforeWrite(entries, key);
     }
   }
@@ -103,7 +103,7 @@ final class StoredMap extends StoredCollection {
    * entries in order, and undoing the write restores the key that was being written.
    */
   void repair() {
-    NavigableMap<Object, @Nullable Object> intact = shape.newTree();
+    NavigableMap<Object, @Nullable Object> intact = serializer.newTree();
     entries.forEach(intact::put);
     entries = intact;
   }
@@ -159,7 +159,7 @@ final class StoredMap extends StoredCollection {
 
   @Override
   boolean isSameSlot(Object one, Object other) {
-    return shape.order().compare(one, other) == 0;
+    return serializer.order().compare(one, other) == 0;
   }
 
   @Override
@@ -173,17 +173,17 @@ final class StoredMap extends StoredCollection {
 
   @Override
   Frozen freeze() {
-    return new FrozenEntries(shape, new PointInTimeMapReader<>(entries));
+    return new FrozenEntries(serializer, new FrozenMapReader<>(entries));
   }
 
-  private record FrozenEntries(StateCollectionSerializer shape, PointInTimeMapReader<Object, @Nullable Object> map)
+  private record FrozenEntries(StateCollectionSerializer serializer, FrozenMapReader<Object, @Nullable Object> map)
       implements Frozen {
 
     @Override
     public boolean writeNext(JsonGenerator out, TypeSerializer.Rules rules) throws IOException {
       Map.Entry<Object, @Nullable Object> entry = map.next();
       if (entry != null) {
-        shape.writeEntry(out, entry.getKey(), entry.getValue(), rules);
+        serializer.writeEntry(out, entry.getKey(), entry.getValue(), rules);
       }
       return entry != null;
     }

@@ -68,7 +68,7 @@ final class UndoLog {
                                                Map<StoredCollection, Map<Object, Integer>> positions) {
     StoredCollection target = write.target();
     if (write.operation() == CollectionChange.Operation.PUT
-      || target.shape.kind() == StateCollectionSerializer.Kind.CELL) {
+      || target.serializer.kind() == StateCollectionSerializer.Kind.CELL) {
       return positions.computeIfAbsent(target, NetWrites::newKeys).putIfAbsent(write.key(), position);
     } else if (write.operation() == CollectionChange.Operation.REMOVE && positions.containsKey(target)) {
       positions.get(target).remove(write.key());

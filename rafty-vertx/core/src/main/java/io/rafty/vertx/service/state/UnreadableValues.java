@@ -58,9 +58,10 @@ public final class UnreadableValues implements ValueHooks {
       UnreadableValue direct = UnreadableValue.in(given);
       if (direct != null) {
         hidden.add(direct);
-      } else if (given != null && part.shape().isMutable() && part.get(record) != given) {
-        part.shape().forEachContainer(given, (shape, view) -> Optional.ofNullable(
-          counts.get(((StateCollectionSerializer) shape).stored(view))).ifPresent(count -> hidden.add(count.first)));
+      } else if (given != null && part.serializer().isMutable() && part.get(record) != given) {
+        part.serializer().forEachContainer(given, (serializer, view) -> Optional.ofNullable(
+          counts.get(((StateCollectionSerializer) serializer).stored(view)))
+            .ifPresent(count -> hidden.add(count.first)));
       }
     }
     return hidden.isEmpty() ? record : rejected(hidden.get(0).enclosedBy(type, values));
@@ -118,7 +119,7 @@ public final class UnreadableValues implements ValueHooks {
       Map.Entry<StoredCollection, Count> next = all.next();
       if (next.getKey().isLive()) {
         UnreadableValue value = next.getValue().first;
-        return Optional.of(new UnreadableValueException(next.getKey().shape.field(), value.reason(), value.cause(),
+        return Optional.of(new UnreadableValueException(next.getKey().serializer.field(), value.reason(), value.cause(),
           true));
       }
       all.remove();

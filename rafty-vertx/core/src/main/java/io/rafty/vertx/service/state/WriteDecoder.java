@@ -37,7 +37,7 @@ final class WriteDecoder {
   }
 
   private static boolean changesNothing(CollectionChange write, int version) {
-    StateCollectionSerializer type = write.target().shape;
+    StateCollectionSerializer type = write.target().serializer;
     boolean keyed = write.target() instanceof StoredMap && write.operation() != CollectionChange.Operation.CLEAR;
     // only decoding finds two keys that a compareTo of the application merges
     if (type.isNesting() || write.target().id == StoredCollection.NO_ID
@@ -66,10 +66,10 @@ final class WriteDecoder {
       } else if (target instanceof StoredMap map) {
         apply(in, operation, map, rules);
       } else {
-        apply(in, operation, (StoredListOrQueue) target, rules);
+        apply(in, operation, (StoredSequence) target, rules);
       }
     } catch (RuntimeException e) {
-      throw UnstorableException.naming(target.shape.field(), e);
+      throw UnstorableException.naming(target.serializer.field(), e);
     }
     if (operation != CollectionChange.Operation.DELETE_ALL) {
       in.nextToken();
@@ -81,34 +81,34 @@ final class WriteDecoder {
                             TypeSerializer.Rules rules)
     throws IOException {
     in.nextToken();
-    Object key = map.shape.readKey(in, rules);
-    StateStore store = map.shape.store();
-    boolean isSet = map.shape.kind() == StateCollectionSerializer.Kind.SET;
-    boolean mustBeNew = store.hasDistinctKeys() && !map.shape.order().isExact();
+    Object key = map.serializer.readKey(in, rules);
+    StateStore store = map.serializer.store();
+    boolean isSet = map.serializer.kind() == StateCollectionSerializer.Kind.SET;
+    boolean mustBeNew = store.hasDistinctKeys() && !map.serializer.order().isExact();
     // in other entries, an element of a set may replace an element that differs in a field that is not compared
     if (operation == CollectionChange.Operation.REMOVE || (isSet && !mustBeNew)) {
       map.remove(key);
     }
     if (operation == CollectionChange.Operation.PUT) {
-      Object value = isSet ? StoredMap.PRESENT : Json.next(in, map.shape.element(), rules);
+      Object value = isSet ? StoredMap.PRESENT : Json.next(in, map.serializer.element(), rules);
       int size = map.entries().size();
-      if (store.isCommitting() && !map.shape.isNesting() && !store.unreadable().mayExist()) {
+      if (store.isCommitting() && !map.serializer.isNesting() && !store.unreadable().mayExist()) {
         map.putForGood(key, value);
       } else {
         map.put(key, value);
       }
       if (mustBeNew && map.entries().size() == size) {
-        throw map.shape.mergedKeys();
+        throw map.serializer.mergedKeys();
       }
     }
   }
 
-  private static void apply(JsonParser in, CollectionChange.Operation operation, StoredListOrQueue sequence,
+  private static void apply(JsonParser in, CollectionChange.Operation operation, StoredSequence sequence,
                             TypeSerializer.Rules rules)
     throws IOException {
     switch (operation) {
-      case SET -> sequence.set(in.nextIntValue(-1), Json.next(in, sequence.shape.element(), rules));
-      case INSERT -> sequence.insert(in.nextIntValue(-1), Json.next(in, sequence.shape.element(), rules));
+      case SET -> sequence.set(in.nextIntValue(-1), Json.next(in, sequence.serializer.element(), rules));
+      case INSERT -> sequence.insert(in.nextIntValue(-1), Json.next(in, sequence.serializer.element(), rules));
       case DELETE -> sequence.delete(in.nextIntValue(-1));
       case DELETE_ALL -> {
         BitSet indexes = new BitSet();

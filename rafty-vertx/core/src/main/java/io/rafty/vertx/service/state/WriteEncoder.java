@@ -21,14 +21,14 @@ import org.jspecify.annotations.Nullable;
  * value. Values are encoded as they are when the handler has returned. A collection of the state within a value is
  * moved by its id, unless it is also in another place: then it is copied, like the handler's own collections.
  */
-final class WriteEncoder implements NestedCollectionJsonWriter {
+final class WriteEncoder implements NestedCollectionWriter {
 
   /** Its spliterator reports an order, which is meaningless for one element. */
   private static final Class<?> SINGLETON = Collections.singleton(0).getClass();
 
   private final StateStore store;
   private final List<CollectionChange> writes;
-  private Optional<NestedCollectionMoveTracker> placements = Optional.empty();
+  private Optional<CollectionMoveTracker> placements = Optional.empty();
   /** Above 0 within a value whose collections must all be copied. */
   private int copying;
   /** The mutable collections whose content has been written; null while there is none. */
@@ -50,7 +50,7 @@ final class WriteEncoder implements NestedCollectionJsonWriter {
         try {
           encode(out, write, observed);
         } catch (RuntimeException e) {
-          throw UnstorableException.naming(write.target().shape.field(), e);
+          throw UnstorableException.naming(write.target().serializer.field(), e);
         }
       }
     }
@@ -61,16 +61,16 @@ final class WriteEncoder implements NestedCollectionJsonWriter {
   }
 
   private void encode(JsonGenerator out, CollectionChange write, TypeSerializer.Rules rules) throws IOException {
-    StateCollectionSerializer shape = write.target().shape;
+    StateCollectionSerializer serializer = write.target().serializer;
     out.writeStartArray();
     out.writeString(write.operation().text);
     out.writeNumber(write.target().id);
     switch (write.operation()) {
-      case PUT -> shape.writeEntry(out, write.key(), write.value(), rules);
-      case REMOVE -> writeKey(out, shape.key(), write.key(), rules);
+      case PUT -> serializer.writeEntry(out, write.key(), write.value(), rules);
+      case REMOVE -> writeKey(out, serializer.key(), write.key(), rules);
       case SET, INSERT -> {
         out.writeNumber((Integer) write.key());
-        shape.element().write(out, write.value(), rules);
+        serializer.element().write(out, write.value(), rules);
       }
       case DELETE -> out.writeNumber((Integer) write.key());
       case DELETE_ALL -> writeRanges(out, (BitSet) write.key());
@@ -87,9 +87,9 @@ final class WriteEncoder implements NestedCollectionJsonWriter {
   }
 
   @Override
-  public void write(JsonGenerator out, StateCollectionSerializer shape, Object value, TypeSerializer.Rules rules)
+  public void write(JsonGenerator out, StateCollectionSerializer serializer, Object value, TypeSerializer.Rules rules)
       throws IOException {
-    StoredCollection stored = shape.stored(value);
+    StoredCollection stored = serializer.stored(value);
     if (stored != null) {
       stored.requireUnlocked();
     }
@@ -99,21 +99,22 @@ final class WriteEncoder implements NestedCollectionJsonWriter {
       out.writeNumber(stored.id);
       return;
     }
-    requireNaturalOrder(shape, value);
+    requireNaturalOrder(serializer, value);
     if (copying == 0) {
       mayShare |= copies || (!live && isWrittenAgain(value));
     }
     copying += copies ? 1 : 0;
-    shape.writeContent(out, shape.mayBeConstructorCopy(value) ? StoredCollection.NO_ID : store.newId(), value, rules);
+    serializer.writeContent(out, serializer.mayBeConstructorCopy(value) ? StoredCollection.NO_ID
+      : store.newId(), value, rules);
     copying -= copies ? 1 : 0;
   }
 
   /** The element of a set never changes, so it cannot own a collection of the state. */
   @Override
-  public void writeKey(JsonGenerator out, TypeSerializer shape, Object key, TypeSerializer.Rules rules)
+  public void writeKey(JsonGenerator out, TypeSerializer serializer, Object key, TypeSerializer.Rules rules)
       throws IOException {
     copying++;
-    shape.write(out, key, rules);
+    serializer.write(out, key, rules);
     copying--;
   }
 
@@ -126,17 +127,18 @@ final class WriteEncoder implements NestedCollectionJsonWriter {
     return !written.add(collection);
   }
 
-  private NestedCollectionMoveTracker moves() {
+  private CollectionMoveTracker moves() {
     if (placements.isEmpty()) {
-      placements = Optional.of(new NestedCollectionMoveTracker(store, writes, false));
+      placements = Optional.of(new CollectionMoveTracker(store, writes, false));
     }
     return placements.get();
   }
 
-  private static void requireNaturalOrder(StateCollectionSerializer shape, Object value) {
-    if (value instanceof Map<?, ?> map ? hasOwnOrder(map.keySet(), shape.isOfKotlin())
-      : value instanceof Set<?> set && hasOwnOrder(set, shape.isOfKotlin())) {
-      throw new UnstorableException(shape.field() + " got a " + value.getClass().getName() + " with its own order, but"
+  private static void requireNaturalOrder(StateCollectionSerializer serializer, Object value) {
+    if (value instanceof Map<?, ?> map ? hasOwnOrder(map.keySet(), serializer.isOfKotlin())
+      : value instanceof Set<?> set && hasOwnOrder(set, serializer.isOfKotlin())) {
+      throw new UnstorableException(serializer.field() + " got a " + value.getClass().getName()
+        + " with its own order, but"
         + " the maps and sets of a state are in their natural order: use a List to keep the order, or else a HashMap"
         + " or HashSet");
     }

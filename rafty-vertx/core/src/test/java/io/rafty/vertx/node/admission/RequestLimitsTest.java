@@ -37,7 +37,7 @@ class RequestLimitsTest {
 
   private final RaftOptions options = new RaftOptions().setNodeId("a").setMaxCommandBytes(4 * KIB);
   private final RequestLimits limits = new RequestLimits(
-    NodeBench.context(new PassingTime(), options, new AllUrgent(), broken -> { }), SharedGroupHeapBudgets.Parts.ALONE,
+    NodeBench.context(new PassingTime(), options, new AllUrgent(), broken -> { }), SharedHeapBudgets.Parts.ALONE,
       () -> "a",
     () -> 0);
 

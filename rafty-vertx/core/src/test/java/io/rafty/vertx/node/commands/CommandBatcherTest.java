@@ -21,7 +21,7 @@ class CommandBatcherTest {
   private final RaftOptions options = new RaftOptions().setMaxEntriesPerAppend(100);
   private final AtomicInteger busyLeaders = new AtomicInteger();
   private final CommandBatcher batcher = new CommandBatcher(busyLeaders, options,
-    new FsyncSharingCommandDelay(new PassingTime()));
+    new GroupCommitDelay(new PassingTime()));
 
   private void hold(String command) {
     batcher.hold(0,

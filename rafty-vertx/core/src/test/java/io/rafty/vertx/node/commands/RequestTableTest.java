@@ -16,7 +16,7 @@ import io.rafty.vertx.node.Env;
 import io.rafty.vertx.node.NodeBench;
 import io.rafty.vertx.node.NodeContext;
 import io.rafty.vertx.node.admission.RequestLimits;
-import io.rafty.vertx.node.admission.SharedGroupHeapBudgets;
+import io.rafty.vertx.node.admission.SharedHeapBudgets;
 import io.rafty.vertx.session.Answer;
 import io.rafty.vertx.session.Envelope;
 import io.rafty.vertx.session.SessionId;
@@ -51,7 +51,7 @@ class RequestTableTest implements Env {
   private final RandomGenerator random = new SplittableRandom(1);
   private final NodeContext context = NodeBench.context(this, options);
   private final RequestLimits limits =
-    new RequestLimits(context, SharedGroupHeapBudgets.Parts.ALONE, () -> "a", () -> 0);
+    new RequestLimits(context, SharedHeapBudgets.Parts.ALONE, () -> "a", () -> 0);
   private final RequestTable table = new RequestTable("", context, limits, new Leader());
   private long now;
   private long index;

@@ -14,7 +14,7 @@ import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.StateMachine;
 import io.rafty.vertx.entries.ArrayBackedBuffer;
 import io.rafty.vertx.log.InMemoryLog;
-import io.rafty.vertx.node.admission.UrgentCommandInboxReserve;
+import io.rafty.vertx.node.admission.UrgentInboxReserve;
 import io.rafty.vertx.spi.RaftMeasurements;
 import io.rafty.vertx.spi.SnapshotStore;
 import io.vertx.core.Context;
@@ -133,7 +133,7 @@ class NodeThreadInboxTest {
     });
     CompletableFuture<Void> busy = new CompletableFuture<>();
     context.runOnContext(hold -> busy.join());
-    int admitted = new RaftOptions().getMaxPendingRequests() + UrgentCommandInboxReserve.REQUESTS_PER_THREAD;
+    int admitted = new RaftOptions().getMaxPendingRequests() + UrgentInboxReserve.REQUESTS_PER_THREAD;
     List<Future<Buffer>> flood = Stream.generate(() -> node.request(Buffer.buffer("x"))).limit(admitted + 100).toList();
     long rejectedAtOnce = flood.stream().filter(Future::failed).count();
     Future<Buffer> urgent = CompletableFuture.supplyAsync(() -> node.request(Buffer.buffer("urgent")),

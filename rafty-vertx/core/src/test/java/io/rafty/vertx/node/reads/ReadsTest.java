@@ -11,7 +11,7 @@ import io.rafty.vertx.node.NodeBench;
 import io.rafty.vertx.node.NodeContext;
 import io.rafty.vertx.node.PendingReplies;
 import io.rafty.vertx.node.admission.RequestLimits;
-import io.rafty.vertx.node.admission.SharedGroupHeapBudgets;
+import io.rafty.vertx.node.admission.SharedHeapBudgets;
 import io.rafty.vertx.node.commands.CommandRouter;
 import io.rafty.vertx.protocol.CoreBench;
 import io.rafty.vertx.protocol.RaftCore;
@@ -53,7 +53,7 @@ class ReadsTest {
     NodeContext context = NodeBench.context(turns, options, machine, cause -> {
       throw new AssertionError(cause);
     });
-    limits = new RequestLimits(context, SharedGroupHeapBudgets.Parts.ALONE, () -> "a", () -> 0);
+    limits = new RequestLimits(context, SharedHeapBudgets.Parts.ALONE, () -> "a", () -> 0);
     core.appliedState().wasCommitted(1);
     core.appliedState().appliedTo(1);
     return new Reads(context, core, limits, new CommandRouter(context, core, limits,

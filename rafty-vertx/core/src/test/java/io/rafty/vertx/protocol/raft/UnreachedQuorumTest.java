@@ -46,7 +46,7 @@ class UnreachedQuorumTest {
   }
 
   @Test
-  void soDoesOneWithMoreEntriesThanItMaySend() {
+  void aLeaderWithMoreEntriesThanItMaySendGoesOnAnsweringReads() {
     for (int i = 0; i < 10; i++) {
       leader.propose(Buffer.buffer("more"));
       answerHeartbeats(50, heartbeat -> leader.stored(heartbeat, stored));

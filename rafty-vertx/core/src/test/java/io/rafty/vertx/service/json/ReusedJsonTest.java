@@ -47,9 +47,9 @@ class ReusedJsonTest {
     }
   }
 
-  private static Object readWithNewParser(TypeSerializer shape, byte[] document) {
+  private static Object readWithNewParser(TypeSerializer serializer, byte[] document) {
     try (JsonParser in = RELEASED.createParser(document)) {
-      Object value = Json.next(in, shape, TypeSerializer.Rules.LENIENT);
+      Object value = Json.next(in, serializer, TypeSerializer.Rules.LENIENT);
       Json.requireEnd(in);
       return value;
     } catch (IOException e) {
@@ -71,12 +71,13 @@ class ReusedJsonTest {
   @Test
   void validAndDamagedDocumentsAreReadAsByANewParser() {
     SplittableRandom random = new SplittableRandom(1);
-    List<TypeSerializer> shapes = List.copyOf(DOCUMENTS.keySet());
+    List<TypeSerializer> serializers = List.copyOf(DOCUMENTS.keySet());
     for (int i = 0; i < 20_000; i++) {
-      TypeSerializer shape = shapes.get(random.nextInt(shapes.size()));
-      byte[] document = damaged(DOCUMENTS.get(shape).get(random.nextInt(DOCUMENTS.get(shape).size())), random);
-      assertEquals(outcome(() -> readWithNewParser(shape, document)),
-        outcome(() -> Json.decode(shape, Buffer.buffer(document), TypeSerializer.Rules.LENIENT)));
+      TypeSerializer serializer = serializers.get(random.nextInt(serializers.size()));
+      byte[] document = damaged(DOCUMENTS.get(serializer).get(random.nextInt(DOCUMENTS.get(serializer).size())),
+        random);
+      assertEquals(outcome(() -> readWithNewParser(serializer, document)),
+        outcome(() -> Json.decode(serializer, Buffer.buffer(document), TypeSerializer.Rules.LENIENT)));
     }
   }
 
@@ -95,11 +96,11 @@ class ReusedJsonTest {
 
   @Test
   void aFailedDocumentLeavesNothingInTheNextDocument() {
-    TypeSerializer shape = TypeSerializers.withoutVersions(Sample.class);
+    TypeSerializer serializer = TypeSerializers.withoutVersions(Sample.class);
     assertThrows(IllegalArgumentException.class,
-      () -> Json.encode(shape, new Sample("lost", 1, 2, null, Map.of()), TypeSerializer.Rules.STRICT));
+      () -> Json.encode(serializer, new Sample("lost", 1, 2, null, Map.of()), TypeSerializer.Rules.STRICT));
     assertEquals("{\"text\":\"kept\",\"number\":1,\"small\":2,\"flags\":[],\"values\":{}}",
-      Json.encodeText(shape, new Sample("kept", 1, 2, List.of(), Map.of()), TypeSerializer.Rules.STRICT));
+      Json.encodeText(serializer, new Sample("kept", 1, 2, List.of(), Map.of()), TypeSerializer.Rules.STRICT));
     assertEquals("5", Json.encodeText(TypeSerializers.withoutVersions(long.class), 5L, TypeSerializer.Rules.STRICT));
   }
 }

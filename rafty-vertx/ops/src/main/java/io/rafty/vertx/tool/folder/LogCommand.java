@@ -3,7 +3,7 @@ package io.rafty.vertx.tool.folder;
 import io.rafty.vertx.CorruptLogException;
 import io.rafty.vertx.log.Disk;
 import io.rafty.vertx.log.FolderDisk;
-import io.rafty.vertx.log.journal.ReadOnlyLogEntryReader;
+import io.rafty.vertx.log.journal.OfflineLogReader;
 import io.rafty.vertx.tool.terminal.ExitCode;
 import io.rafty.vertx.tool.terminal.Format;
 import io.rafty.vertx.tool.terminal.ToolContext;
@@ -59,7 +59,7 @@ public final class LogCommand implements Callable<Integer> {
       if (disk.list().stream().noneMatch(name -> name.startsWith("hard-state"))) {
         throw new ToolException(ExitCode.NO_INPUT, place + " is not a data folder: it has no hard state");
       }
-      return print(new ReadOnlyLogEntryReader(disk, journal), running ? Optional.of(disk) : Optional.empty()).number();
+      return print(new OfflineLogReader(disk, journal), running ? Optional.of(disk) : Optional.empty()).number();
     } finally {
       disk.close();
       journal.ifPresent(Disk::close);
@@ -67,12 +67,12 @@ public final class LogCommand implements Callable<Integer> {
   }
 
   /** A write in progress may look like damage, so on a disk in use, a second scan must find it at the same place. */
-  private static void requireIntact(ReadOnlyLogEntryReader log, Optional<Disk> inUse) throws IOException {
+  private static void requireIntact(OfflineLogReader log, Optional<Disk> inUse) throws IOException {
     try {
       log.requireIntact();
     } catch (CorruptLogException first) {
       try {
-        (inUse.isPresent() ? new ReadOnlyLogEntryReader(inUse.get(), Optional.empty()) : log).requireIntact();
+        (inUse.isPresent() ? new OfflineLogReader(inUse.get(), Optional.empty()) : log).requireIntact();
       } catch (CorruptLogException second) {
         if (second.file().equals(first.file()) && second.offset() == first.offset()) {
           throw second;
@@ -81,7 +81,7 @@ public final class LogCommand implements Callable<Integer> {
     }
   }
 
-  private ExitCode print(ReadOnlyLogEntryReader log, Optional<Disk> inUse) throws IOException {
+  private ExitCode print(OfflineLogReader log, Optional<Disk> inUse) throws IOException {
     long last = Math.min(to.orElse(Long.MAX_VALUE), log.lastIndex());
     long first = Math.max(from.orElse(last - DEFAULT_ENTRIES + 1), log.firstIndex());
     if (log.needsJournal()) {

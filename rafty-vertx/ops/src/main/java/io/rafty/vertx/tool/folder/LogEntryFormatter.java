@@ -1,7 +1,7 @@
 package io.rafty.vertx.tool.folder;
 
 import io.rafty.vertx.input.internal.JsonSyntaxCheck;
-import io.rafty.vertx.session.CommandEntryForDisplay;
+import io.rafty.vertx.session.DecodedCommandEntry;
 import io.rafty.vertx.spi.EntryType;
 import io.rafty.vertx.spi.LogEntry;
 import io.vertx.core.buffer.Buffer;
@@ -33,8 +33,8 @@ final class LogEntryFormatter {
     Map<String, String> fields = new LinkedHashMap<>();
     fields.put("term", Long.toString(entry.term()));
     fields.put("type", Json.encode(entry.type().name()));
-    Optional<CommandEntryForDisplay> command = entry.type() == EntryType.COMMAND
-      ? CommandEntryForDisplay.of(entry.data()) : Optional.empty();
+    Optional<DecodedCommandEntry> command = entry.type() == EntryType.COMMAND
+      ? DecodedCommandEntry.of(entry.data()) : Optional.empty();
     if (command.isPresent()) {
       fields.put("clusterMillis", Long.toString(command.get().time()));
       if (!command.get().machine().isEmpty()) {

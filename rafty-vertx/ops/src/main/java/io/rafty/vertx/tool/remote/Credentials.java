@@ -3,7 +3,7 @@ package io.rafty.vertx.tool.remote;
 import io.rafty.vertx.http.KeyFile;
 import io.rafty.vertx.input.WrittenText;
 import io.rafty.vertx.options.FixedLimits;
-import io.rafty.vertx.options.KeyStoreFileDetector;
+import io.rafty.vertx.options.KeyStoreDetector;
 import io.rafty.vertx.tool.terminal.ExitCode;
 import io.rafty.vertx.tool.terminal.ToolException;
 import io.vertx.core.Vertx;
@@ -106,7 +106,7 @@ public final class Credentials {
   }
 
   private SSLSocketFactory sockets() {
-    if (certificate.isPresent() != key.filter(file -> !KeyStoreFileDetector.isStore(file.toString()))
+    if (certificate.isPresent() != key.filter(file -> !KeyStoreDetector.isStore(file.toString()))
       .isPresent()) {
       throw new ToolException(ExitCode.USAGE, "give both --key and --cert for PEM, or --key alone for a key store");
     }

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * other cluster managers does not expect that failure. A write whose outcome is unknown is never sent again.
  *
  * <p>Writes are sent at once, until a write is rejected. New writes then wait. When all sent writes have ended, the
- * rejected and the waiting writes are sent in their order. {@link WriteRetryOrderCheck} decides about a rejected
+ * rejected and the waiting writes are sent in their order. {@link RetryOrderCheck} decides about a rejected
  * write whose key has been written meanwhile. Used on the context of the shared data.
  */
 final class OverloadRetries {
@@ -140,7 +140,7 @@ final class OverloadRetries {
     waitingBytes -= write.state == State.WAITING ? write.bytes : 0;
     write.state = State.ENDED;
     write.reply = reply;
-    write.command = WriteRetryOrderCheck.withoutValue(write.command);
+    write.command = RetryOrderCheck.withoutValue(write.command);
     while (!writes.isEmpty() && writes.element().state == State.ENDED) {
       writes.remove();
     }
@@ -165,7 +165,7 @@ final class OverloadRetries {
   }
 
   private void endUnrepeatable(Throwable rejection) {
-    WriteRetryOrderCheck later = new WriteRetryOrderCheck();
+    RetryOrderCheck later = new RetryOrderCheck();
     List<Write> all = List.copyOf(writes);
     for (int i = all.size() - 1; i >= 0; i--) {
       Write write = all.get(i);

@@ -7,7 +7,7 @@ import io.rafty.vertx.shared.format.Limits;
 import io.rafty.vertx.shared.format.Query;
 import io.rafty.vertx.shared.format.SharedReply;
 import io.rafty.vertx.shared.format.SharedReply.Status;
-import io.rafty.vertx.shared.state.PagedMapQueryHandler;
+import io.rafty.vertx.shared.state.PagedMapQueries;
 import io.rafty.vertx.shared.state.WorkSlicer;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -20,7 +20,7 @@ import java.util.Set;
 import java.util.function.Function;
 
 /**
- * Reads the entries or keys of maps from {@link PagedMapQueryHandler}, with pauses. A limited number of listings run
+ * Reads the entries or keys of maps from {@link PagedMapQueries}, with pauses. A limited number of listings run
  * concurrently, and only one at a time reads beyond its first page, because several copies of a large map may not fit
  * into the heap.
  */
@@ -110,7 +110,7 @@ final class PagedMapReader {
   private Future<Boolean> deliver(Listing listing, Future<SharedReply> answer) {
     return answer.compose(page -> {
       if (page.status() == Status.LOST) {
-        throw overloaded("more than " + PagedMapQueryHandler.MAX_OPEN_CURSORS
+        throw overloaded("more than " + PagedMapQueries.MAX_OPEN_CURSORS
           + " large maps are being read on this server");
       }
       listing.cursor = page.value().map(number -> number.getLong(0)).orElse(0L);

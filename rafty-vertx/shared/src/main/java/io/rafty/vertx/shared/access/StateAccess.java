@@ -146,7 +146,7 @@ public final class StateAccess {
   }
 
   public Future<SharedReply> command(Command command) {
-    return WriteRetryOrderCheck.isWrite(command) ? retries.write(command) : send(command);
+    return RetryOrderCheck.isWrite(command) ? retries.write(command) : send(command);
   }
 
   private Future<SharedReply> send(Command command) {

@@ -251,7 +251,7 @@ public final class SharedMap<K, V> implements RaftMap<K, V> {
 
   private Watch handOut(Caller caller, Watch watch) {
     String shown = name.startsWith(KIND) ? name.substring(KIND.length()) : name;
-    return FailureLoggingMapWatch.of(access, caller, "map '" + shown + "'", watch);
+    return LoggingMapWatch.of(access, caller, "map '" + shown + "'", watch);
   }
 
   @Override

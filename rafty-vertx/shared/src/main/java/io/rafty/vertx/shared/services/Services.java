@@ -12,7 +12,7 @@ import io.rafty.vertx.shared.access.LeaseKeeper;
 import io.rafty.vertx.shared.access.StateAccess;
 import io.rafty.vertx.shared.format.Bytes;
 import io.rafty.vertx.shared.format.Limits;
-import io.rafty.vertx.shared.maps.FailureLoggingMapWatch;
+import io.rafty.vertx.shared.maps.LoggingMapWatch;
 import io.rafty.vertx.shared.maps.ResyncingMapWatch;
 import io.rafty.vertx.shared.maps.SharedMap;
 import io.vertx.core.Future;
@@ -85,6 +85,6 @@ public final class Services implements ServiceRegistry {
       handler.handle(instances(service, entries));
     });
     access.env().execute(() -> watch.begin(Optional.empty()));
-    return FailureLoggingMapWatch.of(access, Caller.current(access.env()), "service '" + service + "'", watch);
+    return LoggingMapWatch.of(access, Caller.current(access.env()), "service '" + service + "'", watch);
   }
 }

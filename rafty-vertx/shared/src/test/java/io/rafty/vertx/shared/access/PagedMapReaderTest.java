@@ -18,7 +18,7 @@ import io.rafty.vertx.shared.format.Limits;
 import io.rafty.vertx.shared.format.Query;
 import io.rafty.vertx.shared.format.SharedReply.Status;
 import io.rafty.vertx.shared.maps.SharedMap;
-import io.rafty.vertx.shared.state.PagedMapQueryHandler;
+import io.rafty.vertx.shared.state.PagedMapQueries;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
@@ -153,7 +153,7 @@ class PagedMapReaderTest {
   @Test
   void theOldestCursorMakesRoomForANewOne() {
     List<Long> cursors = Stream.generate(() -> solo.state.ask(new Query.Keys("m")).result().value().orElseThrow())
-      .limit(PagedMapQueryHandler.MAX_OPEN_CURSORS + 1).map(number -> number.getLong(0)).toList();
+      .limit(PagedMapQueries.MAX_OPEN_CURSORS + 1).map(number -> number.getLong(0)).toList();
 
     assertEquals(Status.LOST, solo.state.ask(new Query.More(cursors.get(0), true)).result().status());
     assertEquals(Status.WAITING, solo.state.ask(new Query.More(cursors.get(1), true)).result().status());

@@ -29,7 +29,7 @@ class ImmutableSortedTreeTest {
   }
 
   @Test
-  void itBehavesAsASortedSetAndEarlierVersionsStayAsTheyWere() {
+  void theTreeBehavesAsASortedSetAndEarlierVersionsStayAsTheyWere() {
     SplittableRandom random = new SplittableRandom(1);
     TreeSet<Integer> expected = new TreeSet<>();
     Map<ImmutableSortedTree<Integer>, List<Integer>> versions = new HashMap<>();
@@ -53,7 +53,7 @@ class ImmutableSortedTreeTest {
   }
 
   @Test
-  void itStaysFlatWhenItIsUsedAsAQueueInEitherDirection() {
+  void theTreeStaysFlatWhenItIsUsedAsAQueueInEitherDirection() {
     for (int direction : List.of(1, -1)) {
       for (int i = 1; i < 16_384; i++) {
         comparisons = 0;

@@ -8,7 +8,7 @@ import java.util.List;
 final class AdviceMutations {
 
   private static final Edit NO_WATCH = new Edit("node/peers/RivalClusterDetector", "this.on = on;", "this.on = false;");
-  private static final Edit NOBODY_GIVES_WAY = new Edit("node/peers/RestoredClusterConflictCheck",
+  private static final Edit NOBODY_GIVES_WAY = new Edit("node/peers/RestoreConflictCheck",
     "ClusterLineage.isRestored(own.clusterId()) && isAlone(own)", "false && isAlone(own)");
 
   private AdviceMutations() {

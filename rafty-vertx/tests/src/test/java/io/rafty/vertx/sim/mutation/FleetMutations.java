@@ -62,7 +62,7 @@ final class FleetMutations {
       bug("every new node founds", "directory/Founding", "!answer.getValue().nodeId().equals(self.id())", "false",
         "RUSH", "HEALS"),
       bug("a refused connection is taken for no node", "group/RollCall",
-        "ListenAndAdvertisedAddress.isLoopback(address)", "true",
+        "NodeAddresses.isLoopback(address)", "true",
         "AUTOSCALING", "LOCKS_AND_COUNTERS|ONE_CLUSTER"),
       bug("a node that calls is taken for dead", "ClusterNode", "self.fates().heardFrom(callerHost);", "",
         "AUTOSCALING", "LOCKS_AND_COUNTERS|ONE_CLUSTER"),
@@ -120,7 +120,7 @@ final class FleetMutations {
         "ONE_CLUSTER"),
       bug("a doubt ends beside silent addresses", "directory/SplitBrainGuard", "waived = outvoted\n      ||",
         "waived = true ||", "AUTOSCALING", "ONE_CLUSTER"),
-      bug("the oldest copy goes on", "group/DiscoveryRollCallResponse", "order.compare(this, other) > 0",
+      bug("the oldest copy goes on", "group/RollCallResponse", "order.compare(this, other) > 0",
         "order.compare(this, other) < 0", "MASSACRE", "LOCKS_AND_COUNTERS"),
       bug("the event bus waits for a silent majority", "group/LostMajority", "|| expendable && !isMerelySlow",
         "|| false && !isMerelySlow", "GHOST", "HEALS"));

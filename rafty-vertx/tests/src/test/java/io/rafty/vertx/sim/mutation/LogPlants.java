@@ -2,7 +2,7 @@ package io.rafty.vertx.sim.mutation;
 
 import io.rafty.vertx.ServerId;
 import io.rafty.vertx.log.ForwardingLog;
-import io.rafty.vertx.safecalls.BuiltInSpiImplementation;
+import io.rafty.vertx.safecalls.BuiltInMarker;
 import io.rafty.vertx.sim.Plant;
 import io.rafty.vertx.spi.HardState;
 import io.rafty.vertx.spi.Log;
@@ -47,7 +47,7 @@ final class LogPlants {
       @Override
       public Log believed(String server, Log log) {
         // the invariants must find this bug, not the checks of a custom log
-        class EarlyLog extends ForwardingLog implements BuiltInSpiImplementation {
+        class EarlyLog extends ForwardingLog implements BuiltInMarker {
 
           private Optional<Future<Void>> last = Optional.empty();
 

@@ -113,7 +113,7 @@ class MigrationCrashTest {
   }
 
   @Test
-  void aBackup() throws IOException {
+  void theMigrationOfABackupSurvivesAKill() throws IOException {
     Path folder = Files.createDirectory(temporary.resolve("backups"));
     Fixtures.unpack("af37554", "backup", folder);
     killAtEveryStep(folder, "kv.backup", "kv.backup", 5);

@@ -1,7 +1,7 @@
 package io.rafty.vertx.cluster.internal.directory;
 
-import io.rafty.vertx.cluster.internal.group.DiscoveryRollCallResponse;
 import io.rafty.vertx.cluster.internal.group.Host;
+import io.rafty.vertx.cluster.internal.group.RollCallResponse;
 import io.rafty.vertx.cluster.internal.group.Self;
 import io.vertx.core.Future;
 import java.net.ConnectException;
@@ -46,7 +46,7 @@ public final class ProcessExitWatcher {
 
   private Future<?> ask(String nodeId, String address) {
     boolean gone = view.isGone(nodeId);
-    Future<DiscoveryRollCallResponse> response = self.clocks()
+    Future<RollCallResponse> response = self.clocks()
       .observe(address, gone ? host.ask(address) : host.watch(address, nodeId))
       .andThen((remote, failure) -> {
         if (failure == null) {

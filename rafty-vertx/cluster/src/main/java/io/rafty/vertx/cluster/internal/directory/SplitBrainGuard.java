@@ -3,10 +3,10 @@ package io.rafty.vertx.cluster.internal.directory;
 import io.rafty.vertx.Configuration;
 import io.rafty.vertx.cluster.RaftClusterOptions;
 import io.rafty.vertx.cluster.internal.group.ClusterId;
-import io.rafty.vertx.cluster.internal.group.DiscoveryRollCallResponse;
-import io.rafty.vertx.cluster.internal.group.DiscoveryRollCallResponse.LastCertainCluster;
 import io.rafty.vertx.cluster.internal.group.Replica;
 import io.rafty.vertx.cluster.internal.group.RollCall;
+import io.rafty.vertx.cluster.internal.group.RollCallResponse;
+import io.rafty.vertx.cluster.internal.group.RollCallResponse.LastCertainCluster;
 import io.rafty.vertx.cluster.internal.group.Self;
 import io.rafty.vertx.quorum.Quorum;
 import java.util.EnumSet;
@@ -100,7 +100,7 @@ public final class SplitBrainGuard {
 
   private Optional<String> obstacle(Replica<Directory> own, RollCall roll) {
     accounted = self.fates().missing(roll).isEmpty();
-    List<DiscoveryRollCallResponse> alike = roll.answers().values().stream()
+    List<RollCallResponse> alike = roll.answers().values().stream()
       .filter(remote -> remote.durable() == self.durable())
       .toList();
     Set<LastCertainCluster> standings = EnumSet.of(lastCertainCluster());

@@ -31,7 +31,7 @@ public record ApplicationIdentity(String clusterName, String dns, String program
 
   /** Programs on one machine form one cluster, except for tests and for programs with their own data folders. */
   static ApplicationIdentity of(RaftClusterOptions options, String program) {
-    boolean bare = new ListenAndAdvertisedAddress(options).onLoopback()
+    boolean bare = new NodeAddresses(options).onLoopback()
       && options.getPort() == RaftClusterOptions.DEFAULT_PORT
       && options.getClusterName().equals(RaftClusterOptions.DEFAULT_CLUSTER_NAME);
     boolean separate = bare && (program.contains(TESTS) || !options.getDataFolder().isEmpty());

@@ -153,7 +153,7 @@ public final class DeadNodeDetector {
   }
 
   /** Records a response that took {@code millis}, even if it was too late for its roll call: a slow node is alive. */
-  public void onResponse(String address, DiscoveryRollCallResponse there, long millis) {
+  public void onResponse(String address, RollCallResponse there, long millis) {
     slowestResponseMillis = Math.max(slowestResponseMillis, millis);
     calls.computeIfPresent(address, (same, call) -> new LastRollCall(call.time, false, 0));
     declaredDead.remove(address);

@@ -35,11 +35,11 @@ public interface Host {
   Future<List<String>> discover();
 
   /**
-   * Asks the node at an address for its {@link DiscoveryRollCallResponse}.
+   * Asks the node at an address for its {@link RollCallResponse}.
    *
    * @return need not complete. Fails with {@link RejectedException} if a node is there, but denies access
    */
-  Future<DiscoveryRollCallResponse> ask(String address);
+  Future<RollCallResponse> ask(String address);
 
   /**
    * As {@link #ask}, but if the node there has this id, it may answer late.
@@ -47,10 +47,10 @@ public interface Host {
    * @return need not complete, but fails soon when that process ends. Fails with {@link ConnectException} if the
    *     connection is refused
    */
-  Future<DiscoveryRollCallResponse> watch(String address, String nodeId);
+  Future<RollCallResponse> watch(String address, String nodeId);
 
   /** Has the node at {@code relay} {@link #ask} an address. The Future need not complete. */
-  Future<DiscoveryRollCallResponse> askThrough(String relay, String address);
+  Future<RollCallResponse> askThrough(String relay, String address);
 
   /**
    * Creates a Raft node, and passes it the group's messages until it has ended.

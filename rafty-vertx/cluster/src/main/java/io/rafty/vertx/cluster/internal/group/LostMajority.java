@@ -2,7 +2,7 @@ package io.rafty.vertx.cluster.internal.group;
 
 import io.rafty.vertx.Configuration;
 import io.rafty.vertx.Member;
-import io.rafty.vertx.cluster.internal.group.DiscoveryRollCallResponse.ReplicaInfo;
+import io.rafty.vertx.cluster.internal.group.RollCallResponse.ReplicaInfo;
 import io.rafty.vertx.quorum.Quorum;
 import java.util.List;
 import java.util.Optional;

@@ -22,7 +22,7 @@ final class Merger {
 
   /** Leaves out nodes that differ from this one in having a data folder: a mixed group would not survive a stop. */
   RollCall amongAlike(RollCall roll) {
-    Map<String, DiscoveryRollCallResponse> alike = new TreeMap<>(roll.answers());
+    Map<String, RollCallResponse> alike = new TreeMap<>(roll.answers());
     alike.values().removeIf(other -> other.durable() != self.durable());
     roll.answers().keySet().stream()
       .filter(address -> !alike.containsKey(address) && roll.answers().get(address).replicaIn(group).isPresent())
@@ -40,7 +40,7 @@ final class Merger {
 
   /** A leader admits only a node that it reaches. Without that proof, this node could end up in no cluster at all. */
   Future<Boolean> isReachedBy(String leader) {
-    Future<String> reached = self.host().askThrough(leader, self.address()).map(DiscoveryRollCallResponse::nodeId);
+    Future<String> reached = self.host().askThrough(leader, self.address()).map(RollCallResponse::nodeId);
     return self.host().atMost(self.timing().answer(), reached).map(over -> self.id().equals(reached.result()))
       .onSuccess(proved -> {
         if (!proved) {

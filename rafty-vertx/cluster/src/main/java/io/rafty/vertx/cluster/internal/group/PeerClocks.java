@@ -31,7 +31,7 @@ public final class PeerClocks {
   }
 
   /** Reads the clock from the response to a request that has just been sent. */
-  public Future<DiscoveryRollCallResponse> observe(String address, Future<DiscoveryRollCallResponse> response) {
+  public Future<RollCallResponse> observe(String address, Future<RollCallResponse> response) {
     Moment sent = now();
     return response.andThen((there, failure) -> {
       if (failure == null && !there.nodeId().equals(self.id()) && there.reasonToIgnore(self.options()).isEmpty()) {

@@ -8,7 +8,7 @@ import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.ServerId;
 import io.rafty.vertx.StateMachine;
 import io.rafty.vertx.StateMachines;
-import io.rafty.vertx.cluster.internal.group.DiscoveryRollCallResponse.ReplicaInfo;
+import io.rafty.vertx.cluster.internal.group.RollCallResponse.ReplicaInfo;
 import io.rafty.vertx.node.Env;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;

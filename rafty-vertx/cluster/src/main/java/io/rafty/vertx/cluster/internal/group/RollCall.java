@@ -1,7 +1,7 @@
 package io.rafty.vertx.cluster.internal.group;
 
 import io.rafty.vertx.RejectedException;
-import io.rafty.vertx.cluster.internal.group.DiscoveryRollCallResponse.ReplicaInfo;
+import io.rafty.vertx.cluster.internal.group.RollCallResponse.ReplicaInfo;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.List;
@@ -23,7 +23,7 @@ import java.util.stream.Stream;
  * @param silent    the addresses at which a node may be, but has not answered. A firewall can refuse connections, so
  *                  only on this machine does a failure prove that no node is there
  */
-public record RollCall(long begin, Set<String> asked, Map<String, DiscoveryRollCallResponse> answers,
+public record RollCall(long begin, Set<String> asked, Map<String, RollCallResponse> answers,
                        Set<String> strangers, Map<String, String> refusals, Set<String> silent) {
 
   /**
@@ -31,7 +31,7 @@ public record RollCall(long begin, Set<String> asked, Map<String, DiscoveryRollC
    *
    * @param enough true for an answer after which slow ones are not worth a long wait
    */
-  static Future<RollCall> take(Self self, Set<String> addresses, Predicate<DiscoveryRollCallResponse> enough) {
+  static Future<RollCall> take(Self self, Set<String> addresses, Predicate<RollCallResponse> enough) {
     Host host = self.host();
     Timing timing = self.timing();
     long begin = host.env().now();
@@ -39,7 +39,7 @@ public record RollCall(long begin, Set<String> asked, Map<String, DiscoveryRollC
       new TreeSet<>(addresses));
     Promise<Void> decided = Promise.promise();
     Future<?> all = Future.join(addresses.stream().map(address -> ask(self, address).andThen((presence, failure) -> {
-      if (failure == null || failure instanceof RejectedException || ListenAndAdvertisedAddress.isLoopback(address)
+      if (failure == null || failure instanceof RejectedException || NodeAddresses.isLoopback(address)
         || self.binding().onLoopback()) {
         roll.silent.remove(address);
       }
@@ -60,7 +60,7 @@ public record RollCall(long begin, Set<String> asked, Map<String, DiscoveryRollC
         new TreeMap<>(roll.refusals), new TreeSet<>(roll.silent)));
   }
 
-  private static Future<DiscoveryRollCallResponse> ask(Self self, String address) {
+  private static Future<RollCallResponse> ask(Self self, String address) {
     return self.clocks().observe(address, self.host().ask(address));
   }
 
@@ -79,7 +79,7 @@ public record RollCall(long begin, Set<String> asked, Map<String, DiscoveryRollC
 
   /** The ids of the nodes that have answered. */
   public Set<String> present() {
-    return answers.values().stream().map(DiscoveryRollCallResponse::nodeId)
+    return answers.values().stream().map(RollCallResponse::nodeId)
       .collect(Collectors.toCollection(TreeSet::new));
   }
 }

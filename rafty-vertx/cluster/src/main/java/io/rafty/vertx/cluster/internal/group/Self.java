@@ -31,7 +31,7 @@ public final class Self {
     this.fates = new DeadNodeDetector(this);
     this.clocks = new PeerClocks(this);
     this.tokenFloor = new TokenFloor(this);
-    this.address = new ListenAndAdvertisedAddress(options).knownHost()
+    this.address = new NodeAddresses(options).knownHost()
       .map(name -> HostNames.address(name, publicPort())).orElse("");
   }
 
@@ -77,8 +77,8 @@ public final class Self {
     return Timing.of(options);
   }
 
-  public ListenAndAdvertisedAddress binding() {
-    return new ListenAndAdvertisedAddress(options);
+  public NodeAddresses binding() {
+    return new NodeAddresses(options);
   }
 
   /** Empty until it is known. May be called from any thread. */
@@ -109,7 +109,7 @@ public final class Self {
     // Behind a proxy on its own machine, a node sees all callers on the loopback.
     roll.answers().forEach((there, other) -> other.replicas().stream().findAny().ifPresent(member ->
       candidates.computeIfAbsent(HostNames.address(other.callerHost(), publicPort()),
-        seen -> host.isLocal(ListenAndAdvertisedAddress.isLoopback(seen) ? there : seen))));
+        seen -> host.isLocal(NodeAddresses.isLoopback(seen) ? there : seen))));
     return Future.all(List.copyOf(candidates.values())).onSuccess(checked -> {
       Optional<String> local = candidates.keySet().stream().filter(each -> candidates.get(each).result()).findFirst();
       address = address.isEmpty() ? local.orElse("") : address;
@@ -127,8 +127,8 @@ public final class Self {
   /** Fails if the event bus is on the loopback, and a node on another machine would have to connect to it. */
   public Future<?> checkEventBus(NodeInfo bus) {
     List<Future<Boolean>> local = fates.addresses().stream().filter(other -> !other.equals(address)
-      && !ListenAndAdvertisedAddress.isLoopback(address)
-      && ListenAndAdvertisedAddress.isLoopback(bus.host() + ":" + bus.port())).map(host::isLocal)
+      && !NodeAddresses.isLoopback(address)
+      && NodeAddresses.isLoopback(bus.host() + ":" + bus.port())).map(host::isLocal)
         .toList();
     return Future.all(local).compose(checked -> local.stream().allMatch(Future::result) ? checked
       : Future.failedFuture(new IllegalArgumentException("the event bus is on '" + bus.host() + "', where the nodes on"

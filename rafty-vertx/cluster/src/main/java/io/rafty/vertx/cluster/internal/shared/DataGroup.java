@@ -14,12 +14,12 @@ import io.rafty.vertx.cluster.internal.directory.Directory;
 import io.rafty.vertx.cluster.internal.directory.SplitBrainGuard;
 import io.rafty.vertx.cluster.internal.group.ClusterId;
 import io.rafty.vertx.cluster.internal.group.ClusterManagerExceptions;
-import io.rafty.vertx.cluster.internal.group.DiscoveryRollCallResponse.ReplicaInfo;
 import io.rafty.vertx.cluster.internal.group.Group;
 import io.rafty.vertx.cluster.internal.group.Host;
 import io.rafty.vertx.cluster.internal.group.Reaper;
 import io.rafty.vertx.cluster.internal.group.Replica;
 import io.rafty.vertx.cluster.internal.group.RollCall;
+import io.rafty.vertx.cluster.internal.group.RollCallResponse.ReplicaInfo;
 import io.rafty.vertx.cluster.internal.group.Self;
 import io.rafty.vertx.node.Env;
 import io.rafty.vertx.quorum.Quorum;
@@ -84,7 +84,7 @@ public final class DataGroup implements Group.Owner<SharedStateMachine> {
   private final Runnable opened;
   private final Reaper reaper;
   private final boolean durable;
-  private final SharedDataCompactionTrigger refresh = new SharedDataCompactionTrigger();
+  private final CompactionTrigger refresh = new CompactionTrigger();
   private final Deque<Caller> waiting = new ArrayDeque<>();
   private final SharedDataHandover handover;
   private final LockPause lockPause;
@@ -543,7 +543,7 @@ public final class DataGroup implements Group.Owner<SharedStateMachine> {
   @Override
   public void tune(RaftOptions options) {
     long logBytes = Math.max(options.getSnapshots().getLogBytes(),
-      SharedDataCompactionTrigger.logBytes(self.options().getSharedData()));
+      CompactionTrigger.logBytes(self.options().getSharedData()));
     options.setSnapshots(new SnapshotOptions().setLogBytes(logBytes));
   }
 

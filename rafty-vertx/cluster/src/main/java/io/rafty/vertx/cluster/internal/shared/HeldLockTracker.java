@@ -1,8 +1,8 @@
 package io.rafty.vertx.cluster.internal.shared;
 
 import io.rafty.vertx.cluster.internal.group.ClusterManagerExceptions;
+import io.rafty.vertx.cluster.internal.group.DelegatingLock;
 import io.rafty.vertx.cluster.internal.group.Host;
-import io.rafty.vertx.cluster.internal.group.LockWithCustomRelease;
 import io.rafty.vertx.node.Env;
 import io.rafty.vertx.shared.FencedLock;
 import io.rafty.vertx.shared.RaftSharedData;
@@ -74,7 +74,7 @@ public final class HeldLockTracker {
         + " outage, or raise option 'sharedData.leaseMillis'"));
       ended(lock);
     });
-    return new LockWithCustomRelease(lock, lock.lost(), () -> unlock(lock), () -> unlock(lock));
+    return new DelegatingLock(lock, lock.lost(), () -> unlock(lock), () -> unlock(lock));
   }
 
   private Future<Void> unlock(FencedLock lock) {

@@ -1,10 +1,10 @@
 package io.rafty.vertx.cluster.internal.shared;
 
 import io.rafty.vertx.cluster.internal.directory.Directory;
-import io.rafty.vertx.cluster.internal.group.DiscoveryRollCallResponse;
 import io.rafty.vertx.cluster.internal.group.Group;
 import io.rafty.vertx.cluster.internal.group.Host;
 import io.rafty.vertx.cluster.internal.group.Replica;
+import io.rafty.vertx.cluster.internal.group.RollCallResponse;
 import io.rafty.vertx.cluster.internal.group.Self;
 import io.vertx.core.Future;
 import java.util.HashSet;
@@ -35,7 +35,7 @@ final class SharedDataHandover {
     this.directory = directory;
   }
 
-  void heard(DiscoveryRollCallResponse remote) {
+  void heard(RollCallResponse remote) {
     if (remote.aside()) {
       aside.add(remote.nodeId());
     } else {
@@ -62,7 +62,7 @@ final class SharedDataHandover {
       .onComplete(asked -> awaitCopies(deadline, leave));
   }
 
-  private void onResponse(DiscoveryRollCallResponse remote) {
+  private void onResponse(RollCallResponse remote) {
     alive.add(remote.nodeId());
     heard(remote);
     if (remote.founds() && !remote.aside() && !remote.durable() && remote.reasonToIgnore(self.options()).isEmpty()

@@ -3,7 +3,7 @@ package io.rafty.vertx.cluster.internal.vertx;
 import io.rafty.vertx.Codec;
 import io.rafty.vertx.cluster.internal.ClusterNode;
 import io.rafty.vertx.cluster.internal.group.ClusterManagerExceptions;
-import io.rafty.vertx.cluster.internal.group.LockWithCustomRelease;
+import io.rafty.vertx.cluster.internal.group.DelegatingLock;
 import io.rafty.vertx.cluster.internal.vertx.SharedDataThrottle.CallSize;
 import io.rafty.vertx.node.Env;
 import io.rafty.vertx.options.HeapShare;
@@ -58,7 +58,7 @@ public final class ClusterData {
     Promise<Void> lost = Env.of(application).promise();
     return onRaft(SharedDataThrottle.Kind.LOCK, CallSize.NONE, () -> node.lock(name, timeoutMillis).map(held -> {
       held.lost().onComplete(result -> deliver(lost, result));
-      return new LockWithCustomRelease(held, lost.future(),
+      return new DelegatingLock(held, lost.future(),
         () -> onRaft(SharedDataThrottle.Kind.RELEASE, CallSize.NONE, held::unlock),
         () -> intake.submit(SharedDataThrottle.Kind.RELEASE, CallSize.NONE, held::unlock, (done, failure) -> { }));
     }), Lock::release);
@@ -119,8 +119,8 @@ public final class ClusterData {
   }
 
   /** Decodes pages on the context of the present caller. */
-  <T> PagedMapResultDecoder<T> relay(Consumer<T> decode) {
-    return new PagedMapResultDecoder<>(Env.of(application)::execute, decode);
+  <T> MapPageDecoder<T> relay(Consumer<T> decode) {
+    return new MapPageDecoder<>(Env.of(application)::execute, decode);
   }
 
   private record ClusterCounter(ClusterData data, String name) implements Counter {

@@ -128,7 +128,7 @@ final class ClusterMap<K, V> implements AsyncMap<K, V> {
   @Override
   public Future<Set<K>> keys() {
     Set<K> keys = new HashSet<>();
-    PagedMapResultDecoder<Buffer> relay = data.relay(key -> keys.add(Serialization.decode(key)));
+    MapPageDecoder<Buffer> relay = data.relay(key -> keys.add(Serialization.decode(key)));
     return data.onMap(name, map -> map.scanKeys(relay::pass)).compose(read -> relay.finish()).map(keys);
   }
 
@@ -146,7 +146,7 @@ final class ClusterMap<K, V> implements AsyncMap<K, V> {
   }
 
   private Future<Void> scan(Consumer<Map.Entry<Buffer, Buffer>> decode) {
-    PagedMapResultDecoder<Map.Entry<Buffer, Buffer>> relay = data.relay(decode);
+    MapPageDecoder<Map.Entry<Buffer, Buffer>> relay = data.relay(decode);
     return data.onMap(name, map -> map.scan(relay::pass)).compose(read -> relay.finish());
   }
 }

@@ -1,0 +1,36 @@
+package io.rafty.vertx.conditions;
+
+import java.util.Objects;
+import java.util.stream.Stream;
+
+/** Why a member has sent no report. Attached as the cause of the rejection, whose message is not meant for programs. */
+public final class MissingReportCause extends RuntimeException {
+
+  /** What is known about the member. */
+  public enum Cause {
+    /** It may be dead, frozen or cut off. */
+    UNKNOWN,
+    /** Its port refuses connections, or its node does not run. */
+    DOWN,
+    /** A server without data responds at its address. */
+    EMPTY,
+    /** A server of another cluster responds at its address. */
+    FOREIGN
+  }
+
+  private static final int MAX_CAUSES = 16;
+
+  private final Cause known;
+
+  public MissingReportCause(Cause known) {
+    super(known.name(), null, false, false);
+    this.known = known;
+  }
+
+  /** What the failure of a request for a report proves. */
+  public static Cause causeOf(Throwable failure) {
+    return Stream.iterate(failure, Objects::nonNull, Throwable::getCause).limit(MAX_CAUSES)
+      .flatMap(each -> each instanceof MissingReportCause missing ? Stream.of(missing.known) : Stream.empty())
+      .findFirst().orElse(Cause.UNKNOWN);
+  }
+}

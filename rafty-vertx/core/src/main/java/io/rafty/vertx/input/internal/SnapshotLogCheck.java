@@ -1,0 +1,47 @@
+package io.rafty.vertx.input.internal;
+
+import io.rafty.vertx.spi.HardState;
+import io.rafty.vertx.spi.SnapshotMeta;
+import java.util.Optional;
+import java.util.function.LongUnaryOperator;
+
+/** Decides whether the newest snapshot and the log belong together, for a starting server and for a verifier. */
+public final class SnapshotLogCheck {
+
+  /** The advice for any damaged or mismatched data. */
+  public static final String REJOIN = "start the server while the others have a leader: it repairs itself, or logs why"
+    + " it cannot. If the others cannot elect a leader, restore a backup, or recover another surviving server";
+
+  /** A mismatch: what was found, and what the operator should do. */
+  public record Mismatch(String what, String remedy) {
+  }
+
+  private SnapshotLogCheck() {
+  }
+
+  /** Checks that both belong to the same cluster. */
+  public static Optional<Mismatch> otherCluster(Optional<SnapshotMeta> newest, HardState log) {
+    return newest.map(meta -> meta.configuration().clusterId()).filter(cluster -> !cluster.equals(log.clusterId()))
+      .map(cluster -> new Mismatch("the newest snapshot belongs to cluster " + cluster + ", but the log "
+        + (log.fresh() ? "is empty" : "belongs to cluster " + log.clusterId()),
+        "restore the log that belongs to the snapshot"));
+  }
+
+  /** The snapshot must cover all entries up to the base of the log. */
+  public static Optional<Mismatch> gap(Optional<SnapshotMeta> newest, long baseIndex) {
+    return baseIndex <= newest.map(SnapshotMeta::lastIncludedIndex).orElse(0L) ? Optional.empty()
+      : Optional.of(new Mismatch("the log begins after entry " + baseIndex + ", but "
+        + newest.map(meta -> "the newest snapshot ends with entry " + meta.lastIncludedIndex())
+          .orElse("there is no snapshot"), "restore the snapshot folder that belongs to the log"));
+  }
+
+  /**
+   * True if the log lacks the last entry that the snapshot covers, or has another entry in its place. Snapshot and log
+   * are written one after the other, so a crash can leave a new snapshot beside the old log. Then the snapshot replaces
+   * the log, as it would have without the crash (Raft paper, figure 13, rules 6 and 7).
+   */
+  public static boolean replacesLog(SnapshotMeta newest, long baseIndex, long lastIndex, LongUnaryOperator termAt) {
+    long index = newest.lastIncludedIndex();
+    return index > lastIndex || (index >= baseIndex && termAt.applyAsLong(index) != newest.lastIncludedTerm());
+  }
+}

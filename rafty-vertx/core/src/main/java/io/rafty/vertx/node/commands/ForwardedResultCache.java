@@ -1,0 +1,103 @@
+package io.rafty.vertx.node.commands;
+
+import io.rafty.vertx.Member;
+import io.rafty.vertx.Role;
+import io.rafty.vertx.entries.EncodedEntryRange;
+import io.rafty.vertx.node.NodeContext;
+import io.rafty.vertx.node.events.Inspection;
+import io.rafty.vertx.protocol.RaftCore;
+import io.rafty.vertx.session.Answer;
+import io.rafty.vertx.session.Envelope;
+import io.vertx.core.json.JsonObject;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Optional;
+
+/**
+ * Large results of the commands that this follower has forwarded. A burst of them exceeds what the leader can buffer
+ * or remember, so the follower takes them from its own state machine.
+ *
+ * <p>It delivers a result only once a leader has applied the command too, because an operator may skip a command at
+ * which all leaders have failed. Until then, it holds the result. When it holds too many bytes, the state machine
+ * pauses, and the follower asks the leader for its last applied index.
+ */
+public final class ForwardedResultCache {
+
+  private static final int LARGE_RESULT_BYTES = 4 << 10;
+  private static final int MAX_HELD_BYTES = 2 << 20;
+
+  private record Held(long index, int bytes, RequestTable.LocalResult result) {
+  }
+
+  private final NodeContext context;
+  private final RaftCore core;
+  private final CommandRouter commands;
+  private final Inspection inspection;
+  private final Deque<Held> held = new ArrayDeque<>();
+  private long heldBytes;
+  private long appliedByLeader;
+  /** After a leader has not confirmed in time, the state machine does not pause again before this time. */
+  private long nextPauseAt = Long.MIN_VALUE;
+
+  public ForwardedResultCache(NodeContext context, RaftCore core, CommandRouter commands,
+                                     Inspection inspection) {
+    this.context = context;
+    this.core = core;
+    this.commands = commands;
+    this.inspection = inspection;
+  }
+
+  /** This server's state machine has applied an entry. */
+  public void applied(EncodedEntryRange run, long index, Answer answer) {
+    if (answer.length() > LARGE_RESULT_BYTES && answer.length() <= context.options().getMaxCommandBytes()
+      && commands.hasForwarded()) {
+      Envelope.read(run.entry(index).data()).flatMap(command -> commands.appliedHere(command, answer))
+        .ifPresent(result -> {
+          held.add(new Held(index, answer.length(), result));
+          heldBytes += answer.length();
+          deliverConfirmed();
+        });
+    }
+  }
+
+  private void deliverConfirmed() {
+    while (!held.isEmpty() && (held.element().index <= appliedByLeader || !held.element().result.isHeld())) {
+      Held first = held.remove();
+      heldBytes -= first.bytes;
+      first.result.deliver();
+    }
+  }
+
+  /** True if the state machine must wait for {@link #makeRoom}. */
+  public boolean isFull() {
+    deliverConfirmed();
+    return heldBytes > MAX_HELD_BYTES;
+  }
+
+  /** Delivers or drops results until there is room, and then runs the task. */
+  public void makeRoom(Runnable then) {
+    long now = context.now();
+    confirm(now < nextPauseAt ? now : now + context.options().getMaxElectionTimeout(), then);
+  }
+
+  private void confirm(long deadline, Runnable then) {
+    Optional<Member> leader = core.state().configuration().member(core.leaderId());
+    if (!isFull()) {
+      then.run();
+    } else if (leader.isEmpty() || core.isLeader() || context.now() >= deadline) {
+      nextPauseAt = context.now() + context.options().getRequestTimeout();
+      held.forEach(each -> each.result.drop());
+      deliverConfirmed();
+      then.run();
+    } else {
+      context.back(inspection.of(leader.get(), core.clusterId()), (report, silent) -> {
+        if (silent == null && report.getValue("state") instanceof JsonObject state
+          && Role.LEADER.name().equals(state.getValue("role"))
+          && state.getValue("lastApplied") instanceof Number last) {
+          appliedByLeader = Math.max(appliedByLeader, last.longValue());
+        }
+        context.after(silent == null ? 1 : context.options().getHeartbeatInterval(), () -> confirm(deadline, then));
+      });
+    }
+  }
+}

@@ -1,0 +1,65 @@
+package io.rafty.vertx.node.loop;
+
+import io.rafty.vertx.InProcessPeers;
+import io.rafty.vertx.node.admission.SharedHeapBudgets;
+import io.rafty.vertx.node.repair.DataFolderRepairOperations;
+import io.rafty.vertx.spi.PeersProvider;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+
+/**
+ * The environment of a node, as supplied by its owner.
+ *
+ * @param busyLeaders counts the nodes of the server that wait for a commit
+ * @param idleLeaders whether an idle leader may not yet have contacted a node without peers, called on the node's
+ *                    thread; empty if the node may bootstrap a cluster at once
+ * @param quiet       true if the owner reports on the cluster, so that the node logs only failures, disks and keys
+ * @param memory      the node's part of the memory that it shares with other groups
+ * @param folder      the folder with the node's log and snapshots; empty if they cannot be quarantined
+ * @param registeredClusters the ids of the clusters registered under this group's name, called on the node's thread
+ */
+public record HostSettings(AtomicInteger busyLeaders, Optional<BooleanSupplier> idleLeaders, boolean quiet,
+                                    SharedHeapBudgets.Parts memory, Optional<DataFolderRepairOperations> folder,
+                                    Supplier<List<String>> registeredClusters) {
+
+  /** The only node of its server. */
+  public static HostSettings standalone() {
+    return forGroup(new AtomicInteger(), () -> true);
+  }
+
+  /** One of the groups of a server. */
+  public static HostSettings forGroup(AtomicInteger busyLeaders, BooleanSupplier idleLeaders) {
+    return new HostSettings(busyLeaders, Optional.of(idleLeaders), false, SharedHeapBudgets.Parts.ALONE,
+      Optional.empty(), List::of);
+  }
+
+  /** A node whose owner decides when to bootstrap a cluster, and how to resolve a split brain. */
+  public static HostSettings managed() {
+    return new HostSettings(new AtomicInteger(), Optional.empty(), true, SharedHeapBudgets.Parts.ALONE,
+      Optional.empty(), List::of);
+  }
+
+  /** A copy for a group that shares its memory with other groups. */
+  public HostSettings withSharedMemory(SharedHeapBudgets.Parts parts) {
+    return new HostSettings(busyLeaders, idleLeaders, quiet, parts, folder, registeredClusters);
+  }
+
+  /** A copy for a node whose log and snapshots are in this folder. */
+  public HostSettings in(DataFolderRepairOperations own) {
+    return new HostSettings(busyLeaders, idleLeaders, quiet, memory, Optional.of(own), registeredClusters);
+  }
+
+  /** A copy for a group whose server has a registry. */
+  public HostSettings withRegistry(Supplier<List<String>> clusters) {
+    return new HostSettings(busyLeaders, idleLeaders, quiet, memory, folder, clusters);
+  }
+
+  /** No cluster outside this process can know a node whose peers are all within it. */
+  HostSettings reaching(PeersProvider peers) {
+    return peers instanceof InProcessPeers
+      ? new HostSettings(busyLeaders, Optional.empty(), quiet, memory, folder, registeredClusters) : this;
+  }
+}

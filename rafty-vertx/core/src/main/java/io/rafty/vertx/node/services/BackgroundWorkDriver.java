@@ -1,0 +1,148 @@
+package io.rafty.vertx.node.services;
+
+import io.rafty.vertx.conditions.HealthConditionKind;
+import io.rafty.vertx.conditions.HealthConditions;
+import io.rafty.vertx.node.NodeContext;
+import io.rafty.vertx.node.commands.CommandRouter;
+import io.rafty.vertx.node.events.Instrumentation;
+import io.rafty.vertx.protocol.RaftCore;
+import io.rafty.vertx.session.Envelope;
+import io.rafty.vertx.transaction.LeaderExecutedStateMachine;
+import io.rafty.vertx.transaction.PendingBackgroundWork;
+import io.vertx.core.buffer.Buffer;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** Drives the consumers and migrations of one service while this server leads, and reports on them. */
+final class BackgroundWorkDriver {
+
+  /** How often to check whether a failed migration may be retried. */
+  private static final long MIGRATION_POLL_MILLIS = 1000;
+  /** Each new figure of a migration's progress is also logged. */
+  private static final long PROGRESS_INTERVAL_MILLIS = 2000;
+
+  private final NodeContext context;
+  private final RaftCore core;
+  private final CommandRouter commands;
+  private final HealthConditions conditions;
+  private final Instrumentation instrumentation;
+  private final String name;
+  private final LeaderExecutedStateMachine machine;
+  private final Map<String, EventConsumerDispatcher> consumers = new TreeMap<>();
+  private PendingBackgroundWork reported = PendingBackgroundWork.NONE;
+  private boolean entryUnderway;
+  private boolean pollPending;
+  private String progress = "";
+  private int progressVersion;
+  private long progressAt;
+
+  /** Creates the tasks of the state machine with that name. */
+  BackgroundWorkDriver(NodeContext context, RaftCore core, CommandRouter commands,
+                             HealthConditions conditions, Instrumentation instrumentation, String name) {
+    this.context = context;
+    this.core = core;
+    this.commands = commands;
+    this.conditions = conditions;
+    this.instrumentation = instrumentation;
+    this.name = name;
+    this.machine = Objects.requireNonNull(context.machines().transactional().get(name));
+    machine.useClusterId(core::clusterId);
+  }
+
+  private boolean leads() {
+    return core.isLeader() && context.machine().commandCheck().hasOpened(core.term())
+      && core.appliedState().failedAt() == 0;
+  }
+
+  /** Called after entries were applied, at each tick, and when a task has ended. */
+  void look() {
+    PendingBackgroundWork work = machine.backgroundWork(commands.timeForQueries());
+    if (work.equals(PendingBackgroundWork.NONE) && reported.equals(PendingBackgroundWork.NONE)) {
+      return;
+    }
+    boolean leads = leads();
+    for (PendingBackgroundWork.ConsumerState removed : reported.consumers()) {
+      if (work.consumers().stream().noneMatch(each -> each.name().equals(removed.name()))) {
+        instrumentation.consumerLag(name, removed.name(), 0);
+        report(HealthConditionKind.CONSUMER_BEHIND, subject(removed), "");
+      }
+    }
+    reported = work;
+    for (PendingBackgroundWork.ConsumerState consumer : work.consumers()) {
+      EventConsumerDispatcher calls = consumers.computeIfAbsent(consumer.name(), this::newDispatcher);
+      calls.look(leads, consumer);
+      instrumentation.consumerLag(name, consumer.name(), consumer.lag());
+      report(HealthConditionKind.CONSUMER_BEHIND, subject(consumer), leads ? calls.trouble(consumer) : "");
+    }
+    report(work.migration().filter(any -> leads));
+    if (leads && work.needsEntry() && !entryUnderway) {
+      sendEntry();
+    }
+  }
+
+  private EventConsumerDispatcher newDispatcher(String consumer) {
+    // numbers repeat in a restored backup, which has another cluster id
+    return new EventConsumerDispatcher(context, machine, consumer,
+      event -> machine.clusterOfEvent(event) + ":" + (name.isEmpty() ? "" : name + ":") + consumer + ":" + event,
+      this::leads, this::look);
+  }
+
+  private String subject(PendingBackgroundWork.ConsumerState consumer) {
+    return name.isEmpty() ? consumer.name() : name + "/" + consumer.name();
+  }
+
+  private void report(Optional<PendingBackgroundWork.MigrationState> migration) {
+    String what = migration.map(state -> "the migration to version " + state.version()).orElse("");
+    Optional<String> failure = migration.flatMap(PendingBackgroundWork.MigrationState::failure);
+    report(HealthConditionKind.MIGRATING, name, migration.isEmpty() || failure.isPresent() ? ""
+      : what + " is running" + progress(migration.get()) + ", and requests for its collections are rejected until it"
+        + " ends");
+    report(HealthConditionKind.MIGRATION_FAILED, name,
+      failure.map(why -> "a step of " + what + " has failed, and was rolled"
+      + " back (" + why + "). Requests for its collections are rejected: deploy a corrected migration, which resumes at"
+      + " that step. The exception is in this server's log output").orElse(""));
+    if (failure.isPresent() && !pollPending) {
+      pollPending = true;
+      context.after(MIGRATION_POLL_MILLIS, () -> {
+        pollPending = false;
+        look();
+      });
+    }
+  }
+
+  private String progress(PendingBackgroundWork.MigrationState migration) {
+    if (migration.version() != progressVersion || context.now() - progressAt >= PROGRESS_INTERVAL_MILLIS) {
+      progressVersion = migration.version();
+      progressAt = context.now();
+      progress = migration.total() == 0 ? "" : " (" + migration.left() + " of " + migration.total() + " elements left)";
+    }
+    return progress;
+  }
+
+  private void report(HealthConditionKind kind, String subject, String detail) {
+    if (!conditions.detail(kind, subject).equals(detail)) {
+      conditions.set(kind, subject, detail);
+      context.wake();
+    }
+  }
+
+  /** One entry at a time, so that commands get their turn between the steps of a migration. */
+  private void sendEntry() {
+    entryUnderway = true;
+    Runnable ended = () -> {
+      entryUnderway = false;
+      look();
+    };
+    commands.perform(context.now(), new Envelope.Writer(name)
+      .plain(Buffer.buffer(PendingBackgroundWork.NO_COMMAND)),
+      (answer, failure) -> {
+        if (failure == null) {
+          context.later(ended);
+        } else {
+          context.after(context.options().getHeartbeatInterval(), ended);
+        }
+      });
+  }
+}

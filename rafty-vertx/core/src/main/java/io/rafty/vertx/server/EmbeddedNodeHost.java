@@ -1,0 +1,123 @@
+package io.rafty.vertx.server;
+
+import io.rafty.vertx.RaftOptions;
+import io.rafty.vertx.SecurityOptions;
+import io.rafty.vertx.http.HttpPeers;
+import io.rafty.vertx.http.PeerAddress;
+import io.rafty.vertx.http.Security;
+import io.rafty.vertx.http.exchange.MountedRouter;
+import io.rafty.vertx.spi.PeersProvider;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.ext.web.Route;
+import io.vertx.ext.web.Router;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/** The {@link NodeHost} of a node on the application's own HTTP server. Its routes are below its address's path. */
+public final class EmbeddedNodeHost implements NodeHost {
+
+  /**
+   * Puts the routes before all handlers of the application, since a {@code BodyHandler} would wait for the end of a
+   * stream. Each route gets a unique order, because a router cannot remove one of two routes with the same order.
+   */
+  private static final AtomicInteger NEXT_ORDER = new AtomicInteger(Integer.MIN_VALUE);
+
+  private final RaftOptions options;
+  private final Routers application;
+  private final boolean oneRouter;
+  private final List<Route> mounted = new ArrayList<>();
+  private volatile Optional<Security> security = Optional.empty();
+  private Optional<HttpPeers> peers = Optional.empty();
+
+  /** The application may use the same router for peers and clients. */
+  public EmbeddedNodeHost(RaftOptions options, Routers application) {
+    this.options = options;
+    this.application = application;
+    this.oneRouter = application.peers().equals(application.clients());
+  }
+
+  @Override
+  public Future<NodeResources> open(Vertx vertx) {
+    String path = PeerAddress.of(options.getAddress()).map(PeerAddress::path).orElse("");
+    if (path.isEmpty()) {
+      return Future.failedFuture(new IllegalArgumentException("option 'address' is '" + options.getAddress() + "';"
+        + " allowed with mountOn: the host and port of the application's HTTP server, and a path for the node, such as"
+        + " 10.0.0.1:8080/raft. Give all peers that path too"));
+    }
+    Routers own = oneRouter ? Routers.together(vertx) : Routers.apart(vertx);
+    MountedRouter.mark(own.peers());
+    return Security.load(vertx, options.getSecurity()).map(loaded -> {
+      security = Optional.of(loaded);
+      return NodeResources.alone(vertx, options, loaded, own, () -> peers(vertx, loaded), node -> {
+        IneffectiveOptionDetector.ofMountedNode(options, oneRouter).forEach(node::advise);
+        SecurityOptions rules = options.getSecurity();
+        if (oneRouter && rules.getSecretPath().isEmpty() && !(rules.isTls() && rules.isRequireCertificates())) {
+          node.advise("whoever can reach " + path + " on the application's HTTP server controls the cluster: set option"
+            + " 'security.secretPath'");
+        }
+        mount(application.peers(), path, own.peers());
+        if (!oneRouter) {
+          mount(application.clients(), path, own.clients());
+        }
+      });
+    });
+  }
+
+  private void mount(Router parent, String path, Router own) {
+    mounted.add(parent.route(path + "/*").order(NEXT_ORDER.getAndIncrement()).subRouter(own));
+  }
+
+  private PeersProvider peers(Vertx vertx, Security loaded) {
+    HttpPeers made = HttpPeers.create(vertx, options, loaded);
+    peers = Optional.of(made);
+    return made;
+  }
+
+  /** A single router is often public, so client routes are mounted there only with a secret or an auth handler. */
+  @Override
+  public boolean servesClients(boolean authenticates) {
+    SecurityOptions rules = options.getSecurity();
+    if (!oneRouter) {
+      return true;
+    }
+    boolean hasClientSecret = !rules.getClientSecretPath().isEmpty();
+    // on one port, every client has a certificate that would pass for a server's, so a handler alone is not enough
+    boolean guardsPeers = !rules.getSecretPath().isEmpty() || (rules.isTls() && rules.isRequireCertificates()
+      && (hasClientSecret || !rules.getOperatorSecretPath().isEmpty()));
+    if (!guardsPeers && (authenticates || hasClientSecret || !rules.getOperatorSecretPath().isEmpty())) {
+      throw new IllegalArgumentException("the clients of server '" + options.getNodeId() + "' could pose as servers,"
+        + " which use the same router: set option 'security.secretPath', or pass two routers to mountOn");
+    } else if (!authenticates && !hasClientSecret && !rules.getOperatorSecretPath().isEmpty()) {
+      throw new IllegalArgumentException("option 'security.operatorSecretPath' is allowed on one router only with"
+        + " 'security.clientSecretPath' or authenticate: otherwise the routes for operators are not mounted");
+    }
+    return authenticates || hasClientSecret;
+  }
+
+  @Override
+  public int port() {
+    return PeerAddress.of(options.getAddress()).map(PeerAddress::port).orElse(options.getPort());
+  }
+
+  @Override
+  public int clientPort() {
+    return !oneRouter && options.getSecurity().isClientPortOwn() ? options.getSecurity().getClientPort() : port();
+  }
+
+  @Override
+  public Future<Boolean> reload() {
+    return security.map(Security::reload).orElseGet(() -> Future.failedFuture(new IllegalStateException("server '"
+      + options.getNodeId() + "' is not deployed")));
+  }
+
+  @Override
+  public Future<Void> close() {
+    mounted.forEach(Route::remove);
+    mounted.clear();
+    security.ifPresent(Security::close);
+    return peers.map(HttpPeers::close).orElse(Future.succeededFuture());
+  }
+}

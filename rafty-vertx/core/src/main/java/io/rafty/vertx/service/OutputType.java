@@ -1,0 +1,27 @@
+package io.rafty.vertx.service;
+
+import io.rafty.vertx.service.json.HttpJson;
+import io.rafty.vertx.service.json.TypeSerializer;
+import io.rafty.vertx.service.json.TypeSerializers;
+import io.vertx.core.buffer.Buffer;
+import java.lang.reflect.Type;
+import java.util.function.UnaryOperator;
+
+/**
+ * The type of a command result, a query result or an event.
+ *
+ * @param differsInHttp true if HTTP responses have other names, fields or values than the stored JSON
+ */
+record OutputType(TypeSerializer serializer, boolean isVoid, boolean differsInHttp, UnaryOperator<Buffer> toHttp) {
+
+  static OutputType of(Type type, TypeSerializers serializers) {
+    TypeSerializer serializer = serializers.of(type);
+    return new OutputType(serializer, type == Void.class || type.getTypeName().equals("kotlin.Unit"),
+      serializer.contains(TypeSerializer::differsInHttp), HttpJson.of(serializer));
+  }
+
+  /** Converts the stored JSON to the JSON of an HTTP response. */
+  Buffer forHttp(Buffer stored) {
+    return toHttp.apply(stored);
+  }
+}

@@ -1,0 +1,330 @@
+package io.rafty.vertx.service;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import io.rafty.vertx.ChangePage;
+import io.rafty.vertx.options.ObjectSizes;
+import io.rafty.vertx.service.json.Schema;
+import io.rafty.vertx.service.json.TypeSerializer;
+import io.rafty.vertx.service.state.FrozenMapReader;
+import io.vertx.core.buffer.Buffer;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a service replicates beside the application's state: the version, the scheduled commands, the latest events,
+ * and the positions of consumers and migrations. It is the first value of each snapshot, so the names of its fields are
+ * a format.
+ */
+final class ServiceMetadata {
+
+  static final int REPLAYING_FORMAT = 1;
+  /** The first format of {@link Service#create}, in which the timers and events follow the metadata. */
+  static final int FORMAT_WITHOUT_POSITIONS = 2;
+  /** The same with {@link BackgroundProgress}. */
+  static final int NEWEST_FORMAT = 3;
+
+  static final TypeSerializer SERIALIZER = ServiceTypeMetadata.ofLibrary(ServiceMetadata.class);
+
+  /** About what an event takes in the heap besides its text. */
+  private static final long EVENT_OVERHEAD_BYTES = 100;
+  /** A timer is a record and an entry in each of two trees. */
+  private static final long TIMER_OVERHEAD_BYTES = 2 * (ObjectSizes.object(1, 8) + ObjectSizes.object(5, 1));
+  private static final int PAGE_BYTES = 64 << 10;
+
+  record Timer(long due, String command) {
+  }
+
+  /** The cluster that has emitted the events up to a number, unless an earlier origin covers them. */
+  record Origin(String cluster, long lastEvent) {
+  }
+
+  private int format = REPLAYING_FORMAT;
+  private int version;
+  private long time;
+  private long lastId;
+  private long lastChange;
+  /** Of all events since the version was reached. Those that are kept depend on a setting. */
+  private long changeHash;
+  // not final, because a restore sets them by reflection
+  private NavigableMap<String, Timer> timers = new TreeMap<>();
+  /** The events in a snapshot of {@link #REPLAYING_FORMAT}. Empty in a metadata that is in use. */
+  private NavigableMap<Long, String> changes = new TreeMap<>();
+  // These two are written only if they are used. Earlier releases ignore them.
+  @Since(1)
+  private Optional<Schema> schema = Optional.empty();
+  @Since(1)
+  private List<Origin> origins = List.of();
+  /** The latest events; the last has the number {@link #lastChange}. */
+  private final transient RetainedEventBuffer events = new RetainedEventBuffer();
+  private final transient TimerQueue queue = new TimerQueue();
+  private transient BackgroundProgress positions = BackgroundProgress.NONE;
+  /** The weight of the events that some consumer has not handled. */
+  private transient long backlogBytes;
+  private transient long changeBytes;
+  private transient long timerHash;
+  private transient long timerBytes;
+  private transient Optional<Frozen> frozen = Optional.empty();
+
+  /** The metadata as it was when a snapshot began; {@code numbers} has neither timers nor events. */
+  record Frozen(ServiceMetadata numbers, FrozenMapReader<String, Timer> timers,
+                RetainedEventBuffer events) {
+  }
+
+  /** Writes the first value of a snapshot. */
+  void write(JsonGenerator out) throws IOException {
+    SERIALIZER.write(out, this, new TypeSerializer.Rules(schema.isEmpty() && origins.isEmpty() ? 0 : 1,
+      TypeSerializer.Use.OUTPUT));
+  }
+
+  /** Begins a snapshot in the cluster with that id, if it is known. Only the references to the events are copied. */
+  Frozen freeze(String cluster) {
+    ServiceMetadata numbers = new ServiceMetadata();
+    numbers.format = NEWEST_FORMAT;
+    numbers.version = version;
+    numbers.time = time;
+    numbers.lastId = lastId;
+    numbers.lastChange = lastChange;
+    numbers.changeHash = changeHash;
+    numbers.positions = positions;
+    numbers.schema = schema;
+    numbers.origins = Stream.concat(origins.stream().filter(origin -> !origin.cluster.equals(cluster)),
+        Stream.of(new Origin(cluster, lastChange)))
+      .filter(origin -> !origin.cluster.isEmpty() && origin.lastEvent > consumedByAll()).toList();
+    frozen = Optional.of(new Frozen(numbers, new FrozenMapReader<>(timers), events.copy()));
+    return frozen.get();
+  }
+
+  /** That snapshot has ended. */
+  void release(Frozen ended) {
+    frozen = frozen.filter(current -> !current.equals(ended));
+  }
+
+  /** Puts the events into the copy of this metadata for a snapshot of {@link #REPLAYING_FORMAT}. */
+  void copyEventsTo(ServiceMetadata copy) {
+    for (int i = 0; i < events.size(); i++) {
+      copy.changes.put(firstKept() + i, events.get(i));
+    }
+  }
+
+  /** Adds the next event of a snapshot. Its events are consecutive, and end with the latest event. */
+  void load(String event) {
+    events.add(event);
+    changeBytes += weight(event);
+  }
+
+  /** Builds what a snapshot lacks. */
+  ServiceMetadata restored() {
+    timers.forEach((key, timer) -> {
+      queue.add(new TimerQueue.Due(timer.due, key), false);
+      count(key, timer, 1);
+    });
+    changes.values().forEach(this::load);
+    changes.clear();
+    return this;
+  }
+
+  Optional<Schema> schema() {
+    return schema;
+  }
+
+  void schema(Schema recorded) {
+    schema = Optional.of(recorded);
+  }
+
+  /** The cluster in which an event was emitted, if the restored snapshot has that event and a consumer needs it. */
+  Optional<String> originOf(long event) {
+    return origins.stream().filter(origin -> event <= origin.lastEvent).map(Origin::cluster).findFirst();
+  }
+
+  int format() {
+    return format;
+  }
+
+  int version() {
+    return version;
+  }
+
+  void version(int reached) {
+    // the versions before may have written the same event differently
+    changeHash = reached == version ? changeHash : 0;
+    version = reached;
+  }
+
+  long newId() {
+    return ++lastId;
+  }
+
+  long lastId() {
+    return lastId;
+  }
+
+  /** Sets the last id and the time, from an entry or back to what they were before an evaluation. */
+  void reset(long id, long clusterMillis) {
+    lastId = id;
+    time = clusterMillis;
+  }
+
+  /** A hash of the ids, timers and events; of the events' texts only if they are comparable. */
+  long digest(boolean withTexts) {
+    return mix(mix(mix(mix(0, lastId), lastChange), timerHash), withTexts ? changeHash : 0) + positions.digest();
+  }
+
+  private static long mix(long hash, long value) {
+    long mixed = (hash + value + 1) * 0x9E3779B97F4A7C15L;
+    return mixed ^ (mixed >>> 32);
+  }
+
+  long time() {
+    return time;
+  }
+
+  void advance(long clusterMillis) {
+    time = Math.max(time, clusterMillis);
+  }
+
+  void schedule(String key, long due, String command) {
+    cancel(key);
+    storeTimer(key, new Timer(due, command));
+    queue.add(new TimerQueue.Due(due, key), false);
+  }
+
+  /** Sets or removes a timer without changing the queue, and returns the timer that had the key. */
+  @Nullable Timer storeTimer(String key, @Nullable Timer timer) {
+    if (frozen.isPresent()) {
+      frozen.get().timers.beforeWrite(timers, key);
+    }
+    Timer old = timer == null ? timers.remove(key) : timers.put(key, timer);
+    count(key, old, -1);
+    count(key, timer, 1);
+    return old;
+  }
+
+  private void count(String key, @Nullable Timer timer, int sign) {
+    if (timer != null) {
+      timerHash += sign * hash(key, timer);
+      timerBytes += sign * heapBytes(key, timer.command);
+    }
+  }
+
+  private static long hash(String key, Timer timer) {
+    return mix(mix(0, timer.due), key.hashCode());
+  }
+
+  /** An estimate of the heap that a timer takes. */
+  static long heapBytes(String key, String command) {
+    return TIMER_OVERHEAD_BYTES + ObjectSizes.string(key) + ObjectSizes.string(command);
+  }
+
+  /** The same for all timers. */
+  long timerBytes() {
+    return timerBytes;
+  }
+
+  Optional<Timer> cancel(String key) {
+    Optional<Timer> timer = Optional.ofNullable(storeTimer(key, null));
+    timer.ifPresent(known -> queue.remove(new TimerQueue.Due(known.due, key)));
+    return timer;
+  }
+
+  Optional<Timer> timer(String key) {
+    return Optional.ofNullable(timers.get(key));
+  }
+
+  /** The first timer after a key, or the first of all for null. */
+  Optional<Map.Entry<String, Timer>> timerAfter(@Nullable String key) {
+    return Optional.ofNullable(key == null ? timers.firstEntry() : timers.higherEntry(key));
+  }
+
+  TimerQueue timerQueue() {
+    return queue;
+  }
+
+  /** Called when a reason to postpone timers has ended. */
+  void resumeTimers() {
+    queue.resume();
+  }
+
+  /** The key of the timer that is due. */
+  Optional<String> dueKey() {
+    return Optional.ofNullable(queue.next(time, time)).map(TimerQueue.Due::key);
+  }
+
+  BackgroundProgress positions() {
+    return positions;
+  }
+
+  /** Sets the positions, and drops the old events that no consumer needs any more. */
+  void positions(BackgroundProgress next, long keptBytes) {
+    long before = consumedByAll();
+    positions = next;
+    long after = consumedByAll();
+    long last = Math.min(lastChange, Math.max(before, after));
+    for (long number = Math.max(firstKept(), Math.min(before, after) + 1); number <= last; number++) {
+      backlogBytes += after < before ? weight(event(number)) : -weight(event(number));
+    }
+    if (after > before) {
+      dropOldEvents(keptBytes);
+    }
+  }
+
+  long consumedByAll() {
+    return positions.consumers().isEmpty() ? lastChange : Collections.min(positions.consumers().values());
+  }
+
+  long backlogBytes() {
+    return backlogBytes;
+  }
+
+  /** An event that is kept. */
+  String event(long number) {
+    return events.get(Math.toIntExact(number - firstKept()));
+  }
+
+  private long firstKept() {
+    return lastChange - events.size() + 1;
+  }
+
+  long lastChange() {
+    return lastChange;
+  }
+
+  void emit(String event, long keptBytes) {
+    lastChange++;
+    events.add(event);
+    changeHash = mix(changeHash, event.hashCode());
+    changeBytes += weight(event);
+    backlogBytes += positions.consumers().isEmpty() ? 0 : weight(event);
+    dropOldEvents(keptBytes);
+  }
+
+  /** The latest event is kept whatever its size. */
+  private void dropOldEvents(long keptBytes) {
+    long consumed = consumedByAll();
+    while (changeBytes > keptBytes && events.size() > 1 && firstKept() <= consumed) {
+      changeBytes -= weight(events.removeOldest());
+    }
+  }
+
+  static long weight(String event) {
+    return EVENT_OVERHEAD_BYTES + event.length();
+  }
+
+  ChangePage after(long number) {
+    long first = Math.max(firstKept(), Math.min(number, lastChange) + 1);
+    List<Buffer> page = new ArrayList<>();
+    for (long bytes = 0; first + page.size() <= lastChange && bytes < PAGE_BYTES; ) {
+      String event = event(first + page.size());
+      bytes += weight(event);
+      page.add(Buffer.buffer(event));
+    }
+    return new ChangePage(first, page, lastChange);
+  }
+}

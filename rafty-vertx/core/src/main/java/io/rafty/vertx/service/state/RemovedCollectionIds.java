@@ -1,0 +1,43 @@
+package io.rafty.vertx.service.state;
+
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import java.io.IOException;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * The ids of the collections in fields that this version has removed. Older entries still write to them. Only those
+ * writes may be skipped: a write to any other unknown collection would be lost.
+ */
+public final class RemovedCollectionIds {
+
+  /** A bit for each id, in words of 64. */
+  private final Map<Long, Long> ids = new TreeMap<>();
+
+  RemovedCollectionIds() {
+  }
+
+  /** Skips the current value. Each array in it is a collection, and begins with its id. */
+  void skip(JsonParser in) throws IOException {
+    int depth = 0;
+    for (JsonToken token = in.currentToken(); token != null; token = in.nextToken()) {
+      depth += token.isStructStart() ? 1 : token.isStructEnd() ? -1 : 0;
+      if (token == JsonToken.START_ARRAY) {
+        long id = in.nextLongValue(StoredCollection.NO_ID);
+        ids.merge(id / Long.SIZE, 1L << id, (old, added) -> old | added);
+      } else if (depth == 0) {
+        return;
+      }
+    }
+  }
+
+  boolean contains(long id) {
+    return (ids.getOrDefault(id / Long.SIZE, 0L) & (1L << id)) != 0;
+  }
+
+  /** Called when all members have this version, so that no further entry has such a field. */
+  public void forget() {
+    ids.clear();
+  }
+}

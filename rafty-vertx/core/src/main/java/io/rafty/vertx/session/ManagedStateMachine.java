@@ -1,0 +1,372 @@
+package io.rafty.vertx.session;
+
+import io.rafty.vertx.ChunkSource;
+import io.rafty.vertx.Codec;
+import io.rafty.vertx.CommandFailedException;
+import io.rafty.vertx.DiskStateMachine;
+import io.rafty.vertx.StateMachine;
+import io.rafty.vertx.entries.ArrayBackedBuffer;
+import io.rafty.vertx.input.internal.SnapshotLogCheck;
+import io.rafty.vertx.safecalls.ExceptionSafeCalls;
+import io.rafty.vertx.transaction.IncompatibleCodeException;
+import io.rafty.vertx.transaction.LeaderExecutedStateMachine;
+import io.rafty.vertx.transaction.SchemaStatus;
+import io.rafty.vertx.transaction.WrongStateMachineKindException;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.JsonObject;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/** One of a node's state machines, and its progress through the log. */
+final class ManagedStateMachine {
+
+  private final String name;
+  private final StateMachine machine;
+  private final Optional<Codec<?>> codec;
+  private final Consumer<Buffer> decode;
+  private final boolean borrows;
+  private final int version;
+  private final Envelope.Writer entryWriter;
+  /** Empty unless the state machine has a database. */
+  private final Optional<PendingDatabaseCalls> database;
+  /** The last entry that the state machine had applied before the node started; 0 unless it stores its own state. */
+  private long startedWith;
+  /** The last command that may have changed its state. */
+  private long lastChange;
+  /** The last command for which it has returned a result since the node started. */
+  private long lastResult;
+  /** The last entry whose writes it has applied. */
+  private long lastTransaction;
+  /** Whether the leader of the current entries decoded each command before logging it. */
+  private boolean checked;
+  /** Whether the leader of the current entries logs no key that ties with another. */
+  private boolean distinctKeys;
+  /** Empty unless the state machine is transactional. */
+  private Optional<SchemaStatus> schema = Optional.empty();
+  /** The index of the last restored snapshot that contained a state for this state machine; 0 if there was none. */
+  private long restoredAt;
+  /** True if the state dates from before a repair, so that no command must be applied to it. */
+  private boolean stale;
+  /** True from the beginning of a restore until it succeeds. */
+  private boolean restoreIncomplete;
+  /** The version that all members have reached. */
+  private int reached;
+  /** Why the state machine rejected that version. If present, no more commands must be applied. */
+  private Optional<IllegalStateException> objection = Optional.empty();
+
+  ManagedStateMachine(String name, StateMachine machine, Consumer<Runnable> onContext) {
+    this.name = name;
+    this.machine = machine;
+    this.entryWriter = new Envelope.Writer(TransactionEntry.PREFIX + name);
+    if (machine instanceof LeaderExecutedStateMachine transactional) {
+      transactional.attach();
+      schema = Optional.of(transactional.schemaStatus());
+    }
+    this.codec = Objects.requireNonNull(machine.commandCodec(), "commandCodec() has returned null");
+    this.decode = codec.isPresent() ? codec.get()::command : unchecked -> { };
+    this.borrows = machine.borrowsCommands();
+    this.version = ExceptionSafeCalls.value(machine::machineVersion, 0);
+    this.database = machine instanceof DiskStateMachine disk ? Optional.of(new PendingDatabaseCalls(disk, onContext))
+      : Optional.empty();
+  }
+
+  /** The state machine. Methods that use its state must be called through {@link #call}. */
+  StateMachine machine() {
+    return machine;
+  }
+
+  /** Calls a method that uses the state. Never throws. */
+  <T> Future<T> call(String method, Supplier<Future<T>> call) {
+    return database.isPresent() ? database.get().call(method, call) : ExceptionSafeCalls.call(method, call);
+  }
+
+  /** Applies one command. May throw, because a guarded call would allocate an object per command. */
+  Future<Buffer> apply(long index, long clusterMillis, Buffer command) {
+    requireVersion();
+    return database.isEmpty() ? machine.apply(index, clusterMillis, command)
+      : call("apply()", () -> machine.apply(index, clusterMillis, command));
+  }
+
+  boolean isTransactional() {
+    return machine instanceof LeaderExecutedStateMachine;
+  }
+
+  /** The state machine, which must be transactional. */
+  LeaderExecutedStateMachine transactions() {
+    return (LeaderExecutedStateMachine) machine;
+  }
+
+  WrongStateMachineKindException wrongKind() {
+    return new WrongStateMachineKindException(name.isEmpty() ? machine.application() : name, isTransactional());
+  }
+
+  /** Makes the envelopes for its transactions. */
+  Envelope.Writer entryWriter() {
+    return entryWriter;
+  }
+
+  long lastTransaction() {
+    return lastTransaction;
+  }
+
+  /**
+   * Applies a transaction's writes. They worked on the leader, so a failure means that this version cannot store them.
+   */
+  void applyWrites(long index, long clusterMillis, byte[] writes) {
+    try {
+      transactions().applyWrites(clusterMillis, writes, distinctKeys);
+    } catch (IllegalArgumentException | CommandFailedException e) {
+      throw new ServerVersionTooOldException("this server needs another version: the leader has written data that "
+        + describe()
+        + " in version " + version + " cannot store: " + e.getMessage(), e);
+    }
+    lastTransaction = index;
+  }
+
+  /** The state machine must be transactional. */
+  SchemaStatus schema() {
+    return schema.orElseThrow();
+  }
+
+  void schemaRecorded(JsonObject recorded) {
+    transactions().schemaRecorded(recorded);
+    refreshSchema();
+  }
+
+  private void refreshSchema() {
+    if (isTransactional()) {
+      schema = Optional.of(transactions().schemaStatus());
+      schema().conflict().ifPresent(conflict -> objection = Optional.of(conflict));
+    }
+  }
+
+  /** Present if the cluster has reached a version that this server's code lacks, or has types that do not fit it. */
+  Optional<IllegalStateException> outdated() {
+    return objection.filter(why -> why instanceof ServerVersionTooOldException
+      || why instanceof IncompatibleCodeException);
+  }
+
+  /**
+   * True if the snapshot or the applied log has a command. A database's index is no proof, since it can have one
+   * without any command.
+   */
+  boolean hasChanged() {
+    return lastChange > 0 || lastTransaction > 0;
+  }
+
+  boolean acceptsVersion() {
+    return objection.isEmpty();
+  }
+
+  int version() {
+    return version;
+  }
+
+  int reached() {
+    return reached;
+  }
+
+  /** Tells the state machine which version all members have reached. */
+  void reach(int all) {
+    reached = all;
+    objection = ExceptionSafeCalls.run(() -> machine.versionReached(all)).map(thrown -> all > version
+      ? new ServerVersionTooOldException("this server needs a newer version: all members have reached version " + all
+        + " of "
+        + describe() + ", but this server has version " + version, thrown)
+      : new IllegalStateException("versionReached(" + all + ") of " + describe() + " has failed: " + thrown, thrown));
+    refreshSchema();
+  }
+
+  /** Called before each command, so that a version failure is reported at that command. */
+  void requireVersion() {
+    if (objection.isPresent()) {
+      throw objection.get();
+    }
+  }
+
+  Future<Long> open() {
+    return database.map(PendingDatabaseCalls::open).orElseGet(() -> call("lastApplied()", machine::lastApplied));
+  }
+
+  Future<Optional<ChunkSource>> snapshot() {
+    return database.map(PendingDatabaseCalls::snapshot).orElseGet(() -> call("snapshot()", machine::snapshot));
+  }
+
+  Future<Void> close() {
+    return database.map(PendingDatabaseCalls::close).orElseGet(Future::succeededFuture);
+  }
+
+  /**
+   * Returns a command's bytes. They are copied unless only borrowed, so that they do not keep the whole run in memory.
+   */
+  Buffer handed(ArrayBackedBuffer run, int from, int to) {
+    return borrows ? run.slice(run.start() + from, run.start() + to) : run.copy(run.start() + from, run.start() + to);
+  }
+
+  long startedWith() {
+    return startedWith;
+  }
+
+  void startedWith(long index) {
+    startedWith = index;
+  }
+
+  /** The last entry that may be included in a persistent state; 0 if there is none. */
+  long stored() {
+    long index = startedWith > 0 || database.isPresent() ? Math.max(startedWith, lastChange) : 0;
+    if (restoreIncomplete && index > 0) {
+      throw new IllegalStateException("the restore of " + describe() + " has failed: start the server again");
+    }
+    return index;
+  }
+
+  void forget() {
+    stale |= startedWith > 0 || lastResult > 0 || restoredAt > 0 || lastTransaction > 0;
+    startedWith = 0;
+    lastChange = 0;
+    lastResult = 0;
+    restoredAt = 0;
+    lastTransaction = 0;
+    checked = false;
+    distinctKeys = false;
+  }
+
+  /**
+   * True if commands have been applied since the restore of that snapshot, which has no state for this state machine.
+   */
+  boolean hasOutgrown(long snapshot) {
+    return restoredAt != snapshot && lastChange > snapshot;
+  }
+
+  /**
+   * Called after a restore. Throws if the old state remains, since log entries would be applied to it a second time.
+   */
+  void requireReplaced() {
+    if (stale) {
+      throw new IllegalStateException("the leader's snapshot has no state for " + describe() + ", so its old state"
+        + " cannot be replaced: run 'rafty snapshot', and start this server again. If that state is in a database,"
+        + " first move the database and the data folder aside");
+    }
+  }
+
+  /** Records a command that was applied before the node started. */
+  void hadApplied(long index) {
+    lastChange = index;
+  }
+
+  void gaveResult(long index) {
+    lastChange = index;
+    lastResult = index;
+  }
+
+  boolean checks() {
+    return codec.isPresent();
+  }
+
+  void checked(boolean byLeader) {
+    checked = byLeader;
+  }
+
+  void distinctKeys(boolean byLeader) {
+    distinctKeys = byLeader;
+  }
+
+  /** Why the codec cannot decode a command; empty if it can, or if there is none. */
+  Optional<CommandFailedException> check(Buffer command) {
+    // catch Errors too: a codec may allocate by a length in the input, and the command would be retried on the next
+    // leader
+    return ExceptionSafeCalls.pass(decode, command).map(thrown -> thrown instanceof CommandFailedException refusal
+      ? refusal
+      : new CommandFailedException("the command cannot be read: " + thrown));
+  }
+
+  /**
+   * Throws if rejecting a command would make this server diverge: the leader decoded the command, but this server
+   * cannot. If the codec decodes the command, the rejection stands, since a part may be unreadable on all servers.
+   */
+  void confirmRefusal(Buffer command, CommandFailedException why) {
+    if (checked && why.isUnreadable() && (codec.isEmpty() || check(command).isPresent())) {
+      throw new ServerVersionTooOldException(
+        "this server needs a newer version: the leader has accepted the command, but "
+        + describe() + " in version " + machine.machineVersion() + " says that " + why.getMessage(), why);
+    }
+  }
+
+  private String describe() {
+    return name.isEmpty() ? "the state machine" : "state machine '" + name + "'";
+  }
+
+  void note(SnapshotAttributes attributes) {
+    attributes.put(SnapshotAttributes.LAST_CHANGE + name, lastChange);
+    if (checked) {
+      attributes.put(SnapshotAttributes.CHECKED + name, 1);
+    }
+    if (distinctKeys) {
+      attributes.put(SnapshotAttributes.DISTINCT_KEYS + name, 1);
+    }
+    if (reached > 0) {
+      attributes.put(SnapshotAttributes.REACHED + name, reached);
+    }
+    if (lastTransaction > 0) {
+      attributes.put(SnapshotAttributes.LAST_TRANSACTION + name, lastTransaction);
+    }
+  }
+
+  /** Adopts the attributes of a restored snapshot. */
+  void restored(SnapshotAttributes attributes) {
+    lastChange = attributes.get(SnapshotAttributes.LAST_CHANGE + name).orElse(attributes.index());
+    checked = attributes.get(SnapshotAttributes.CHECKED + name).isPresent();
+    distinctKeys = attributes.get(SnapshotAttributes.DISTINCT_KEYS + name).isPresent();
+    refreshSchema();
+    lastTransaction = attributes.get(SnapshotAttributes.LAST_TRANSACTION + name).orElse(0);
+    int noted = (int) attributes.get(SnapshotAttributes.REACHED + name).orElse(0);
+    if (noted > 0 || reached > 0) {
+      reach(noted);
+    }
+  }
+
+  /** Makes the state durable, and returns its index. Without that index, a restart would apply commands twice. */
+  Future<Long> sync(DiskStateMachine disk) {
+    long needed = lastResult;
+    return call("sync()", disk::sync).map(stored -> {
+      if (stored < needed) {
+        throw new IllegalStateException("sync() of " + describe() + " returned " + stored + ", but entry " + needed
+          + " was applied: store CommandBatch.lastIndex() with each batch, and return it");
+      }
+      return stored;
+    });
+  }
+
+  /**
+   * Restores the state, unless the state machine stores its own state and already has every change in the snapshot.
+   * That shortcut applies only at startup: a snapshot from the leader carries the leader's checksum, so its state must
+   * be restored too.
+   */
+  Future<Void> restore(SnapshotAttributes attributes, ChunkSource state, boolean atStart) {
+    OptionalLong synced = attributes.get(SnapshotAttributes.SYNCED + name);
+    if (synced.isPresent() && startedWith < synced.getAsLong()) {
+      throw new DatabaseLostEntriesException("the database of " + describe() + " ends with entry " + startedWith
+        + ", but it"
+        + " had stored entry " + synced.getAsLong() + ", which the newest snapshot relies on: put back the database"
+        + " that belongs to this data folder. Or " + SnapshotLogCheck.REJOIN);
+    }
+    long needed = atStart ? attributes.get(SnapshotAttributes.LAST_CHANGE + name).orElse(attributes.index())
+      : attributes.index();
+    boolean current = startedWith > 0 && startedWith >= needed;
+    restoredAt = attributes.index();
+    if (synced.isPresent() || current) {
+      return Future.succeededFuture();
+    }
+    restoreIncomplete = true;
+    return database.map(calls -> calls.restore(attributes.index(), state))
+      .orElseGet(() -> call("restore()", () -> machine.restore(attributes.index(), state))).map(done -> {
+        restoreIncomplete = false;
+        stale = false;
+        return null;
+      });
+  }
+}

@@ -1,0 +1,43 @@
+package io.rafty.vertx.transaction;
+
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The pending work of a service's consumers and migrations, according to its applied state.
+ *
+ * @param needsEntry true if the leader should send {@link #NO_COMMAND}, whose entry stores the positions of consumers,
+ *     and carries the next step of a migration
+ */
+public record PendingBackgroundWork(List<ConsumerState> consumers, Optional<MigrationState> migration,
+                                              boolean needsEntry) {
+
+  /** A service without consumers and migrations. */
+  public static final PendingBackgroundWork NONE =
+    new PendingBackgroundWork(List.of(), Optional.empty(), false);
+  /** A command without a handler. */
+  public static final String NO_COMMAND = "{}";
+
+  /** How much memory the unhandled events of a consumer take. */
+  public enum Backlog { SMALL, HALF_FULL, FULL }
+
+  /**
+   * A consumer that has a replicated position.
+   *
+   * @param defined false if this server's code does not define the consumer
+   * @param lag the number of events after that position
+   * @param next the number of the next event that can be delivered now; 0 if there is none
+   */
+  public record ConsumerState(String name, boolean defined, long lag, long next, Backlog backlog) {
+  }
+
+  /**
+   * The migration that is running or is next.
+   *
+   * @param failure why its last step on this server has failed; empty if it did not fail
+   * @param left the number of elements of its source that are not migrated yet
+   * @param total the current size of its source; 0 if that is unknown
+   */
+  public record MigrationState(int version, Optional<String> failure, long left, long total) {
+  }
+}

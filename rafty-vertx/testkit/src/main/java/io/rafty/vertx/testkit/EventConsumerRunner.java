@@ -1,0 +1,70 @@
+package io.rafty.vertx.testkit;
+
+import io.rafty.vertx.StateMachine;
+import io.rafty.vertx.sim.SimEnv;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Function;
+
+/**
+ * Calls the application's event consumers, and passes the requests that they send to their cluster to the simulation.
+ * Simulated time is paused during a call, so the simulation resumes at the consumer's first request. It then polls
+ * every millisecond for further requests and for the end of the call.
+ */
+final class EventConsumerRunner {
+
+  private static final int POLL_MICROS = 1000;
+
+  private final Simulation simulation;
+  private final Queue<Runnable> requests = new ConcurrentLinkedQueue<>();
+  /** For each pending call, completes when the call has ended or has sent a request. */
+  private final Queue<Promise<Void>> open = new ConcurrentLinkedQueue<>();
+
+  EventConsumerRunner(Simulation simulation) {
+    this.simulation = simulation;
+  }
+
+  /** Queues a task for the simulation if a consumer may be the caller. May be called from any thread. */
+  boolean offer(Runnable request) {
+    if (open.isEmpty() || Vertx.currentContext() == null) {
+      return false;
+    }
+    requests.add(request);
+    open.forEach(Promise::tryComplete);
+    return true;
+  }
+
+  /** Calls a consumer. The result completes on the simulated thread of its server. */
+  Future<Void> call(StateMachineUnderTest machine, SimEnv env, String what,
+                    Function<StateMachine, Future<?>> consumer) {
+    Promise<Void> paused = Promise.promise();
+    Promise<Void> ended = Promise.promise();
+    open.add(paused);
+    ended.future().onComplete(end -> paused.tryComplete());
+    simulation.watching(() -> machine.attempt(what, own -> {
+      Future.succeededFuture().compose(now -> consumer.apply(own).<Void>mapEmpty()).onComplete(ended);
+      return paused.future();
+    }));
+    Promise<Void> result = Promise.promise();
+    poll(machine, env, ended.future(), result);
+    return result.future().andThen(end -> open.remove(paused));
+  }
+
+  private void poll(StateMachineUnderTest machine, SimEnv env, Future<Void> ended, Promise<Void> result) {
+    simulation.world().after(POLL_MICROS, () -> env.run(() -> {
+      // run the handlers that are queued on the real event loop first, so that a seed always gives the same run
+      simulation.watching(() -> machine.get("a consumer", own -> true));
+      while (!requests.isEmpty()) {
+        requests.remove().run();
+      }
+      if (ended.isComplete()) {
+        result.handle(ended);
+      } else {
+        poll(machine, env, ended, result);
+      }
+    }));
+  }
+}
