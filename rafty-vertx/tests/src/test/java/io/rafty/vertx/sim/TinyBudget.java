@@ -17,7 +17,7 @@ record TinyBudget(long seed) implements ChangedEnv {
   @Override
   public RaftNode node(Env env, RaftOptions options, Log log, SnapshotStore snapshots, StateMachine machine,
                        PeersProvider peers) {
-    RandomGenerator random = new SplittableRandom(seed + options.getNodeId().hashCode());
+    RandomGenerator random = new SplittableRandom(seed).split();
     int bytes = random.nextInt(1, 1_000);
     Env pausing = ChangedEnv.with(env, Map.of("bytesPerPass", none -> bytes,
       "afterNetwork", given -> env.schedule(random.nextInt(1, 3), (Runnable) given[0])));

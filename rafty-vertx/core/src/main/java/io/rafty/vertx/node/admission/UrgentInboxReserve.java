@@ -2,7 +2,6 @@ package io.rafty.vertx.node.admission;
 
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.StateMachine;
-import io.rafty.vertx.node.admission.RequestLimits;
 import io.rafty.vertx.options.FixedLimits;
 import io.rafty.vertx.safecalls.ThreadSafeUrgency;
 import io.rafty.vertx.session.Machines;

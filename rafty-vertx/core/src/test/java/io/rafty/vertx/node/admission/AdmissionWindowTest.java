@@ -9,9 +9,9 @@ import io.rafty.vertx.node.PassingTime;
 import io.rafty.vertx.node.admission.AdmissionWindow.End;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 

@@ -47,7 +47,6 @@ final class SharedDataThrottle {
   /** A response up to this size is never rejected, so that a blocked caller does not stop small calls. */
   static final int SMALL_RESPONSE_BYTES = 4 << 10;
 
-
   /** How a call is treated. */
   enum Kind {
     /** Waits while too many of its kind are open. */
