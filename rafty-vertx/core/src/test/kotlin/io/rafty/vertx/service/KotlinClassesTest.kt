@@ -59,7 +59,7 @@ class KotlinClassesTest {
 
   data class After(val all: MutableList<Weighted> = mutableListOf(), @Since(1) val count: Cell<Int> = Cell.of(0))
 
-  private fun body(json: String): Any = Json.decodeInput(service.commandShape().of(Place::class.java),
+  private fun body(json: String): Any = Json.decodeInput(service.commandSerializer().of(Place::class.java),
     Buffer.buffer(json), 0, TypeSerializer.View.HTTP, StrictRequestValidator.ofCommand(true))
 
   data class Label(val customer: String, val hasNote: Boolean)

@@ -25,7 +25,7 @@ class CommandBatcherTest {
 
   private void hold(String command) {
     batcher.hold(0,
-      new CommandBatcher.Command(new Envelope.Writer().plain(Buffer.buffer(command)), 0, Promise.promise()),
+      new CommandBatcher.Command(new Envelope.Writer().plain(Buffer.buffer(command)), 0, 0, Promise.promise()),
       batcher.size() + 1);
   }
 
