@@ -48,6 +48,10 @@ final class LoopTimer {
   }
 
   private void fire() {
+    if (firesAt == NOT_SET) {
+      // this timer was cancelled too late, and its successor has fired already
+      return;
+    }
     // clocks count whole milliseconds, so the timer may seem to be early
     firedAt = Math.max(firesAt, context.now());
     firesAt = NOT_SET;

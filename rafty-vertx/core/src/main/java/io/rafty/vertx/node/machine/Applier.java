@@ -385,7 +385,12 @@ public final class Applier implements NodeLoopParticipant {
   }
 
   private void pause() {
-    context.pause(work, this::continueBatch);
+    context.pause(work, () -> {
+      continueBatch();
+      // this is no turn of the node, and the callers' handlers run next
+      events.publish();
+      context.wakeForEntries();
+    });
   }
 
   /** Passes consecutive commands to a state machine that takes them in one call. */
