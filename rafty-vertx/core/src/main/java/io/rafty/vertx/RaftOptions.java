@@ -222,7 +222,10 @@ public final class RaftOptions {
     return this;
   }
 
-  /** Addresses of servers to contact first, {@code host:port} each. If empty, a new server bootstraps alone. */
+  /**
+   * Addresses of servers to contact first, {@code host:port} each. If empty, a new server bootstraps alone, unless a
+   * leader contacts it first.
+   */
   public List<String> getPeers() {
     return peers;
   }
@@ -276,8 +279,9 @@ public final class RaftOptions {
   }
 
   /**
-   * The factor by which an idle cluster extends its heartbeat interval and election timeouts. 1 means no slowdown; 0,
-   * the default, means 1, or 50 for a group of {@link RaftGroups}. A request or a vote ends the slowdown at once.
+   * The factor by which an idle cluster extends its heartbeat interval and election timeouts. 1 means no slowdown; 0
+   * means 1, or 50 for a group of {@link RaftGroups}. A command, a linearizable read or a vote ends the slowdown at
+   * once.
    */
   public int getIdleSlowdown() {
     return idleSlowdown;
@@ -361,7 +365,7 @@ public final class RaftOptions {
   /**
    * The maximum number of full messages with entries that a leader sends to one follower without waiting for a
    * response. Unless this is 1, up to 256 small messages may share the same number of bytes, as long as responses
-   * arrive promptly. The default is lowered in a heap below 256 MiB.
+   * arrive promptly. The default may be lowered in a heap below 256 MiB.
    */
   public int getMaxAppendsInFlight() {
     return maxAppendsInFlight;
@@ -385,7 +389,10 @@ public final class RaftOptions {
     return this;
   }
 
-  /** The maximum number of requests in progress at one node. Further requests are rejected immediately. */
+  /**
+   * The maximum number of requests in progress at one node. Further requests are rejected immediately, except for a
+   * reserve for urgent commands and operators.
+   */
   public int getMaxPendingRequests() {
     return maxPendingRequests;
   }
@@ -422,8 +429,8 @@ public final class RaftOptions {
   }
 
   /**
-   * Derives the memory limits from one number, see {@link MemoryBudget}. A limit that is set later, or in the same JSON
-   * object, takes precedence.
+   * Derives {@code maxPendingBytes}, {@code tailBytes} and {@code maxBytesPerAppend} from one number, see
+   * {@link MemoryBudget}. A limit that is set later, or in the same JSON object, takes precedence.
    */
   public RaftOptions setMemoryBudget(long bytes) {
     return MemoryBudget.share(bytes, this);
@@ -442,7 +449,7 @@ public final class RaftOptions {
     return this;
   }
 
-  /** Priority as leader, 0 to 1000. A leader of lower priority hands over to this server once its log is up to date. */
+  /** Priority as leader. A leader of lower priority hands over to this server once it is an up-to-date voter. */
   public int getPriority() {
     return priority;
   }
@@ -455,8 +462,8 @@ public final class RaftOptions {
   /**
    * The maximum number of voters, for clusters whose servers come and go. It must be odd, and the same on all servers.
    * The leader then decides who votes: with 5, clusters of 1 to 6 members have 1, 2, 3, 3, 5 and 5 voters, and the vote
-   * of a member that is removed or unreachable passes to a learner. With 0, the leader promotes new servers until there
-   * are five voters, and replaces only voters that have been unreachable for a long time.
+   * of a member that is removed or unreachable passes to a learner. With 0, the leader usually promotes new servers
+   * until there are five voters, and replaces an unreachable voter only after a long time.
    */
   public int getMaxVoters() {
     return maxVoters;
@@ -468,9 +475,9 @@ public final class RaftOptions {
   }
 
   /**
-   * A leader removes a non-voting member that has been unreachable for this long, which must be at least 20 election
-   * timeouts; 0 for never. A voter is removed only after it has lost its vote. A removed server must join again without
-   * its data.
+   * A leader removes a non-voting member that has been unreachable for this long, but at least for 20 x
+   * {@code maxElectionTimeout}; 0 for never. A voter is removed only after another member has replaced it. A removed
+   * server must join again without its data.
    */
   public long getRemoveUnreachableAfter() {
     return removeUnreachableAfter;
@@ -491,7 +498,9 @@ public final class RaftOptions {
     return this;
   }
 
-  /** The server's failure domain, such as a rack or an availability zone. Voters are spread across zones. */
+  /**
+   * The server's failure domain, such as a rack or an availability zone. Voters are spread across zones if possible.
+   */
   public String getZone() {
     return zone;
   }
@@ -608,7 +617,10 @@ public final class RaftOptions {
     return this;
   }
 
-  /** Milliseconds after which {@link RaftNode#request} forgets an unused session or key; 0 for no sessions. */
+  /**
+   * Milliseconds after which {@link RaftNode#request} forgets an unused session or key, or earlier if there are too
+   * many; 0 for no sessions.
+   */
   public long getSessionTimeout() {
     return sessionTimeout;
   }

@@ -200,7 +200,7 @@ public final class SecurityOptions {
     return this;
   }
 
-  /** With TLS: whether connections to {@link RaftOptions#getPort()} need a client certificate. True by default. */
+  /** With TLS: whether connections to {@link RaftOptions#getPort()} need a client certificate. */
   public boolean isRequireCertificates() {
     return requireCertificates;
   }
@@ -211,7 +211,7 @@ public final class SecurityOptions {
     return this;
   }
 
-  /** With TLS: whether connections to {@link #getClientPort()} need a client certificate. False by default. */
+  /** With TLS: whether connections to {@link #getClientPort()} need a client certificate. */
   public boolean isRequireClientCertificates() {
     return requireClientCertificates;
   }
@@ -223,8 +223,8 @@ public final class SecurityOptions {
   }
 
   /**
-   * Whether a server checks that the certificate of another server is valid for the host in its address. True by
-   * default. Without this check, an attacker in the middle who has the key of one server can pose as another.
+   * Whether a server checks that the certificate of another server is valid for the host in its address. Without this
+   * check, an attacker in the middle who has the key of one server can pose as another.
    */
   public boolean isVerifyHosts() {
     return verifyHosts;
@@ -282,7 +282,7 @@ public final class SecurityOptions {
 
   /**
    * Additional host names of this server, for a proxy on the same machine that passes on the header {@code Host}. A
-   * server rejects requests from its own machine whose host name could belong to somebody else: a web page in a browser
+   * server rejects requests on the loopback whose host name could belong to somebody else: a web page in a browser
    * there could otherwise pose as a page of this server.
    */
   public List<String> getHostNames() {
@@ -296,8 +296,7 @@ public final class SecurityOptions {
   }
 
   /**
-   * Milliseconds between checks for changed keys, certificates and secrets, which are used at once; 0, the default, for
-   * no checks.
+   * Milliseconds between checks for changed keys, certificates and secrets, which are used at once; 0 for no checks.
    */
   public long getReloadInterval() {
     return reloadInterval;
@@ -322,7 +321,7 @@ public final class SecurityOptions {
 
   /**
    * A separate port for clients and operators, 0 for any free port; {@link RaftOptions#getPort()} then serves only
-   * requests of other servers. {@link #SAME_PORT} (-1), the default, means one port for all.
+   * requests of other servers. {@link #SAME_PORT} (-1) means one port for all.
    */
   public int getClientPort() {
     return clientPort;

@@ -63,7 +63,7 @@ public final class SnapshotOptions {
   /**
    * A snapshot is taken whenever this many bytes of commands were applied since the last one; 0 for never. If the log
    * is on disk and the last snapshot was larger than this and at least 1 MiB, the size of that snapshot is used
-   * instead. The log keeps about twice as much, so that a follower that was away for a while does not need a snapshot.
+   * instead. The log keeps about twice as much, or more for a follower that lags, so that it does not need a snapshot.
    */
   public long getLogBytes() {
     return logBytes;

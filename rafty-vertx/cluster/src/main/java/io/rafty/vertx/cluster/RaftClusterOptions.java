@@ -154,7 +154,7 @@ public final class RaftClusterOptions {
 
   /**
    * The name of the cluster. Nodes with another name are ignored. With the default name, a node also ignores nodes with
-   * another DNS name, and nodes of another program on this machine that runs tests or has a data folder.
+   * another DNS name, and may ignore nodes of another program on this machine that runs tests or has a data folder.
    */
   public String getClusterName() {
     return clusterName;
@@ -260,8 +260,8 @@ public final class RaftClusterOptions {
   /**
    * How many nodes must find each other to bootstrap. Set it to more than half of all nodes. With 0, new nodes must
    * outnumber the unreachable addresses; with 1, a node starts alone; with more and {@code dns}, the unreachable
-   * addresses must be fewer than this. Unless it is 0, shared data and HA start despite unreachable addresses after
-   * half of {@code joinTimeout}.
+   * addresses must be fewer than this. Unless it is 0 with {@code dns}, a new cluster starts shared data and HA despite
+   * unreachable addresses after half of {@code joinTimeout}.
    */
   public int getExpectedNodes() {
     return expectedNodes;
@@ -284,7 +284,7 @@ public final class RaftClusterOptions {
     return this;
   }
 
-  /** The node's failure domain, such as an availability zone. Voters are spread across zones. */
+  /** The node's failure domain, such as an availability zone. Voters are spread across zones if possible. */
   public String getZone() {
     return zone;
   }

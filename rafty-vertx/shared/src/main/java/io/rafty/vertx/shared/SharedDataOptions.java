@@ -125,8 +125,8 @@ public final class SharedDataOptions {
   }
 
   /**
-   * How much faster one server's clock may run than another's, as a fraction: 0.1 is ten percent. A holder considers
-   * its lock lost earlier by this fraction of the lease.
+   * How much faster one server's clock may run than another's, as a fraction. A holder considers its lock lost
+   * correspondingly earlier.
    */
   public double getMaxClockDrift() {
     return maxClockDrift;
@@ -165,7 +165,7 @@ public final class SharedDataOptions {
 
   /**
    * The maximum total number of map entries, counters, leases and places in queues. Like the other limits, it applies
-   * to what this server writes. Locks and services may exceed it by 1/8, and counters by 1/16.
+   * to what this server writes. Locks and services may exceed it by 1/8 (at least 128), and counters by half as much.
    */
   public int getMaxItems() {
     return maxItems;
@@ -177,7 +177,10 @@ public final class SharedDataOptions {
     return this;
   }
 
-  /** The maximum total size of all items, in bytes. An item counts as its value, twice its key, and 64 bytes. */
+  /**
+   * The maximum total size of all items, in bytes. An item counts as its value, twice its key, and 64 bytes. Locks and
+   * services may exceed the limit by 1/8 (at least 64 KiB), and counters by half as much.
+   */
   public long getMaxBytes() {
     return maxBytes;
   }
@@ -189,9 +192,9 @@ public final class SharedDataOptions {
   }
 
   /**
-   * The maximum fraction of this server's heap that all items may use: 0.25 is a quarter. It counts their actual heap
-   * usage, and applies in addition to {@code maxBytes}. The smallest share among the servers applies to all of them. A
-   * server needs as much again while it receives a snapshot in memory.
+   * The maximum fraction of this server's heap that all items may use. It counts their actual heap usage, and applies
+   * in addition to {@code maxBytes}, with the same exceptions. The smallest share among the servers applies to all of
+   * them. A server needs as much again while it receives a snapshot in memory.
    */
   public double getMaxHeapShare() {
     return maxHeapShare;
