@@ -47,8 +47,8 @@ class NodeThreadInboxTest {
   @BeforeEach
   void start() {
     node = Future.<RaftNode>future(created -> context.runOnContext(own -> created.complete(RaftNode.create(vertx,
-      new RaftOptions().setNodeId("a").setAddress("a").setMaxPendingBytes(2 * LARGE), InMemoryLog.create(),
-      SnapshotStore.none(), new Echo(), InProcessPeers.create())))).await();
+      new RaftOptions().setNodeId("a").setAddress("a").setMaxPendingBytes(2 * LARGE).setRequestTimeout(300_000),
+      InMemoryLog.create(), SnapshotStore.none(), new Echo(), InProcessPeers.create())))).await();
     node.start().await();
     node.request(Buffer.buffer("first")).await();
     applied.clear();
