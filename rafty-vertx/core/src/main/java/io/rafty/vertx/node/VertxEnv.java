@@ -106,9 +106,13 @@ final class VertxEnv implements Env {
 
   @Override
   public <T> T sharedOnEventLoop(Class<T> type, Supplier<T> create) {
-    Map<? super Class<?>, Object> shared =
-      context.isEventLoopContext() ? OF_EVENT_LOOP.get() : context.unwrap().contextData();
-    return type.cast(shared.computeIfAbsent(type, first -> create.get()));
+    if (context.isEventLoopContext()) {
+      return type.cast(OF_EVENT_LOOP.get().computeIfAbsent(type, first -> create.get()));
+    }
+    if (context.get(type) == null) {
+      context.put(type, create.get());
+    }
+    return type.cast(context.get(type));
   }
 
   /** Runs a task on the context at once, which must be on its thread. The context reports what the task throws. */

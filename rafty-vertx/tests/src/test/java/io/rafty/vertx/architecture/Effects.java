@@ -53,7 +53,9 @@ final class Effects {
     .should().accessTargetWhere(member(".*\\.afterNetwork\\(.*"))
     .as("only the budget of an event loop decides when work waits for the network");
 
-  static final ArchRule OVERLOAD = noClasses().that(named(".node..").and(not(named(".node.admission.* ..Peers"))))
+  /** The two exceptions only react to such a rejection. */
+  static final ArchRule OVERLOAD = noClasses()
+    .that(named(".node..").and(not(named(".node.admission.* ..(Peers|RequestTable)"))))
     .should().accessTargetWhere(member(".*\\$Reason\\.OVERLOADED|.*\\.OverloadCause\\.LOAD"))
     .as("only one package decides that a node is overloaded");
 

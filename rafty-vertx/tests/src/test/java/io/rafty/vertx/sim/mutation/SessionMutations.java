@@ -35,7 +35,7 @@ final class SessionMutations {
       edit("Sessions are forgotten without a trace", "Dissertation 6.3", "session/SessionTable",
         "forgotten = Math.max(forgotten, session.lastApplied());", "", "exactly once", "linearizability"),
       edit("A server knows better than its caller what was applied before", "Dissertation 6.3",
-        "node/commands/RequestTable", "true, false)), true, since,", "true, false)), true, performer.lastApplied(),",
+        "node/commands/RequestTable", "true, since, caller", "true, performer.lastApplied(), caller",
         "exactly once", "linearizability"),
       edits("Sessions are forgotten by each server's own count of entries", "Dissertation 6.3", List.of(
         new MutatedSources.Edit("session/SessionMachine", "private SessionTable table =",
