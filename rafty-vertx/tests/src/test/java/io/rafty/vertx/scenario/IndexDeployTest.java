@@ -14,6 +14,7 @@ import io.rafty.vertx.service.Query;
 import io.rafty.vertx.service.Service;
 import io.rafty.vertx.sim.SimCluster;
 import io.rafty.vertx.sim.SimServer;
+import io.rafty.vertx.sim.SlowPasses;
 import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.List;
@@ -47,7 +48,7 @@ class IndexDeployTest {
   private static final Service<Shop, Void> NEW = OLD.index(BY_PRICE)
     .query(Count.class, (shop, count, now) -> BY_PRICE.find(shop, count.price).count());
 
-  private final SimCluster cluster = SimCluster.of(7).unwrapped().machines(OLD::newMachine);
+  private final SimCluster cluster = SimCluster.of(7).plant(new SlowPasses()).unwrapped().machines(OLD::newMachine);
   private final List<Future<Void>> writes = new ArrayList<>();
   private boolean sawBuilding;
 

@@ -1,0 +1,21 @@
+package io.rafty.vertx.sim;
+
+import io.rafty.vertx.RaftNode;
+import io.rafty.vertx.RaftOptions;
+import io.rafty.vertx.StateMachine;
+import io.rafty.vertx.node.Env;
+import io.rafty.vertx.spi.Log;
+import io.rafty.vertx.spi.PeersProvider;
+import io.rafty.vertx.spi.SnapshotStore;
+import java.util.Map;
+
+/** The production code on an event loop whose passes take 10 ms, so that bulk work lasts although computing is free. */
+public record SlowPasses() implements ChangedEnv {
+
+  @Override
+  public RaftNode node(Env env, RaftOptions options, Log log, SnapshotStore snapshots, StateMachine machine,
+                       PeersProvider peers) {
+    Env slow = ChangedEnv.with(env, Map.of("afterNetwork", given -> env.schedule(10, (Runnable) given[0])));
+    return PLAIN.node(slow, options, log, snapshots, machine, peers);
+  }
+}
