@@ -145,6 +145,30 @@ class DivergenceTest {
   }
 
   @Test
+  void aHigherPriorityDoesNotOverrideTheOperatorsChoiceAmongDifferentStates() {
+    cluster.repairing();
+    tallies.start();
+    cluster.server("c").options(options -> options.setPriority(5));
+    tallies.restart("c");
+    assertEquals("c", tallies.leader().id());
+    tallies.add(1);
+    cluster.run(100);
+    tallies.tally("b").err(50);
+    diverge("c");
+
+    tallies.lead("b");
+    for (String id : List.of("a", "c")) {
+      cluster.run(30_000);
+      assertEquals("b", tallies.leader().id());
+      cluster.await(tallies.leader().node().repair(id));
+    }
+    cluster.run(60_000);
+
+    assertEquals(List.of("53", "53", "53"), List.of(tallies.read("a"), tallies.read("b"), tallies.read("c")));
+    assertEquals("c", tallies.leader().id(), "the priority applies again");
+  }
+
+  @Test
   void aDigestShowsWhatNoResultDoesUnderLoad() {
     cluster.machines(() -> new Tally(2).withDigestOnly());
     tallies.start();

@@ -124,8 +124,13 @@ final class ReplicaDivergenceDetector {
     events.diverged(diverged);
     comparison.needsNewerVersion(self).ifPresentOrElse(failedMachine::outdated,
       () -> comparison.entryForNewLabel(self).ifPresent(this::markDiverged));
-    core.appliedState().compared(diverged.isEmpty() || !comparison.hasMajority() ? Map.of()
-      : all.keySet().stream().collect(Collectors.toMap(id -> id, diverged::containsKey)));
+    if (diverged.isEmpty()) {
+      core.appliedState().compared(Map.of());
+    } else if (comparison.hasMajority()) {
+      core.appliedState().compared(all.keySet().stream().collect(Collectors.toMap(id -> id, diverged::containsKey)));
+    } else {
+      core.appliedState().comparedWithoutMajority();
+    }
     return diverged.isEmpty();
   }
 

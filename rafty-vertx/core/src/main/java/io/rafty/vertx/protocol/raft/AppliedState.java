@@ -50,6 +50,7 @@ public final class AppliedState {
   private Buffer opening = Buffer.buffer();
   /** For each member whose state was compared, whether it differs from the majority's. */
   private Map<String, Boolean> diverged = Collections.emptyMap();
+  private boolean awaitsChoice;
 
   AppliedState(Replica replica, Optional<SnapshotMeta> snapshot, long lastApplied) {
     this.replica = replica;
@@ -158,6 +159,18 @@ public final class AppliedState {
   /** Sets for each compared member, this server too, whether its state differs from that of a majority. */
   public void compared(Map<String, Boolean> differs) {
     diverged = differs;
+    awaitsChoice = false;
+  }
+
+  /** The states differ, and no majority agrees on a state. */
+  public void comparedWithoutMajority() {
+    diverged = Collections.emptyMap();
+    awaitsChoice = true;
+  }
+
+  /** True while an operator chooses the state to keep by choosing the leader, which a preference must not undo. */
+  boolean awaitsChoice() {
+    return awaitsChoice;
   }
 
   boolean hasDiverged(String id) {

@@ -160,7 +160,7 @@ public final class LeaderPreference {
 
   private boolean isAsHealthy(String id) {
     return health.lag(id) < options.getHeartbeatInterval() && health.applyDelay(id) <= options.getMinElectionTimeout()
-      && !replica.applied().hasDiverged(id);
+      && !replica.applied().hasDiverged(id) && !replica.applied().awaitsChoice();
   }
 
   /** An unreachable voter would hand leadership back to a leader that is merely slower, or has a lower priority. */
