@@ -153,9 +153,18 @@ class LostClusterTest {
     assertEquals(List.of("x"), cluster.applied);
   }
 
+  @Test
+  void aBackupOfAnotherClusterIsRefused() throws IOException {
+    assertEquals(403, status(alone("a"), HttpMethod.GET, "/backup", "another"));
+  }
+
   private int status(Alone cluster, String path, String clusterId) {
+    return status(cluster, HttpMethod.POST, path, clusterId);
+  }
+
+  private int status(Alone cluster, HttpMethod method, String path, String clusterId) {
     HttpClient http = vertx.createHttpClient();
-    return await(http.request(HttpMethod.POST, cluster.port(), HOST, path)
+    return await(http.request(method, cluster.port(), HOST, path)
       .compose(request -> request.putHeader("X-Raft-Cluster", clusterId).send("x")
         .map(HttpClientResponse::statusCode)).eventually(http::close));
   }

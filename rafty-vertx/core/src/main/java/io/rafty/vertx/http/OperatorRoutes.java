@@ -62,8 +62,7 @@ final class OperatorRoutes {
     post(router, "/snapshot", operators, body -> snapshot());
     operators.apply(router.delete("/members/:id")).handler(context -> answer(context,
       () -> remove(context.pathParam("id"), context.request().getParam("force", ""))));
-    router.get("/backup").handler(clientSecret).handler(operatorSecret)
-      .handler(context -> BackupRoute.serve(context, node, backups));
+    operators.apply(router.get("/backup")).handler(context -> BackupRoute.serve(context, node, backups));
   }
 
   private void post(Router router, String path, UnaryOperator<Route> operators,
