@@ -1,4 +1,5 @@
 # The objects are named after the release. After each "helm upgrade", run the script "roll" in this folder.
+# The values that are commented out show their defaults. Once you use one of them, an upgrade that omits it is rejected.
 
 # Required. An image like that of the starter project: it reads the RAFTY_* variables, serves the probes, runs as any
 # user, and contains sh, sleep and rafty.
@@ -6,12 +7,12 @@ image: ""
 imagePullSecrets: []
 
 # Before you lower this, remove the members with "rafty remove".
-replicas: 3
+# replicas: 3
 
 ports:
   # The application's own routes and the probes. Open to everyone. With 0, the probes use the port for clients.
   web: 8080
-  # Open to the other servers.
+  # Open to the other servers. You cannot change it after the installation.
   servers: 8081
   # The routes for operators and Java clients, and the metrics. Open to pods with the label RELEASE-client: "true".
   clients: 8082
@@ -29,9 +30,9 @@ memory: 2Gi
 cpu: 500m
 
 # The name of an existing Secret with key.pem, cert.pem and ca.pem.
-tlsSecret: ""
+# tlsSecret: ""
 # The name of an existing Secret with the entries servers, clients and operators.
-authSecret: ""
+# authSecret: ""
 
 # While fewer nodes than this are usable, no two pods share a node. Set it to 1 for a test cluster with one node.
 minNodes: 3
@@ -40,7 +41,7 @@ minZones: 0
 
 backup:
   # A cron schedule, such as "17 * * * *". Empty for no scheduled backups.
-  schedule: ""
+  # schedule: ""
   # The name of an existing PersistentVolumeClaim for the backups.
   claim: ""
   # How many backups to keep. With 0, none is ever deleted.
@@ -49,7 +50,7 @@ backup:
   timeoutSeconds: 3600
 
 # With true, new pods mount their volumes but start no server, so that you can run "rafty restore" or "rafty recover".
-maintenance: false
+# maintenance: false
 
 # How long a server may take to read its data and open its ports, before it is restarted.
 startupSeconds: 1800

@@ -18,13 +18,15 @@
 {{- end }}
 {{- end }}
 
+{{- define "rafty.replicas" }}{{ .Values.replicas | default 3 }}{{ end }}
+
 {{/* Begins each line that only TLS needs. Users of the plain manifest enable these lines with sed. */}}
 {{- define "rafty.withKeys" }}{{ if not .Values.tlsSecret }}# with keys: {{ end }}{{ end }}
 
 {{/* Takes the root and a port. Lists that port of every server. */}}
 {{- define "rafty.addresses" }}
 {{- $root := first . }}
-{{- range $i := until (int $root.Values.replicas) }}
+{{- range $i := until (int (include "rafty.replicas" $root)) }}
 {{- if $i }},{{ end }}{{ $root.Release.Name }}-{{ $i }}.$(DOMAIN):{{ last $ }}
 {{- end }}
 {{- end }}

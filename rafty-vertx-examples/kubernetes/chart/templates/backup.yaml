@@ -6,7 +6,7 @@ metadata:
   name: {{ $name }}-backup
 spec:
   schedule: {{ quote .Values.backup.schedule }}
-  suspend: {{ .Values.maintenance }}
+  suspend: {{ .Values.maintenance | default false }}
   concurrencyPolicy: Forbid
   jobTemplate:
     spec:

@@ -1,4 +1,5 @@
 {{- include "rafty.check" . }}
+{{- include "rafty.checkUpgrade" . }}
 {{- $name := .Release.Name }}
 {{- $ports := .Values.ports }}
 {{- $withKeys := include "rafty.withKeys" . -}}
@@ -8,7 +9,7 @@ metadata:
   name: {{ $name }}
 spec:
   serviceName: {{ $name }}
-  replicas: {{ .Values.replicas }}
+  replicas: {{ include "rafty.replicas" . }}
   # all at once: the first server alone would wait for the others, and never be ready
   podManagementPolicy: Parallel
   # a rolling update would delete a pod while another one is down: the script 'roll' evicts them instead

@@ -147,6 +147,42 @@ class ChartTest {
     assertTrue(all.keySet().stream().noneMatch(name -> name.startsWith("Secret ")));
   }
 
+  /** Renders a copy of the chart in which files stand in for the installed objects. */
+  private Shell.End upgrade(String before, String after) throws IOException {
+    Path copy = folder.resolve("chart");
+    run("cp", "-R", CHART, copy.toString());
+    for (Map.Entry<String, JsonObject> object : objects(before).entrySet()) {
+      Files.writeString(copy.resolve(object.getKey()), object.getValue().encode());
+    }
+    Path checks = copy.resolve("templates/_upgrade.tpl");
+    Files.writeString(checks, Files.readString(checks).replaceAll("lookup \\S+ (\\S+) \\S+ (\\(.*?\\)|\\S+)",
+      "print $1 \" \" $2 | \\$.Files.Get | fromYaml"));
+    return run("helm", "template", "shop", copy.toString(), "--kube-version", "1.34.0", "--set", "image=a:2," + after);
+  }
+
+  @ParameterizedTest
+  @CsvSource(delimiter = '|', textBlock = """
+    replicas=5                            | would reset replicas:
+    tlsSecret=k,authSecret=s              | would reset authSecret, tlsSecret:
+    maintenance=true                      | would reset maintenance:
+    backup.schedule=@daily,backup.claim=c | would reset backup.schedule:
+    ports.web=0,ports.clients=8080        | would become public
+    ports.servers=7001                    | on port 7001
+    """)
+  void anUpgradeThatForgetsEarlierValuesIsRejected(String before, String named) throws IOException {
+    Shell.End end = upgrade(before, "memory=3Gi");
+    assertNotEquals(0, end.code());
+    assertTrue(end.printed().contains(named), end::printed);
+  }
+
+  @ParameterizedTest
+  @CsvSource(delimiter = '|', value = {"replicas=3|memory=3Gi", EVERYTHING + "|" + EVERYTHING, EVERYTHING
+    + ",maintenance=true|replicas=3,tlsSecret=,authSecret=,backup.schedule=,maintenance=false,ports.servers=7001"})
+  void anUpgradeMayKeepValuesOrResetThemExplicitly(String before, String after) throws IOException {
+    Shell.End end = upgrade(before, after);
+    assertEquals(0, end.code(), end::printed);
+  }
+
   @ParameterizedTest
   @CsvSource(delimiter = '|', textBlock = """
     image=                        | image is not set
