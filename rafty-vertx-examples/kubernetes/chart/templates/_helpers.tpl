@@ -16,6 +16,11 @@
 {{- if and .Values.backup.schedule (not .Values.backup.claim) }}
 {{- fail "backup.schedule needs backup.claim: set it to the name of an existing PersistentVolumeClaim" }}
 {{- end }}
+{{- range .Values.env }}
+{{- if regexMatch "^(RAFTY_(ID|ADDRESS|PEERS|DATA|PORT|CLIENT_PORT|WEB_PORT|TLS|SECRETS_FOLDER)|MAINTENANCE|DOMAIN|NAMESPACE)$" (toString .name) }}
+{{- fail (printf "env sets %s, which the chart sets itself: remove it from env" .name) }}
+{{- end }}
+{{- end }}
 {{- end }}
 
 {{- define "rafty.replicas" }}{{ .Values.replicas | default 3 }}{{ end }}

@@ -190,6 +190,8 @@ class ChartTest {
     ports.web=0,authSecret=s      | authSecret needs ports.web
     backup.schedule=@daily        | backup.schedule needs backup.claim
     tlsSecrets=keys               | tlsSecrets
+    env[0].name=RAFTY_PEERS       | env sets RAFTY_PEERS
+    env[0].name=MAINTENANCE       | env sets MAINTENANCE
     replicas=0                    | replicas
     memory=512m                   | memory
     """)
