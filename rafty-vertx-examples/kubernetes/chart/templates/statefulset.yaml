@@ -88,7 +88,7 @@ spec:
                 fieldRef: {fieldPath: "metadata.labels['topology.kubernetes.io/zone']"}
             {{- end }}
             {{- if .Values.maintenance }}
-            # for the script 'set-aside'
+            # for the scripts 'set-aside' and 'check-volumes'
             - {name: MAINTENANCE, value: "true"}
             {{- end }}
             {{- range .Values.env }}

@@ -14,8 +14,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** The chart's scripts that move or delete files, with stand-ins for rafty and kubectl. */
+/** The chart's scripts that move, check or delete files, with stand-ins for rafty and kubectl. */
 @EnabledOnOs(OS.LINUX)
 class ChartScriptsTest {
 
@@ -102,5 +104,39 @@ class ChartScriptsTest {
     assertEquals(1, refused.code());
     assertTrue(refused.printed().startsWith("a-1 is not in maintenance"), refused::printed);
     assertEquals(List.of("hard-state"), names(volume));
+  }
+
+  @ParameterizedTest
+  @CsvSource(delimiter = '|', textBlock = """
+    restored   | aside-1 lost+found | 0 | Only a-0 has data
+    aside-1    | restored           | 0 | Only a-1 has data
+    aside-1    | aside-1            | 1 | All volumes are empty
+    hard-state | aside-1            | 1 | No volume has a restored
+    restored   | 1.log              | 1 | Several pods have data
+    restored   | restored           | 1 | Several pods have data
+    restored   | running            | 1 | a-1 is not in maintenance
+    """)
+  void serversMayStartOnlyIfOneVolumeIsRestoredAndTheOthersAreEmpty(String first, String second, int code, String says)
+    throws IOException {
+    for (Map.Entry<String, String> pod : Map.of("a-0", first, "a-1", second).entrySet()) {
+      Path data = Files.createDirectory(volume.resolve(pod.getKey()));
+      for (String name : pod.getValue().split(" ", -1)) {
+        Files.createFile(data.resolve(name));
+      }
+    }
+    Shell.standIn(bin, "rafty", """
+      [ -e "$2/restored" ] || exec echo "$2: a server of no cluster"
+      echo "$2: server '$RAFTY_ID' of cluster new-from-old"
+      """);
+    Shell.standIn(bin, "kubectl", """
+      [ "$1" != get ] || exec echo 2
+      export RAFTY_ID=$2 RAFTY_DATA=$VOLUME/$2
+      [ -e "$RAFTY_DATA/running" ] || export MAINTENANCE=true
+      shift 3
+      exec "$@"
+      """);
+    Shell.End end = Shell.run(bin, Map.of("VOLUME", volume.toString()), List.of("kubernetes/chart/check-volumes", "a"));
+    assertEquals(code, end.code(), end::printed);
+    assertTrue(end.printed().startsWith(says), end::printed);
   }
 }
