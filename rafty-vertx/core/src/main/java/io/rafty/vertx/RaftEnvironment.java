@@ -58,8 +58,8 @@ public final class RaftEnvironment {
     DATA, List.of("RAFTY_DATA_FOLDER", "RAFTY_DATA_DIR", "RAFTY_DATADIR", "RAFTY_DATA_PATH"),
     PEERS, List.of("RAFTY_SEEDS", "RAFTY_PEER_LIST"),
     HOST, List.of("RAFTY_HOSTNAME"),
-    TLS, List.of("RAFTY_TLS_DIR"),
-    SECRETS, List.of("RAFTY_SECRETS_DIR"));
+    TLS, List.of("RAFTY_TLS_DIR", "RAFTY_TLS_FOLDER", "RAFTY_TLS_PATH"),
+    SECRETS, List.of("RAFTY_SECRETS", "RAFTY_SECRETS_DIR", "RAFTY_SECRETS_PATH"));
 
   private static final int DEFAULT_PORT = 8081;
   private static final int DEFAULT_WEB_PORT = 8080;

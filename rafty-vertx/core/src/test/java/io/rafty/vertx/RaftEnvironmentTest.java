@@ -76,6 +76,8 @@ class RaftEnvironmentTest {
     "RAFTY_ADDRESS | $(POD):8081 | RAFTY_ADDRESS is '$(POD):8081'",
     "RAFTY_PEER | a:1 | unknown variable RAFTY_PEER: did you mean RAFTY_PEERS?",
     "RAFTY_DATA_DIR | /data | unknown variable RAFTY_DATA_DIR: did you mean RAFTY_DATA?",
+    "RAFTY_SECRETS | /s | unknown variable RAFTY_SECRETS: did you mean RAFTY_SECRETS_FOLDER?",
+    "RAFTY_TLS_FOLDER | /k | unknown variable RAFTY_TLS_FOLDER: did you mean RAFTY_TLS?",
     "RAFTY_SECRET_FOLDER | /s | unknown variable RAFTY_SECRET_FOLDER: did you mean RAFTY_SECRETS_FOLDER?"})
   void aMistakeIsNamed(String name, String value, String expected) {
     String message = refusal(() -> with(name, value).options());
