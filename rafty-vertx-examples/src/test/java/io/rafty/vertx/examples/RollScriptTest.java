@@ -48,7 +48,7 @@ class RollScriptTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"rafty", "shop-rafty"})
-  void itFindsThePodsOfItsSetWhateverTheirLabels(String set) throws IOException {
+  void rollFindsThePodsOfItsSetWhateverTheirLabels(String set) throws IOException {
     assertEquals("all 3 pods have revision new, and are ready", firstRound(set, "new ready, new ready, new ready"));
   }
 

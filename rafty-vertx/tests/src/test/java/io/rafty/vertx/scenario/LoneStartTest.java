@@ -115,7 +115,7 @@ public class LoneStartTest extends Story {
 
   @ParameterizedTest(name = "the caller has led: {0}")
   @ValueSource(booleans = {false, true})
-  public void itGoesOnServingIfTheCallerHasMissedItsRemoval(boolean led) {
+  public void aLoneServerKeepsServingIfTheCallerHasMissedItsRemoval(boolean led) {
     SimCluster cluster = grown(newCluster(), "b", "c", "d", "e");
     cluster.await(cluster.server("a").node().transferLeadership(led ? "e" : "b"));
     cluster.server("e").pause();

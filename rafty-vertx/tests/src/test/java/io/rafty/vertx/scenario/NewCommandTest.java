@@ -168,7 +168,7 @@ class NewCommandTest {
 
   @ParameterizedTest
   @CsvSource({"a, 1", "a, 20", "c, 1", "c, 20"})
-  void itStopsTheOldServerHoweverManyNewCommandsFollowGarbage(String leader, int atOnce) {
+  void anOldServerStopsHoweverManyNewCommandsFollowGarbage(String leader, int atOnce) {
     cluster.machines(() -> new Tally(2).withoutCodec());
     tallies.start();
     run("c", new Tally(1).withoutCodec());

@@ -71,7 +71,7 @@ public class ReadReplicaTest extends Story {
 
   @ParameterizedTest
   @ValueSource(ints = {0, 5})
-  public void itTakesNoVoteEvenOfAVoterThatIsGone(int maxVoters) {
+  public void aReadReplicaTakesNoVoteEvenOfAVoterThatIsGone(int maxVoters) {
     SimCluster cluster = withReplicas(maxVoters);
     assertEquals(VOTERS, voters(cluster));
 

@@ -33,7 +33,7 @@ class SlowLearnerTest extends Story {
 
   @ParameterizedTest
   @ValueSource(ints = {0, 3})
-  void itTakesTheVoteOfAServerThatIsGone(int maxVoters) {
+  void aSlowLearnerTakesTheVoteOfAServerThatIsGone(int maxVoters) {
     SimCluster cluster = joinedBy(800, maxVoters);
     assertQuiet(cluster);
     assertTrue(leader(cluster).state().configuration().isVoter("4"));
@@ -41,7 +41,7 @@ class SlowLearnerTest extends Story {
 
   @ParameterizedTest
   @ValueSource(ints = {0, 3})
-  void itGetsNoVoteIfItsDiskNeedsLongerThanAProofLasts(int maxVoters) {
+  void aLearnerGetsNoVoteIfItsDiskNeedsLongerThanAProofLasts(int maxVoters) {
     assertFalse(leader(joinedBy(5_000, maxVoters)).state().configuration().isVoter("4"));
   }
 }

@@ -165,7 +165,7 @@ class StoredSchemaTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void itCanBeRolledBackOrCorrectedAfterItsSnapshotWasDue(boolean corrected) {
+  void aServerWithAChangedSchemaCanBeRolledBackOrCorrectedAfterItsSnapshotWasDue(boolean corrected) {
     start(options -> options.setSnapshots(options.getSnapshots().setLogBytes(200)));
     deploy(Shops.FORGOTTEN_SINCE, "c");
     Stream.of("milk", "rice", "salt", "soap").forEach(this::add);

@@ -29,7 +29,7 @@ class FieldTest {
     "83 | each has links of 1[0-3].*leader . hangs.*", "629 | leader . has links.*old image.*leader . hangs.*",
     "215 | . hangs.*, . hangs.*", "599 | each has links.*leader . has disks that stall.*",
     "8 | each takes .. ms to apply.*leader . hangs.*"})
-  void alsoWhereFewSeedsLead(long seed, String troubles) {
+  void theInvariantsHoldInRareCombinationsOfProblems(long seed, String troubles) {
     assertLinesMatch(List.of(troubles), List.of(String.join(", ", FieldRun.run(seed, Plant.NONE))));
   }
 }

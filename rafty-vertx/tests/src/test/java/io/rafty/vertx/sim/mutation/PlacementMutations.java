@@ -22,7 +22,7 @@ final class PlacementMutations {
         .by(Story.trial(ReadReplicaTest::new, ReadReplicaTest::aVoterThatRestartsAsAReplicaWithholdsItsVoteAtOnce)),
       edit("A read replica is promoted", SOURCE, "protocol/members/Promotion",
         " && !learner.readReplica()", "", Story.UNTRUE)
-        .by(Story.trial(ReadReplicaTest::new, test -> test.itTakesNoVoteEvenOfAVoterThatIsGone(0))),
+        .by(Story.trial(ReadReplicaTest::new, test -> test.aReadReplicaTakesNoVoteEvenOfAVoterThatIsGone(0))),
       edit("A zone may have a majority of the votes", SOURCE, "protocol/members/ZoneAwareVoters",
         "beside < count - Quorum.majority(count)", "beside < Quorum.majority(count)", "spread votes")
         .by(Story.trial(ZonesTest::new, test -> test.aClusterThatGrowsZoneByZoneSurvivesTheLossOfEach(0))));
