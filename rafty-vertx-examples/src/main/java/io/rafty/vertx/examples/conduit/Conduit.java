@@ -24,7 +24,7 @@ public final class Conduit {
       start(vertx, System.getenv(), Passwords.ROUNDS).ended().await();
     } catch (Throwable failure) {
       System.err.println(failure.getMessage());
-      System.exit(1); // never on an event loop, which the hook needs
+      System.exit(1); // on an event loop, this would deadlock the shutdown hook
     }
   }
 

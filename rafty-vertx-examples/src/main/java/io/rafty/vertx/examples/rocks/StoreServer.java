@@ -86,7 +86,7 @@ public final class StoreServer {
     } catch (Throwable failure) {
       System.err.println(failure.getMessage() + (String.valueOf(failure).contains("failed to map segment")
         ? ". RocksDB cannot run from a temporary folder that is noexec: name another with -Djava.io.tmpdir" : ""));
-      System.exit(1); // never on an event loop, which the hook needs
+      System.exit(1); // on an event loop, this would deadlock the shutdown hook
     }
   }
 }
