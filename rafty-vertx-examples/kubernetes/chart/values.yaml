@@ -2,7 +2,7 @@
 # The values that are commented out show their defaults. Once you use one of them, an upgrade that omits it is rejected.
 
 # Required. An image like that of the starter project: it reads the RAFTY_* variables, serves the probes, runs as any
-# user, and contains sh, sleep and rafty.
+# user, and contains sh, the core utilities, grep, sed, tar and rafty.
 image: ""
 imagePullSecrets: []
 

@@ -88,7 +88,7 @@ spec:
                 fieldRef: {fieldPath: "metadata.labels['topology.kubernetes.io/zone']"}
             {{- end }}
             {{- if .Values.maintenance }}
-            # for the scripts 'set-aside' and 'check-volumes'
+            # for the scripts 'restore', 'set-aside' and 'check-volumes'
             - {name: MAINTENANCE, value: "true"}
             {{- end }}
             {{- range .Values.env }}

@@ -83,6 +83,15 @@ class ChartScriptsTest {
     assertEquals(List.of(NEW, OLD.get(2), OLD.get(3)), names(volume));
   }
 
+  @Test
+  void aPartlyDeletedFolderDoesNotPassForABackup() throws IOException {
+    create(List.of());
+    Files.createDirectory(volume.resolve(OLD.get(0)));
+    Shell.standIn(bin, "rm", "test $1 = -rf");
+    assertEquals(1, backUp("mkdir $3", 1));
+    assertEquals(List.of(".a.incomplete", NEW), names(volume));
+  }
+
   private Shell.End setAside(String... pods) throws IOException {
     Shell.standIn(bin, "kubectl", KUBECTL);
     return Shell.run(bin, Map.of("VOLUME", volume.toString()),
@@ -106,37 +115,116 @@ class ChartScriptsTest {
     assertEquals(List.of("hard-state"), names(volume));
   }
 
-  @ParameterizedTest
-  @CsvSource(delimiter = '|', textBlock = """
-    restored   | aside-1 lost+found | 0 | Only a-0 has data
-    aside-1    | restored           | 0 | Only a-1 has data
-    aside-1    | aside-1            | 1 | All volumes are empty
-    hard-state | aside-1            | 1 | No volume has a restored
-    restored   | 1.log              | 1 | Several pods have data
-    restored   | restored           | 1 | Several pods have data
-    restored   | running            | 1 | a-1 is not in maintenance
-    """)
-  void serversMayStartOnlyIfOneVolumeIsRestoredAndTheOthersAreEmpty(String first, String second, int code, String says)
-    throws IOException {
-    for (Map.Entry<String, String> pod : Map.of("a-0", first, "a-1", second).entrySet()) {
-      Path data = Files.createDirectory(volume.resolve(pod.getKey()));
-      for (String name : pod.getValue().split(" ", -1)) {
-        Files.createFile(data.resolve(name));
-      }
+  /** Creates files in the volume of a pod. */
+  private void fill(String pod, String paths) throws IOException {
+    for (String path : paths.split(" ", -1)) {
+      Path file = volume.resolve(pod).resolve(path);
+      Files.createDirectories(file.getParent());
+      Files.createFile(file);
     }
+  }
+
+  /** Runs a script for the pods a-0, a-1 and a-backups. The names of their files tell the stand-ins what to do. */
+  private Shell.End inPods(String... command) throws IOException {
     Shell.standIn(bin, "rafty", """
-      [ -e "$2/restored" ] || exec echo "$2: a server of no cluster"
-      echo "$2: server '$RAFTY_ID' of cluster new-from-old"
+      if [ "$1" = restore ]; then
+        [ -d "$2" ] || exec touch "$3/restored"
+        for group in $(ls "$2"); do
+          [ "$group" != unlucky.backup ] || exit 74
+          mkdir -p "$3/groups/$group" && touch "$3/groups/$group/restored"
+        done
+        exit
+      fi
+      [ -d "$2" ] || exec test -f "$2" -a "${2##*/}" != damaged.backup
+      [ "$3" = --json ] || exit 64
+      verdict=sound code=0 id=$RAFTY_ID cluster=
+      [ ! -e "$2/restored" ] || cluster=new-from-old
+      [ ! -e "$2/foreign" ] || id=b
+      [ ! -e "$2/torn" ] || verdict=repairable code=1
+      [ ! -e "$2/damaged" ] || verdict=damaged code=2
+      cat <<END
+      {
+        "verdict" : "$verdict",
+        "nodeId" : "$id",
+        "clusterId" : "$cluster",
+        "configuration" : {
+          "clusterId" : "new-from-old"
+        }
+      }
+      END
+      exit $code
       """);
     Shell.standIn(bin, "kubectl", """
       [ "$1" != get ] || exec echo 2
-      export RAFTY_ID=$2 RAFTY_DATA=$VOLUME/$2
-      [ -e "$RAFTY_DATA/running" ] || export MAINTENANCE=true
+      if [ "$2" = -i ]; then shift; else exec < /dev/null; fi
+      export RAFTY_ID=$2 RAFTY_ADDRESS=$2:8081 RAFTY_DATA=$VOLUME/$2 TMPDIR=$VOLUME
+      cd "$RAFTY_DATA"
+      [ -e running ] || export MAINTENANCE=true
       shift 3
-      exec "$@"
+      if [ -e cut ]; then "$@" | head -c 1024; else exec "$@"; fi
       """);
-    Shell.End end = Shell.run(bin, Map.of("VOLUME", volume.toString()), List.of("kubernetes/chart/check-volumes", "a"));
+    return Shell.run(bin, Map.of("VOLUME", volume.toString()), List.of(command));
+  }
+
+  @ParameterizedTest
+  @CsvSource(delimiter = '|', textBlock = """
+    restored                            | aside-1 lost+found | 0 | Only a-0 has data
+    aside-1                             | restored           | 0 | Only a-1 has data
+    restored torn                       | aside-1            | 0 | Only a-0 has data
+    groups/x/restored groups/y/restored | aside-1            | 0 | Only a-0 has data
+    aside-1                             | aside-1            | 1 | All volumes are empty
+    hard-state                          | aside-1            | 1 | No volume has a restored
+    restored damaged                    | aside-1            | 1 | No volume has a restored
+    restored foreign                    | aside-1            | 1 | No volume has a restored
+    groups/x/restored groups/y/1.log    | aside-1            | 1 | groups/y was not restored
+    restored                            | 1.log              | 1 | Several pods have data
+    restored                            | restored           | 1 | Several pods have data
+    restored                            | running            | 1 | a-1 is not in maintenance
+    """)
+  void serversMayStartOnlyIfOneVolumeIsRestoredAndTheOthersAreEmpty(String first, String second, int code, String says)
+    throws IOException {
+    fill("a-0", first);
+    fill("a-1", second);
+    Shell.End end = inPods("kubernetes/chart/check-volumes", "a");
     assertEquals(code, end.code(), end::printed);
-    assertTrue(end.printed().startsWith(says), end::printed);
+    assertTrue(end.printed().contains(says), end::printed);
+  }
+
+  private Shell.End restore(String backups, String second) throws IOException {
+    fill("a-0", "1.log");
+    fill("a-1", second);
+    fill("a-backups", backups);
+    return inPods("kubernetes/chart/restore", "a", "b");
+  }
+
+  @ParameterizedTest
+  @CsvSource(delimiter = '|', textBlock = """
+    b                           | 0  | Only a-0 has data
+    b/x.backup b/y.backup       | 0  | Only a-0 has data
+    b/a.backup b/unlucky.backup | 74 | a-0: the restore of the groups has not finished
+    """)
+  void serversMayStartOnlyIfTheWholeBackupIsRestored(String backups, int code, String says) throws IOException {
+    Shell.End restored = restore(backups, "1.log");
+    assertEquals(code, restored.code(), restored::printed);
+    Shell.End checked = inPods("kubernetes/chart/check-volumes", "a");
+    assertEquals(code == 0, checked.code() == 0, checked::printed);
+    assertTrue(checked.printed().startsWith(says), checked::printed);
+  }
+
+  @ParameterizedTest
+  @CsvSource(delimiter = '|', textBlock = """
+    other                       | 1.log   | Cannot find b
+    b/damaged.backup b/x.backup | 1.log   | Cannot verify b
+    b/notes                     | 1.log   | Cannot verify b
+    b/x.backup b/incomplete     | 1.log   | groups may be missing
+    b/x.backup b/y.backup cut   | 1.log   | Only a part of b
+    b                           | running | a-1 is not in maintenance
+    """)
+  void aRejectedRestoreSetsNothingAside(String backups, String second, String says) throws IOException {
+    Shell.End refused = restore(backups, second);
+    assertEquals(1, refused.code(), refused::printed);
+    assertTrue(refused.printed().contains(says), refused::printed);
+    assertEquals(List.of("1.log"), names(volume.resolve("a-0")));
+    assertEquals(List.of(second), names(volume.resolve("a-1")));
   }
 }
