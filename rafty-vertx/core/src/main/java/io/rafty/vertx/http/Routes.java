@@ -6,6 +6,7 @@ import io.vertx.core.http.HttpMethod;
 import io.vertx.ext.web.Route;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
+import io.vertx.ext.web.handler.PlatformHandler;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
@@ -35,7 +36,9 @@ public final class Routes {
   public static Route withBody(Router router, HttpMethod method, String path) {
     PausedBody.reserve(router.route(method, path), Pattern.compile(path.endsWith("*")
       ? pattern(path.substring(0, path.length() - 1)) + "(/.*)?" : pattern(path) + "/?"));
-    return router.route(method, path);
+    // Vert.x lets a BodyHandler or an authentication handler follow only a handler of this type
+    PlatformHandler onConnectionThread = context -> PausedBody.proceed(context, context::next);
+    return router.route(method, path).handler(onConnectionThread);
   }
 
   /**

@@ -38,6 +38,7 @@ import io.rafty.vertx.page.ClusterPage;
 import io.rafty.vertx.service.Command;
 import io.rafty.vertx.service.Service;
 import io.rafty.vertx.spi.SnapshotStore;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Promise;
@@ -91,7 +92,7 @@ class DelayedBodyTest {
 
   /** What the handler in front does. The authentication handlers of Vert.x resume the request. */
   private enum Delay { NONE, WAIT, RESUME_AND_WAIT, PAUSE, PAUSE_AND_WAIT, OTHER_THREAD, RESUME_ON_OTHER_THREAD,
-    REJECT, REJECT_WITH_END_HANDLER, REROUTE }
+    REJECT, REJECT_WITH_END_HANDLER, REROUTE, WAIT_FOR_BYTES }
 
   /** A request whose response depends on all of its body. */
   private record Call(HttpMethod method, String path, String type, Buffer body, int status) {
@@ -235,8 +236,8 @@ class DelayedBodyTest {
     try (WrittenLog log = WrittenLog.open()) {
       for (Framing framing : Framing.values()) {
         for (Call call : calls) {
-          assertEquals(LOST, send(call, framing, Delay.WAIT), framing + " " + call.path);
-          assertEquals(LOST, send(call, framing, Delay.WAIT, call.body.length()), framing + " " + call.path);
+          assertEquals(LOST, send(call, framing, Delay.WAIT_FOR_BYTES), framing + " " + call.path);
+          assertEquals(LOST, send(call, framing, Delay.WAIT_FOR_BYTES, call.body.length()), framing + " " + call.path);
         }
       }
       assertEquals(2 * Framing.values().length * calls.size(), log.with("request().pause()").size());
@@ -309,6 +310,17 @@ class DelayedBodyTest {
       for (String path : List.of("/raw", "/command")) {
         assertEquals("200 whole", send(Call.post(prefix + path, "whole", 200), framing, Delay.RESUME_ON_OTHER_THREAD));
       }
+    }
+  }
+
+  @Test
+  void aBodyIsReadOnTheEventLoopAfterABlockingHandler() {
+    application.route().blockingHandler(RoutingContext::next);
+    Routes.withBody(application, HttpMethod.POST, "/thread")
+      .handler(context -> context.end("event loop: " + Context.isOnEventLoopThread()));
+    await(listen());
+    for (Framing framing : Framing.values()) {
+      assertEquals("200 event loop: true", send(Call.post("/thread", "whole", 200), framing, Delay.NONE));
     }
   }
 
@@ -415,6 +427,7 @@ class DelayedBodyTest {
     }
     switch (delay) {
       case NONE, PAUSE -> context.next();
+      case WAIT_FOR_BYTES -> later(context.request().bytesRead() > 0 ? context::next : () -> delay(context));
       case REJECT -> later(() -> context.response().setStatusCode(401).end());
       case REJECT_WITH_END_HANDLER -> context.response().bodyEndHandler(own -> { }).setStatusCode(401).end();
       case REROUTE -> later(() -> {

@@ -12,6 +12,7 @@ import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiPredicate;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps the body of a request while asynchronous handlers run ahead of its reader. Vert.x discards what arrives in
@@ -32,6 +33,8 @@ public final class PausedBody {
 
   private final HttpServerRequest request;
   private final Context connection;
+  private final Thread arrivalThread = Thread.currentThread();
+  private final @Nullable Context arrivalContext = Vertx.currentContext();
   private final boolean mayHaveBody;
   private Buffer arrived = Buffer.buffer(0);
   private volatile boolean released;
@@ -102,7 +105,8 @@ public final class PausedBody {
   /** Continues after the application's handlers. A kept body is read only on the thread of its connection. */
   public static void proceed(RoutingContext context, Runnable next) {
     PausedBody body = context.get(KEY);
-    if (body == null || (body.connection.equals(Vertx.currentContext()) && Context.isOnEventLoopThread())) {
+    if (body == null || (body.arrivalThread.equals(Thread.currentThread()) && !Context.isOnWorkerThread()
+      && Objects.equals(body.arrivalContext, Vertx.currentContext()))) {
       next.run();
     } else {
       Dispatcher.on(body.connection, Future.succeededFuture(), (nothing, never) -> next.run());
