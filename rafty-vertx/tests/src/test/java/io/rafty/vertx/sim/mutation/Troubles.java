@@ -52,10 +52,13 @@ final class Troubles {
     cluster.start("1", "2", "3");
     cluster.runUntil("a leader", 20_000, () -> cluster.leader().isPresent());
     SimServer leader = cluster.leader().orElseThrow();
-    cluster.add("4", List.of(leader.address())).start();
+    SimServer preferred = cluster.add("4", List.of(leader.address()));
+    preferred.options(options -> options.setPriority(1));
+    preferred.start();
     keepAsking(cluster, leader, "4 is given the vote", () -> leader.state().configuration().isVoter("4"));
-    cluster.isolate(leader.id());
-    keepAsking(cluster, leader, "the leader sees that nobody follows it", () -> !leader.state().isLeader());
+    keepAsking(cluster, leader, "4 is given the leadership", () -> preferred.state().isLeader());
+    cluster.isolate(preferred.id());
+    keepAsking(cluster, preferred, "the leader sees that nobody follows it", () -> !preferred.state().isLeader());
   }
 
   private static void keepAsking(SimCluster cluster, SimServer server, String what, BooleanSupplier until) {
