@@ -15,11 +15,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -29,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
  * an image of the starter project that the cluster can use.
  */
 @EnabledIfSystemProperty(named = KubernetesTrial.IMAGE, matches = ".+")
+@Timeout(value = 1, unit = TimeUnit.HOURS)
 class KubernetesTrial {
 
   static final String IMAGE = "rafty.kubernetes.image";
@@ -43,6 +46,7 @@ class KubernetesTrial {
   private int reported;
 
   @BeforeEach
+  @Timeout(value = 30, unit = TimeUnit.MINUTES)
   void install(@TempDir Path folder) throws IOException, InterruptedException {
     namespace = new TrialNamespace(name, System.getProperty(IMAGE), folder);
     namespace.create();
