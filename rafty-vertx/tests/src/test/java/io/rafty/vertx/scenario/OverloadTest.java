@@ -95,7 +95,8 @@ public class OverloadTest extends Story {
 
   @Test
   public void commandsOfVeryDifferentCostKeepTheStateMachineBusy() {
-    for (int seed = 0; seed < Depth.of(4, 24); seed++) {
+    // with seed 6, runs of cheap commands interrupt the beginning of the overload
+    for (int seed : IntStream.concat(IntStream.of(6), IntStream.range(0, Depth.of(4, 24))).distinct().toArray()) {
       SimCluster cluster = measured();
       List<String> costs = new SplittableRandom(seed).ints(5000, 0, 20).mapToObj(dice -> dice == 0 ? "200" : "1")
         .toList();

@@ -69,7 +69,7 @@ final class AdmissionWindow {
   private long periodBegan;
   private long completedCost;
   private int ended;
-  /** The periods in a row at whose speed the open requests would be late, and the requests that ended in them. */
+  /** The periods at whose speed the open requests would be late, less later fast periods, and their requests. */
   private int slowPeriods;
   private long slowRequests;
   /** The completed cost and the time of all periods. Each period halves the weight of the earlier periods. */
@@ -190,8 +190,9 @@ final class AdmissionWindow {
     long cost = smallCost.get() + largeCost.get() + inboxRequests.getAsInt() * REQUEST_COST + inboxBytes.getAsLong();
     long maxWait = Math.max(timeout - timeout / MARGIN_DIVISOR, targetMillis());
     boolean slow = (double) cost * millis > (double) completedCost * maxWait;
-    slowPeriods = slow ? slowPeriods + 1 : 0;
-    slowRequests = slow ? slowRequests + ended : 0;
+    // if costs vary, a run of cheap requests must not erase all evidence
+    slowPeriods = slow ? Math.min(MIN_SLOW_PERIODS, slowPeriods + 1) : Math.max(0, slowPeriods - 1);
+    slowRequests = slowPeriods == 0 ? 0 : slowRequests + (slow ? ended : 0);
     if (completedCost > 0) {
       recentCost = recentCost / 2 + completedCost;
       recentMillis = recentMillis / 2 + millis;
