@@ -176,8 +176,9 @@ class ChartTest {
   }
 
   @ParameterizedTest
-  @CsvSource(delimiter = '|', value = {"replicas=3|memory=3Gi", EVERYTHING + "|" + EVERYTHING, EVERYTHING
-    + ",maintenance=true|replicas=3,tlsSecret=,authSecret=,backup.schedule=,maintenance=false,ports.servers=7001"})
+  @CsvSource(delimiter = '|', value = {"replicas=3|memory=3Gi", EVERYTHING + "|" + EVERYTHING,
+    EVERYTHING + ",maintenance=true|replicas=3,tlsSecret=,authSecret=,backup.schedule=,maintenance=false,"
+      + "ports.servers=7001"})
   void anUpgradeMayKeepValuesOrResetThemExplicitly(String before, String after) throws IOException {
     Shell.End end = upgrade(before, after);
     assertEquals(0, end.code(), end::printed);
