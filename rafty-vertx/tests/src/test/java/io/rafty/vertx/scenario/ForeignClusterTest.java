@@ -1,6 +1,7 @@
 package io.rafty.vertx.scenario;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.RejectedException.Reason;
@@ -10,7 +11,9 @@ import io.rafty.vertx.session.Envelope;
 import io.rafty.vertx.sim.SimCluster;
 import io.rafty.vertx.sim.SimServer;
 import io.rafty.vertx.status.ClusterStatus;
+import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -66,6 +69,24 @@ class ForeignClusterTest {
     SimCluster other = meetingLate(List.of("y"), List.of("x"));
     assertTrue(headline(cluster, "x").startsWith("Two clusters: y belongs to cluster"));
     assertTrue(headline(other, "y").startsWith("Two clusters: x belongs to cluster"));
+  }
+
+  @Test
+  void aServerThatBootstrapsDuringAStatusRequestIsNotReportedAsForeign() {
+    for (int seed = 0; seed < 10; seed++) {
+      SimCluster starting = SimCluster.of(seed);
+      starting.start("1", "2", "3");
+      List<Future<ClusterStatus>> statuses = new ArrayList<>();
+      for (int millis = 0; millis < 20_000 && starting.leader().isEmpty(); millis++) {
+        starting.run(1);
+        statuses.add(ClusterStatus.of(starting.server("1").node()));
+      }
+      assertTrue(starting.leader().isPresent());
+      for (Future<ClusterStatus> status : statuses) {
+        String json = starting.await(status).toJson().encode();
+        assertFalse(json.contains("another cluster responds"), json);
+      }
+    }
   }
 
   @Test

@@ -268,7 +268,7 @@ public final class Inspection {
         }
         promise.tryComplete(answer.result());
       } else {
-        causeOf(answer.cause(), member, question).onSuccess(cause ->
+        causeOf(answer.cause(), member, clusterId, question).onSuccess(cause ->
           promise.tryFail(silent(member, answer.cause().getMessage(), cause)));
       }
     }));
@@ -282,18 +282,26 @@ public final class Inspection {
   }
 
   /** Completes on the node's thread. Only a server without data responds to a request that names no cluster. */
-  private Future<MissingReportCause.Cause> causeOf(Throwable failure, Member member, Buffer question) {
+  private Future<MissingReportCause.Cause> causeOf(Throwable failure, Member member, String clusterId,
+                                                   Buffer question) {
     Reason reason = failure instanceof RejectedException rejected ? rejected.reason() : Reason.NONE;
     if (reason == Reason.FOREIGN_CLUSTER && question.length() == 0) {
-      return Future.future(known -> send(member, Configuration.NO_CLUSTER, question).onComplete(again ->
-        env.execute(() -> known.complete(again.succeeded() ? MissingReportCause.Cause.EMPTY
-          : again.cause() instanceof RejectedException second && second.reason() == Reason.FOREIGN_CLUSTER
-            ? MissingReportCause.Cause.FOREIGN : MissingReportCause.Cause.UNKNOWN))));
+      // the server may have joined this cluster between the first two requests, so a third must confirm the rejection
+      return probe(member, Configuration.NO_CLUSTER).compose(cause -> cause == MissingReportCause.Cause.FOREIGN
+        ? probe(member, clusterId) : Future.succeededFuture(cause));
     }
     // from an application's own transport
     boolean refused = failure instanceof ConnectException && !(failure instanceof ConnectTimeoutException);
     return Future.succeededFuture(refused || reason == Reason.STOPPED ? MissingReportCause.Cause.DOWN
       : MissingReportCause.causeOf(failure));
+  }
+
+  /** Asks a server again that has rejected this cluster. If it responds now, it had no data when it rejected. */
+  private Future<MissingReportCause.Cause> probe(Member member, String clusterId) {
+    return Future.future(known -> send(member, clusterId, Buffer.buffer()).onComplete(again ->
+      env.execute(() -> known.complete(again.succeeded() ? MissingReportCause.Cause.EMPTY
+        : again.cause() instanceof RejectedException rejected && rejected.reason() == Reason.FOREIGN_CLUSTER
+          ? MissingReportCause.Cause.FOREIGN : MissingReportCause.Cause.UNKNOWN))));
   }
 
   /**
