@@ -236,6 +236,48 @@ class VerifyTest {
     assertTrue(alone.out().contains("take another backup"), alone::toString);
   }
 
+  private Path backupOf(String... groups) throws IOException {
+    Folders.snapshot(folder, 60, 200_000);
+    Path backup = Files.createDirectory(temp.resolve("monday"));
+    for (String group : groups) {
+      Files.copy(folder.resolve("snapshots/0000000000000000060-0000000000000000004.snapshot"),
+        backup.resolve(group + ".backup"));
+    }
+    return backup;
+  }
+
+  @Test
+  void everyFileInABackupOfAllGroupsIsChecked() throws IOException {
+    Path backup = backupOf("blog", "orders", "users");
+    Program sound = Program.run("verify", backup).ends(ExitCode.OK);
+    assertTrue(sound.out().contains("users.backup: the state of cluster"), sound::toString);
+
+    Files.write(backup.resolve("blog.backup"), new byte[100]);
+    flip("../monday/users.backup", 150_000);
+    Program damaged = Program.run("verify", backup).ends(ExitCode.DAMAGED);
+    assertTrue(damaged.out().contains("cannot be restored: blog, users"), damaged::toString);
+    JsonObject groups = new JsonObject(Program.run("verify", "--json", backup).ends(ExitCode.DAMAGED).out())
+      .getJsonObject("groups");
+    assertEquals("sound", groups.getJsonObject("orders").getString("verdict"));
+    assertEquals("damaged", groups.getJsonObject("users").getString("verdict"));
+  }
+
+  @Test
+  void anUnfinishedBackupOfAllGroupsFailsTheCheck() throws IOException {
+    Path backup = backupOf("blog");
+    Files.createFile(backup.resolve("incomplete"));
+    Program result = Program.run("verify", backup).ends(ExitCode.DAMAGED);
+    assertTrue(result.err().contains("was not finished"), result::toString);
+  }
+
+  @Test
+  void aBackupInADataFolderDoesNotHideTheDamageOfThatFolder() throws IOException {
+    Folders.write(folder, "1", 100);
+    Files.copy(backupOf("blog").resolve("blog.backup"), folder.resolve("blog.backup"));
+    flip("snapshots/0000000000000000060-0000000000000000004.snapshot", 150_000);
+    verify().ends(ExitCode.DAMAGED);
+  }
+
   @Test
   void aLogWithoutTheSnapshotThatItBeginsWithIsDamaged() throws IOException {
     Folders.write(folder, "1", 100);

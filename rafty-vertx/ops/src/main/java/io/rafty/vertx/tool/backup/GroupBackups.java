@@ -1,5 +1,8 @@
 package io.rafty.vertx.tool.backup;
 
+import static io.rafty.vertx.tool.folder.BackupFolder.INCOMPLETE;
+import static io.rafty.vertx.tool.folder.BackupFolder.SUFFIX;
+
 import io.rafty.vertx.Member;
 import io.rafty.vertx.http.GroupName;
 import io.rafty.vertx.log.Disk;
@@ -9,6 +12,7 @@ import io.rafty.vertx.options.Addresses;
 import io.rafty.vertx.spi.HardState;
 import io.rafty.vertx.spi.SnapshotMeta;
 import io.rafty.vertx.tool.folder.BackupFile;
+import io.rafty.vertx.tool.folder.BackupFolder;
 import io.rafty.vertx.tool.folder.DataFolder;
 import io.rafty.vertx.tool.migration.MigrationFileOperations;
 import io.rafty.vertx.tool.remote.AllGroupsRunner;
@@ -29,18 +33,13 @@ import java.util.function.Supplier;
 /** The backup of all groups: a folder with an ordinary backup for each. */
 record GroupBackups(ToolContext context, Format format, Path folder) {
 
-  private static final String SUFFIX = ".backup";
-
-  /** This file is there until every group has its backup. */
-  private static final String INCOMPLETE = "incomplete";
-
   /** The suffix for the backup of a group that no longer exists, so that a restore does not bring the group back. */
   private static final String OLD = ".old";
 
   /** A retry takes all backups again: each must contain everything that was acknowledged before the command began. */
   int take(Cluster.HasGroups groups, Duration timeout, boolean overwrite) throws IOException {
     if (Files.exists(folder) && (!Files.isDirectory(folder)
-      || (!overwrite && !names().isEmpty() && !Files.exists(folder.resolve(INCOMPLETE))))) {
+      || (!overwrite && !BackupFolder.groups(folder).isEmpty() && !BackupFolder.isIncomplete(folder)))) {
       throw new ToolException(ExitCode.CANNOT_CREATE, folder + " already exists: name another folder for the backups"
         + " of all groups" + (Files.isDirectory(folder) ? ", or use --overwrite" : ""));
     }
@@ -72,7 +71,7 @@ record GroupBackups(ToolContext context, Format format, Path folder) {
   /** The backup of one group. */
   Path fileOf(Optional<String> group) throws IOException {
     warnIfIncomplete();
-    List<String> names = names();
+    List<String> names = BackupFolder.groups(folder);
     if (names.isEmpty()) {
       throw noBackups();
     } else if (group.isEmpty() || !names.contains(group.get())) {
@@ -84,9 +83,8 @@ record GroupBackups(ToolContext context, Format format, Path folder) {
   }
 
   private void warnIfIncomplete() {
-    if (Files.exists(folder.resolve(INCOMPLETE))) {
-      context.err().println("rafty: warning: the backup in " + folder + " was not finished: groups may be missing, or"
-        + " be from an earlier backup");
+    if (BackupFolder.isIncomplete(folder)) {
+      context.err().println("rafty: warning: " + BackupFolder.describeIncomplete(folder));
     }
   }
 
@@ -96,7 +94,7 @@ record GroupBackups(ToolContext context, Format format, Path folder) {
   }
 
   private void retireAllBut(Set<String> groups, Disk disk) throws IOException {
-    for (String name : names()) {
+    for (String name : BackupFolder.groups(folder)) {
       if (!groups.contains(name)) {
         disk.rename(name + SUFFIX, name + SUFFIX + OLD);
         context.err().println("rafty: the servers have no group " + name + ": its earlier backup is now "
@@ -106,15 +104,9 @@ record GroupBackups(ToolContext context, Format format, Path folder) {
     disk.syncFolder();
   }
 
-  private List<String> names() throws IOException {
-    return MigrationFileOperations.list(folder).stream().map(file -> String.valueOf(file.getFileName()))
-      .filter(name -> name.endsWith(SUFFIX)).map(name -> name.substring(0, name.length() - SUFFIX.length()))
-      .filter(GroupName::isValid).sorted().toList();
-  }
-
   /** Creates the folder of each group in the data folder of a server; {@code first} has the address of that server. */
   int restore(Path data, Supplier<Member> first) throws IOException {
-    List<String> names = names();
+    List<String> names = BackupFolder.groups(folder);
     if (names.isEmpty()) {
       throw noBackups();
     }

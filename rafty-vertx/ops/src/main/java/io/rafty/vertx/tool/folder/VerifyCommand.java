@@ -15,8 +15,11 @@ import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.function.Consumer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -28,9 +31,12 @@ import picocli.CommandLine.Parameters;
     "It changes nothing, and needs little memory."})
 public final class VerifyCommand implements Callable<Integer> {
 
+  private static final String NO_DAMAGE = "No damage found.";
+
   private final ToolContext context;
 
-  @Parameters(paramLabel = "PLACE", description = "a data folder, a backup or snapshot file, or - for standard input")
+  @Parameters(paramLabel = "PLACE",
+    description = "a data folder, a backup or snapshot file, a backup of all groups, or - for standard input")
   private Path place = Path.of("");
 
   @Option(names = "--snapshots", paramLabel = "FOLDER",
@@ -62,6 +68,9 @@ public final class VerifyCommand implements Callable<Integer> {
     }
     FolderReport report = folder.verify(context, !noProgress);
     if (report.files().isEmpty()) {
+      if (!BackupFolder.groups(place).isEmpty() || BackupFolder.isIncomplete(place)) {
+        return groupBackups();
+      }
       throw new ToolException(ExitCode.NO_INPUT, place + " is not a data folder: it has no log and no hard state");
     }
     if (format.json()) {
@@ -72,25 +81,62 @@ public final class VerifyCommand implements Callable<Integer> {
     return Reports.exitCode(report.worst());
   }
 
+  private ExitCode groupBackups() throws IOException {
+    JsonObject groups = new JsonObject();
+    List<String> unusable = new ArrayList<>();
+    for (String group : BackupFolder.groups(place)) {
+      Path file = place.resolve(group + BackupFolder.SUFFIX);
+      try {
+        if (!isSound(file, file, json -> groups.put(group, json))) {
+          unusable.add(group);
+        }
+      } catch (ToolException notABackup) {
+        context.err().println("rafty: " + notABackup.getMessage());
+        groups.put(group, notABackup.toJson());
+        unusable.add(group);
+      }
+    }
+    boolean incomplete = BackupFolder.isIncomplete(place);
+    if (incomplete) {
+      context.err().println("rafty: " + BackupFolder.describeIncomplete(place) + ". Take another backup");
+    }
+    boolean sound = unusable.isEmpty() && !incomplete;
+    JsonObject json = new JsonObject().put("folder", place.toString()).put("verdict", sound ? "sound" : "damaged")
+      .put("incomplete", incomplete).put("groups", groups);
+    format.print(context.out(), json, out -> out.println(sound ? NO_DAMAGE : unusable.isEmpty()
+      ? "The backup is incomplete." : "These groups cannot be restored: " + String.join(", ", unusable)));
+    return sound ? ExitCode.OK : ExitCode.DAMAGED;
+  }
+
   private ExitCode file() throws IOException {
     try (Spool spool = Spool.of(place)) {
-      SnapshotScan found = BackupFile.read(context, spool.filled(context.in()), !noProgress, "Reading", block -> { });
-      if (format.json()) {
-        Reports.print(context.out(), BackupFile.json(place, found));
-      } else {
-        BackupFile.print(context.out(), place, found);
-        context.out().println("No damage found.");
+      boolean sound = isSound(spool.filled(context.in()), place, json -> Reports.print(context.out(), json));
+      if (sound && !format.json()) {
+        context.out().println(NO_DAMAGE);
       }
-      return ExitCode.OK;
+      return sound ? ExitCode.OK : ExitCode.DAMAGED;
+    }
+  }
+
+  /** Checks a file, and reports on it under {@code name}: as text, or with {@code --json} to the consumer. */
+  private boolean isSound(Path file, Path name, Consumer<JsonObject> json) throws IOException {
+    try {
+      SnapshotScan found = BackupFile.read(context, file, !noProgress, "Reading", block -> { });
+      if (format.json()) {
+        json.accept(BackupFile.json(name, found));
+      } else {
+        BackupFile.print(context.out(), name, found);
+      }
+      return true;
     } catch (CorruptLogException e) {
       if (format.json()) {
-        Reports.print(context.out(), new JsonObject().put("file", place.toString()).put("verdict", "damaged")
+        json.accept(new JsonObject().put("file", name.toString()).put("verdict", "damaged")
           .put("offset", e.offset()).put("what", e.what()));
       } else {
-        Reports.print(context.out(), new Finding(Severity.DAMAGE, place.toString(),
+        Reports.print(context.out(), new Finding(Severity.DAMAGE, name.toString(),
           e.offset(), e.what(), "the state in this file", "take another backup: this one cannot be restored"));
       }
-      return ExitCode.DAMAGED;
+      return false;
     }
   }
 }
