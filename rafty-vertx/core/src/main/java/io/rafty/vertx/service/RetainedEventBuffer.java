@@ -8,6 +8,8 @@ final class RetainedEventBuffer {
   private static final int MIN_CAPACITY = 16;
 
   private @Nullable String[] events = new String[MIN_CAPACITY];
+  /** An old text has left the CPU's caches, so asking it for its length would slow down each command. */
+  private int[] lengths = new int[MIN_CAPACITY];
   private int head;
   private int size;
 
@@ -23,7 +25,12 @@ final class RetainedEventBuffer {
     if (size == events.length) {
       resize(2 * size);
     }
+    lengths[place(size)] = event.length();
     events[place(size++)] = event;
+  }
+
+  int oldestLength() {
+    return lengths[place(Objects.checkIndex(0, size))];
   }
 
   String removeOldest() {
@@ -41,6 +48,7 @@ final class RetainedEventBuffer {
   RetainedEventBuffer copy() {
     RetainedEventBuffer copy = new RetainedEventBuffer();
     copy.events = events.clone();
+    copy.lengths = lengths.clone();
     copy.head = head;
     copy.size = size;
     return copy;
@@ -52,9 +60,12 @@ final class RetainedEventBuffer {
 
   private void resize(int capacity) {
     @Nullable String[] resized = new String[capacity];
-    int beforeEnd = Math.min(size, events.length - head);
-    System.arraycopy(events, head, resized, 0, beforeEnd);
-    System.arraycopy(events, 0, resized, beforeEnd, size - beforeEnd);
+    int[] resizedLengths = new int[capacity];
+    for (int i = 0; i < size; i++) {
+      resized[i] = events[place(i)];
+      resizedLengths[i] = lengths[place(i)];
+    }
+    lengths = resizedLengths;
     events = resized;
     head = 0;
   }

@@ -309,7 +309,8 @@ final class ServiceMetadata {
   private void dropOldEvents(long keptBytes) {
     long consumed = consumedByAll();
     while (changeBytes > keptBytes && events.size() > 1 && firstKept() <= consumed) {
-      changeBytes -= weight(events.removeOldest());
+      changeBytes -= EVENT_OVERHEAD_BYTES + events.oldestLength();
+      events.removeOldest();
     }
   }
 

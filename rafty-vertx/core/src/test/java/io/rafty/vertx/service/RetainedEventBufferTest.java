@@ -17,9 +17,11 @@ class RetainedEventBufferTest {
     List<String> expected = new ArrayList<>();
     for (int step = 0; step < 20_000; step++) {
       if (expected.isEmpty() || random.nextInt(10) < (step / 1_000 % 2 == 0 ? 7 : 3)) {
-        ring.add("event " + step);
-        expected.add("event " + step);
+        String event = step + "x".repeat(random.nextInt(10));
+        ring.add(event);
+        expected.add(event);
       } else {
+        assertEquals(expected.get(0).length(), ring.oldestLength());
         assertEquals(expected.remove(0), ring.removeOldest());
       }
       assertEquals(expected, IntStream.range(0, ring.size()).mapToObj(ring::get).toList());

@@ -33,6 +33,8 @@ public final class Lateness {
   /** The oldest period is first. There are only as many as can prolong a wait. */
   private final List<Period> periods = new ArrayList<>();
   private long recordedMillis;
+  /** The end of the last period. Each turn of each group asks for it, so it is kept outside the list. */
+  private long lateUntil = Long.MIN_VALUE;
   private long timerDue = Long.MAX_VALUE;
 
   Lateness(Replica replica) {
@@ -43,6 +45,7 @@ public final class Lateness {
   public void timerSet(long due) {
     if (isLate()) {
       periods.add(new Period(timerDue, replica.now()));
+      lateUntil = replica.now();
       recordedMillis += replica.now() - timerDue;
       while (periods.size() > 1 && recordedMillis - periods.get(0).millis() >= limit()) {
         recordedMillis -= periods.remove(0).millis();
@@ -56,6 +59,9 @@ public final class Lateness {
    * because an event loop reads its messages first.
    */
   long since(long time) {
+    if (lateUntil <= time && timerDue >= replica.now()) {
+      return 0;
+    }
     long millis = isLate() ? Math.max(0, replica.now() - Math.max(timerDue, time)) : 0;
     for (int i = periods.size() - 1; i >= 0 && periods.get(i).until() > time; i--) {
       millis += periods.get(i).millisAfter(time);
