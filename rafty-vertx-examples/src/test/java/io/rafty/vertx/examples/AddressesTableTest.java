@@ -121,6 +121,7 @@ class AddressesTableTest {
   }
 
   @Test
+  @Tag("full")
   void peersWithASlashFormAClusterAndARestoreStoresNone() throws IOException {
     List<Integer> ports = FreePorts.take(2);
     List<RaftVerticle> servers = ports.stream()

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -19,6 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** The chart's scripts that move, check or delete files, with stand-ins for rafty and kubectl. */
 @EnabledOnOs(OS.LINUX)
+@Tag("full")
 class ChartScriptsTest {
 
   private static final List<String> OLD = List.of("a-20200101-000000.backup", "a-20200102-000000.backup",

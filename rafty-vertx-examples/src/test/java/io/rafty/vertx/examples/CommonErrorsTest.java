@@ -36,6 +36,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
@@ -87,6 +88,7 @@ class CommonErrorsTest {
   /** Messages that take several servers or a well-timed fault are looked up in the sources instead. */
   @Test
   @ExpectSevere("event=StateMachineFailed")
+  @Tag("full")
   void everyMessageIsProvokedOrIsInTheSources() throws IOException {
     callANodeWrongly();
     callOverHttpWrongly();

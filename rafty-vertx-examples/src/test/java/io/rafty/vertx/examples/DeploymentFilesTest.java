@@ -170,6 +170,7 @@ class DeploymentFilesTest {
   }
 
   @Test
+  @Tag("full")
   void serversWithTheOptionsOfComposeFoundACluster() throws Exception {
     List<Integer> ports = FreePorts.take(3);
     List<String> addresses = ports.stream().map(port -> "localhost:" + port).toList();

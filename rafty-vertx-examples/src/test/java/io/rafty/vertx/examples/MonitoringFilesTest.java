@@ -42,6 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Checks the dashboard and the alert rules against the metrics of real servers. Tests that need {@code promtool} are
  * skipped if it is not on the path, unless system property {@code rafty.promtool} is {@code required}.
  */
+@Tag("full")
 class MonitoringFilesTest {
 
   private static final Path DASHBOARD = Path.of("src/main/grafana/rafty.json");

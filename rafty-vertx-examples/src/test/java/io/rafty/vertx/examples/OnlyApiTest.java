@@ -29,10 +29,12 @@ import javax.tools.JavaCompiler;
 import javax.tools.JavaFileObject;
 import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What the examples use, and what the manual tells a user to use, is API, and compiles on the module path. */
+@Tag("full")
 class OnlyApiTest {
 
   private static final List<String> PAGES_FOR_CONTRIBUTORS = List.of("contributing.adoc", "internals.adoc");

@@ -79,6 +79,7 @@ class SecurityPageTest {
   }
 
   @Test
+  @Tag("full")
   void theClientSecretIsAccepted() throws Exception {
     SecurityPage.run(home, SecurityPage.steps("> servers"));
     RaftVerticle server = RaftVerticle.create(new RaftOptions().setNodeId("1").setHost("localhost").setPort(0)

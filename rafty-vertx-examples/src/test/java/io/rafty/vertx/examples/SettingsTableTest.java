@@ -28,6 +28,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
@@ -38,6 +39,7 @@ import org.yaml.snakeyaml.Yaml;
 import picocli.CommandLine;
 
 /** A setting means the same to every program that reads it. */
+@Tag("full")
 class SettingsTableTest {
 
   private static final String REFUSED = "refused by name";

@@ -20,10 +20,12 @@ import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The examples on the page about shared data work, on a cluster of one. */
+@Tag("full")
 class SharedDataExamplesTest {
 
   private final Vertx vertx = Vertx.vertx();

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The examples of members, discovery and custom logs in the manual work. */
+@Tag("full")
 class ClustersInUseTest {
 
   private static final String HOST = "127.0.0.1";

@@ -29,10 +29,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The listings of the manual for indexes, routes and types. */
+@Tag("full")
 class IndexesAndRoutesTest {
 
   record User(String email, Optional<String> bio) { }

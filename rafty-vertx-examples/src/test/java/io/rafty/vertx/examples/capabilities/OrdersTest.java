@@ -25,9 +25,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** An order service with a webhook, and its second version, as the manual shows them. */
+@Tag("full")
 class OrdersTest {
 
   static final class Old {

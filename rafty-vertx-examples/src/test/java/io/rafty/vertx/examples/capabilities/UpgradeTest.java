@@ -17,9 +17,11 @@ import io.rafty.vertx.testkit.TestCluster;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The second version of a service, with a new field and a new command, as the manual shows it. */
+@Tag("full")
 class UpgradeTest {
 
   static final class Old {

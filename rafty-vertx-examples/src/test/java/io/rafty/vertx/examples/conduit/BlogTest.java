@@ -14,9 +14,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The transactions in a simulated cluster, which needs no ports and no waiting. */
+@Tag("full")
 class BlogTest {
 
   private static final PasswordHash HASH = new PasswordHash(1, "salt", "digest");

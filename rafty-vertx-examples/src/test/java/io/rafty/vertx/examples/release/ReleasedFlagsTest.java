@@ -23,9 +23,11 @@ import java.util.Set;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The commands, flags, variables and exit codes of {@code rafty}, the example, its client, and the test kit. */
+@Tag("full")
 class ReleasedFlagsTest {
 
   /** A flag where the help defines it, and not where a description mentions it. */

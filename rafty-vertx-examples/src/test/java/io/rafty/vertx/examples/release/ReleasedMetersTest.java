@@ -21,10 +21,12 @@ import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Meters keep their names, types, units and tags, and the names that Prometheus gets. */
+@Tag("full")
 class ReleasedMetersTest {
 
   private static final Pattern FOR_PROMETHEUS = Pattern.compile("(?m)^# TYPE (\\w+) (\\w+)");

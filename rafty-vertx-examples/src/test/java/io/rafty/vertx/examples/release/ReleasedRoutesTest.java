@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Routes keep their statuses, headers, content types, and the fields and error codes of their JSON. */
+@Tag("full")
 class ReleasedRoutesTest {
 
   private static final String JSON = "Content-Type: application/json";
@@ -52,6 +53,7 @@ class ReleasedRoutesTest {
   }
 
   @Test
+  @Tag("full")
   void theRoutesOfAServerAnswerAsBefore(@TempDir Path folder) throws IOException {
     try (Served example = Served.example(folder)) {
       server = example;

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Servers of the example on RocksDB, used over HTTP. */
+@Tag("full")
 class StoreServerTest {
 
   private static final String HOST = "127.0.0.1";

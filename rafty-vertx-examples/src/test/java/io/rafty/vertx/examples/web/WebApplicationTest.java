@@ -67,6 +67,7 @@ class WebApplicationTest {
   }
 
   @Test
+  @Tag("full")
   void aSeparatorOfThousandsInItsYamlFileIsNotTakenForADecimalPoint() throws IOException {
     Path file = Files.writeString(folder.resolve("config.yaml"), "raft:\n  sessionTimeout: 600.000\n");
     System.setProperty("vertx-config-path", file.toString());

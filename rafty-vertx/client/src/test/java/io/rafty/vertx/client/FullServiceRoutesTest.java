@@ -25,10 +25,12 @@ import io.vertx.core.http.HttpMethod;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The routes of a service on a server whose open commands have nearly reached {@code maxPendingBytes}. */
+@Tag("full")
 class FullServiceRoutesTest {
 
   private static final String HOST = "127.0.0.1";

@@ -187,6 +187,7 @@ class LiveServiceTest {
 
   @Test
   @SuppressWarnings("deprecation") // Service.of is released
+  @Tag("full")
   void aReaderGetsTheEventOfACommandThatHasWaitedForTimers() {
     Service<Lines, String> quiet = Service.of("quiet", Lines.class, String.class)
       .command(Echo.class, (lines, echo, step) -> {
@@ -211,6 +212,7 @@ class LiveServiceTest {
   }
 
   @Test
+  @Tag("full")
   void aConsumerThatBlocksDoesNotStopItsNode() {
     Promise<Integer> counted = Promise.promise();
     AtomicReference<ServiceNode<String>> node = new AtomicReference<>();

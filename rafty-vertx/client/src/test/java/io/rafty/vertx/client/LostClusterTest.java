@@ -38,6 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Clients of real servers that lose an answer, their cluster, or their own event loop. */
 @SuppressWarnings("deprecation") // TypedStateMachine is released
+@Tag("full")
 class LostClusterTest {
 
   private static final String HOST = "127.0.0.1";

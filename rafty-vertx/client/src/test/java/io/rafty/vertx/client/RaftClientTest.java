@@ -148,6 +148,7 @@ class RaftClientTest {
   }
 
   @Test
+  @Tag("full")
   void theCallerLearnsThatItsCommandFailedAndLaterCommandsWork() throws IOException {
     startAll();
     RaftClient client = client();
@@ -162,6 +163,7 @@ class RaftClientTest {
   }
 
   @Test
+  @Tag("full")
   void theLeaderLeavesUnderLoadAndEveryCommandIsAppliedOnceWithItsResult() throws IOException {
     startAll();
     RaftClient client = client();

@@ -134,6 +134,7 @@ class ServiceRoutesTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
+  @Tag("full")
   void aCommandThatIsTooLargeLearnsTheLimit(boolean transactional) {
     start(transactional);
     String response = post("/large", "");
@@ -142,6 +143,7 @@ class ServiceRoutesTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
+  @Tag("full")
   void aRejectionKeepsItsJoinersButNoControlCharacters(boolean transactional) {
     start(transactional);
     String text = "می" + Character.toString(0x200c) + "خواهم 👩" + Character.toString(0x200d) + "💻";

@@ -37,6 +37,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** A name leads to the same server for all who resolve it. {@code SystemResolverTrial} compares with the C library. */
+@Tag("full")
 class NamesTableTest {
 
   private static final String RIGHT = "127.0.0.2";

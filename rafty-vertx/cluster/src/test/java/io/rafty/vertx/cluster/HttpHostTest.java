@@ -297,6 +297,7 @@ class HttpHostTest {
   }
 
   @Test
+  @Tag("full")
   void aNodeThatStaysAloneSaysOnceWhatIsWrongWithEachPeer() throws IOException {
     RaftClusterOptions options = loopback(2);
     nodes.start(options.setClusterName("shop"));

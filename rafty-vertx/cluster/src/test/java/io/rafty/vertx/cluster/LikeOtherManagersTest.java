@@ -16,11 +16,13 @@ import io.vertx.core.shareddata.Lock;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What applications that come from another cluster manager expect. */
+@Tag("full")
 class LikeOtherManagersTest {
 
   @RegisterExtension

@@ -64,6 +64,7 @@ class ManagerLifecycleTest {
 
   @Test
   @ExpectSevere("Failed to initialize clustered Vert.x")
+  @Tag("full")
   void theServiceLoaderStartsNothingAndOnlyAJoinReadsTheFile(@TempDir Path folder) throws IOException {
     Path file = Files.writeString(folder.resolve("cluster.json"), "{\"prot\": 1}");
     System.setProperty(CONFIG, file.toString());
@@ -122,6 +123,7 @@ class ManagerLifecycleTest {
   }
 
   @Test
+  @Tag("full")
   void onlyAClosingNodeDoesNotWaitForAFloodOfRemovals() throws IOException {
     try (HaNodes nodes = new HaNodes(NODE_TIMEOUT)) {
       Node other = nodes.start();
@@ -159,6 +161,7 @@ class ManagerLifecycleTest {
   }
 
   @Test
+  @Tag("full")
   void aBlockedListenerHoldsUpNeitherRaftNorFailoverAndSeesTheNodesOfItsEvent() throws IOException {
     try (HaNodes nodes = new HaNodes(NODE_TIMEOUT)) {
       Node first = nodes.start();
@@ -218,6 +221,7 @@ class ManagerLifecycleTest {
   }
 
   @Test
+  @Tag("full")
   void aSyncMapFindsEqualKeysAndCanBeCleared() throws IOException {
     try (HaNodes nodes = new HaNodes(NODE_TIMEOUT)) {
       Map<Object, Object> map = nodes.start().manager.getSyncMap("m");

@@ -64,6 +64,7 @@ class CertificateExpiryMonitorTest {
   }
 
   @Test
+  @Tag("full")
   void onlyTheAuthorityThatHasSignedCounts(Vertx vertx, @TempDir Path folder) throws Exception {
     TestKeys keys = TestKeys.in(folder);
     Files.writeString(folder.resolve("ca.pem"), Files.readString(folder.resolve("stranger.cert.pem")),

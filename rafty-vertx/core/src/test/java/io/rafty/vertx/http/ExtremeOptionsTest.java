@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Peers on real sockets, with the options of the transport at the ends of their ranges. */
+@Tag("full")
 class ExtremeOptionsTest {
 
   private static final long MINUTE = 60_000;

@@ -169,6 +169,7 @@ class GroupRouterTest {
   }
 
   @Test
+  @Tag("full")
   void stuckGroupsNeverBlockAnother() {
     assertOthersAreServed(1, new RaftOptions(world.options).setMaxPendingRequests(10), "x");
     assertOthersAreServed(30, new RaftOptions(world.options).setMaxPendingRequests(10), "x");

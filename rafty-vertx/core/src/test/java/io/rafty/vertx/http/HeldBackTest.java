@@ -32,9 +32,11 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Servers behind a proxy that, like nginx, passes on only whole requests of a limited size. */
+@Tag("full")
 class HeldBackTest {
 
   private static final int BODY_LIMIT = 600_000;
@@ -168,6 +170,7 @@ class HeldBackTest {
   }
 
   @Test
+  @Tag("full")
   void streamsAreUsedAgainOnceTheProxyPassesThem() {
     Peer peer = peer();
     streaming = true;

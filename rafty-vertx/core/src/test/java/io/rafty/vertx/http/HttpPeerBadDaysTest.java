@@ -44,6 +44,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Servers that are unreachable, silent or broken, or that crash. */
+@Tag("full")
 class HttpPeerBadDaysTest {
 
   private static final String AGREED =

@@ -24,6 +24,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -73,6 +74,7 @@ class RouteAccessTest {
 
   @ParameterizedTest
   @EnumSource
+  @Tag("full")
   void operatorsNeedTheClientSecretIfTheyHaveNoneOfTheirOwn(Mounting mounting) throws IOException {
     serve(mounting, allSecrets().setOperatorSecretPath(""));
 
@@ -142,6 +144,7 @@ class RouteAccessTest {
 
   @ParameterizedTest
   @EnumSource(names = "CLIENTS_ONLY", mode = EnumSource.Mode.EXCLUDE)
+  @Tag("full")
   void aClientPortIsNoProtectionOnASharedRouter(Mounting mounting) throws IOException {
     serve(mounting, allSecrets().setSecretPath("").setClientPort(8081));
 
@@ -181,6 +184,7 @@ class RouteAccessTest {
   }
 
   @Test
+  @Tag("full")
   void certificatesAreNoProtectionIfTheServerDoesNotAskForThem() throws Exception {
     SecurityOptions options = TestKeys.in(folder).options("server").setClientSecretPath(file("clients", CLIENT_SECRET));
     Security security = serve(Mounting.SERVERS_FIRST, options);

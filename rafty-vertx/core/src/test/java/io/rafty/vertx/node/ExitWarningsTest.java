@@ -7,9 +7,11 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.logging.LogManager;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A node that stops in a shutdown hook, after the JDK has ended its logging in another. */
+@Tag("full")
 class ExitWarningsTest {
 
   /** Logs before and during its exit, without handlers. */

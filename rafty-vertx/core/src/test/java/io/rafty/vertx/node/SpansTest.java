@@ -36,6 +36,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The spans of commands that a Vert.x tracer gets. */
@@ -124,6 +125,7 @@ class SpansTest {
   }
 
   @Test
+  @Tag("full")
   void aForwardedCommandHasASpanOnlyAtTheServerThatWasAsked() throws Exception {
     await(vertx.close());
     vertx = traced();

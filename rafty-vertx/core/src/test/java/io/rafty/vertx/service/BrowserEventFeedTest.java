@@ -30,6 +30,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -139,6 +140,7 @@ class BrowserEventFeedTest {
 
   @ParameterizedTest
   @CsvSource({"EVENT_LOOP, HTTP_1_1", "EVENT_LOOP, HTTP_2", "WORKER, HTTP_1_1", "WORKER, HTTP_2"})
+  @Tag("full")
   void everyBrowserGetsEveryEventWhateverOthersDo(ThreadingModel threads, HttpVersion version) {
     http = client(version);
     start(threads);

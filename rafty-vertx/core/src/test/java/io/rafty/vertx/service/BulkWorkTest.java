@@ -14,6 +14,7 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -26,6 +27,7 @@ class BulkWorkTest {
 
   @ParameterizedTest
   @CsvSource({"0, 90000", "0, 100", "20000, 100000", "99900, 100000", "5, 80000"})
+  @Tag("full")
   void clearingARangeOfAListIsOneSmallWrite(int from, int to) {
     ScriptedService<History, Void> history = ScriptedService.of(History.class);
     List<Integer> expected = new ArrayList<>(IntStream.range(0, 100_000).boxed().toList());
@@ -125,6 +127,7 @@ class BulkWorkTest {
   }
 
   @Test
+  @Tag("full")
   void theAdviceForAnElementThatIsTooLargeCanBeFollowed() {
     Service<Tenants, Void> empty = Service.create("tenants", Tenants.class);
     Replica<Tenants> whole = withOrders(empty.migration(1, state -> state.orders.values(),

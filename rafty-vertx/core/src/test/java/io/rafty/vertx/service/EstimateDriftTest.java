@@ -2,6 +2,7 @@ package io.rafty.vertx.service;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.rafty.vertx.Depth;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -13,9 +14,11 @@ import java.util.NavigableMap;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The estimate of a server that has applied each write equals that of a server that has restored the result. */
+@Tag("full")
 class EstimateDriftTest {
 
   record User(String name, List<String> posts, Map<Integer, Set<Long>> likes, JsonObject extra) {
@@ -27,7 +30,7 @@ class EstimateDriftTest {
 
   @Test
   void randomWritesLeaveNoDrift() {
-    for (int seed = 0; seed < 20; seed++) {
+    for (int seed = 0; seed < Depth.of(1, 20, 200); seed++) {
       RandomGenerator random = new SplittableRandom(seed);
       ScriptedService<State, Void> service = ScriptedService.of(State.class);
       for (int round = 0; round < 150; round++) {

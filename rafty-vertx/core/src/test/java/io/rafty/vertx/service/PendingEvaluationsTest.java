@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertSame;
 
 import io.rafty.vertx.ChunkSource;
+import io.rafty.vertx.Depth;
 import io.rafty.vertx.service.RandomHandler.Tree;
 import io.rafty.vertx.transaction.CommandHandlerOutcome;
 import io.vertx.core.buffer.Buffer;
@@ -101,7 +102,7 @@ class PendingEvaluationsTest {
   }
 
   static IntStream seeds() {
-    return IntStream.range(0, Integer.getInteger("rafty.sim.seeds", 12));
+    return IntStream.range(0, Integer.getInteger("rafty.sim.seeds", Depth.of(2, 12, 120)));
   }
 
   @ParameterizedTest

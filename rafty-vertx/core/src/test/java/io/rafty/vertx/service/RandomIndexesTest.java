@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import io.rafty.vertx.CommandFailedException;
+import io.rafty.vertx.Depth;
 import io.rafty.vertx.transaction.CommandHandlerOutcome;
 import io.rafty.vertx.transaction.IndexStatus;
 import java.util.ArrayDeque;
@@ -54,7 +55,7 @@ class RandomIndexesTest {
   private boolean hasDuplicate;
 
   static IntStream seeds() {
-    return IntStream.range(0, Integer.getInteger("rafty.sim.seeds", 12));
+    return IntStream.range(0, Integer.getInteger("rafty.sim.seeds", Depth.of(2, 12, 120)));
   }
 
   @ParameterizedTest

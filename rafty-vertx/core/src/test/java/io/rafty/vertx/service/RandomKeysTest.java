@@ -26,6 +26,7 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -33,6 +34,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Compares the collections of a state with {@code TreeMap}, {@code TreeSet} and {@code ArrayList}: the result of each
  * call, and the keys and values on each server. Unequal keys tie, and constructors normalize or throw.
  */
+@Tag("full")
 class RandomKeysTest {
 
   /** Stands for the clock: while it is set, the constructor of a value rejects a third of the stored values. */

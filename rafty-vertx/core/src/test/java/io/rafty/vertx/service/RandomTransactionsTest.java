@@ -47,7 +47,7 @@ class RandomTransactionsTest {
   private RandomGenerator random;
 
   static IntStream seeds() {
-    return IntStream.range(0, Integer.getInteger("rafty.sim.seeds", Depth.of(5, 40, 1000)));
+    return IntStream.range(0, Integer.getInteger("rafty.sim.seeds", Depth.of(2, 40, 1000)));
   }
 
   @ParameterizedTest

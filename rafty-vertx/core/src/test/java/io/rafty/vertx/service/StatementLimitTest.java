@@ -18,6 +18,7 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -100,6 +101,7 @@ class StatementLimitTest {
   }
 
   @Test
+  @Tag("full")
   void endlessWritesEventsAndTimersAreStopped() {
     List<BiConsumer<State, Step<String>>> writes = List.of((state, step) -> state.list.add(1),
       (state, step) -> state.texts.put(state.texts.size() + 1, ""), (state, step) -> step.emit("x"),

@@ -228,6 +228,7 @@ class DeletedGroupsTest {
   }
 
   @Test
+  @Tag("full")
   void aRetryNeverHitsTheNextGroup() {
     String old = clusterOn(0);
     stop(1);

@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -62,6 +63,7 @@ class ExpiringCertificatesTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"pem", "p12", "jks"})
+  @Tag("full")
   void aCertificateNearItsEndIsNamedUntilItIsRenewed(String format) throws IOException {
     keys.replace("server", "ending");
     start(format.equals("pem") ? keys.options("server") : keys.stores("server." + format, "trust." + format));

@@ -134,6 +134,7 @@ class GroupsTest {
   }
 
   @Test
+  @Tag("full")
   void aGroupMayRunOnSomeServersAndBeAddedToOthersLater() {
     await(Future.join(world.deploying(0, "a", 2), world.deploying(1, "a", 2)));
     world.deploy("b");
@@ -177,6 +178,7 @@ class GroupsTest {
   }
 
   @Test
+  @Tag("full")
   void undeployingAServerStopsItsNodesAndTheOthersLead() {
     world.deploy("a", "b", "c");
     String deployment = world.servers.get(0).deploymentID();

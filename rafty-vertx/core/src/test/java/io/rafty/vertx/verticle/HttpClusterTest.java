@@ -206,6 +206,7 @@ class HttpClusterTest {
   }
 
   @Test
+  @Tag("full")
   void aServerThatCannotStartSaysWhy() {
     start(0, options(0).setPeers(List.of()));
     until("it leads", () -> servers.get(0).node().state().isLeader());

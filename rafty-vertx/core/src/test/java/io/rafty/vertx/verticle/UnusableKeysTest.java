@@ -18,6 +18,7 @@ import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,6 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Files with keys are proved usable before a server takes them, and a refusal names the file. */
 @ExtendWith(VertxExtension.class)
+@Tag("full")
 class UnusableKeysTest {
 
   private static final char BYTE_ORDER_MARK = 0xfeff;

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Without {@code --group}, a command is for all groups. */
+@Tag("full")
 class AllGroupsTest {
 
   private static final List<String> GROUPS = List.of("orders", "users");

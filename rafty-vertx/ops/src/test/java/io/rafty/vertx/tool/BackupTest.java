@@ -168,6 +168,7 @@ class BackupTest {
   }
 
   @Test
+  @Tag("full")
   void brokenConnectionsAndInvalidBackupsLeaveNoFiles() throws IOException {
     try (Servers servers = new Servers(temp.resolve("servers"), "1")) {
       HttpServer breaking = await(servers.vertx().createHttpServer().requestHandler(request -> {

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The program, and servers that fail at the worst moment or are not what they seem. */
+@Tag("full")
 class BadAnswersTest {
 
   private final Vertx vertx = Vertx.vertx();

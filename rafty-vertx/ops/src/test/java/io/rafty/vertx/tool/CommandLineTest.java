@@ -18,6 +18,7 @@ import java.util.jar.Manifest;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -63,6 +64,7 @@ class CommandLineTest {
 
   @Test
   @DisabledOnOs(OS.WINDOWS)
+  @Tag("full")
   void theLauncherWorksThroughALinkAndBashCompletesItsCommands() throws Exception {
     Path home = Files.createDirectory(temp.resolve("my programs"));
     Files.copy(PROJECT.resolve("rafty-vertx/ops/bin/rafty"), home.resolve("rafty"));

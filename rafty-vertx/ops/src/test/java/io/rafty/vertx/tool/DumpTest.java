@@ -35,6 +35,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -209,6 +210,7 @@ class DumpTest {
   }
 
   @Test
+  @Tag("full")
   void noStoredTextControlsTheTerminal() throws IOException {
     String text = "a\n" + (char) 0x1b + (char) 0x9b + (char) 0x202e + (char) 0xd800 + " 📚";
     String out = Program.run("dump", "--backup", backUpBlog(new Name(text, text)), "texts").ends(ExitCode.OK).out();
@@ -217,6 +219,7 @@ class DumpTest {
   }
 
   @Test
+  @Tag("full")
   void aDumpReadsFromAPipeAndEndsQuietlyWhenItsOutputIsClosed() throws IOException {
     Path backup = backUpBlog(new Fill(0, 5000));
     try (InputStream in = Files.newInputStream(backup)) {
@@ -232,6 +235,7 @@ class DumpTest {
   }
 
   @Test
+  @Tag("full")
   void aNamedStateMachineIsChosenByItsName() throws IOException {
     try (Servers servers = new Servers(folder, "a")) {
       RaftVerticle server = RaftVerticle.create(options(servers), KeyValueStateMachine.create())
@@ -248,6 +252,7 @@ class DumpTest {
   }
 
   @Test
+  @Tag("full")
   void aGroupIsChosenInAClusterAndInAFolderOfBackups() throws IOException {
     try (Servers servers = new Servers(folder, "a")) {
       RaftGroups host = RaftGroups.create(options(servers));

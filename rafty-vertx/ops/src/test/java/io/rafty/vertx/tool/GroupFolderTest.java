@@ -46,6 +46,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The folder of a busy group after its server was killed: its newest entries are in the server's journal. */
+@Tag("full")
 class GroupFolderTest {
 
   private static final int COMMANDS = 40;

@@ -87,6 +87,7 @@ class OperatorTest {
   }
 
   @Test
+  @Tag("full")
   void membersAreReplacedEvenThroughTheAddressOfARemovedOne() throws IOException {
     try (Servers servers = new Servers(temp, "a", "b", "c")) {
       servers.startTogether("a", "b");
@@ -187,6 +188,7 @@ class OperatorTest {
   }
 
   @Test
+  @Tag("full")
   void eachMissingCredentialIsNamedUntilTheOperatorIsLetIn() throws Exception {
     TestKeys keys = TestKeys.in(temp);
     Path client = Files.writeString(temp.resolve("clients"), "c".repeat(32));
@@ -219,6 +221,7 @@ class OperatorTest {
   }
 
   @Test
+  @Tag("full")
   void theCertificateOfAnotherHostIsAcceptedOnlyOnRequest() throws Exception {
     TestKeys keys = TestKeys.in(temp);
     try (Servers servers = new Servers(temp, "a")) {

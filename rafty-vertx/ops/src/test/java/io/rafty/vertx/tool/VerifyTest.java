@@ -291,6 +291,7 @@ class VerifyTest {
 
   /** Left by an interrupted restore, or by an operator who removes only the files of the data folder. */
   @Test
+  @Tag("full")
   void aServerWithSnapshotsAndNoLogDoesNotStart() throws IOException {
     Folders.snapshot(folder, 60, 10);
     Log log = FileLog.create(FolderDisk.of(folder), Folders.SEGMENT_BYTES);

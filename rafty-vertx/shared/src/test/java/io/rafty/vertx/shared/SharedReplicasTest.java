@@ -18,9 +18,11 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The same commands lead to the same state and the same answers, also after a replay or a snapshot. */
+@Tag("full")
 class SharedReplicasTest {
 
   private record Timed(long time, Command command) {

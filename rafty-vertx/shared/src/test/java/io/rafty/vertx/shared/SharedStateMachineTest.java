@@ -18,6 +18,7 @@ import io.vertx.core.buffer.Buffer;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class SharedStateMachineTest {
@@ -271,6 +272,7 @@ class SharedStateMachineTest {
   }
 
   @Test
+  @Tag("full")
   void aSnapshotKeepsWhatLargerLimitsHaveLetIn() {
     Capacity large = new Capacity(200_000, 1L << 30, 1);
     for (int i = 0; i <= Capacity.IMPLIED.items(); i++) {

@@ -56,6 +56,7 @@ class CorrectMachinesTest {
   }
 
   @Test
+  @Tag("full")
   void oneWithItsStateInAFolderAndItsWorkOnWorkers() {
     check(FileTally::new).seeds(1).run();
   }
@@ -66,6 +67,7 @@ class CorrectMachinesTest {
   }
 
   @Test
+  @Tag("full")
   void oneWithoutSnapshots() {
     check(server -> {
       Tally tally = new Tally();
@@ -106,6 +108,7 @@ class CorrectMachinesTest {
   }
 
   @Test
+  @Tag("full")
   void severalInOneNode() {
     StateMachineCheck.createWithMachines(server -> StateMachines.of(new Tally())
         .with("files", new DiskTally(server)).with("kv", KeyValueStateMachine.create()))

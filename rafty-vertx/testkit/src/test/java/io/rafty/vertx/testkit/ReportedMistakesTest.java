@@ -12,11 +12,13 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The test kit fails on the patterns of a handler that are allowed, but usually lose data. */
+@Tag("full")
 class ReportedMistakesTest {
 
   record Guest(String name, int room) implements Comparable<Guest> {
@@ -118,6 +120,7 @@ class ReportedMistakesTest {
 
   @ParameterizedTest
   @EnumSource
+  @Tag("full")
   void similarCodeThatIsCorrectPasses(Mistake mistake) {
     run(new TestOptions(), cluster -> request(cluster, new Right(mistake)));
   }

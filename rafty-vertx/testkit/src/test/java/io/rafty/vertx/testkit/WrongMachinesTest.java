@@ -105,6 +105,7 @@ class WrongMachinesTest {
   }
 
   @Test
+  @Tag("full")
   void theOrderOfAHashSetOfStringsWhichDiffersOnlyAfterARestore() {
     finds(StateMachineCheck.create(server -> new Dispatcher())
         .commands(Codec.text(), random -> random.nextBoolean() ? "job" : "worker" + random.nextInt(50)),
@@ -174,6 +175,7 @@ class WrongMachinesTest {
   }
 
   @Test
+  @Tag("full")
   void aStoredIndexThatLagsBehindTheStoredState() {
     finds(check(server -> new FileTally(server) {
       @Override

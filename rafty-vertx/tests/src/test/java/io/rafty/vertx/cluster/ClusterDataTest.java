@@ -131,6 +131,7 @@ class ClusterDataTest {
   }
 
   @Test
+  @Tag("full")
   void aLockNamesItsHolderAndGoesWithItsNode() {
     start("", "");
     AsyncMap<Object, Object> map = map(0);

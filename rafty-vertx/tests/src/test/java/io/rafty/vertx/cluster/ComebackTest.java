@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 
 /** How simulated nodes come back after most of them have died, and when they must not. */
 @Simulated
+@Tag("full")
 class ComebackTest {
 
   private static final long LEASE = SharedDataOptions.DEFAULT_LEASE_MILLIS;

@@ -43,6 +43,7 @@ class FleetTest {
   /** These seeds catch planted bugs that the first seeds miss: see {@code mutations/fleet.md}. */
   @ParameterizedTest
   @CsvSource({"STORM, 48", "STORM, 288", "CHURN, 0"})
+  @Tag("full")
   void theGuaranteesHoldWhereRareBugsShow(Ordeal ordeal, long seed) {
     FleetSeeds.run(ordeal.name(), seed, 1);
   }

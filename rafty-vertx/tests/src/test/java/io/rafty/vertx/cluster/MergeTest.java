@@ -48,6 +48,7 @@ class MergeTest {
 
   @ParameterizedTest(name = "{0} older nodes and {1} younger ones")
   @CsvSource({"1, 1", "3, 2", "1, 2", "1, 7", "3, 4"})
+  @Tag("full")
   void aYoungClusterSetsItsDataAsideWhateverItsSize(int older, int younger) {
     List<SimNode> old = clusterOf(older, 2);
     fleet.skipAnHour();
@@ -66,6 +67,7 @@ class MergeTest {
   @ParameterizedTest(name = "{0} older nodes at {1} and {2} younger ones at {3}, under {4}")
   @CsvSource({"3, 0, 1, 7, WAIT", "1, 0, 3, 7, WAIT", "1, 7, 3, 0, WAIT", "3, 7, 2, 0, WAIT", "3, 0, 2, 0, WAIT",
     "3, 0, 1, 7, CONTINUE"})
+  @Tag("full")
   void aSideThatHasOnlyReadTakesTheDataOfTheOther(int older, int oldCount, int younger, int newCount,
                                                   OnLostMajority choice) {
     fleet.options.setOnLostMajority(choice);
@@ -264,6 +266,7 @@ class MergeTest {
   }
 
   @Test
+  @Tag("full")
   void aStrayNodeWhoseDataHasNoMajorityDoesNotDisableACluster() {
     SimNode healthy = clusterOf(3, 0).get(0);
     fleet.kill(clusterOf(2, 1).get(0));
@@ -301,6 +304,7 @@ class MergeTest {
   }
 
   @Test
+  @Tag("full")
   void theDataOfTheLargerClusterStaysIfTheyMeetWhenAnOutageEnds() {
     for (int seed = 0; seed < Depth.of(8, 25); seed++) {
       fleet = new Fleet(seed);
@@ -316,6 +320,7 @@ class MergeTest {
   }
 
   @Test
+  @Tag("full")
   void aNodeThatHasSleptDoesNotReplaceTheDataOfThoseThatContinued() {
     fleet.options.setOnLostMajority(OnLostMajority.CONTINUE);
     List<SimNode> two = clusterOf(2, 1);
@@ -335,6 +340,7 @@ class MergeTest {
   }
 
   @Test
+  @Tag("full")
   void aStrayNodeWithADataFolderDoesNotKeepOthersFromJoining() {
     SimNode healthy = clusterOf(3, 1).get(0);
     fleet.options.setDataFolder("data");
@@ -366,6 +372,7 @@ class MergeTest {
   }
 
   @Test
+  @Tag("full")
   void anOlderStrayNodeThatDiesDuringTheMergerDoesNotDisableACluster() {
     SimNode stray = clusterOf(1, 0).get(0);
     List<BooleanSupplier> connected = clusterOf(5, 1).stream().map(SimNode::staysConnected).toList();
@@ -378,6 +385,7 @@ class MergeTest {
   }
 
   @Test
+  @Tag("full")
   void threeClustersHealAfterACutDuringTheirMerger() {
     List<SimNode> oldest = clusterOf(3, 0);
     SimNode stray = clusterOf(1, 1).get(0);
@@ -410,6 +418,7 @@ class MergeTest {
   }
 
   @Test
+  @Tag("full")
   void withDataFoldersNodesThatHaveLeftDoNotMakeAClusterLarger() {
     fleet.options.setDataFolder("data");
     fleet.data.foundedApart();
@@ -423,6 +432,7 @@ class MergeTest {
   }
 
   @Test
+  @Tag("full")
   void aNodeThatContinuedAloneDoesNotReplaceTheDataOfFourDuringTheirOutage() {
     fleet.options.setOnLostMajority(OnLostMajority.CONTINUE);
     List<SimNode> five = clusterOf(5, 1);
@@ -442,6 +452,7 @@ class MergeTest {
   }
 
   @Test
+  @Tag("full")
   void dataThatIsBroughtAlongSurvivesAnOutageDuringTheMerger() {
     for (int seed = 0; seed < Depth.of(10, 30); seed++) {
       fleet = new Fleet(seed);
@@ -460,6 +471,7 @@ class MergeTest {
   }
 
   @Test
+  @Tag("full")
   void dataThatIsCopiedStaysThoughItsLeaderCannotMove() {
     List<SimNode> larger = clusterOf(4, 0);
     List<SimNode> smaller = clusterOf(3, 5);
@@ -472,6 +484,7 @@ class MergeTest {
   }
 
   @Test
+  @Tag("full")
   void sevenNodesDoNotFollowAVoterThatHasMissedTheirGrowth() {
     fleet = new Fleet(0);
     SimNode stray = clusterOf(3, 2).get(0);

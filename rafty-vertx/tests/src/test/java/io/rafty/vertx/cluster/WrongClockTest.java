@@ -11,6 +11,7 @@ import io.vertx.core.Future;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -18,6 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Fencing tokens and warnings in a cluster in which a node's wall clock is wrong. */
 @Simulated
+@Tag("full")
 class WrongClockTest {
 
   private static final long YEAR = 365 * 86_400_000L;
@@ -250,6 +252,7 @@ class WrongClockTest {
 
   /** One of three clocks is wrong at any time, by any amount, while nodes restart and the network fails. */
   @Test
+  @Tag("full")
   void tokensIncreaseUnderRandomFaultsWithOneWrongClock() {
     for (long seed = 0; seed < Long.getLong("rafty.clock.seeds", 4); seed++) {
       fleet = newFleet(seed);

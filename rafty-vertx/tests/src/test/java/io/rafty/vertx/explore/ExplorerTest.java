@@ -9,12 +9,14 @@ import io.rafty.vertx.Simulated;
 import io.rafty.vertx.explore.Action.Kind;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Follows all paths from a few beginnings, as far as a few seconds allow: {@code -Drafty.explore.states=N} for each.
  */
 @Simulated
+@Tag("full")
 class ExplorerTest {
 
   private static final int STATES = Depth.of("rafty.explore.states", 30_000, 100_000);

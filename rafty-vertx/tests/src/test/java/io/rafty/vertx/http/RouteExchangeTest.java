@@ -37,6 +37,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A real client whose requests share exchanges, on good days and bad ones. */
+@Tag("full")
 class RouteExchangeTest {
 
   private RouteWorld world;

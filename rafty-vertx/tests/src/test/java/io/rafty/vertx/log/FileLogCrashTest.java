@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -41,6 +42,7 @@ class FileLogCrashTest {
   }
 
   @Test
+  @Tag("full")
   void theSameSeedGivesTheSameHistory() {
     for (long seed = 0; seed < 20; seed++) {
       String first = run(seed, UnaryOperator.identity(), CrashHistory.counts());

@@ -5,7 +5,9 @@ import io.rafty.vertx.sim.VirtualTime;
 import io.rafty.vertx.spi.Log;
 import io.vertx.core.Future;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 
+@Tag("full")
 class FileLogOnSimDiskConformanceTest extends LogConformance {
 
   private final VirtualTime time = new VirtualTime();

@@ -6,6 +6,7 @@ import io.rafty.vertx.Depth;
 import io.rafty.vertx.Simulated;
 import java.util.Set;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Random histories of groups that share a journal. {@code -Drafty.journal.seeds=20000} runs more of them. */
@@ -25,6 +26,7 @@ class JournalCrashTest {
   }
 
   @Test
+  @Tag("full")
   void thePowerMayFailAtEveryStepOfAHistory() {
     for (int steps = 0; steps < 300; steps++) {
       new JournalHistory(1).cutPowerAfter(steps);

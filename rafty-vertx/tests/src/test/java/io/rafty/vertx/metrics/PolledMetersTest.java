@@ -12,9 +12,11 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.rafty.vertx.sim.SimCluster;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The quorum margin on each server of a simulated cluster. */
+@Tag("full")
 class PolledMetersTest {
 
   private final SimCluster cluster = SimCluster.of(11);

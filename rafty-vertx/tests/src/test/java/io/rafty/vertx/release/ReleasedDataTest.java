@@ -90,6 +90,7 @@ class ReleasedDataTest {
   }
 
   @Test
+  @Tag("full")
   void aBackupOfServiceOfOpensWithServiceCreateAndAdmitsMembers(@TempDir Path folder) throws IOException {
     Fixtures.unpack("fdcaaf62", "service-backup", folder);
     JsonObject contents = Fixtures.contents("fdcaaf62", "service-backup");

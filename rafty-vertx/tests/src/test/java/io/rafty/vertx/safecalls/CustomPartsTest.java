@@ -33,12 +33,14 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Clusters whose log, snapshot store and transport are those of an application. */
 @Simulated
+@Tag("full")
 class CustomPartsTest {
 
   private SimCluster cluster;

@@ -19,6 +19,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** An overloaded group holds few requests, while the other groups of its server keep their limits. */
@@ -98,6 +99,7 @@ class GroupOverloadTest {
   }
 
   @Test
+  @Tag("full")
   void theLimitEndsAlthoughCallersKeepExceedingIt() {
     SimCluster group = groupWithBusyNeighbor();
     overload(group);

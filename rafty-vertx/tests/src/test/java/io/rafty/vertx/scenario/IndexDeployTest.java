@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** An index is added to a running cluster, and removed again. */
@@ -92,6 +93,7 @@ class IndexDeployTest {
   }
 
   @Test
+  @Tag("full")
   void aRollingDeployAddsAnIndexWithoutEntriesOrRejectionsAndCanBeRolledBack() {
     fill();
     long entries = leader().state().commitIndex();

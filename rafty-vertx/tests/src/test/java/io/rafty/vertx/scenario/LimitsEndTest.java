@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A cluster serves again when the cause of its rejections is gone, and an operator can remove that cause. */
@@ -90,6 +91,7 @@ class LimitsEndTest {
   }
 
   @Test
+  @Tag("full")
   void aLargerRequestTimeoutLetsACommandStopTimersWhoseRoundTakesTooLong() {
     cluster.limits(options -> options.setRequestTimeout(2_000)).start("a", "b", "c").run(5_000);
     IntStream.range(0, 6).forEach(part -> assertTrue(ended(new Plan(part * 5_000, 5_000)).succeeded()));

@@ -4,11 +4,13 @@ import io.rafty.vertx.Depth;
 import io.rafty.vertx.Simulated;
 import io.rafty.vertx.sim.Plant;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Plays {@link ServiceRun} and {@link TransactionRun}: more seeds with {@code -Drafty.sim.service.seeds=1000}. */
 @Simulated
+@Tag("full")
 class ServiceDaysTest {
 
   static IntStream seeds() {

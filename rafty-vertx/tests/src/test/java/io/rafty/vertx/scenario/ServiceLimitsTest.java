@@ -27,6 +27,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The quota across servers, postponed timers, and a consumer that an operator frees. */
@@ -175,6 +176,7 @@ class ServiceLimitsTest {
   }
 
   @Test
+  @Tag("full")
   void postponedTimersAreReportedAndRetriedAtABoundedRate() {
     int timers = 20_000;
     int[] runs = {0};

@@ -12,10 +12,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Callers that wait for their responses share a sync, and nobody else waits for that. All times are simulated. */
 @Simulated
+@Tag("full")
 public class SharedSyncTest extends Story {
   private static final long DISK_MICROS = 2_000;
   private static final long RUN_MILLIS = 3_000;

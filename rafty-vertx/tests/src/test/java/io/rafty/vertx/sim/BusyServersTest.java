@@ -12,6 +12,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Seeded runs in which work takes time: {@code -Drafty.sim.busy.seeds=N} of each. */
 @Simulated
+@Tag("full")
 class BusyServersTest {
 
   private static final long SEEDS = Depth.of("rafty.sim.busy.seeds", 10, 100);
@@ -25,6 +26,7 @@ class BusyServersTest {
 
   @ParameterizedTest(name = "{0} groups")
   @ValueSource(ints = {1, 100})
+  @Tag("full")
   void aBurstOfCommandsCausesNoElection(int groups) {
     check(1, seed -> assertShort(LoadRuns.floodOfCommands(seed, Plant.NONE, groups, 10_000)));
   }

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.Simulated;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -16,6 +17,7 @@ class FailoverTimeTest {
   /** The earlier of two timeouts between 500 and 1,000 ms has a median of 646 ms. With leases, voters wait 500 ms. */
   @ParameterizedTest(name = "{0}, leases {1}")
   @CsvSource({"KILLED, false, 15", "KILLED, true, 520", "FROZEN, false, 720", "CUT_OFF, false, 720"})
+  @Tag("full")
   void aLostLeaderIsReplacedAsSoonAsTheTimeoutsAllow(LeaderLoss loss, boolean leases, long mostMillis) {
     long[] millis = LongStream.range(0, SEEDS).map(seed -> {
       BusyServers servers = new BusyServers(seed, Plant.NONE, 3, 1, options -> options.setLeaseReads(leases)).settle();

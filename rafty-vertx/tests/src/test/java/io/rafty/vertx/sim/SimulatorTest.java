@@ -40,7 +40,7 @@ class SimulatorTest {
    * Seeds that together cover all required events; they run first. If a change alters their runs, the batch continues
    * until all events have happened, and prints the seeds to write here.
    */
-  private static final List<Long> RICHEST = List.of(1211L, 1133L, 671L, 311L, 166L, 43L, 566L, 47L, 892L);
+  private static final List<Long> RICHEST = List.of(1133L, 311L, 671L, 1L, 5L, 6L, 47L, 54L, 109L, 131L);
 
   /** An event that has not happened in this many seeds never happens: fewer have always been enough. */
   private static final long NEVER = 3_000;
@@ -79,7 +79,21 @@ class SimulatorTest {
     "servers that left", "clusters with journals", "reads at deposed leaders", "clusters over HTTP",
     "clusters behind a proxy", "exchanges of a leader broken", "clean restarts after a read");
 
+  /** The deeper levels run these seeds as part of the batch that must cover all events. */
+  static List<Long> quickSeeds() {
+    return Long.getLong("rafty.sim.seed") == null ? RICHEST.subList(0, Depth.of(2, 0, 0)) : List.of();
+  }
+
+  @ParameterizedTest(allowZeroInvocations = true)
+  @MethodSource("quickSeeds")
+  void noSeedOfTheQuickSearchBreaksAnInvariant(long seed) {
+    Batch batch = new Batch(seed, 1, () -> Plant.NONE);
+    batch.run();
+    assertNoFailures(batch);
+  }
+
   @Test
+  @Tag("full")
   void noSeedBreaksAnInvariant() {
     Long single = Long.getLong("rafty.sim.seed");
     if (single != null) {

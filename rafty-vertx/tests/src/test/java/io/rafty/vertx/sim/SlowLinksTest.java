@@ -16,6 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Slow is not dead. {@link SlowLinks} judges the figures, in virtual time. */
 @Simulated
+@Tag("full")
 class SlowLinksTest {
 
   @ParameterizedTest

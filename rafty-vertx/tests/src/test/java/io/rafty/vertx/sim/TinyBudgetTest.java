@@ -4,6 +4,7 @@ import io.rafty.vertx.Depth;
 import io.rafty.vertx.Simulated;
 import io.rafty.vertx.scenario.BackgroundRun;
 import io.rafty.vertx.scenario.TransactionRun;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** No guarantee depends on where bulk work pauses. */
@@ -18,16 +19,19 @@ class TinyBudgetTest {
   }
 
   @Test
+  @Tag("full")
   void transactionsKeepTheirGuarantees() {
     Seeds.check("TinyBudgetTest", SEEDS, seed -> TransactionRun.run(seed, new TinyBudget(seed)));
   }
 
   @Test
+  @Tag("full")
   void consumersAndMigrationsKeepTheirGuarantees() {
     Seeds.check("TinyBudgetTest", SEEDS, seed -> BackgroundRun.run(seed, new TinyBudget(seed)));
   }
 
   @Test
+  @Tag("full")
   void sharedDataKeepsItsGuarantees() {
     Seeds.check("TinyBudgetTest", SEEDS, seed -> new SharedRun(seed, new TinyBudget(seed)).run());
   }

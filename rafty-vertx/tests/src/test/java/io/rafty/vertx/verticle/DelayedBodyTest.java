@@ -201,6 +201,7 @@ class DelayedBodyTest {
   }
 
   @Test
+  @Tag("full")
   void theseTestsKnowEveryRouteThatTakesABody() {
     start(Host.EMBEDDED, router -> { });
     Set<String> known = calls().stream().map(Call::path).collect(Collectors.toSet());
@@ -220,6 +221,7 @@ class DelayedBodyTest {
   }
 
   @Test
+  @Tag("full")
   void aRouteThatHasMissedBytesChangesNothingAndLogsTheRemedy() {
     Router outer = Router.router(vertx);
     start(Host.EMBEDDED, router -> {
@@ -250,6 +252,7 @@ class DelayedBodyTest {
   }
 
   @Test
+  @Tag("full")
   void whatABodyHandlerHasDroppedIsNotTakenForAnEmptyBody() {
     application.route().handler(BodyHandler.create(false));
     start(Host.EMBEDDED, router -> { });
@@ -263,6 +266,7 @@ class DelayedBodyTest {
 
   @ParameterizedTest
   @EnumSource(names = {"VERTICLE", "GROUP"})
+  @Tag("full")
   void theRoutesOfAnApplicationWorkBehindItsAuthentication(Host host) {
     Handler<RoutingContext> echo = context -> Bodies.read(context, 100, body -> Bodies.answer(context, body));
     start(host, router -> {
@@ -280,6 +284,7 @@ class DelayedBodyTest {
   }
 
   @Test
+  @Tag("full")
   void aRejectedBodyDoesNotBlockItsConnection() {
     start(Host.VERTICLE, router -> { });
     for (Framing framing : Framing.values()) {
@@ -291,6 +296,7 @@ class DelayedBodyTest {
   }
 
   @Test
+  @Tag("full")
   void anUnreadBodyIsDiscardedAfterARerouteOrWithAnotherEndHandler() {
     start(Host.VERTICLE, router -> router.post("/login").handler(login -> login.response().setStatusCode(401).end()));
     for (Framing framing : Framing.values()) {
@@ -303,6 +309,7 @@ class DelayedBodyTest {
 
   @ParameterizedTest
   @EnumSource(names = {"VERTICLE", "GROUP"})
+  @Tag("full")
   void aHandlerMayResumeTheRequestAndContinueOnAnotherThread(Host host) {
     start(host, router -> router.post("/raw").handler(context -> context.request().body().onSuccess(context::end)));
     String prefix = host == Host.GROUP ? "/groups/" + GROUP : "";
@@ -325,6 +332,7 @@ class DelayedBodyTest {
   }
 
   @Test
+  @Tag("full")
   void anApplicationKeepsItsOwnRoutesThatCreateGroups() {
     List<String> paths = List.of("/groups", "/groups/new");
     paths.forEach(path -> application.post(path).handler(context -> context.request().body().onSuccess(context::end)));

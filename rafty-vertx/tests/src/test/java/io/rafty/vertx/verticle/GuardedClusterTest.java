@@ -37,6 +37,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -328,6 +329,7 @@ class GuardedClusterTest {
   }
 
   @Test
+  @Tag("full")
   void groupsNeedTheSameSecretsAsASingleNode() {
     RaftOptions options = single("groups").setSecurity(security(1).setClientPort(0));
     RaftGroups groups = RaftGroups.create(options);

@@ -42,6 +42,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Snapshots of three servers over real sockets and real files (Raft paper, section 7). */
+@Tag("full")
 class HttpSnapshotTest {
 
   private static final String HOST = "127.0.0.1";

@@ -275,6 +275,7 @@ class RepairedMachinesTest {
   }
 
   @Test
+  @Tag("full")
   void aDatabaseThatCannotBeReadDoesNotEndItsServer() {
     start(this::onDatabase);
     write("", "x");

@@ -41,6 +41,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Servers with TLS that require a secret but no certificate from clients, also over HTTP/2. */
+@Tag("full")
 class TlsAndSecretTest {
 
   private static final String BINARY = "application/x-rafty";

@@ -35,6 +35,7 @@ import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -153,6 +154,7 @@ class ContractCheckingLogTest {
 
   @ParameterizedTest
   @EnumSource
+  @Tag("full")
   void theKitFindsEveryFlaw(Flaw flaw) throws IllegalAccessException {
     LogConformance kit = new LogConformance() {
       @Override

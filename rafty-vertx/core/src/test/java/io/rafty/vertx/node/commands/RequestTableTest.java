@@ -35,6 +35,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A server numbers its commands, and a simulated log applies them. */
@@ -128,6 +129,7 @@ class RequestTableTest implements Env {
 
   /** More commands than fit into one session are applied before the hanging ones are answered. */
   @Test
+  @Tag("full")
   void hangingCommandsAreRecognizedHoweverManyOthersThereWere() {
     List<Future<Buffer>> hanging = new ArrayList<>();
     for (int round = 0; round < 3; round++) {
@@ -235,6 +237,7 @@ class RequestTableTest implements Env {
   }
 
   @Test
+  @Tag("full")
   void aFloodOnAFollowerKeepsASlowLeaderBusyWithCommandsThatStillHaveACaller() {
     int perStep = 400;
     int steps = 200;
@@ -270,6 +273,7 @@ class RequestTableTest implements Env {
 
   /** The leader needs less than half of the timeout for a full window. */
   @Test
+  @Tag("full")
   void aBurstOfLargeCommandsThatIsTooMuchForASlowLeaderLeavesNoOutcomeUnknown() {
     measureResponseTime(600);
     List<Future<Buffer>> requests = sendLarge(40);
@@ -293,6 +297,7 @@ class RequestTableTest implements Env {
   }
 
   @Test
+  @Tag("full")
   void aQuickResponseToAHeldCommandLiftsTheByteLimit() {
     measureResponseTime(600);
     sendLarge(40);
@@ -368,6 +373,7 @@ class RequestTableTest implements Env {
   }
 
   @Test
+  @Tag("full")
   void theBytesOfAnEarlierBurstDoNotCountAgainstTheNextBurst() {
     measureResponseTime(600);
     for (int burst = 0; burst < 8; burst++) {
@@ -386,6 +392,7 @@ class RequestTableTest implements Env {
   }
 
   @Test
+  @Tag("full")
   void sustainedOverloadKeepsTheQueueShortWhenBytesFillTheWindow() {
     String command = "x".repeat(16 << 10);
     Future<Long> urgentMillis = Future.failedFuture("not sent");

@@ -31,6 +31,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Requests reach a node from any thread. */
@@ -123,6 +124,7 @@ class NodeThreadInboxTest {
   }
 
   @Test
+  @Tag("full")
   void aFloodIsRejectedOnItsOwnThreadAndLeavesRoomForOtherThreads() {
     LongAdder measured = new LongAdder();
     node.measure(new RaftMeasurements() {

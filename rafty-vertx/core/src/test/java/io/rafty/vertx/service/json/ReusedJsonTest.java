@@ -17,9 +17,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A parser or generator that is used again must do what a new one does, whatever documents came before. */
+@Tag("full")
 class ReusedJsonTest {
   record Sample(String text, long number, int small, List<Boolean> flags, Map<String, Double> values) {
   }

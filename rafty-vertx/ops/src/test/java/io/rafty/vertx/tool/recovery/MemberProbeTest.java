@@ -150,6 +150,7 @@ class MemberProbeTest {
   }
 
   @Test
+  @Tag("full")
   void aMemberWhoseNodeHasFailedIsNamedAndPreventsTheRecoveryUntilItsProcessIsStopped() throws IOException {
     try (Servers servers = new Servers(temp, "1", "2", "3")) {
       servers.startTogether("1", "2", "3");

@@ -31,6 +31,7 @@ class MutationTest {
 
   /** Shows in every build that planting works. */
   @Test
+  @Tag("full")
   void theFirstBugIsCaught() {
     HUNT.mustCatch(HUNT.all().get(0));
   }

@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The code that the simulator replaces has judges of its own, which must catch the bugs that are planted there. */
+@Tag("full")
 class RealWorldTest {
 
   @TempDir

@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Test;
 
 /** The bugs that are planted in shared data. Clients must notice them, because a guarantee is broken. */
 @Simulated
+@Tag("full")
 class SharedMutationTest {
 
   static final Hunt HUNT = new Hunt("shared-data.md", 30, SharedMutations.all());

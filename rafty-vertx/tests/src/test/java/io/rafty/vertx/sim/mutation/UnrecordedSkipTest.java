@@ -14,10 +14,12 @@ import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** An upgrade right after a skip in 590f2758, which neither records the failure nor notes that a database passes it. */
 @Simulated
+@Tag("full")
 class UnrecordedSkipTest implements Plant {
 
   /** Has no state, and fails at one command. */
