@@ -30,19 +30,28 @@ class OutOfFilesTest {
   @ValueSource(strings = {"files", "memory"})
   @Tag("full")
   void aLogWaitsUntilTheMissingResourceIsAvailable(String what) throws Exception {
-    Process process = new ProcessBuilder("sh", "-c", "ulimit -n 200 && exec \"$@\"", "sh",
-      Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-XX:TieredStopAtLevel=1",
-      "-XX:MaxDirectMemorySize=1m", "-cp",
-      System.getProperty("java.class.path"), Hoarder.class.getName(), folder.toString(), what).redirectErrorStream(true)
-      .start();
-    String printed = new String(process.getInputStream().readAllBytes());
-    process.waitFor();
-    assertEquals("nothing left\nwritten\n", printed);
+    assertEquals("nothing left\nwritten\n", runWithLowLimits(Hoarder.class, what));
     Vertx vertx = Vertx.vertx();
     FileLog log = FileLog.create(vertx, folder.toString(), 4096);
     assertEquals(40, await(log.open()).lastIndex());
     await(log.close());
     await(vertx.close());
+  }
+
+  @Test
+  void aFolderWorksWhileOnlyTheReservedDescriptorsAreAvailable() throws Exception {
+    assertEquals("done\n", runWithLowLimits(DescriptorShortage.class, "files"));
+  }
+
+  private String runWithLowLimits(Class<?> program, String what) throws Exception {
+    Process process = new ProcessBuilder("sh", "-c", "ulimit -n 200 && exec \"$@\"", "sh",
+      Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-XX:TieredStopAtLevel=1",
+      "-XX:MaxDirectMemorySize=1m", "-cp",
+      System.getProperty("java.class.path"), program.getName(), folder.toString(), what).redirectErrorStream(true)
+      .start();
+    String printed = new String(process.getInputStream().readAllBytes());
+    process.waitFor();
+    return printed;
   }
 
   private static List<LogEntry> entries(long from, long to) {

@@ -3,6 +3,9 @@ package io.rafty.vertx.log.files;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.DatagramChannel;
+import java.nio.file.FileSystemException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -24,6 +27,8 @@ public final class DescriptorReserve {
   private static final int ATTEMPTS = 3_000;
   /** If opening fails so often in a row while descriptors are available, there must be another reason. */
   private static final int SURE = 3;
+  /** One free descriptor proves nothing: listing a folder needs two, and other threads compete for the reserve. */
+  private static final int ENOUGH = 4 * MOST;
   private static final Executor SOON = CompletableFuture.delayedExecutor(100, TimeUnit.MILLISECONDS);
 
   /** Work on files. */
@@ -43,8 +48,12 @@ public final class DescriptorReserve {
         keep();
         return opened;
       } catch (IOException e) {
+        if (e instanceof FileSystemException && e.getClass() != FileSystemException.class) {
+          // the subclass names another cause, such as a missing file
+          throw e;
+        }
         // there may have been no descriptor during the attempt, although there is one now
-        otherwise = none() ? 0 : otherwise + 1;
+        otherwise = isShort() ? 0 : otherwise + 1;
         if (attempt == ATTEMPTS || otherwise == SURE) {
           throw e;
         }
@@ -86,12 +95,20 @@ public final class DescriptorReserve {
     }
   }
 
-  /** True if no file descriptor is free. Tries it out: exceptions are in the operating system's language. */
-  private static boolean none() {
-    try (DatagramChannel one = DatagramChannel.open()) {
-      return !one.isOpen();
+  /** True if few file descriptors are free. Tries it out: exceptions are in the operating system's language. */
+  private static boolean isShort() throws IOException {
+    List<Closeable> probes = new ArrayList<>();
+    try {
+      while (probes.size() < ENOUGH) {
+        probes.add(DatagramChannel.open());
+      }
+      return false;
     } catch (IOException e) {
       return true;
+    } finally {
+      for (Closeable probe : probes) {
+        probe.close();
+      }
     }
   }
 }
