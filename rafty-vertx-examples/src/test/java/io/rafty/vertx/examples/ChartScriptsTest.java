@@ -20,7 +20,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** The chart's scripts that move, check or delete files, with stand-ins for rafty and kubectl. */
 @EnabledOnOs(OS.LINUX)
-@Tag("full")
 class ChartScriptsTest {
 
   private static final List<String> OLD = List.of("a-20200101-000000.backup", "a-20200102-000000.backup",
@@ -68,6 +67,7 @@ class ChartScriptsTest {
   }
 
   @Test
+  @Tag("full")
   void byDefaultNoBackupIsDeleted() throws IOException {
     create(OLD);
     assertEquals(0, backUp("touch $3", 0));
@@ -75,6 +75,7 @@ class ChartScriptsTest {
   }
 
   @Test
+  @Tag("full")
   void aFailedBackupDeletesNothingAndDoesNotPassForABackup() throws IOException {
     create(OLD);
     assertEquals(69, backUp("mkdir $3; exit 69", 1));
@@ -86,6 +87,7 @@ class ChartScriptsTest {
   }
 
   @Test
+  @Tag("full")
   void aPartlyDeletedFolderDoesNotPassForABackup() throws IOException {
     create(List.of());
     Files.createDirectory(volume.resolve(OLD.get(0)));
@@ -109,6 +111,7 @@ class ChartScriptsTest {
   }
 
   @Test
+  @Tag("full")
   void nothingIsSetAsideWhileOneOfTheServersRuns() throws IOException {
     create(List.of("hard-state"));
     Shell.End refused = setAside("a-0", "a-1");
@@ -205,6 +208,7 @@ class ChartScriptsTest {
     b/x.backup b/y.backup       | 0  | Only a-0 has data
     b/a.backup b/unlucky.backup | 74 | a-0: the restore of the groups has not finished
     """)
+  @Tag("full")
   void serversMayStartOnlyIfTheWholeBackupIsRestored(String backups, int code, String says) throws IOException {
     Shell.End restored = restore(backups, "1.log");
     assertEquals(code, restored.code(), restored::printed);
@@ -222,6 +226,7 @@ class ChartScriptsTest {
     b/x.backup b/y.backup cut   | 1.log   | Only a part of b
     b                           | running | a-1 is not in maintenance
     """)
+  @Tag("full")
   void aRejectedRestoreSetsNothingAside(String backups, String second, String says) throws IOException {
     Shell.End refused = restore(backups, second);
     assertEquals(1, refused.code(), refused::printed);

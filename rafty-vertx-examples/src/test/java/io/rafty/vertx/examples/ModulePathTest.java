@@ -26,7 +26,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Programs on the module path, on each JDK of {@code -Drafty.jdks=FOLDER,FOLDER} or else on this one. */
 @DisabledOnOs(OS.WINDOWS)
-@Tag("full")
 class ModulePathTest {
 
   @TempDir
@@ -48,6 +47,7 @@ class ModulePathTest {
   /** The command line runs without Micrometer, the health checks and the cluster manager. */
   @ParameterizedTest
   @MethodSource("jdks")
+  @Tag("full")
   void theStarterRunsWithTheDescriptorOfTheManualAndAnswersTheCommandLine(String jdk) throws IOException {
     String descriptor = Pattern.compile("(?s)module example \\{.*?}")
       .matcher(Files.readString(Path.of("../src-docs/embedding.adoc"))).results().findFirst().orElseThrow().group();
@@ -71,6 +71,7 @@ class ModulePathTest {
 
   @ParameterizedTest
   @MethodSource("jdks")
+  @Tag("full")
   void vertxFindsTheClusterManagerWhichTheProgramDoesNotName(String jdk) throws IOException {
     String path = compiled("module example { requires io.vertx.core; exports example to io.rafty.vertx.cluster; }",
       Files.writeString(folder.resolve("Note.java"), """

@@ -42,7 +42,6 @@ import org.junit.jupiter.api.io.TempDir;
  * Checks the dashboard and the alert rules against the metrics of real servers. Tests that need {@code promtool} are
  * skipped if it is not on the path, unless system property {@code rafty.promtool} is {@code required}.
  */
-@Tag("full")
 class MonitoringFilesTest {
 
   private static final Path DASHBOARD = Path.of("src/main/grafana/rafty.json");
@@ -148,6 +147,7 @@ class MonitoringFilesTest {
   }
 
   @Test
+  @Tag("full")
   void promtoolAcceptsTheMetrics() throws Exception {
     promtool(percentiles, "check", "metrics");
     promtool(histograms, "check", "metrics");
@@ -160,6 +160,7 @@ class MonitoringFilesTest {
   }
 
   @Test
+  @Tag("full")
   void promtoolParsesEveryExpressionOfTheDashboard() throws Exception {
     List<JsonObject> rules = new ArrayList<>();
     for (String expression : all("\"expr\": \"(.*)\"", Files.readString(DASHBOARD))) {

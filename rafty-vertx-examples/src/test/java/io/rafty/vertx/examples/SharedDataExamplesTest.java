@@ -25,7 +25,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The examples on the page about shared data work, on a cluster of one. */
-@Tag("full")
 class SharedDataExamplesTest {
 
   private final Vertx vertx = Vertx.vertx();
@@ -51,6 +50,7 @@ class SharedDataExamplesTest {
   }
 
   @Test
+  @Tag("full")
   void theJobRunsAgainAndAgain() throws InterruptedException {
     BlockingQueue<Long> runs = new LinkedBlockingQueue<>();
     String deployment = SingletonJobExample.run(vertx, new RaftOptions().setNodeId("1").setHost("127.0.0.1")

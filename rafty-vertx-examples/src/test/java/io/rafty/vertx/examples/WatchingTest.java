@@ -22,7 +22,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The metrics and health checks of running servers. */
-@Tag("full")
 class WatchingTest {
 
   private static final long POLL_MILLIS = 20;
@@ -39,6 +38,7 @@ class WatchingTest {
   }
 
   @Test
+  @Tag("full")
   void theLastOfThreeServersReportsTheLostMajorityButStaysAlive() throws Exception {
     List<Integer> ports = FreePorts.take(3);
     List<String> addresses = ports.stream().map(port -> "localhost:" + port).toList();

@@ -41,7 +41,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The examples in the manual work, on clusters of one. */
-@Tag("full")
 class CapabilitiesTest {
 
   private static final String HOST = "127.0.0.1";
@@ -110,6 +109,7 @@ class CapabilitiesTest {
   }
 
   @Test
+  @Tag("full")
   void aClientMakesItsCalls() throws IOException {
     deployed(RaftVerticle.create(server(), new GuestBook()));
     RaftClient client = ClientCalls.create(vertx, HOST + ":" + port);
@@ -131,6 +131,7 @@ class CapabilitiesTest {
   }
 
   @Test
+  @Tag("full")
   void optionsComeFromCodeFilesAndDeployments() throws IOException {
     assertEquals(8081, OptionsInUse.fluent().validate().getPort());
     assertEquals((64L << 20) / 4, OptionsInUse.bounded().validate().getMaxPendingBytes());
@@ -141,6 +142,7 @@ class CapabilitiesTest {
   }
 
   @Test
+  @Tag("full")
   void yamlHasNoNumbersToTheBaseOfEightOrSixty() throws IOException {
     for (Map.Entry<String, String> row : Map.of("600", "600", "0600", "600", "10:00", "'10:00'").entrySet()) {
       Path file = Files.writeString(folder.resolve("rafty.yaml"), "requestTimeout: " + row.getKey());
@@ -151,6 +153,7 @@ class CapabilitiesTest {
   }
 
   @Test
+  @Tag("full")
   void yamlWithABlockTwiceOrInAnotherCharsetIsRefused() throws IOException {
     Path twice = Files.writeString(folder.resolve("twice.yaml"),
       "security:\n  secretPath: a\nsecurity:\n  verifyHosts: false\n");
@@ -163,6 +166,7 @@ class CapabilitiesTest {
   }
 
   @Test
+  @Tag("full")
   void eachGroupHasItsOwnLog() {
     GroupsInUse.server().validate();
     RaftGroups groups = GroupsInUse.start(vertx, server()).await();
@@ -182,6 +186,7 @@ class CapabilitiesTest {
   }
 
   @Test
+  @Tag("full")
   void aWatchedServerPublishesEventsAndServesThePage() throws InterruptedException {
     BlockingQueue<JsonObject> told = new LinkedBlockingQueue<>();
     vertx.undeploy(WatchedServer.telling(vertx, server(), new GuestBook(), told::add).await()).await();
@@ -196,6 +201,7 @@ class CapabilitiesTest {
 
   @Test
   @ExpectSevere("HttpException: Unauthorized")
+  @Tag("full")
   void aGuardedServerDistinguishesUsersFromOperators() throws IOException {
     Path secret = Files.writeString(folder.resolve("servers"), "thirty-two-printable-characters-of-it\n");
     RaftOptions options = server();

@@ -21,7 +21,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The second version of a service, with a new field and a new command, as the manual shows it. */
-@Tag("full")
 class UpgradeTest {
 
   static final class Old {
@@ -82,6 +81,7 @@ class UpgradeTest {
   }
 
   @Test
+  @Tag("full")
   void whatIsNewTakesEffectWithTheLastServer() {
     try (TestCluster cluster = TestCluster.create(3, server -> Old.BOARD.newMachine())) {
       for (String id : cluster.servers()) {
@@ -106,6 +106,7 @@ class UpgradeTest {
 
   @Test
   @SuppressWarnings("deprecation") // only the servers of Service.of run a handler each
+  @Tag("full")
   void theCheckFindsAVersionThatChangesTheStateTooEarly() {
     Service<Old.Board, Old.Post> old = Service.of("board", Old.Board.class, Old.Post.class)
       .command(Old.Post.class, Old::post);

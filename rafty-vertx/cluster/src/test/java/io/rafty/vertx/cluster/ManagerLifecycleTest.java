@@ -64,7 +64,6 @@ class ManagerLifecycleTest {
 
   @Test
   @ExpectSevere("Failed to initialize clustered Vert.x")
-  @Tag("full")
   void theServiceLoaderStartsNothingAndOnlyAJoinReadsTheFile(@TempDir Path folder) throws IOException {
     Path file = Files.writeString(folder.resolve("cluster.json"), "{\"prot\": 1}");
     System.setProperty(CONFIG, file.toString());

@@ -17,7 +17,6 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -44,7 +43,6 @@ class RepairedGroupsTest {
 
   @Test
   @ExpectSevere("journal is damaged")
-  @Tag("full")
   void theGroupsThatNeedItJoinAgainAndTheOthersKeepTheirData() throws IOException {
     try (GroupServers servers = new GroupServers(folder)) {
       servers.deploy("a", "b", "quiet");

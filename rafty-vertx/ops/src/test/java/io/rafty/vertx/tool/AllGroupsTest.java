@@ -24,7 +24,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Without {@code --group}, a command is for all groups. */
-@Tag("full")
 class AllGroupsTest {
 
   private static final List<String> GROUPS = List.of("orders", "users");
@@ -51,7 +50,6 @@ class AllGroupsTest {
   }
 
   @Test
-  @Tag("full")
   void aServerIsAddedLeadsAndIsRemovedInAllGroupsAndNothingIsDoneTwice() throws IOException {
     try (Servers servers = new Servers(temp, "a", "b")) {
       RaftGroups first = start(servers, "a", false);
@@ -92,7 +90,6 @@ class AllGroupsTest {
   }
 
   @Test
-  @Tag("full")
   void allGroupsAreBackedUpAndRestored() throws IOException {
     try (Servers servers = new Servers(temp, "a", "b")) {
       RaftGroups old = start(servers, "a", true);
@@ -127,6 +124,7 @@ class AllGroupsTest {
   }
 
   @Test
+  @Tag("full")
   void aBackupLacksNoGroupInSilenceAndKeepsNoneThatIsDeleted() throws IOException {
     try (Servers servers = new Servers(temp, "a", "b")) {
       RaftGroups host = start(servers, "a", true);

@@ -46,7 +46,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The folder of a busy group after its server was killed: its newest entries are in the server's journal. */
-@Tag("full")
 class GroupFolderTest {
 
   private static final int COMMANDS = 40;
@@ -119,7 +118,6 @@ class GroupFolderTest {
   }
 
   @Test
-  @Tag("full")
   void aRecoveryKeepsEveryEntryAndKnowsTheMembersFromTheJournal() throws IOException {
     WorkerExecutor threads = vertx.createSharedWorkerExecutor("disk");
     Journal journal = Journal.create(threads, temp + "/member/journal", 1 << 20, new SplittableRandom(1));
@@ -162,6 +160,7 @@ class GroupFolderTest {
   }
 
   @Test
+  @Tag("full")
   void afterACleanStopTheFolderNeedsNoJournal() throws IOException {
     Path folder = temp.resolve("running/groups/a");
     Program.run("verify", folder).ends(ExitCode.OK).prints(".*in the journal of the running server.*");

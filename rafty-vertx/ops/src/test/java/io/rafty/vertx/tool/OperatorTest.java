@@ -221,7 +221,6 @@ class OperatorTest {
   }
 
   @Test
-  @Tag("full")
   void theCertificateOfAnotherHostIsAcceptedOnlyOnRequest() throws Exception {
     TestKeys keys = TestKeys.in(temp);
     try (Servers servers = new Servers(temp, "a")) {

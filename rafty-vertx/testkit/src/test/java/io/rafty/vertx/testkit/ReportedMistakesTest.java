@@ -18,7 +18,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The test kit fails on the patterns of a handler that are allowed, but usually lose data. */
-@Tag("full")
 class ReportedMistakesTest {
 
   record Guest(String name, int room) implements Comparable<Guest> {
@@ -99,6 +98,7 @@ class ReportedMistakesTest {
 
   @ParameterizedTest
   @EnumSource
+  @Tag("full")
   void aMistakeFailsTheTest(Mistake mistake) {
     String message = assertThrows(StateMachineError.class,
       () -> run(new TestOptions(), cluster -> request(cluster, new Wrong(mistake)))).getMessage();
@@ -127,6 +127,7 @@ class ReportedMistakesTest {
 
   @ParameterizedTest
   @EnumSource
+  @Tag("full")
   void theOptionAllowsIt(Mistake mistake) {
     run(new TestOptions().setReportLikelyMistakes(false), cluster -> request(cluster, new Wrong(mistake)));
   }

@@ -55,7 +55,7 @@ class FaultyApplicationTest {
   private boolean waitsRightly;
   private boolean recovered = true;
 
-  /** The long search tries all faults, CI those of the storage and the transport, and every build a sample. */
+  /** The long search tries all faults, and CI those of the storage and the transport and a sample of the rest. */
   static Stream<Arguments> faults() {
     List<Arguments> faults = new ArrayList<>();
     for (Class<?> type : FaultyApplication.TYPES.stream().filter(each -> each != BatchStateMachine.class).toList()) {

@@ -29,7 +29,7 @@ class MutationTest {
     HUNT.checkTable();
   }
 
-  /** Shows in every build that planting works. */
+  /** Shows in CI that planting works. */
   @Test
   @Tag("full")
   void theFirstBugIsCaught() {
