@@ -26,8 +26,7 @@ record ManualTables(Results results) {
     blocks.put("machine", results.machines());
     blocks.put("durable", durable().asciidoc() + coldOptions());
     blocks.put("slow-syncs", byCallers(Contender.NAMES, Names.SLOW_SYNCS).asciidoc());
-    blocks.put("service", byCallers(List.of(ShopService.CREATE, ShopService.OF), Names.SHOP).asciidoc()
-      + transfers().asciidoc());
+    blocks.put("service", byCallers(List.of(ShopService.CREATE), Names.SHOP).asciidoc() + transfers().asciidoc());
     blocks.put("distant", byCallers(List.of(Contender.OURS), Names.DISTANT).asciidoc());
     blocks.put("overload", overload().asciidoc());
     blocks.put("failover", failover().asciidoc());
@@ -64,7 +63,7 @@ record ManualTables(Results results) {
   private String coldOptions() {
     List<String> gaining = Contender.NAMES.stream().filter(this::gainsFromColdOption).toList();
     return gaining.isEmpty() ? "" : "The row about the first ten seconds uses `" + Subject.COLD_OPTION + "` for "
-      + String.join(", ", gaining) + ".\n\n";
+      + (gaining.equals(Contender.NAMES) ? "all libraries" : String.join(", ", gaining)) + ".\n\n";
   }
 
   private static String throughput(int callers) {
