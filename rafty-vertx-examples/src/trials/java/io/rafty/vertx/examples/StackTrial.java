@@ -112,7 +112,7 @@ class StackTrial {
 
   @ParameterizedTest
   @CsvSource({"4.0.11, -e /netty.version/d", "4.0.0, ''"})
-  void springBoot4NeedsItOnlyInEarlyReleases(String version, String withoutNetty) throws IOException {
+  void springBoot4NeedsANewerNettyOnlyInEarlyReleases(String version, String withoutNetty) throws IOException {
     in("spring", step("""
       sed -i.old %s -e 's/>3.5.7</>%s</' pom.xml; build compile
       grep -o 'spring-boot-[0-9.]*jar' cp""".formatted(withoutNetty, version), "spring-boot-" + version + ".jar"),

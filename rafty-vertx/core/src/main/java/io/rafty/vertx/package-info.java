@@ -1,7 +1,7 @@
 /**
  * Raft consensus for Vert.x applications.
  *
- * <p>{@code Printable} and the classes whose names end in {@code Converter} are internal. They stay public for
- * compatibility, but applications should not use them.
+ * <p>The classes whose names end in {@code Converter} are internal. They stay public for compatibility, but
+ * applications should not use them.
  */
 package io.rafty.vertx;

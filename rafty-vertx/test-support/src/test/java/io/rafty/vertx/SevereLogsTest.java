@@ -30,7 +30,7 @@ class SevereLogsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"expectsItsException", "logsAWarning"})
-  void otherMessagesDoNot(String sample) {
+  void anExpectedMessageOrAWarningDoesNotFailItsTest(String sample) {
     assertEquals(List.of(), failuresOf(sample));
   }
 

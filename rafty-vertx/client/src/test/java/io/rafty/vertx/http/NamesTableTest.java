@@ -257,7 +257,7 @@ class NamesTableTest {
   }
 
   @Test
-  void variablesOverrideThatFile() {
+  void variablesOverrideTheResolverFileOfTheSystem() {
     assertEquals(List.of("d.b.x", "d.b.y", "d.b"),
       ResolvConf.parse("search a", "me", Map.of("LOCALDOMAIN", "x y", "RES_OPTIONS", "ndots:2")).candidates("d.b"));
   }

@@ -6,6 +6,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * One kind of work that grows with the load or with the data, such as applying entries. It reports what it does to the
  * budget that all such work on its event loop shares, and pauses when that is spent. Used only on the node's thread.
+ *
+ * <p>Internal: applications should not use this type.
  */
 public final class BulkWork {
 

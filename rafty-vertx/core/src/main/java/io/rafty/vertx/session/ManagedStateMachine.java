@@ -120,7 +120,7 @@ final class ManagedStateMachine {
     try {
       transactions().applyWrites(clusterMillis, writes, distinctKeys);
     } catch (IllegalArgumentException | CommandFailedException e) {
-      throw new ServerVersionTooOldException("this server needs another version: the leader has written data that "
+      throw new OutdatedServerException("this server needs another version: the leader has written data that "
         + describe()
         + " in version " + version + " cannot store: " + e.getMessage(), e);
     }
@@ -146,7 +146,7 @@ final class ManagedStateMachine {
 
   /** Present if the cluster has reached a version that this server's code lacks, or has types that do not fit it. */
   Optional<IllegalStateException> outdated() {
-    return objection.filter(why -> why instanceof ServerVersionTooOldException
+    return objection.filter(why -> why instanceof OutdatedServerException
       || why instanceof IncompatibleCodeException);
   }
 
@@ -174,7 +174,7 @@ final class ManagedStateMachine {
   void reach(int all) {
     reached = all;
     objection = ExceptionSafeCalls.run(() -> machine.versionReached(all)).map(thrown -> all > version
-      ? new ServerVersionTooOldException("this server needs a newer version: all members have reached version " + all
+      ? new OutdatedServerException("this server needs a newer version: all members have reached version " + all
         + " of "
         + describe() + ", but this server has version " + version, thrown)
       : new IllegalStateException("versionReached(" + all + ") of " + describe() + " has failed: " + thrown, thrown));
@@ -290,7 +290,7 @@ final class ManagedStateMachine {
    */
   void confirmRefusal(Buffer command, CommandFailedException why) {
     if (checked && why.isUnreadable() && (codec.isEmpty() || check(command).isPresent())) {
-      throw new ServerVersionTooOldException(
+      throw new OutdatedServerException(
         "this server needs a newer version: the leader has accepted the command, but "
         + describe() + " in version " + machine.machineVersion() + " says that " + why.getMessage(), why);
     }

@@ -56,7 +56,7 @@ record TransactionEntry(long predecessor, long digest, Optional<Answer> answer, 
     byte[] bytes = memory.array();
     int start = memory.start() + from;
     if (bytes[start] != FORMAT) {
-      throw new ServerVersionTooOldException("this server needs a newer release of rafty-vertx",
+      throw new OutdatedServerException("this server needs a newer release of rafty-vertx",
         new IllegalArgumentException("the entry has the format " + bytes[start]));
     }
     int answerAt = start + lengthPosition(keyed) + Integer.BYTES;

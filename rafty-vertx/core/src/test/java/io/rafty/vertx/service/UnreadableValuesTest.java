@@ -127,7 +127,7 @@ class UnreadableValuesTest {
   }
 
   @Test
-  void onlyTheRequestsThatReadItFail() {
+  void onlyTheRequestsThatReadAnUnreadableValueFail() {
     fill();
     EXPIRED.get().add("old");
     Replica<Hotel> server = replayed();
@@ -190,7 +190,7 @@ class UnreadableValuesTest {
   }
 
   @Test
-  void aTimerThatReadsItWaitsUntilItIsGone() {
+  void aTimerThatReadsAnUnreadableValueWaitsUntilTheValueIsGone() {
     hotel.run((state, step) -> {
       state.bookings.put("old", booking("old"));
       step.schedule("a", Duration.ZERO, new ScriptedService.Run());

@@ -69,7 +69,7 @@ class UpgradeWindowTest {
   }
 
   @Test
-  void aCommandCanMaintainIt() {
+  void aCommandCanWriteToWhatAMigrationWillFill() {
     List<CommandHandlerOutcome.Warning> warnings = shop.run(state -> {
       state.index.computeIfAbsent("a", key -> new HashSet<>()).add(1L);
       state.index.compute("b", (key, old) -> Set.of());

@@ -43,7 +43,7 @@ class RepairedGroupsTest {
 
   @Test
   @ExpectSevere("journal is damaged")
-  void theGroupsThatNeedItJoinAgainAndTheOthersKeepTheirData() throws IOException {
+  void onlyTheGroupsThatNeedADamagedJournalJoinAgain() throws IOException {
     try (GroupServers servers = new GroupServers(folder)) {
       servers.deploy("a", "b", "quiet");
       for (int i = 0; i < COMMANDS; i++) {

@@ -71,7 +71,7 @@ class VolumesTest {
   }
 
   @Test
-  void anythingElseIsNamed() throws IOException {
+  void aRestoreNamesUnexpectedContentOfTheVolume() throws IOException {
     Files.createDirectories(volume.resolve("snapshots/mine"));
     restore(volume).fails(ExitCode.CANNOT_CREATE, "snapshots is not empty: it has mine");
   }

@@ -57,7 +57,7 @@ class CorrectMachinesTest {
 
   @Test
   @Tag("full")
-  void oneWithItsStateInAFolderAndItsWorkOnWorkers() {
+  void aStateMachineWithItsStateInAFolderAndItsWorkOnWorkersPasses() {
     check(FileTally::new).seeds(1).run();
   }
 
@@ -68,7 +68,7 @@ class CorrectMachinesTest {
 
   @Test
   @Tag("full")
-  void oneWithoutSnapshots() {
+  void aStateMachineWithoutSnapshotsPasses() {
     check(server -> {
       Tally tally = new Tally();
       return TypedStateMachine.create(Codec.text(), Codec.text(),
@@ -77,7 +77,7 @@ class CorrectMachinesTest {
   }
 
   @Test
-  void oneThatStoresTheClusterTime() {
+  void aStateMachineThatStoresTheClusterTimePasses() {
     check(server -> new Tally() {
       @Override
       public Future<Buffer> apply(long index, long clusterMillis, Buffer command) {
@@ -89,7 +89,7 @@ class CorrectMachinesTest {
   }
 
   @Test
-  void oneWhoseSnapshotsDifferInTheirBytesIfTheyAreNotCompared() {
+  void snapshotsMayDifferInTheirBytesIfTheyAreNotCompared() {
     StateMachineCheck check = check(server -> new Tally() {
       @Override
       JsonObject save() {
@@ -109,7 +109,7 @@ class CorrectMachinesTest {
 
   @Test
   @Tag("full")
-  void severalInOneNode() {
+  void severalStateMachinesInOneNodePass() {
     StateMachineCheck.createWithMachines(server -> StateMachines.of(new Tally())
         .with("files", new DiskTally(server)).with("kv", KeyValueStateMachine.create()))
       .commands(Codec.text(), Tally::anyCommand)

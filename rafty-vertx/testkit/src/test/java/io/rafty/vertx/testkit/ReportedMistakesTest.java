@@ -128,7 +128,7 @@ class ReportedMistakesTest {
   @ParameterizedTest
   @EnumSource
   @Tag("full")
-  void theOptionAllowsIt(Mistake mistake) {
+  void aLikelyMistakePassesIfReportingIsOff(Mistake mistake) {
     run(new TestOptions().setReportLikelyMistakes(false), cluster -> request(cluster, new Wrong(mistake)));
   }
 }

@@ -85,7 +85,7 @@ class ReleasedDataTest {
   @ParameterizedTest(name = "{1} of {0}")
   @MethodSource("others")
   @Tag("full")
-  void opensWhole(String release, String name, @TempDir Path folder) throws IOException {
+  void dataOfAReleaseOpensWhole(String release, String name, @TempDir Path folder) throws IOException {
     assertOpensWhole(release, name, folder);
   }
 

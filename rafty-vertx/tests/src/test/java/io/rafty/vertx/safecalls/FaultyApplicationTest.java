@@ -77,7 +77,7 @@ class FaultyApplicationTest {
 
   @ParameterizedTest(name = "{1} of {0} {2}")
   @MethodSource("faults")
-  void harmsOnlyItsOwnServer(Class<?> type, String method, Misbehaviour misbehaviour) {
+  void aFaultyApplicationHarmsOnlyItsOwnServer(Class<?> type, String method, Misbehaviour misbehaviour) {
     application = new FaultyApplication(type, method, misbehaviour);
     waitsRightly = misbehaviour == Misbehaviour.NEVER_ENDS;
     // a snapshot is replaced if a copy of a database is needed just after its sync

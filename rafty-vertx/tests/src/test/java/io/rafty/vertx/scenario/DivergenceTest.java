@@ -69,7 +69,7 @@ class DivergenceTest {
   }
 
   @Test
-  void aSnapshotAndARestartBeforeAnyComparisonDoNotHideIt() {
+  void aSnapshotAndARestartBeforeAnyComparisonDoNotHideADivergence() {
     tallies.start();
     diverge("c");
     tallies.snapshot("c");

@@ -135,7 +135,7 @@ public class LoneStartTest extends Story {
   }
 
   @Test
-  public void calledTooLateItJoinsIfItHasAcknowledgedNothing() {
+  public void aLoneServerThatIsCalledTooLateJoinsIfItHasAcknowledgedNothing() {
     SimCluster cluster = grown(newCluster(), "b", "c").repairing();
     cluster.server("a").wipe();
     cluster.run(5000);
@@ -150,12 +150,12 @@ public class LoneStartTest extends Story {
   }
 
   @Test
-  public void calledTooLateItStopsServingAndKeepsWhatItAcknowledged() {
+  public void aLoneServerThatIsCalledTooLateStopsServingAndKeepsWhatItAcknowledged() {
     stopsServingAndKeepsWhatItAcknowledged(SimCluster::addNeighbour);
   }
 
   @Test
-  public void noRepairSetsAsideWhatItAcknowledged() {
+  public void noRepairSetsAsideWhatALoneServerAcknowledged() {
     stopsServingAndKeepsWhatItAcknowledged(cluster -> cluster.addNeighbour().repairing());
   }
 

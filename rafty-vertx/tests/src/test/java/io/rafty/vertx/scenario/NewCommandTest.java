@@ -74,7 +74,7 @@ class NewCommandTest {
   }
 
   @Test
-  void anOldLeaderRefusesIt() {
+  void anOldLeaderRefusesANewCommand() {
     tallies.start();
     run("c", new Tally(1));
     tallies.lead("c");
@@ -84,7 +84,7 @@ class NewCommandTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void anOldFollowerStopsBeforeItAndHealsWhenUpgraded(boolean onDisk) {
+  void anOldFollowerStopsBeforeANewCommandAndHealsWhenUpgraded(boolean onDisk) {
     if (onDisk) {
       cluster.onDatabases();
     }
@@ -133,7 +133,7 @@ class NewCommandTest {
   }
 
   @Test
-  void anOldServerThatLearnsOfItWhileItReadsItsLogGoesOnVoting() {
+  void anOldServerThatFindsANewCommandInItsLogKeepsVoting() {
     cluster.machines(() -> new Tally(2).withoutCodec()).limits(options -> options.setMaxEntriesPerAppend(2));
     tallies.start();
     tallies.add(10);

@@ -120,7 +120,7 @@ public class OldDiskTest extends Story {
 
   /** The third server is a deposed leader with a long tail that was never committed. */
   @Test
-  public void whileItCatchesUpItElectsNobodyWithALongOlderTail() {
+  public void aFollowerThatCatchesUpFromAnOldDiskElectsNobodyWithALongOlderTail() {
     for (int millis = 0; millis < 12; millis += 2) {
       SimCluster cluster = newCluster().limits(options -> options.setMaxEntriesPerAppend(1).setMaxAppendsInFlight(1))
         .start("1", "2", "3");

@@ -95,7 +95,7 @@ public class ReadReplicaTest extends Story {
   }
 
   @Test
-  void anOperatorCanNeitherPromoteItNorMakeItLead() {
+  void anOperatorCanNeitherPromoteAReadReplicaNorMakeItLead() {
     SimCluster cluster = withReplicas(0);
     RaftNode node = leader(cluster).node();
 
@@ -104,7 +104,7 @@ public class ReadReplicaTest extends Story {
   }
 
   @Test
-  void amongTheFoundersItHasNoVoteFromTheFirstEntry() {
+  void aReadReplicaAmongTheInitialServersHasNoVoteFromTheFirstEntry() {
     SimCluster cluster = cluster(0).start("r1", "r2", "s");
 
     assertEquals(List.of("s"), voters(cluster));

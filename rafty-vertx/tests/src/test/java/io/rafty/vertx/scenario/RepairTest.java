@@ -233,7 +233,7 @@ class RepairTest extends Story {
   }
 
   @Test
-  void theOptionTurnsItOff() {
+  void withoutSelfRepairADamagedServerDoesNotStart() {
     SimServer server = start(false);
     damage(server, "entry");
     server.options(options -> options.setSelfRepair(false));

@@ -53,7 +53,7 @@ public class ReplayTest extends Story {
   }
 
   @Test
-  public void aLeaderThatChoosesPassesItOver() {
+  public void aLeaderThatChoosesASuccessorSkipsAReplayingServer() {
     SimCluster cluster = withALongLog(10);
     SimServer preferred = replaying(cluster, cluster.server("a"));
 
@@ -62,7 +62,7 @@ public class ReplayTest extends Story {
   }
 
   @Test
-  public void aLeaderThatLeavesPassesItOverAmongEquals() {
+  public void aLeaderThatLeavesSkipsAReplayingServerAmongEquals() {
     for (int which = 0; which < 2; which++) {
       SimCluster cluster = withALongLog(0);
       SimServer follower = replaying(cluster, followers(cluster).get(which));
@@ -73,7 +73,7 @@ public class ReplayTest extends Story {
   }
 
   @Test
-  public void anOperatorWhoNamesItIsToldWhy() {
+  public void anOperatorIsToldWhyAReplayingServerCannotLead() {
     SimCluster cluster = withALongLog(0);
     SimServer follower = replaying(cluster, followers(cluster).get(0));
 
@@ -99,7 +99,7 @@ public class ReplayTest extends Story {
   }
 
   @Test
-  public void electedBeforeItKnowsItsSpeedItHandsOver() {
+  public void aReplayingServerThatIsElectedBeforeItKnowsItsSpeedHandsOver() {
     SimCluster cluster = withALongLog(0);
     SimServer first = leader(cluster);
     SimServer well = followers(cluster).get(0);

@@ -71,14 +71,14 @@ class RestoredServerTest extends Story {
   }
 
   @Test
-  void withItsPeersItDoesNotStartBesideAWorkingMajority() {
+  void aRestoredServerWithPeersDoesNotStartBesideAWorkingMajority() {
     restore("c");
     assertTrue(refusal(start("c", ALL)).contains(JOIN));
     rejoins("c", "old", "newer");
   }
 
   @Test
-  void withoutPeersItHearsTheLeaderBeforeItAcknowledgesAnything() {
+  void aRestoredServerWithoutPeersHearsTheLeaderBeforeItAcknowledgesAnything() {
     restore("c");
     cluster.await(start("c", List.of()));
     Future<Buffer> early = cluster.request("c", "to the wrong cluster");
@@ -93,7 +93,7 @@ class RestoredServerTest extends Story {
 
   @ParameterizedTest(name = "with peers: {0}")
   @ValueSource(booleans = {false, true})
-  void withRepairsItJoinsTheWorkingMajorityByItself(boolean withPeers) {
+  void aRestoredServerWithSelfRepairJoinsTheWorkingMajority(boolean withPeers) {
     restore("c");
     cluster.repairing();
     cluster.await(start("c", withPeers ? ALL : List.of()));
@@ -103,7 +103,7 @@ class RestoredServerTest extends Story {
   }
 
   @Test
-  void withRepairsItKeepsWhatItHasAcknowledged() {
+  void aRestoredServerWithSelfRepairKeepsWhatItHasAcknowledged() {
     List.of("a", "b").forEach(id -> cluster.server(id).pause());
     restore("c");
     cluster.repairing();
@@ -152,7 +152,7 @@ class RestoredServerTest extends Story {
   }
 
   @Test
-  void afterADisasterItServesWithinASecondAndKeepsTheOldServersOut() {
+  void afterADisasterARestoredServerServesWithinASecondAndKeepsTheOldServersOut() {
     stopAll();
     restore("c");
     start("c", ALL);
@@ -184,7 +184,7 @@ class RestoredServerTest extends Story {
   }
 
   @Test
-  void ofThoseThatStartInTurnTheFirstServes() {
+  void ofRestoredServersThatStartInTurnTheFirstServes() {
     stopAll();
     ALL.forEach(this::restore);
     start("b", ALL);
@@ -210,7 +210,7 @@ class RestoredServerTest extends Story {
   }
 
   @Test
-  void oneWithoutPeersGivesWayToAnotherThatNamesIt() {
+  void aRestoredServerWithoutPeersGivesWayToAnotherThatNamesIt() {
     stopAll();
     ALL.forEach(this::restore);
     start("a", ALL);
@@ -223,7 +223,7 @@ class RestoredServerTest extends Story {
   }
 
   @Test
-  void ofTwoThatMeetLateOneStopsAndKeepsItsFolder() {
+  void ofTwoRestoredServersThatMeetLateOneStopsAndKeepsItsFolder() {
     stopAll();
     cluster.isolate("a");
     for (String id : List.of("a", "b")) {

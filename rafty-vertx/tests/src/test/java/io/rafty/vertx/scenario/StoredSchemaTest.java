@@ -218,7 +218,7 @@ class StoredSchemaTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void withoutAnotherServerThatCanLeadItRecordsItsSchema(boolean witness) {
+  void aServerRecordsItsChangedSchemaIfNoOtherServerCanLead(boolean witness) {
     start(options -> witness ? options.setWitness(true) : options.setReadReplica(true));
     deploy(Shops.FORGOTTEN_SINCE, "b");
     add("milk");

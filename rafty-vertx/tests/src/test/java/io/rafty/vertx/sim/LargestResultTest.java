@@ -42,7 +42,7 @@ class LargestResultTest {
   }
 
   @Test
-  void aLargerOneFailsEverywhereAfterOneEntry() {
+  void aResultAboveTheLimitFailsEverywhereAfterOneEntry() {
     SimServer leader = cluster.leader().orElseThrow();
     for (SimServer server : cluster.servers()) {
       long before = leader.state().lastIndex();

@@ -49,7 +49,7 @@ class SlowLinksTest {
   }
 
   @Test
-  void theLogDoesNotWaitForItOnADiskWithLittleRoom() {
+  void theLogDoesNotWaitForASlowFollowerOnADiskWithLittleRoom() {
     Plant nearlyFull = new Plant() {
       @Override
       public Log believed(String server, Log log) {

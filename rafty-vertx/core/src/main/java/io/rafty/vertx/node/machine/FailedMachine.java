@@ -8,7 +8,7 @@ import io.rafty.vertx.protocol.raft.AppliedState;
 import io.rafty.vertx.protocol.raft.AppliedState.Cure;
 import io.rafty.vertx.protocol.raft.SkippedEntryTracker;
 import io.rafty.vertx.safecalls.ScheduledTaskFailure;
-import io.rafty.vertx.session.ServerVersionTooOldException;
+import io.rafty.vertx.session.OutdatedServerException;
 import io.rafty.vertx.transaction.IncompatibleCodeException;
 import io.rafty.vertx.transaction.WrongStateMachineKindException;
 import io.vertx.core.Future;
@@ -109,7 +109,7 @@ final class FailedMachine {
       incompatible = true;
       state.explainRefusals(String.valueOf(cause.getMessage()));
       state.failAt(first, last, String.valueOf(cause.getMessage()), Cure.UPGRADE);
-    } else if (ServerVersionTooOldException.causes(cause)) {
+    } else if (OutdatedServerException.causes(cause)) {
       state.failAt(first, last, "the state machine has failed at " + AppliedState.named(first, last) + " ("
         + cause.getMessage() + "): upgrade this server. If it already runs the newest version, put back what that"
         + " version has renamed or removed", Cure.UPGRADE);

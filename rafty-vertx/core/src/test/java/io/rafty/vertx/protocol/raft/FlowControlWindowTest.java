@@ -48,7 +48,7 @@ class FlowControlWindowTest {
   }
 
   @Test
-  void whenItBecomesFastAgainItIsSoonUsed() {
+  void aLinkThatBecomesFastAgainIsSoonUsed() {
     send(10_000, 1_250, 100);
     send(1_000, 12_500, 100);
     assertTrue(send(2_000, 12_500, 100) > 0.9);

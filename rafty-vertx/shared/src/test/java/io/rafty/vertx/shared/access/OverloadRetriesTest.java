@@ -102,7 +102,7 @@ class OverloadRetriesTest {
   }
 
   @Test
-  void aLaterPutWithAnUnknownOutcomeIsNotOvertakenEither() {
+  void aLaterPutWithAnUnknownOutcomeIsNotOvertaken() {
     Future<SharedReply> earlier = retries.write(put("k", 1));
     Future<SharedReply> later = retries.write(put("k", 2));
     reject();

@@ -55,7 +55,7 @@ final class FieldMutations {
         LoneStartTest::aServerWithoutPeersWaitsForTheCallOfAnIdleLeader),
       bug("A second cluster goes on leading", "protocol/RaftCore",
         "!replica.retirement().isEmpty()", "false",
-        LoneStartTest::new, LoneStartTest::calledTooLateItStopsServingAndKeepsWhatItAcknowledged),
+        LoneStartTest::new, LoneStartTest::aLoneServerThatIsCalledTooLateStopsServingAndKeepsWhatItAcknowledged),
       bug("A read is given an index that is not committed", "protocol/raft/ReadIndex",
         "read.index() <= replica.commitIndex()", "true", LostReadIndexTest::new,
         LostReadIndexTest::readsAreAnsweredOnceTheClusterIsWholeAgain),
@@ -76,7 +76,7 @@ final class FieldMutations {
         OldDiskTest::aFollowerWithAnOldDiskElectsNobodyWhoLacksWhatItHadAcknowledged),
       bug("A probe makes a server with an old disk forget what is committed", "protocol/raft/StaleDiskGuard",
         "Math.max(committedTerm, request.prevLogTerm())", "request.prevLogTerm()", OldDiskTest::new,
-        OldDiskTest::whileItCatchesUpItElectsNobodyWithALongOlderTail),
+        OldDiskTest::aFollowerThatCatchesUpFromAnOldDiskElectsNobodyWithALongOlderTail),
       bug("A restarted leader makes a server with an old disk forget what is committed",
         "protocol/raft/StaleDiskGuard",
         "Math.max(committedIndex, request.leaderCommit())", "request.leaderCommit()", OldDiskTest::new,
@@ -88,12 +88,13 @@ final class FieldMutations {
         "health.applyDelay(id) <= options.getMinElectionTimeout()", "true", ReplayTest::new,
         ReplayTest::thePreferredServerLeadsOnlyOnceItHasApplied),
       bug("A leader hands over to a server that replays its log", "protocol/raft/LeaderPreference",
-        "-health.applyDelay(voter.id()) : 0", "0L : 0", ReplayTest::new, ReplayTest::aLeaderThatChoosesPassesItOver),
+        "-health.applyDelay(voter.id()) : 0", "0L : 0", ReplayTest::new,
+        ReplayTest::aLeaderThatChoosesASuccessorSkipsAReplayingServer),
       bug("A server that replays its log campaigns first", "protocol/raft/ElectionTimer",
         "replica.applied().farBehind()", "false", ReplayTest::new,
           ReplayTest::aReplayingServerLetsTheOtherCampaignWhenTheLeaderDies),
       bug("A leader that replays its log stays", "protocol/raft/LeaderPreference", "own.farBehind()", "false",
-        ReplayTest::new, ReplayTest::electedBeforeItKnowsItsSpeedItHandsOver));
+        ReplayTest::new, ReplayTest::aReplayingServerThatIsElectedBeforeItKnowsItsSpeedHandsOver));
   }
 
   private static <S extends Story> Mutation bug(String name, String file, String text, String instead,
