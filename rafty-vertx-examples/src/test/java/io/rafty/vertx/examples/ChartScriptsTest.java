@@ -186,6 +186,7 @@ class ChartScriptsTest {
     restored                            | restored           | 1 | Several pods have data
     restored                            | running            | 1 | a-1 is not in maintenance
     """)
+  @Tag("full")
   void serversMayStartOnlyIfOneVolumeIsRestoredAndTheOthersAreEmpty(String first, String second, int code, String says)
     throws IOException {
     fill("a-0", first);

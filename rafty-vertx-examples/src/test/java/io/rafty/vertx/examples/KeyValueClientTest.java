@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -118,6 +119,7 @@ class KeyValueClientTest {
   }
 
   @Test
+  @Tag("full")
   void withoutAnAnswerTheServersAndTheReasonAreNamedWithExitCodeThree() throws IOException {
     int port = FreePorts.take(1).get(0);
     for (String command : List.of("get key", "put key value", "bench")) {

@@ -88,6 +88,7 @@ class SystemdUnitTest {
   }
 
   @Test
+  @Tag("full")
   void onlyAWrongOptionPreventsARestart() throws Exception {
     assertEquals(words("RestartPreventExitStatus"), List.of("" + start(99_999).waitFor()));
   }

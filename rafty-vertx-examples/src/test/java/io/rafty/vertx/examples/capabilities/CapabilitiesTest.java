@@ -177,6 +177,7 @@ class CapabilitiesTest {
   }
 
   @Test
+  @Tag("full")
   void aCommandWithAKeyIsAppliedOnce() {
     RaftVerticle raft = deployed(RaftVerticle.create(server(), new GuestBook()));
     final long since = raft.node().state().lastApplied();

@@ -41,6 +41,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Routes that build their commands from a body, the path and the user, and that have their own error bodies. */
@@ -220,12 +221,14 @@ class ApplicationRoutesTest {
   }
 
   @Test
+  @Tag("full")
   void aMapOfTheStateHasNoValueForNull() {
     post("{'note':{'text':'hi'}}");
     assertEquals("404 ['COMMAND_FAILED','note','not found']", get("/notes/0"));
   }
 
   @Test
+  @Tag("full")
   void theErrorBodyKnowsTheInvalidField() {
     assertEquals("422 {'/note/text':'missing'}", post("{'note':{}}"));
     assertEquals("422 {'/note/text':'missing'}", post("{'note':{'text':null}}"));
@@ -275,6 +278,7 @@ class ApplicationRoutesTest {
   }
 
   @Test
+  @Tag("full")
   void aBodyThatIsNotReceivedFailsItsFuture() {
     assertStarts("413 ['TOO_LARGE'", post(" ".repeat((1 << 20) + 1)));
     assertEquals(413, Statuses.of(unreadBody.future().await()));
@@ -291,6 +295,7 @@ class ApplicationRoutesTest {
   }
 
   @Test
+  @Tag("full")
   void mappedExceptionsAreRejectionsWhereverTheyAreThrown() {
     assertEquals("422 ['COMMAND_FAILED','spam','is invalid']", post("{'note':{'text':'spam'}}"));
     assertEquals("422 ['COMMAND_FAILED','text','is invalid']", post("{'note':{'text':' '}}"));
@@ -311,6 +316,7 @@ class ApplicationRoutesTest {
   }
 
   @Test
+  @Tag("full")
   void eachUserHasTheirOwnIdempotencyKeys() {
     String first = keyed("ann", "1", "a");
     assertEquals("201 {'note':{'id':2,'owner':'bob','text':'b'}}", keyed("bob", "1", "b"));

@@ -23,6 +23,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Outcomes of calls, in virtual time. */
@@ -80,6 +81,7 @@ class ClientCallTest {
   }
 
   @Test
+  @Tag("full")
   void aCommandWhoseServerDiesAfterApplyingItIsAnsweredByAnotherAndAppliedOnce() {
     Outcome wanted = new Outcome(List.of("number 1", "number 2", "number 3", "number 4"), 4);
     outcomes(UnaryOperator.identity()).forEach(outcome -> assertEquals(wanted, outcome));

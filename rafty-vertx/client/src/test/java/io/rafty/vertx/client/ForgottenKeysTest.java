@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A cluster forgets keys after some time, which can be between two attempts of one call. */
@@ -129,6 +130,7 @@ class ForgottenKeysTest {
   }
 
   @Test
+  @Tag("full")
   void theFirstCommandOfAClientIsRetriedWhenItsAnswerIsLost() {
     for (int seed = 0; seed < 50; seed++) {
       PlayedWorld world = new PlayedWorld(seed);

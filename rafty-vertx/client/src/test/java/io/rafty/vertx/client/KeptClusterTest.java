@@ -10,6 +10,7 @@ import io.vertx.core.buffer.Buffer;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A client never changes its cluster, in virtual time. */
@@ -24,6 +25,7 @@ class KeptClusterTest {
   }
 
   @Test
+  @Tag("full")
   void aServerOfAnotherClusterIsIgnored() {
     for (int seed = 0; seed < SEEDS; seed++) {
       PlayedWorld world = new PlayedWorld(seed);

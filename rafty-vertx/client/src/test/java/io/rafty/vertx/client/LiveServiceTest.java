@@ -178,6 +178,7 @@ class LiveServiceTest {
   }
 
   @Test
+  @Tag("full")
   void aCommandWaitsOnTheEventLoopForAllThatIsDue() {
     StateMachine machine = REPLAYING.newMachine();
     machine.apply(1, CHAT.commands().encode(new Echo(3500)));
@@ -227,6 +228,7 @@ class LiveServiceTest {
   }
 
   @Test
+  @Tag("full")
   void aSnapshotDoesNotWaitForTheWorkersOfTheApplication() {
     CountDownLatch released = new CountDownLatch(1);
     Callable<Boolean> slow = () -> {
@@ -266,6 +268,7 @@ class LiveServiceTest {
   }
 
   @Test
+  @Tag("full")
   void aStateOfManyChunksSurvivesItsWayOverTheWorkers() {
     StateMachine first = REPLAYING.newMachine();
     StateMachine second = REPLAYING.newMachine();

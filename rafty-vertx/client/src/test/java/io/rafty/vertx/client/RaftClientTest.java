@@ -221,6 +221,7 @@ class RaftClientTest {
   }
 
   @Test
+  @Tag("full")
   void aGroupIsServedUnderItsName() throws IOException {
     ports = FreePorts.take(1);
     RaftOptions options = options(0).setPeers(List.of());
@@ -380,6 +381,7 @@ class RaftClientTest {
   }
 
   @Test
+  @Tag("full")
   void theCallerMayReuseItsBufferAtOnce() {
     ConcurrentLinkedQueue<String> bodies = new ConcurrentLinkedQueue<>();
     HttpServer server = member(request -> request.body().onSuccess(body -> {

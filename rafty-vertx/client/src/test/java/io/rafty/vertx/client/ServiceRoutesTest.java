@@ -124,6 +124,7 @@ class ServiceRoutesTest {
 
   @Test
   @ExpectSevere("has failed")
+  @Tag("full")
   void callersSeeNeitherAdviceNorExceptions() {
     start(true);
     assertEquals("500 the server has failed, and nothing was changed", post("/put", "{'name':'','weight':1}"));

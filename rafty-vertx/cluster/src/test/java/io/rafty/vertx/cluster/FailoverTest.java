@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** HA where no timeout is involved; {@code SplitFailoverTrial} has the rest. */
@@ -48,6 +49,7 @@ class FailoverTest {
 
   @Test
   @ExpectSevere("its database is down")
+  @Tag("full")
   void aVerticleThatFailsToStartIsTriedAgainWhenTheGroupChanges() throws IOException {
     try (HaNodes nodes = new HaNodes(NODE_TIMEOUT)) {
       Node first = nodes.start();

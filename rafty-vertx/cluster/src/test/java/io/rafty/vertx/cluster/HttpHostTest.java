@@ -74,6 +74,7 @@ class HttpHostTest {
   }
 
   @Test
+  @Tag("full")
   void onTheLoopbackANodeTakesTheNextPortUntilNoneIsLeft() throws IOException {
     RaftClusterOptions options = loopback(2);
     talk(nodes.start(options), nodes.start(options), HERE + ":" + (options.getPort() + 1));
@@ -117,6 +118,7 @@ class HttpHostTest {
   /** Other systems have only one address on the loopback. */
   @Test
   @EnabledOnOs(OS.LINUX)
+  @Tag("full")
   void nodesThatStartTogetherFindEachOtherByAShortDnsName() throws IOException {
     RaftClusterOptions options = loopback(1).setDns("app").setExpectedNodes(2);
     VertxOptions pod = withDns(2, 3);
@@ -275,6 +277,7 @@ class HttpHostTest {
   }
 
   @Test
+  @Tag("full")
   void onlyNodesWithATrustedCertificateJoin() throws Exception {
     TestKeys keys = TestKeys.in(folder);
     RaftClusterOptions options = loopback(2);

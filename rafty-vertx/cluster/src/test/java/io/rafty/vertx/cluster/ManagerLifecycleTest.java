@@ -64,6 +64,7 @@ class ManagerLifecycleTest {
 
   @Test
   @ExpectSevere("Failed to initialize clustered Vert.x")
+  @Tag("full")
   void theServiceLoaderStartsNothingAndOnlyAJoinReadsTheFile(@TempDir Path folder) throws IOException {
     Path file = Files.writeString(folder.resolve("cluster.json"), "{\"prot\": 1}");
     System.setProperty(CONFIG, file.toString());
@@ -193,6 +194,7 @@ class ManagerLifecycleTest {
   }
 
   @Test
+  @Tag("full")
   void answersArriveOnThreadsOfTheApplication() throws IOException {
     try (HaNodes nodes = new HaNodes(NODE_TIMEOUT)) {
       Node node = nodes.start();

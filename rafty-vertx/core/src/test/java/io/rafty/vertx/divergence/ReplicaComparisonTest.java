@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Two servers with the same log compare their checksums, wherever each has begun and however far it has come. */
@@ -38,6 +39,7 @@ class ReplicaComparisonTest {
   }
 
   @Test
+  @Tag("full")
   void oneWrongResultShowsLongAfterwardsAndNeverBeforeItsEntry() {
     SplittableRandom random = new SplittableRandom(2);
     for (int round = 0; round < 100; round++) {

@@ -32,6 +32,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -153,6 +154,7 @@ class FolderSnapshotTest {
   }
 
   @Test
+  @Tag("full")
   void truncatedChunksChangeNothing() throws IOException {
     Buffer all = bytes(source);
     for (int length = 0; length < all.length(); length++) {

@@ -25,7 +25,7 @@ class ElectionTimeoutScalerTest {
   }
 
   @Test
-  void neitherAFarServerNorASlowOneNorADeadOneStretchesThem() {
+  void aDistantSlowOrDeadServerDoesNotStretchTheTimeouts() {
     timeoutScaler.answered("far", 200);
     timeoutScaler.answered("slow", 5_000);
     assertEquals(1, timeoutScaler.round(1_000));

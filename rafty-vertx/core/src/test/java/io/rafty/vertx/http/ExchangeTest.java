@@ -32,6 +32,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The server's end of an exchange, with a client that writes arbitrary bytes. */
@@ -341,6 +342,7 @@ class ExchangeTest {
   }
 
   @Test
+  @Tag("full")
   void aResultTooLargeToSendIsUnknownAndDoesNotEndTheExchange() throws InterruptedException {
     Buffer result = Buffer.buffer(new byte[WireLimits.of(world.options).answer()]);
     node.onCommand = request -> Future.succeededFuture(CommandResponse.result(result));

@@ -116,6 +116,7 @@ class GroupRouterTest {
   }
 
   @Test
+  @Tag("full")
   void aNodeIsCalledOnTheContextItWasMountedOn() {
     Context home = world.vertx.getOrCreateContext();
     AtomicReference<Optional<Context>> called = new AtomicReference<>(Optional.empty());

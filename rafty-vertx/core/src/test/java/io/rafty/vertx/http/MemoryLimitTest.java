@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** All incoming requests share one memory budget, and return what they took. */
@@ -73,6 +74,7 @@ class MemoryLimitTest {
   }
 
   @Test
+  @Tag("full")
   void aStalledRequestIsDroppedWhenOthersNeedItsRoom() {
     Promise<Void> stalled = Promise.promise();
     MemoryLimit.Share silent = inflow.open(context, false, stalled::complete);

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class PeersProvidersTest {
@@ -91,6 +92,7 @@ class PeersProvidersTest {
   }
 
   @Test
+  @Tag("full")
   void aNameServerThatNeverAnswersFailsToo() {
     DatagramSocket silent = await(world.vertx.createDatagramSocket().listen(0, HttpWorld.LOOPBACK));
     HttpWorld.awaitFailure(dns(silent).addresses());

@@ -23,6 +23,7 @@ import io.vertx.core.buffer.Buffer;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class WireCodecTest {
@@ -139,6 +140,7 @@ class WireCodecTest {
   }
 
   @Test
+  @Tag("full")
   void noiseIsDecodedOrRefusedAsMalformed() {
     Random random = new Random(5);
     for (int i = 0; i < 5_000; i++) {

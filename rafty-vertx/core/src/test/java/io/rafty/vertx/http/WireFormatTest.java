@@ -34,6 +34,7 @@ import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The versions of the messages between servers. */
@@ -135,6 +136,7 @@ class WireFormatTest {
   }
 
   @Test
+  @Tag("full")
   void noBitOfAnIdOrAMessageChangesUnnoticed() {
     samples().forEach((name, sample) -> {
       Buffer whole = framed("", sample);

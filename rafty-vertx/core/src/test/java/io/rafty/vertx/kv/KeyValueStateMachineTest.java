@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class KeyValueStateMachineTest {
@@ -89,6 +90,7 @@ class KeyValueStateMachineTest {
   }
 
   @Test
+  @Tag("full")
   void aSnapshotContainsNoLaterChanges() {
     SplittableRandom random = new SplittableRandom(7);
     change(10_000, random);

@@ -29,6 +29,7 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -172,6 +173,7 @@ class FileLogCompactionTest {
   }
 
   @Test
+  @Tag("full")
   void damageBelowTheBaseDoesNotMatter() throws Exception {
     append(1, 28);
     await(log.compact(15, 1));

@@ -169,6 +169,7 @@ class FileLogTest {
   }
 
   @Test
+  @Tag("full")
   void aMissingSegmentIsRefused() throws Exception {
     write(300);
     List<String> names;
@@ -217,6 +218,7 @@ class FileLogTest {
   }
 
   @Test
+  @Tag("full")
   void aFlippedBitInTheLastWriteIsNotTakenForATornWrite() throws Exception {
     writeAndKill();
     int start = SegmentHeader.SIZE + 10 * 48;

@@ -9,6 +9,7 @@ import io.rafty.vertx.spi.LogEntry;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class InMemoryLogTest extends LogConformance {
@@ -26,6 +27,7 @@ class InMemoryLogTest extends LogConformance {
   }
 
   @Test
+  @Tag("full")
   void aCompactedLogFreesItsMemory() {
     List<Log> logs = IntStream.range(0, 40).mapToObj(i -> create()).toList();
     long before = used();

@@ -13,6 +13,7 @@ import java.net.Socket;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class HttpWorkTest {
@@ -56,6 +57,7 @@ class HttpWorkTest {
   }
 
   @Test
+  @Tag("full")
   void aSocketIsReadBeforeTheTaskThatWaitsForTheNetwork() throws IOException {
     Promise<Void> connected = Promise.promise();
     NetServer server = Future.<NetServer>future(listening -> context.runOnContext(start -> vertx.createNetServer()

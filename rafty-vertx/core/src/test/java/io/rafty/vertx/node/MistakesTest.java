@@ -22,6 +22,7 @@ import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What a node says and does about a state machine that is slow, large, incomplete or used twice. */
@@ -150,6 +151,7 @@ class MistakesTest {
   }
 
   @Test
+  @Tag("full")
   void aLargeStateIsCopiedNoFasterThanCommandsAreWrittenUnlessTheLogIsInMemory() {
     assertEquals(3, snapshotsWhileWritingFourMegabytes(new ForwardingLog(InMemoryLog.create())));
     assertEquals(40, snapshotsWhileWritingFourMegabytes(InMemoryLog.create()));

@@ -21,6 +21,7 @@ import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What the connections of a port keep in memory, and whom they let in. */
@@ -83,6 +84,7 @@ class ConnectionsTest {
   }
 
   @Test
+  @Tag("full")
   void connectionsKeepWithinTheirShareOfTheHeapWhateverTheirHeaders() {
     router.route().handler(context -> context.request().end().onComplete(read -> context.end()));
     ProcessLimits.Port most = new ProcessLimits.Port(10_000, 100 << 10);

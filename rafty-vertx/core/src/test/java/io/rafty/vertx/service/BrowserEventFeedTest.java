@@ -161,6 +161,7 @@ class BrowserEventFeedTest {
   }
 
   @Test
+  @Tag("full")
   void aPageThatHasHadNoEventLearnsThatItsStateIsFromAnotherHistory() {
     start(ThreadingModel.EVENT_LOOP);
     await(speaker.request(new Say(1, 2)));

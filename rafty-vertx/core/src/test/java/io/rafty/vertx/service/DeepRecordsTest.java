@@ -4,9 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.Map;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A leader must decode the values of recursive types, because only the parser limits their depth. */
+@Tag("full")
 class DeepRecordsTest {
 
   record Revision(int number, Optional<Revision> previous) {

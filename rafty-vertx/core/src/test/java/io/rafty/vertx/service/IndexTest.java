@@ -19,6 +19,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class IndexTest {
@@ -238,6 +239,7 @@ class IndexTest {
   }
 
   @Test
+  @Tag("full")
   void aBuildIsSlicedByKeysAndNotByEntries() {
     int[] calls = {0};
     Index<State, Integer, Integer, User> byMany = Index.onEach("many", State::users, user -> {

@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -107,6 +108,7 @@ class PendingEvaluationsTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
+  @Tag("full")
   void theLeaderEqualsAServerThatDecodesEverything(int seed) {
     RandomGenerator random = new SplittableRandom(seed);
     model.apply(leader.commit(new Pad()));

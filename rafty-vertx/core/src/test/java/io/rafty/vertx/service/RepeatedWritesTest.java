@@ -6,9 +6,11 @@ import io.rafty.vertx.options.StateQuotaSizes;
 import io.rafty.vertx.transaction.HandlerLimits;
 import java.time.Duration;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Repeated writes to the same keys make a small entry, so release 4a9f3a35 accepts any number of them. */
+@Tag("full")
 class RepeatedWritesTest {
 
   record Report(Map<Integer, Long> totals) {

@@ -114,6 +114,7 @@ class StatementLimitTest {
   }
 
   @Test
+  @Tag("full")
   void overwrittenValuesDoNotCountAsMemory() {
     service.run(state -> IntStream.range(0, 100_000).forEach(each -> {
       state.cell.update(count -> count + 1);

@@ -29,6 +29,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -141,6 +142,7 @@ class TransactionsTest {
   }
 
   @Test
+  @Tag("full")
   void anEndlessRecursionFailsOneCommandWhereverItInterruptsAWrite() {
     succeeds(shop -> IntStream.range(0, 100).forEach(each -> shop.tags.put("tag" + each, Set.of())));
     for (int depth = 0; depth < 20; depth++) {
@@ -296,6 +298,7 @@ class TransactionsTest {
   }
 
   @Test
+  @Tag("full")
   void aSnapshotHasTheTimersAndEventsOfItsBeginningInSmallChunks() {
     handler = (shop, step) -> IntStream.range(0, 3000).forEach(each -> {
       step.schedule("timer " + each, Duration.ofMillis(step.newId()), new Run());

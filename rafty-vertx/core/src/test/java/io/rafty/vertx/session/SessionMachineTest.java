@@ -270,6 +270,7 @@ class SessionMachineTest {
   }
 
   @Test
+  @Tag("full")
   void aTableInAHundredThousandPiecesIsRead() {
     Buffer large = Buffer.buffer(new byte[200_000]);
     answer(new Envelope.Writer().keyed(SessionId.ofKey("k"), 0, TIMEOUT, large).toBuffer());
@@ -315,6 +316,7 @@ class SessionMachineTest {
   }
 
   @Test
+  @Tag("full")
   void onlyAnswersThatAClientMayRequestAgainAreRemembered() {
     for (long number = 1; number <= 100_000; number++) {
       apply(machine, numbered(SESSION, number, Math.max(1, number - 20)));

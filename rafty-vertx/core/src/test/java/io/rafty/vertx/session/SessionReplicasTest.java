@@ -15,9 +15,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** All servers apply the same commands, however they got their sessions. */
+@Tag("full")
 class SessionReplicasTest {
 
   /** Its snapshot is empty; some answers are so long that not all are kept. */

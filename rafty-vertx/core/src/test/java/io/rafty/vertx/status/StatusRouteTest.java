@@ -24,6 +24,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -69,6 +70,7 @@ class StatusRouteTest {
   }
 
   @Test
+  @Tag("full")
   void aDiskThatHangsWhileNothingIsWrittenIsNoticed() {
     Promise<Optional<DiskUsage>> measured = Promise.promise();
     await(vertx.deployVerticle(server.log(new ForwardingLog(InMemoryLog.create()) {

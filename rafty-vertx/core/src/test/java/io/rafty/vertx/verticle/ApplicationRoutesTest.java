@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.net.Socket;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The routes that an application adds to the server of its verticle. */
@@ -44,6 +45,7 @@ class ApplicationRoutesTest {
   }
 
   @Test
+  @Tag("full")
   void aRequestThatWaitedForItsClientIsHandledOnce() throws IOException {
     AtomicInteger handled = new AtomicInteger();
     afterALargeAnswer(context -> {

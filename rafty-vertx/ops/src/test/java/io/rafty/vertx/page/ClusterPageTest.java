@@ -29,6 +29,7 @@ import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The routes of the cluster page: what they return, to whom, and at what cost. */
@@ -113,6 +114,7 @@ class ClusterPageTest {
   }
 
   @Test
+  @Tag("full")
   void thePageLoadsAndRunsNothingFromElsewhere() {
     serveOne();
     Answer page = ask(HttpMethod.GET, "/cluster/", "");
@@ -128,6 +130,7 @@ class ClusterPageTest {
   }
 
   @Test
+  @Tag("full")
   void theStateHasEveryMember() {
     RaftNode node = serveOne();
     JsonObject state = ask(HttpMethod.GET, "/cluster/state", "").body().toJsonObject();
@@ -173,6 +176,7 @@ class ClusterPageTest {
   }
 
   @Test
+  @Tag("full")
   void theNumberOfViewersIsLimited() {
     ClusterPage page = serve(new FakeNode(FakeNode.voter("1")).node(), 2, 1000);
     HttpClientResponse first = await(watch());
@@ -186,6 +190,7 @@ class ClusterPageTest {
   }
 
   @Test
+  @Tag("full")
   void aServerStopsAtOnceDespiteAViewer() {
     serveOne();
     Promise<Void> watching = Promise.promise();

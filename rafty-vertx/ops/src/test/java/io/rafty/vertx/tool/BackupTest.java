@@ -156,6 +156,7 @@ class BackupTest {
   }
 
   @Test
+  @Tag("full")
   void aStateMachineWithoutSnapshotsIsReported() throws IOException {
     StateMachine counter = (index, command) -> Future.succeededFuture(command);
     try (Servers servers = new Servers(temp.resolve("servers"), () -> counter, "1")) {

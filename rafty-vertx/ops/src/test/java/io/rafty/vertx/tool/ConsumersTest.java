@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -58,6 +59,7 @@ class ConsumersTest {
   }
 
   @Test
+  @Tag("full")
   void noCommandIsSentToAnotherKindOfStateMachine() throws IOException {
     List<Buffer> applied = new CopyOnWriteArrayList<>();
     StateMachine machine = (index, command) -> Future.succeededFuture(command).onSuccess(applied::add);

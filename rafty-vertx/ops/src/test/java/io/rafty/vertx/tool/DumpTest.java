@@ -280,6 +280,7 @@ class DumpTest {
   }
 
   @Test
+  @Tag("full")
   void onlyAnOperatorMayDumpACluster() throws IOException {
     Path client = Files.writeString(folder.resolve("client"), "c".repeat(32));
     Path operator = Files.writeString(folder.resolve("operator"), "o".repeat(32));

@@ -58,6 +58,7 @@ class OperatorTest {
   }
 
   @Test
+  @Tag("full")
   void statusFollowsAClusterThatLosesItsMajorityAndGetsItBack() throws IOException {
     try (Servers servers = new Servers(temp, "a", "b", "c")) {
       servers.startTogether("a", "b", "c");
@@ -167,6 +168,7 @@ class OperatorTest {
   }
 
   @Test
+  @Tag("full")
   void groupsAreListedAndChosen() throws IOException {
     try (Servers servers = new Servers(temp, "a")) {
       RaftGroups groups = RaftGroups.create(new RaftOptions().setNodeId("a").setHost("127.0.0.1")

@@ -12,6 +12,7 @@ import io.vertx.core.buffer.Buffer;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.zip.CRC32;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -87,6 +88,7 @@ class ReleasedResultsTest {
   }
 
   @Test
+  @Tag("full")
   void theSameCommandsAreRefusedForLackOfRoom() {
     mixedCommands(new Capacity(40, 1L << 20, 5));
     mixedCommands(new Capacity(1_000, 2_500, 1_000));
@@ -94,6 +96,7 @@ class ReleasedResultsTest {
   }
 
   @Test
+  @Tag("full")
   void manyEntriesGoInTheSameOrder() {
     fill("cleared", 0, 0);
     fill("fleeting", 100, 0);

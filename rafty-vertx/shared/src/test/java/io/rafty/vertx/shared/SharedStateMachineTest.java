@@ -237,6 +237,7 @@ class SharedStateMachineTest {
   }
 
   @Test
+  @Tag("full")
   void everythingIsBounded() {
     String value = "v".repeat(SharedDataOptions.DEFAULT_MAX_VALUE_BYTES);
     int fitting = 0;

@@ -22,6 +22,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Work that grows with the data is done in slices, with the same results; other work does not grow at all. */
@@ -67,18 +68,21 @@ class SlicesTest {
   }
 
   @Test
+  @Tag("full")
   void aLargeMapIsClearedInSlices() {
     fill(0, 0);
     assertTrue(pausesOf(1_000, new Command.Clear("m")) >= 3);
   }
 
   @Test
+  @Tag("full")
   void entriesThatExpireTogetherGoInSlicesBeforeTheCommand() {
     fill(100, 0);
     assertTrue(pausesOf(2_000, new Command.Put("m", "k7", Condition.ABSENT, 0, 0, Buffer.buffer())) >= 3);
   }
 
   @Test
+  @Tag("full")
   void theLocksOfALeaseGoInSlices() {
     inBoth(each -> {
       long lease = each.open(100);
@@ -88,6 +92,7 @@ class SlicesTest {
   }
 
   @Test
+  @Tag("full")
   void aSnapshotShowsItsMomentAndIsWrittenAndRestoredInSlices() {
     fill(0, 0);
     ChunkSource chunks = shared.machine.snapshot().result().orElseThrow();

@@ -48,6 +48,7 @@ class CorrectMachinesTest {
   }
 
   @Test
+  @Tag("full")
   void theKeyValueStore() {
     StateMachineCheck.create(server -> KeyValueStateMachine.create())
       .commands(KvCommand.CODEC, CorrectMachinesTest::anyKvCommand)
@@ -77,6 +78,7 @@ class CorrectMachinesTest {
   }
 
   @Test
+  @Tag("full")
   void aStateMachineThatStoresTheClusterTimePasses() {
     check(server -> new Tally() {
       @Override
@@ -127,6 +129,7 @@ class CorrectMachinesTest {
   }
 
   @Test
+  @Tag("full")
   void aSeedGivesTheSameRunOnWhateverThreadsTheWorkIsDone() {
     ExecutorService executor = Executors.newFixedThreadPool(2);
     try {
@@ -152,6 +155,7 @@ class CorrectMachinesTest {
   }
 
   @Test
+  @Tag("full")
   void serversOfTheClusterRestoreSnapshotsBothAtAStartAndOverAnOldState() {
     Set<String> seen = new TreeSet<>();
 

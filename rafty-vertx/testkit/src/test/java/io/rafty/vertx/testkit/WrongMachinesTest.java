@@ -43,6 +43,7 @@ class WrongMachinesTest {
   }
 
   @Test
+  @Tag("full")
   void aClockThatOnlyTheStateShows() {
     finds(check(server -> new Tally() {
       @Override
@@ -129,6 +130,7 @@ class WrongMachinesTest {
   }
 
   @Test
+  @Tag("full")
   void aSnapshotThatSeesLaterCommands() {
     finds(check(server -> new Tally() {
       @Override
@@ -203,6 +205,7 @@ class WrongMachinesTest {
   }
 
   @Test
+  @Tag("full")
   void aMistakeThatShowsOnlyAfterAWeek() {
     finds(check(server -> new Tally() {
       @Override
@@ -243,6 +246,7 @@ class WrongMachinesTest {
   }
 
   @Test
+  @Tag("full")
   void aStateThatOnlyTheDigestShows() {
     finds(check(server -> new DiskTally(server) {
       @Override
@@ -254,6 +258,7 @@ class WrongMachinesTest {
   }
 
   @Test
+  @Tag("full")
   void aStateThatOnlyAQueryShows() {
     finds(check(server -> new Tally() {
       private String last = "";
@@ -310,6 +315,7 @@ class WrongMachinesTest {
   }
 
   @Test
+  @Tag("full")
   void theSeedOfAFailureGivesTheSameFailureAgain() {
     StateMachineCheck check = check(server -> new Numbering()).options(new TestOptions().setSeed(77));
     StateMachineError first = finds(check, "Seed 77.");

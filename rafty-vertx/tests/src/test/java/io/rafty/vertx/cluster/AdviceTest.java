@@ -9,6 +9,7 @@ import io.rafty.vertx.Simulated;
 import io.rafty.vertx.sim.Stories;
 import io.vertx.core.Future;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -21,6 +22,7 @@ class AdviceTest {
 
   @ParameterizedTest
   @ValueSource(ints = {0, 2})
+  @Tag("full")
   void theAdviceBesideDeadAddressesLetsTheNodesStart(int expectedNodes) {
     List.of("x:7700", "y:7700").forEach(fleet::list);
     fleet.options.setExpectedNodes(expectedNodes).setJoinTimeout(RaftClusterOptions.DEFAULT_JOIN_TIMEOUT);
@@ -36,6 +38,7 @@ class AdviceTest {
   }
 
   @Test
+  @Tag("full")
   void aSurvivorLogsOnceWhichNodesToDeclareDead() {
     List<SimNode> two = fleet.start(2);
     fleet.settle();

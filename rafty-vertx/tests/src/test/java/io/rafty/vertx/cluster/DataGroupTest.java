@@ -17,6 +17,7 @@ import io.vertx.core.shareddata.Counter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What becomes of shared data when simulated nodes stop, die, move, and lose their folders. */
@@ -71,6 +72,7 @@ class DataGroupTest {
   }
 
   @Test
+  @Tag("full")
   void foldersSurviveFullStopsInAnyOrderAtEachOthersAddresses() {
     eachSeed(() -> {
       fleet.options.setDataFolder("data");
@@ -105,6 +107,7 @@ class DataGroupTest {
   }
 
   @Test
+  @Tag("full")
   void anEmptyFolderThatStartsFirstWaitsForTheOthers() {
     eachSeed(() -> {
       List<String> peers = List.of("a:7700", "b:7700", "c:7700");
@@ -127,6 +130,7 @@ class DataGroupTest {
   }
 
   @Test
+  @Tag("full")
   void dataInFoldersIsNotBegunByAMinorityOfThePeers() {
     eachSeed(() -> {
       List<String> peers = List.of("a:7700", "b:7700", "c:7700");
@@ -140,6 +144,7 @@ class DataGroupTest {
   }
 
   @Test
+  @Tag("full")
   void anEmptyFolderThatIsLeftAloneDoesNotBeginAnew() {
     eachSeed(() -> {
       fleet.options.setDataFolder("data").setJoinTimeout(30_000);
@@ -157,6 +162,7 @@ class DataGroupTest {
   }
 
   @Test
+  @Tag("full")
   void foldersThatHaveMovedAndStartApartFindEachOther() {
     eachSeed(() -> {
       fleet.options.setDataFolder("data");
@@ -207,6 +213,7 @@ class DataGroupTest {
   }
 
   @Test
+  @Tag("full")
   void aNewNodeStartsOnlyWhenItsSlowCopyIsComplete() {
     eachSeed(() -> {
       List<SimNode> old = start(3);
@@ -242,6 +249,7 @@ class DataGroupTest {
   }
 
   @Test
+  @Tag("full")
   void aNodeThatStartsWhileAllOthersStopGetsTheirDataOrBeginsEmpty() {
     IntStream.range(0, 12).forEach(millis -> eachSeed(() -> {
       List<SimNode> old = start(1 + (int) fleet.world.seed() % 6);
@@ -272,6 +280,7 @@ class DataGroupTest {
   }
 
   @Test
+  @Tag("full")
   void oneOfTwoNodesNamesTheOtherUntilThatIsRestarted() {
     eachSeed(() -> {
       List<SimNode> two = start(2);
@@ -296,6 +305,7 @@ class DataGroupTest {
   }
 
   @Test
+  @Tag("full")
   void closingNodesWaitForOneThatWasTakenForDeadAndIsBack() {
     eachSeed(() -> {
       List<SimNode> three = start(3);
@@ -327,6 +337,7 @@ class DataGroupTest {
   }
 
   @Test
+  @Tag("full")
   void aCallFailsImmediatelyOnceTheDataHasHadNoQuorumForANodeTimeout() {
     eachSeed(() -> {
       SimNode follower = dataFollowerOfThree();
@@ -347,6 +358,7 @@ class DataGroupTest {
   }
 
   @Test
+  @Tag("full")
   void tokensGrowWhenAMinorityContinuesAndWhenItReturns() {
     eachSeed(() -> {
       fleet.options.setOnLostMajority(OnLostMajority.CONTINUE);

@@ -10,6 +10,7 @@ import io.rafty.vertx.Simulated;
 import io.vertx.core.Future;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -45,6 +46,7 @@ class DeclareDeadTest {
   }
 
   @Test
+  @Tag("full")
   void declarationsOnDifferentNodesAndAtDifferentTimesAddUp() {
     List<SimNode> five = clusterOf(5);
     long counted = count(five.get(0));
@@ -120,6 +122,7 @@ class DeclareDeadTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 2, 3})
+  @Tag("full")
   void closingNodesAreNotGoneWhileTheyCanStillAdmitOthers(int seed) {
     fleet = new Fleet(seed);
     List<SimNode> three = clusterOf(3);
@@ -138,6 +141,7 @@ class DeclareDeadTest {
 
   @ParameterizedTest
   @ValueSource(ints = {7, 11})
+  @Tag("full")
   void nodesThatHaveMissedTheFirstWriteBeginNoDataWhenItsHolderReturns(int seed) {
     fleet = new Fleet(seed);
     fleet.data.unusedUntil(Long.MAX_VALUE);
@@ -160,6 +164,7 @@ class DeclareDeadTest {
   }
 
   @Test
+  @Tag("full")
   void aNodeStaysGoneAfterItsSuccessorAtTheAddressHasClosed() {
     List<SimNode> three = clusterOf(3);
     kill(three.subList(1, 3));
@@ -204,6 +209,7 @@ class DeclareDeadTest {
 
   @ParameterizedTest(name = "{0} nodes with the data in service")
   @ValueSource(ints = {1, 3})
+  @Tag("full")
   void dataThatIsSetAsideIsServedAfterTheKilledHoldersOfTheOtherAreDeclaredDead(int holders) {
     List<SimNode> old = separateCluster(holders, 2);
     List<SimNode> young = separateCluster(2, 7);
@@ -235,6 +241,7 @@ class DeclareDeadTest {
   }
 
   @Test
+  @Tag("full")
   void aForkStaysSetAsideWhileTheOtherDataIsCutOff() {
     Fork fork = new Fork(fleet, 3, 1);
     fork.grow(2, 0);
@@ -252,6 +259,7 @@ class DeclareDeadTest {
   }
 
   @Test
+  @Tag("full")
   void foldersThatReturnAtNewAddressesRestoreTheDataAndHaWithoutAnOperator() {
     fleet.options.setDataFolder("data");
     List<SimNode> three = clusterOf(3);

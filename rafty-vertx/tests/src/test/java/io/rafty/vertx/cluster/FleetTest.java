@@ -50,6 +50,7 @@ class FleetTest {
 
   /** In this seed, the three oldest nodes are dead and still listed while a node joins and leaves. */
   @Test
+  @Tag("full")
   void aNewNodeFindsTheSharedDataThoughTheOldestNodesAreDead() {
     FleetSeeds.run("CHURN", 454, 1);
   }
@@ -124,6 +125,7 @@ class FleetTest {
   }
 
   @Test
+  @Tag("full")
   void aNodeThatRefusesConnectionsGetsNoMessagesUntilItAnswersAgain() {
     List<SimNode> nodes = clusterOf(3);
     SimNode sender = fleet.start(1).get(0);
@@ -158,6 +160,7 @@ class FleetTest {
   }
 
   @Test
+  @Tag("full")
   void aNodeThatStoodStillReturnsWithItsConsumers() {
     List<SimNode> nodes = clusterOf(3);
     nodes.get(2).freeze(8000);
@@ -183,6 +186,7 @@ class FleetTest {
   }
 
   @Test
+  @Tag("full")
   void aNodeThatWakesUpToReadItsOwnRemovalIsIsolatedFirst() {
     clusterOf(5);
     SimNode leader = fleet.leader(Directory.GROUP).orElseThrow();
@@ -212,6 +216,7 @@ class FleetTest {
   }
 
   @Test
+  @Tag("full")
   void theSurvivorOfTwoWaitsUntilTheOtherIsRestarted() {
     List<SimNode> nodes = clusterOf(2);
     long count = count(nodes.get(1));

@@ -8,6 +8,7 @@ import io.rafty.vertx.Simulated;
 import io.rafty.vertx.cluster.internal.group.RollCallResponse.ReplicaInfo;
 import io.rafty.vertx.cluster.internal.shared.DataGroup;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** An operator declares running nodes dead, so the data goes on twice. No side may lose what it has acknowledged. */
@@ -29,6 +30,7 @@ class ForkTest {
   }
 
   @Test
+  @Tag("full")
   void theDataThatIsSetAsideReturnsWhenTheReadyNodesAreStopped() {
     Fork fork = oneOfThreeGetsTwoMore();
     fork.heal();
@@ -37,6 +39,7 @@ class ForkTest {
   }
 
   @Test
+  @Tag("full")
   void aMajorityThatHasAnOutageAtTheMergerKeepsItsData() {
     Fork fork = oneOfThreeGetsTwoMore();
     fleet.heal();
@@ -50,6 +53,7 @@ class ForkTest {
   }
 
   @Test
+  @Tag("full")
   void theLastNodeOfTheMajorityKeepsItsData() {
     Fork fork = oneOfThreeGetsTwoMore();
     fleet.kill(fork.others.get(1));
@@ -62,6 +66,7 @@ class ForkTest {
   }
 
   @Test
+  @Tag("full")
   void twoNodesThatEachTookTheOtherForGoneBothKeepTheirData() {
     Fork fork = new Fork(fleet, 2, 1);
     fork.grow(0, 0);
@@ -74,6 +79,7 @@ class ForkTest {
   }
 
   @Test
+  @Tag("full")
   void aNodeOfTheLastReleaseIsShownNoForkToYieldTo() {
     Fork fork = oneOfThreeGetsTwoMore();
 

@@ -12,6 +12,7 @@ import io.vertx.core.Future;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -30,6 +31,7 @@ class FoundingTest {
 
   @ParameterizedTest(name = "with expectedNodes {0}")
   @ValueSource(ints = {0, 2})
+  @Tag("full")
   void newNodesBeginNoDataBesideOneThatRefusesThemAndNameIt(int expectedNodes) {
     fleet.data.neverApart();
     SimNode old = fleet.start(1).get(0);
@@ -66,6 +68,7 @@ class FoundingTest {
 
   @ParameterizedTest(name = "{0} old nodes and {1} new ones, with expectedNodes {2}")
   @CsvSource({"1, 1, 0", "3, 1, 0", "2, 2, 0", "2, 2, 2", "3, 7, 2"})
+  @Tag("full")
   void nodesThatAreLockedOutNeverBecomeReady(int running, int added, int expectedNodes) {
     fleet.options.setJoinTimeout(2 * DEFAULT_JOIN_TIMEOUT).setExpectedNodes(expectedNodes);
     SimNode old = fleet.start(running).get(0);
@@ -83,6 +86,7 @@ class FoundingTest {
 
   @ParameterizedTest(name = "{0} old nodes and {1} new ones")
   @CsvSource({"1, 2", "2, 5"})
+  @Tag("full")
   void nodesThatOutnumberThoseThatLockThemOutHaveAnEventBusButNeverDataOfTheirOwn(int running, int added) {
     fleet.data.neverApart();
     SimNode old = fleet.start(running).get(0);
@@ -130,6 +134,7 @@ class FoundingTest {
 
   @ParameterizedTest(name = "with expectedNodes {0}, they start: {1}")
   @CsvSource({"0, false", "2, true"})
+  @Tag("full")
   void halfOfThePeersStartOnlyIfNoMoreAreExpected(int expectedNodes, boolean start) {
     fleet.options.setExpectedNodes(expectedNodes);
     List<SimNode> two = startTwoOf("a:7700", "b:7700", "c:7700", "d:7700");
@@ -164,6 +169,7 @@ class FoundingTest {
   }
 
   @Test
+  @Tag("full")
   void besideADeadPeerTheEventBusStartsSoonAndTheDataAfterHalfOfTheJoinTimeout() {
     List<SimNode> two = startTwoOf("a:7700", "b:7700", "c:7700");
 

@@ -8,6 +8,7 @@ import io.vertx.core.Future;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -44,6 +45,7 @@ class LockPauseTest {
   }
 
   @Test
+  @Tag("full")
   void aNodeThatJoinsMuchLaterDoesNotWait() {
     continueAloneAtB();
     fleet.run(2 * MINUTE);

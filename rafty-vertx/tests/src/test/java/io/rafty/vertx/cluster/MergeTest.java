@@ -84,6 +84,7 @@ class MergeTest {
   }
 
   @Test
+  @Tag("full")
   void anEstablishedClusterThatHasOnlyALockKeepsIt() {
     SimNode old = clusterOf(3, 0).get(0);
     FencedLock kept = old.await(node -> fleet.data.lock(node, 0)).await();
@@ -129,6 +130,7 @@ class MergeTest {
   }
 
   @Test
+  @Tag("full")
   void ofTwoEstablishedClustersTheLargerGoesOn() {
     SimNode stray = clusterOf(1, 2).get(0);
     SimNode larger = clusterOf(3, 7).get(0);
@@ -141,6 +143,7 @@ class MergeTest {
   }
 
   @Test
+  @Tag("full")
   void dataThatIsSetAsideReturnsToServiceWhenTheOtherNodesAreStopped() {
     List<SimNode> old = clusterOf(2, 2);
     List<SimNode> young = clusterOf(3, 7);
@@ -167,6 +170,7 @@ class MergeTest {
   }
 
   @Test
+  @Tag("full")
   void nodesThatPreferAvailabilityDiscardTheYoungerData() {
     fleet.options.setOnLostMajority(OnLostMajority.CONTINUE);
     clusterOf(1, 2);
@@ -178,6 +182,7 @@ class MergeTest {
   }
 
   @Test
+  @Tag("full")
   void aClusterKeepsRunningUntilTheLargerOneCanReachIt() {
     List<SimNode> larger = clusterOf(4, 0);
     List<SimNode> younger = clusterOf(3, 1);
@@ -205,6 +210,7 @@ class MergeTest {
   }
 
   @Test
+  @Tag("full")
   void aRestartedPeerReturnsToTheUnlistedNodes() {
     List<String> peers = List.of("a:7700");
     fleet.options.setDns("").setPeers(peers);
@@ -223,6 +229,7 @@ class MergeTest {
   }
 
   @Test
+  @Tag("full")
   void oneOfTwoNodesContinuesThoughTheRestartedOneHasFoundedACluster() {
     List<SimNode> two = clusterOf(2, 1);
     fleet.heal();
@@ -235,6 +242,7 @@ class MergeTest {
   }
 
   @Test
+  @Tag("full")
   void theSurvivorOfTwoKeepsItsDataThoughTheRestartedOneHasUsedSome() {
     List<SimNode> two = clusterOf(2, 5);
     fleet.heal();
@@ -250,6 +258,7 @@ class MergeTest {
   }
 
   @Test
+  @Tag("full")
   void oneSideKeepsItsDataIfANodeJoinsDuringTheMerger() {
     for (int seed = 0; seed < Depth.of(10, 30); seed++) {
       fleet = new Fleet(seed);
@@ -278,6 +287,7 @@ class MergeTest {
   }
 
   @Test
+  @Tag("full")
   void theNodesOfTheSmallerClusterMoveTogether() {
     SimNode larger = clusterOf(3, 0).get(0);
     SimNode first = clusterOf(1, 0).get(0);
@@ -402,6 +412,7 @@ class MergeTest {
   }
 
   @Test
+  @Tag("full")
   void withDataFoldersTheDataOfTheLargerClusterStaysAndSurvivesAStop() {
     fleet.options.setDataFolder("data");
     fleet.data.foundedApart();
@@ -515,6 +526,7 @@ class MergeTest {
   @ParameterizedTest(name = "as cluster {0}, a node of {1} lists {3} after it has met one of {2}")
   @CsvSource({"default, shop, bank, 1", "default, shop.test, shop.live, 1", "default, shop, shops, 1",
     "default, shop, Shop.live.svc., 2", "named, shop, store, 2"})
+  @Tag("full")
   void withoutAClusterNameTheDnsNameTellsApplicationsApart(String name, String dns, String otherDns, int listed) {
     fleet.options.setClusterName(name).setDns(dns);
     SimNode node = clusterOf(1, 0).get(0);
@@ -527,6 +539,7 @@ class MergeTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"shop ", " shop", "shop\r", "shop\r\n"})
+  @Tag("full")
   void spacesAroundTheClusterNameMakeNoOtherCluster(String typed) {
     fleet.options.setClusterName("shop");
     SimNode node = clusterOf(1, 0).get(0);

@@ -13,6 +13,7 @@ import io.rafty.vertx.shared.SharedDataException;
 import io.rafty.vertx.sim.Stories;
 import io.vertx.core.Future;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -39,6 +40,7 @@ class NodeLocksTest {
 
   @ParameterizedTest(name = "{0} ms after it was granted")
   @ValueSource(ints = {0, 450, 1200, 2400, 4900})
+  @Tag("full")
   void aLockSurvivesAPauseThatGetsItsNodeRemoved(int millis) {
     List<SimNode> three = clusterOf(3);
     FencedLock lock = lock(three.get(0));
@@ -52,6 +54,7 @@ class NodeLocksTest {
   }
 
   @Test
+  @Tag("full")
   void aLockThatIsLostIsLoggedByName() {
     List<SimNode> three = clusterOf(3);
     FencedLock lock = lock(three.get(0));

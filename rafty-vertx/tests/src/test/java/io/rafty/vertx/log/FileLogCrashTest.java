@@ -52,6 +52,7 @@ class FileLogCrashTest {
 
   @ParameterizedTest
   @EnumSource
+  @Tag("full")
   void aBugInTheLogIsCaught(DiskBug bug) {
     for (long seed = 0; seed < 1000; seed++) {
       try {

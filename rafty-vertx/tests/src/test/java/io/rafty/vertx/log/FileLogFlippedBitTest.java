@@ -21,10 +21,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** One bit of durable content flips: the log detects it, or it does no harm. */
 @Simulated
+@Tag("full")
 class FileLogFlippedBitTest {
 
   private static final int SEEDS = Depth.of("rafty.log.flips", 1300, 4000);

@@ -20,6 +20,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -38,6 +39,7 @@ class FileSnapshotsCrashTest {
   private final VirtualTime time = new VirtualTime();
 
   @Test
+  @Tag("full")
   void afterEveryCrashThereIsTheNewestDurableSnapshotOrTheOneBeingCommitted() {
     Map<String, Integer> counts = new TreeMap<>();
     LongStream seeds = ONE_SEED.map(LongStream::of).orElseGet(() -> LongStream.range(0, SEEDS));
@@ -52,6 +54,7 @@ class FileSnapshotsCrashTest {
 
   @ParameterizedTest
   @EnumSource
+  @Tag("full")
   void aBugInTheStoreIsCaught(SnapshotBug bug) {
     for (long seed = 0; seed < 300; seed++) {
       try {

@@ -29,6 +29,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What groups share through a journal, what they do not, and folders that do not belong together. */
@@ -123,6 +124,7 @@ class JournalTest {
   }
 
   @Test
+  @Tag("full")
   void aLargeAppendPassesTheJournalBy() {
     write(BUSY, "a", "b");
     ended(append("a", JournaledLog.LARGE_BYTES)).await();
@@ -158,6 +160,7 @@ class JournalTest {
   }
 
   @Test
+  @Tag("full")
   void theEntriesOfAFailedGroupWaitBesideTheJournal() {
     write(BUSY, "a", "b", "c");
     disk("a").failWrites(true);

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
-import io.micrometer.core.instrument.Tag;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.Timer;
 import io.micrometer.core.instrument.simple.SimpleConfig;
@@ -41,6 +40,7 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.StreamSupport;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The meters of simulated clusters. */
@@ -142,6 +142,7 @@ class RaftMetersTest {
   }
 
   @Test
+  @Tag("full")
   void writesToTheLogAreTimedAndTheirBatchesCounted() {
     cluster.diskLatency(() -> 5_000);
     start("1", "2", "3");
@@ -162,6 +163,7 @@ class RaftMetersTest {
   }
 
   @Test
+  @Tag("full")
   void onlyALeaderHasMetersOfItsFollowers() {
     start("1", "2", "3");
     SimServer gone = followers().get(0);
@@ -236,6 +238,7 @@ class RaftMetersTest {
   }
 
   @Test
+  @Tag("full")
   void diskFailuresAreShownUntilTheDiskRecovers() {
     cluster.machines(KeyValueStateMachine::create)
       .limits(options -> options.setSnapshots(new SnapshotOptions().setLogBytes(1000)));
@@ -264,6 +267,7 @@ class RaftMetersTest {
   }
 
   @Test
+  @Tag("full")
   void leaderAndFollowerShowTheProgressOfASnapshot() {
     cluster.machines(KeyValueStateMachine::create).limits(options -> options.setSnapshots(new SnapshotOptions()
       .setLogBytes(1000).setChunkBytes(100).setMaxBytesPerSecond(1000)));
@@ -296,6 +300,7 @@ class RaftMetersTest {
   }
 
   @Test
+  @Tag("full")
   void aStoppedNodeOnlyReportsThatItDoesNotRun() {
     start("1", "2", "3");
     cluster.await(cluster.request(leader().id(), "one"));
@@ -413,7 +418,7 @@ class RaftMetersTest {
 
   private static String row(Meter meter) {
     String unit = Optional.ofNullable(meter.getId().getBaseUnit()).orElse("");
-    String tags = StreamSupport.stream(meter.getId().getTagsAsIterable().spliterator(), false).map(Tag::getKey)
+    String tags = StreamSupport.stream(meter.getId().getTagsAsIterable().spliterator(), false).map(tag -> tag.getKey())
       .filter(key -> !List.of("node", "group").contains(key)).map(key -> "`" + key + "`")
       .collect(Collectors.joining(", "));
     return "| `" + meter.getId().getName() + "` | " + meter.getId().getType().name().toLowerCase()

@@ -9,10 +9,12 @@ import io.rafty.vertx.sim.SimCluster;
 import io.rafty.vertx.sim.SimServer;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A leader that is cut off from the majority adds a sixth server, but never commits that entry. */
 @Simulated
+@Tag("full")
 class AdmissionCutOffTest {
 
   private static final String[] FIVE = {"1", "2", "3", "4", "5"};

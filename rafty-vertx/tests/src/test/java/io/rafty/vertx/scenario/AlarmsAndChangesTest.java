@@ -30,6 +30,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The leader brings the time when a state machine needs it, and every server streams the events. */
@@ -81,6 +82,7 @@ class AlarmsAndChangesTest {
   }
 
   @Test
+  @Tag("full")
   void restartsDoNotKeepTheDeadlineOfAQuietClusterFromComing() {
     start();
     cluster.await(on("a").request(new Remind(200_000)));

@@ -28,6 +28,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A group whose servers have many other busy groups gathers its commands. */
@@ -135,6 +136,7 @@ class CrowdedServerTest {
   }
 
   @Test
+  @Tag("full")
   void allInvariantsHoldUnderRandomFaults() {
     for (long seed = 0; seed < Depth.of("rafty.crowd.seeds", 1, 3); seed++) {
       new SimRun(seed, new Among(new AtomicInteger(CROWD))).run();

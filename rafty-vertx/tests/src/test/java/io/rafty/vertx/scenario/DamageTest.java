@@ -24,6 +24,7 @@ import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -177,6 +178,7 @@ class DamageTest extends Story {
   }
 
   @Test
+  @Tag("full")
   void damageOnAllServersIsRepairedWhileCommandsGoOn() {
     start(10_000);
     int place = 0;

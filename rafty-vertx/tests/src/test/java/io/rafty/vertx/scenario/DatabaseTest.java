@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A state machine on disk gets batches, is synced to shorten the log, and is copied only for somebody who needs it. */
@@ -49,6 +50,7 @@ class DatabaseTest {
   }
 
   @Test
+  @Tag("full")
   void theLogIsShortenedWithoutACopyAndARestartRestoresNothing() {
     tallies.load(2_000);
     cluster.server("b").crash();
@@ -61,6 +63,7 @@ class DatabaseTest {
   }
 
   @Test
+  @Tag("full")
   void aFollowerThatIsDownCostsNoCopyUntilItReturns() {
     cluster.server("c").kill();
     cluster.run(2_000);
@@ -75,6 +78,7 @@ class DatabaseTest {
   }
 
   @Test
+  @Tag("full")
   void aRestartedServerCopiesItsDatabaseForTheFollowerWithoutWhichNothingCommits() {
     cluster.server("c").kill();
     cluster.run(2_000);
@@ -104,6 +108,7 @@ class DatabaseTest {
   }
 
   @Test
+  @Tag("full")
   void aWitnessGetsWholeSnapshots() {
     cluster.add("w", List.of("a", "b", "c")).start();
     cluster.run(5_000);
@@ -173,6 +178,7 @@ class DatabaseTest {
   }
 
   @Test
+  @Tag("full")
   void aDatabaseThatWasDownDuringASkipNeverAppliesTheCommand() {
     while (database("c").syncs() == 0) {
       tallies.add(1);

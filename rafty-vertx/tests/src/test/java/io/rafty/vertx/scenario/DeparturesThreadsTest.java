@@ -64,6 +64,7 @@ class DeparturesThreadsTest {
   }
 
   @Test
+  @Tag("full")
   void d15_concurrentVoteRequestsGetOneVotePerTerm() {
     WatchedLog log = new WatchedLog(logOfFive());
     RaftNode node = node(log);

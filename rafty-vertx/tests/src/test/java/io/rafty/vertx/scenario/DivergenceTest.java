@@ -14,6 +14,7 @@ import io.rafty.vertx.status.ClusterStatus;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -104,6 +105,7 @@ class DivergenceTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
+  @Tag("full")
   void aRepairEndsTheAlarm(boolean databases) {
     if (databases) {
       cluster.onDatabases();
@@ -145,6 +147,7 @@ class DivergenceTest {
   }
 
   @Test
+  @Tag("full")
   void aHigherPriorityDoesNotOverrideTheOperatorsChoiceAmongDifferentStates() {
     cluster.repairing();
     tallies.start();
@@ -169,6 +172,7 @@ class DivergenceTest {
   }
 
   @Test
+  @Tag("full")
   void aDigestShowsWhatNoResultDoesUnderLoad() {
     cluster.machines(() -> new Tally(2).withDigestOnly());
     tallies.start();
@@ -189,6 +193,7 @@ class DivergenceTest {
   }
 
   @Test
+  @Tag("full")
   void aServerThatComparesNothingIsLeftOutAndItsSnapshotsRaiseNoAlarm() {
     tallies.start();
     cluster.server("a").options(options -> options.setCompareReplicas(false));

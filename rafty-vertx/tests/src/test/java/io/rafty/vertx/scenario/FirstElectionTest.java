@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Servers that start together need round trips and syncs, but no timeout: those are very long here. */
@@ -66,6 +67,7 @@ class FirstElectionTest {
   }
 
   @Test
+  @Tag("full")
   void aNetworkThatIsSlowerThanATurnDoesNotSplitTheVote() {
     for (int seed = 0; seed < SEEDS; seed++) {
       SimCluster cluster = SimCluster.of(seed);
@@ -107,6 +109,7 @@ class FirstElectionTest {
   }
 
   @Test
+  @Tag("full")
   void aMissingServerCostsOnlyItsTurn() {
     for (int seed = 0; seed < SEEDS; seed++) {
       SimCluster cluster = afterPowerFailure(seed);

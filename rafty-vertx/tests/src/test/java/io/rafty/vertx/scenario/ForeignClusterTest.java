@@ -15,6 +15,7 @@ import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** An address may now belong to a server of another cluster: it rejects requests for the first one. */
@@ -72,6 +73,7 @@ class ForeignClusterTest {
   }
 
   @Test
+  @Tag("full")
   void aServerThatBootstrapsDuringAStatusRequestIsNotReportedAsForeign() {
     for (int seed = 0; seed < 10; seed++) {
       SimCluster starting = SimCluster.of(seed);

@@ -48,6 +48,7 @@ class HousekeepingTest {
   }
 
   @Test
+  @Tag("full")
   void votersThatAreDemotedWithoutAReplacementStayMembers() {
     SimCluster cluster = SimCluster.of(1).limits(options -> options.setRemoveUnreachableAfter(LIMIT));
     cluster.start("a", "b", "c", "d", "e").run(5_000);
@@ -60,6 +61,7 @@ class HousekeepingTest {
   }
 
   @Test
+  @Tag("full")
   void aShortOutageAndAPausedLeaderRemoveNobody() {
     SimCluster cluster = removing(2, 1);
     SimServer leader = cluster.leader().orElseThrow();

@@ -16,6 +16,7 @@ import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Any change of the members in one step (Raft paper, section 6; dissertation, section 4.3). */
@@ -98,6 +99,7 @@ class JointConsensusTest {
   }
 
   @Test
+  @Tag("full")
   void removedServersThatKeepRunningDisturbNobody() {
     SimServer leader = startedLeader(FIVE);
     List<String> old = followers().subList(0, 3);

@@ -11,6 +11,7 @@ import io.rafty.vertx.sim.SimServer;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;
 import java.util.function.Predicate;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The decision to skip a command is many messages behind that command in the log. No server applies it on the way. */
@@ -62,6 +63,7 @@ class LateSkipTest {
   }
 
   @Test
+  @Tag("full")
   void aFollowerThatWasDownWaitsForTheDecision() {
     cluster.start("1", "2", "3");
     cluster.run(3_000);

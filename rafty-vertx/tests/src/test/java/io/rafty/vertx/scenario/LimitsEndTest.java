@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
 
 /** A cluster serves again when the cause of its rejections is gone, and an operator can remove that cause. */
 @Simulated
+@Tag("full")
 class LimitsEndTest {
 
   record Notes(List<String> all, Cell<Boolean> stopped) {
@@ -91,7 +92,6 @@ class LimitsEndTest {
   }
 
   @Test
-  @Tag("full")
   void aLargerRequestTimeoutLetsACommandStopTimersWhoseRoundTakesTooLong() {
     cluster.limits(options -> options.setRequestTimeout(2_000)).start("a", "b", "c").run(5_000);
     IntStream.range(0, 6).forEach(part -> assertTrue(ended(new Plan(part * 5_000, 5_000)).succeeded()));

@@ -13,6 +13,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A follower computes the large results of the commands that it has forwarded. */
@@ -46,6 +47,7 @@ class LocalResultsTest {
   }
 
   @Test
+  @Tag("full")
   void eachCallerOfABurstGetsItsOwnResult() {
     List<Future<Buffer>> burst = burst(startFollower());
     for (int number = 0; number < burst.size(); number++) {

@@ -13,6 +13,7 @@ import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;
 import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -115,6 +116,7 @@ public class LoneStartTest extends Story {
 
   @ParameterizedTest(name = "the caller has led: {0}")
   @ValueSource(booleans = {false, true})
+  @Tag("full")
   public void aLoneServerKeepsServingIfTheCallerHasMissedItsRemoval(boolean led) {
     SimCluster cluster = grown(newCluster(), "b", "c", "d", "e");
     cluster.await(cluster.server("a").node().transferLeadership(led ? "e" : "b"));

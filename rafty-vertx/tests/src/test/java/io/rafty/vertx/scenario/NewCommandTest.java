@@ -12,6 +12,7 @@ import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -133,6 +134,7 @@ class NewCommandTest {
   }
 
   @Test
+  @Tag("full")
   void anOldServerThatFindsANewCommandInItsLogKeepsVoting() {
     cluster.machines(() -> new Tally(2).withoutCodec()).limits(options -> options.setMaxEntriesPerAppend(2));
     tallies.start();
@@ -168,6 +170,7 @@ class NewCommandTest {
 
   @ParameterizedTest
   @CsvSource({"a, 1", "a, 20", "c, 1", "c, 20"})
+  @Tag("full")
   void anOldServerStopsHoweverManyNewCommandsFollowGarbage(String leader, int atOnce) {
     cluster.machines(() -> new Tally(2).withoutCodec());
     tallies.start();

@@ -14,10 +14,12 @@ import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.ToLongFunction;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A node that has enough capacity for its requests must not reject them as overloaded. */
 @Simulated
+@Tag("full")
 class NoOverloadTest extends Story {
 
   /** Each message takes 150 ms, so a command through a follower takes 600 ms. */

@@ -14,6 +14,7 @@ import io.rafty.vertx.status.ServerStatus;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;
 import java.util.OptionalInt;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A follower comes back with an old copy of its own disk, as after a virtual machine was set back to a snapshot. */
@@ -120,6 +121,7 @@ public class OldDiskTest extends Story {
 
   /** The third server is a deposed leader with a long tail that was never committed. */
   @Test
+  @Tag("full")
   public void aFollowerThatCatchesUpFromAnOldDiskElectsNobodyWithALongOlderTail() {
     for (int millis = 0; millis < 12; millis += 2) {
       SimCluster cluster = newCluster().limits(options -> options.setMaxEntriesPerAppend(1).setMaxAppendsInFlight(1))

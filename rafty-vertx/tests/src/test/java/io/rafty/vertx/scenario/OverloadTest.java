@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A state machine gets more commands than it can apply. Each command says how many milliseconds it takes. */
@@ -82,18 +83,21 @@ public class OverloadTest extends Story {
   }
 
   @Test
+  @Tag("full")
   public void theExcessOfTwiceTheCapacityIsRejectedAtTheLeader() {
     SimCluster cluster = measured();
     bearsTwiceItsCapacity(cluster, leader(cluster).id());
   }
 
   @Test
+  @Tag("full")
   public void theExcessOfTwiceTheCapacityIsRejectedThroughAFollower() {
     SimCluster cluster = measured();
     bearsTwiceItsCapacity(cluster, followers(cluster).get(0).id());
   }
 
   @Test
+  @Tag("full")
   public void commandsOfVeryDifferentCostKeepTheStateMachineBusy() {
     // with seed 6, runs of cheap commands interrupt the beginning of the overload
     for (int seed : IntStream.concat(IntStream.of(6), IntStream.range(0, Depth.of(4, 24))).distinct().toArray()) {
@@ -111,6 +115,7 @@ public class OverloadTest extends Story {
   }
 
   @Test
+  @Tag("full")
   public void aBurstThatFitsIntoTheTimeoutIsAnsweredEvenAfterAnOverload() {
     SimCluster cluster = measured();
     List<Future<Buffer>> tooMany = burst(cluster, 2000, "10");
@@ -124,6 +129,7 @@ public class OverloadTest extends Story {
 
   /** As in a JVM that has just started: at the measured speed, the burst would take 50 s. */
   @Test
+  @Tag("full")
   public void aBurstSucceedsThatIsMuchFasterThanTheCommandsBeforeIt() {
     SimCluster cluster = measured();
     List<Future<Buffer>> sent = burst(cluster, 20, "10");
@@ -159,6 +165,7 @@ public class OverloadTest extends Story {
   }
 
   @Test
+  @Tag("full")
   void aStateMachineThatTakesBatchesGetsABurstInLargeBatches() {
     SimCluster cluster = newCluster();
     cluster.limits(options -> new RaftOptions().setNodeId(options.getNodeId()).setAddress(options.getAddress()))
@@ -174,6 +181,7 @@ public class OverloadTest extends Story {
   }
 
   @Test
+  @Tag("full")
   public void aSlowSpellThatIsLongOverDoesNotLowerTheBound() {
     SimCluster cluster = measured();
     IntStream.range(0, 310).forEach(i -> write(cluster, i < 10 ? "300" : "1"));
@@ -185,6 +193,7 @@ public class OverloadTest extends Story {
   }
 
   @Test
+  @Tag("full")
   public void oneLongCommandDoesNotLowerTheBound() {
     SimCluster cluster = measured();
     write(cluster, "3000");
@@ -195,6 +204,7 @@ public class OverloadTest extends Story {
   }
 
   @Test
+  @Tag("full")
   public void theBoundRisesWhenTheStateMachineGetsFaster() {
     SimCluster cluster = measured();
     burst(cluster, 200, "1");
@@ -207,6 +217,7 @@ public class OverloadTest extends Story {
 
   /** The rate at which a light load is committed says nothing about what the links can carry. */
   @Test
+  @Tag("full")
   public void aLargeCommandAmongSmallOnesIsNoOverload() {
     SimCluster cluster = newCluster();
     cluster.limits(options -> new RaftOptions().setNodeId(options.getNodeId()).setAddress(options.getAddress()))

@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A command at which the state machine fails: how the cluster behaves, and how it is repaired. */
@@ -361,6 +362,7 @@ class PoisonTest {
 
   /** Only a new copy of the state repairs them, and until they get one their votes may be needed. */
   @Test
+  @Tag("full")
   void serversWithTheSkippedCommandInASnapshotVoteUntilTheyAreRepaired() {
     cluster.repairing().limits(options -> options.setSnapshots(new SnapshotOptions().setLogBytes(1)));
     cluster.start("1", "2", "3", "4", "5");
@@ -412,6 +414,7 @@ class PoisonTest {
   }
 
   @Test
+  @Tag("full")
   void aNewServerSkipsTheCommandEvenIfItCouldApplyIt() {
     start();
     allFail();
@@ -427,6 +430,7 @@ class PoisonTest {
 
   /** Each attempt would delay requests by an election timeout, again and again. */
   @Test
+  @Tag("full")
   void aServerThatFailedAloneIsNotOfferedLeadershipWhateverItsPriority() {
     cluster.limits(options -> options.setPriority(options.getNodeId().equals("2") ? 5 : 0));
     cluster.machines(TOLERATES).start("1", "3");

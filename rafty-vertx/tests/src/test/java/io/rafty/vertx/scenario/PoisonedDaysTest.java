@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.Test;
  * and an operator skips the entry at which a leader has failed.
  */
 @Simulated
+@Tag("full")
 class PoisonedDaysTest {
 
   private static final long FROM = Long.getLong("rafty.sim.from", 0);

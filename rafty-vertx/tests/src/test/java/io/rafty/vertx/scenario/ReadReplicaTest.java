@@ -16,6 +16,7 @@ import io.rafty.vertx.status.ClusterStatus;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -71,6 +72,7 @@ public class ReadReplicaTest extends Story {
 
   @ParameterizedTest
   @ValueSource(ints = {0, 5})
+  @Tag("full")
   public void aReadReplicaTakesNoVoteEvenOfAVoterThatIsGone(int maxVoters) {
     SimCluster cluster = withReplicas(maxVoters);
     assertEquals(VOTERS, voters(cluster));

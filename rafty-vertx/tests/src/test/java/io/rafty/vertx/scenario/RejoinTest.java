@@ -8,6 +8,7 @@ import io.rafty.vertx.Simulated;
 import io.rafty.vertx.sim.SimCluster;
 import io.rafty.vertx.sim.SimServer;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Servers that must join their cluster a second time. */
@@ -66,6 +67,7 @@ class RejoinTest {
   }
 
   @Test
+  @Tag("full")
   void aReplacedServerAtAnotherAddressKeepsItsData() {
     SimCluster cluster = SimCluster.of(5).repairing().start("a", "b", "c");
     cluster.run(3_000);

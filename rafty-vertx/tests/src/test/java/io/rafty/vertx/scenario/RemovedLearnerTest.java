@@ -8,10 +8,12 @@ import io.rafty.vertx.sim.SimCluster;
 import io.rafty.vertx.sim.SimServer;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** An operator removes a sixth server, which is a learner beside five voters: it stays removed. */
 @Simulated
+@Tag("full")
 class RemovedLearnerTest {
 
   private static final String[] FIVE = {"1", "2", "3", "4", "5"};

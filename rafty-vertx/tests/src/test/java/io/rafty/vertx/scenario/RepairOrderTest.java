@@ -8,6 +8,7 @@ import io.rafty.vertx.sim.SimCluster;
 import io.rafty.vertx.sim.SimServer;
 import io.vertx.core.Future;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** An operator's order must not cost the cluster its majority. */
@@ -22,6 +23,7 @@ class RepairOrderTest extends Story {
   }
 
   @Test
+  @Tag("full")
   void aServerDoesNotStopWithItsDataInPlace() {
     SimCluster cluster = started(newCluster(), "a", "b", "c");
     List<SimServer> both = followers(cluster);
@@ -37,6 +39,7 @@ class RepairOrderTest extends Story {
   }
 
   @Test
+  @Tag("full")
   void ordersForAFollowerAndForTheLeaderStopOnlyOneAtATime() {
     for (long seed = 1; seed <= 20; seed++) {
       SimCluster cluster = started(SimCluster.of(seed), "a", "b", "c");
@@ -69,6 +72,7 @@ class RepairOrderTest extends Story {
   }
 
   @Test
+  @Tag("full")
   void aRepairThatIsLongOverHoldsUpNoOther() {
     SimCluster cluster = started(newCluster(), "a", "b", "c", "d", "e");
     List<SimServer> two = followers(cluster).subList(0, 2);

@@ -10,6 +10,7 @@ import io.rafty.vertx.sim.SimCluster;
 import io.rafty.vertx.sim.SimServer;
 import io.vertx.core.Future;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A restarted server has the whole log at once, but needs ten seconds to apply it. It could answer nothing. */
@@ -44,6 +45,7 @@ public class ReplayTest extends Story {
   }
 
   @Test
+  @Tag("full")
   public void thePreferredServerLeadsOnlyOnceItHasApplied() {
     SimCluster cluster = withALongLog(10);
     SimServer preferred = replaying(cluster, cluster.server("a"));
@@ -62,6 +64,7 @@ public class ReplayTest extends Story {
   }
 
   @Test
+  @Tag("full")
   public void aLeaderThatLeavesSkipsAReplayingServerAmongEquals() {
     for (int which = 0; which < 2; which++) {
       SimCluster cluster = withALongLog(0);
@@ -83,6 +86,7 @@ public class ReplayTest extends Story {
   }
 
   @Test
+  @Tag("full")
   public void aReplayingServerLetsTheOtherCampaignWhenTheLeaderDies() {
     for (boolean connectionsClose : List.of(true, false)) {
       SimCluster cluster = withALongLog(10);
@@ -117,6 +121,7 @@ public class ReplayTest extends Story {
   }
 
   @Test
+  @Tag("full")
   public void ifAllAreBehindOneLeadsAndStays() {
     SimCluster cluster = withALongLog(0);
     cluster.servers().forEach(SimServer::crash);

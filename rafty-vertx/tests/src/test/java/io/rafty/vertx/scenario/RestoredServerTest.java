@@ -13,6 +13,7 @@ import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -103,6 +104,7 @@ class RestoredServerTest extends Story {
   }
 
   @Test
+  @Tag("full")
   void aRestoredServerWithSelfRepairKeepsWhatItHasAcknowledged() {
     List.of("a", "b").forEach(id -> cluster.server(id).pause());
     restore("c");

@@ -22,6 +22,7 @@ import java.util.SplittableRandom;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -162,6 +163,7 @@ class SchemaDaysTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
+  @Tag("full")
   void aForgottenSinceCanAlwaysBeDeployedToTheEnd(int seed) {
     begin(seed, Shops.FIRST);
     play(() -> either(Shops.FIRST, Shops.FORGOTTEN_SINCE), this::add);
@@ -171,6 +173,7 @@ class SchemaDaysTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
+  @Tag("full")
   void theFirstUpgradedServerCanBeRolledBackIfAnOldVoterWasAlwaysThere(int seed) {
     begin(seed * 4, Shops.FIRST);
     start(cluster.server("c"), Shops.FORGOTTEN_SINCE);
@@ -196,6 +199,7 @@ class SchemaDaysTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
+  @Tag("full")
   void reorderedFieldsAreNoDifference(int seed) {
     begin(seed, Shops.FIRST);
     play(() -> either(Shops.FIRST, Shops.REORDERED), this::add);

@@ -117,6 +117,7 @@ class ServiceKindsTest {
   }
 
   @Test
+  @Tag("full")
   void theCommandsOfACallerKeepTheirOrderOverSeveralBatches() {
     start(created);
     List<String> texts = IntStream.range(0, 300).mapToObj(String::valueOf).toList();
@@ -175,6 +176,7 @@ class ServiceKindsTest {
   }
 
   @Test
+  @Tag("full")
   void namedServicesOfBothKindsShareALog() {
     try (TestCluster several = TestCluster.createWithMachines(new TestOptions(), server -> StateMachines
       .of(replaying.newMachine()).with("first", created.newMachine()).with("second", created.newMachine()))) {
@@ -227,6 +229,7 @@ class ServiceKindsTest {
   }
 
   @Test
+  @Tag("full")
   void theKitFindsARefusalThatChangesTheStateOfServiceOf() {
     Function<Service<Notes, Void>, StateMachineCheck> check = empty -> {
       Service<Notes, Void> service = empty.command(Add.class, (notes, add, step) -> {

@@ -122,6 +122,7 @@ class ServiceLimitsTest {
   }
 
   @Test
+  @Tag("full")
   void aSmallReadReplicaOnlyReportsItself() {
     cluster.machines(NOTES::newMachine).start("a", "b", "c").run(5_000);
     SimServer replica = cluster.add("d", List.of(leader().address()));

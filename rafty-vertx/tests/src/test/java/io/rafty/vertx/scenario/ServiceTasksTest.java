@@ -157,6 +157,7 @@ class ServiceTasksTest {
   }
 
   @Test
+  @Tag("full")
   void aMigrationDoesNotWaitForAConsumerThatWaitsForIt() {
     start(PLAIN);
     IntStream.range(0, 300).forEach(i -> cluster.await(notes().request(new Add("x"))));

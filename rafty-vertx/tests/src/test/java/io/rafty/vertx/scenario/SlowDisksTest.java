@@ -9,10 +9,12 @@ import io.rafty.vertx.sim.SimServer;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A leader hands over to a server with a better disk, if there is one. */
 @Simulated
+@Tag("full")
 class SlowDisksTest {
 
   private final SimCluster cluster = SimCluster.of(3);

@@ -8,11 +8,13 @@ import io.rafty.vertx.Simulated;
 import io.rafty.vertx.sim.SimCluster;
 import io.rafty.vertx.sim.SimServer;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A server joins a quiet cluster, and its disk is so slow that it lags whenever it must prove that the disk works. */
 @Simulated
+@Tag("full")
 class SlowLearnerTest extends Story {
 
   private SimCluster joinedBy(long diskMillis, int maxVoters) {

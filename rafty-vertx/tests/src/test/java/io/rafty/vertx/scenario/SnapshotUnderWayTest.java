@@ -23,6 +23,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A follower needs a snapshot because its leader has compacted the log, and something interferes. */
@@ -205,6 +206,7 @@ class SnapshotUnderWayTest {
 
   /** At this rate, a whole chunk takes longer than both sides wait for the next one. */
   @Test
+  @Tag("full")
   void aSnapshotArrivesHoweverLowTheRate() {
     put(leader, 100);
     leaveBehind();

@@ -10,10 +10,12 @@ import io.rafty.vertx.sim.SimServer;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The disk of a server's snapshots stalls when the leader's snapshot is stored, but not yet restored. */
 @Simulated
+@Tag("full")
 class StalledRestoreTest {
 
   private final SimCluster cluster = SimCluster.of(7)

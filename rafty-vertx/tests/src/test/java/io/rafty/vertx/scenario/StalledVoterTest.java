@@ -13,6 +13,7 @@ import io.rafty.vertx.status.ClusterStatus;
 import io.vertx.core.Future;
 import java.util.List;
 import java.util.OptionalInt;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A voter whose disk stands still answers every heartbeat. It must be treated no better than a dead one. */
@@ -94,6 +95,7 @@ public class StalledVoterTest extends Story {
   }
 
   @Test
+  @Tag("full")
   public void withoutMaxVotersANewServerTakesItsVoteOnceItIsGone() {
     SimCluster cluster = newCluster().start("1", "2", "3");
     List<SimServer> followers = stalled(cluster);
@@ -108,6 +110,7 @@ public class StalledVoterTest extends Story {
   }
 
   @Test
+  @Tag("full")
   public void theStatusDoesNotCountAVoterThatGetsNoEntries() {
     SimCluster cluster = newCluster().limits(options -> options.setMaxEntriesPerAppend(1).setMaxAppendsInFlight(1))
       .start("1", "2", "3");

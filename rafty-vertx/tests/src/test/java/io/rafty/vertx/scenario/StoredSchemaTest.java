@@ -26,6 +26,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -149,6 +150,7 @@ class StoredSchemaTest {
   }
 
   @Test
+  @Tag("full")
   void priorityDoesNotMakeAServerWithAChangedSchemaTheLeader() {
     start(options -> options.setPriority(5));
     deploy(Shops.FORGOTTEN_SINCE, "c");
@@ -165,6 +167,7 @@ class StoredSchemaTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
+  @Tag("full")
   void aServerWithAChangedSchemaCanBeRolledBackOrCorrectedAfterItsSnapshotWasDue(boolean corrected) {
     start(options -> options.setSnapshots(options.getSnapshots().setLogBytes(200)));
     deploy(Shops.FORGOTTEN_SINCE, "c");
@@ -188,6 +191,7 @@ class StoredSchemaTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
+  @Tag("full")
   void aFullDeploymentRecordsTheSchema(boolean rolling) {
     start();
     if (rolling) {
@@ -202,6 +206,7 @@ class StoredSchemaTest {
   }
 
   @Test
+  @Tag("full")
   void newServersWithAForgottenSinceCanReplaceTheOldServers() {
     start();
     cluster.machines(Shops.FORGOTTEN_SINCE::newMachine);
@@ -259,6 +264,7 @@ class StoredSchemaTest {
   }
 
   @Test
+  @Tag("full")
   void aSingleServerNeedsNoAnnotation() {
     cluster.machines(Shops.FIRST::newMachine).start("a").run(2_000);
     add("tea");
@@ -270,6 +276,7 @@ class StoredSchemaTest {
   }
 
   @Test
+  @Tag("full")
   void aChangedTypeOnAllServersAsksForTheOldCode() {
     start();
     snapshot("a");
@@ -286,6 +293,7 @@ class StoredSchemaTest {
   }
 
   @Test
+  @Tag("full")
   void reorderedFieldsRaiseNoAlarm() {
     start();
     deploy(Shops.REORDERED, "c");
@@ -348,6 +356,7 @@ class StoredSchemaTest {
   }
 
   @Test
+  @Tag("full")
   void anEmptyServerJoinsAfterAFieldWasRemoved() {
     start();
     roll(Shops.MIGRATING);

@@ -63,6 +63,7 @@ class TurnoverTest {
   }
 
   @Test
+  @Tag("full")
   void serversComeAndGoAtRandom() {
     LongStream.range(0, SEEDS).forEach(seed -> {
       assertDoesNotThrow(() -> Turnover.calm(seed, Plant.NONE), "calm seed " + seed);
@@ -132,6 +133,7 @@ class TurnoverTest {
   }
 
   @Test
+  @Tag("full")
   void aServerMayLeaveAtAnyMomentOfJoining() {
     for (int micros = 0; micros < 15_000; micros += 500) {
       start(2);
@@ -146,6 +148,7 @@ class TurnoverTest {
 
   @ParameterizedTest
   @CsvSource({"1, 1", "0, 5"})
+  @Tag("full")
   void aLeaderThatLeavesPassesItsVoteOnWhateverTheLimit(int maxVoters, int voters) {
     cluster = SimCluster.of(1).limits(options -> options.setMaxVoters(maxVoters)).start("0");
     IntStream.rangeClosed(1, 5).forEach(id -> cluster.add("" + id, List.of("0")).start());

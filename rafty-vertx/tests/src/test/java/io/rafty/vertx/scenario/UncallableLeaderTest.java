@@ -9,6 +9,7 @@ import io.rafty.vertx.sim.SimServer;
 import io.rafty.vertx.sim.transport.Host;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A firewall drops what arrives at the leader's port, while the leader's own connections work. */
@@ -56,6 +57,7 @@ class UncallableLeaderTest extends Story {
   }
 
   @Test
+  @Tag("full")
   void anIdleLeaderDoesNotWaitForARequestToFail() {
     cluster.limits(options -> options.setIdleSlowdown(5));
     SimServer old = start("1", "2", "3");
@@ -65,6 +67,7 @@ class UncallableLeaderTest extends Story {
   }
 
   @Test
+  @Tag("full")
   void oneFollowerWithABrokenRouteMovesNothing() {
     SimServer leader = start("1", "2", "3");
     shutOut(followers(cluster).subList(0, 1), leader);
@@ -72,6 +75,7 @@ class UncallableLeaderTest extends Story {
   }
 
   @Test
+  @Tag("full")
   void priorityBringsALeaderBackOnlyWhenItCanBeCalledAgain() {
     cluster.limits(options -> options.setPriority(options.getNodeId().equals("1") ? 9
       : options.getNodeId().equals("2") ? 5 : 1));

@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -105,6 +106,7 @@ class UrgentCommandsTest {
 
   /** The followers answer, but their disks do not. */
   @Test
+  @Tag("full")
   void urgentCommandsHaveALimitOfTheirOwn() {
     cluster.servers().stream().filter(server -> server != leader).forEach(server -> server.disk().stall(true));
     for (int second = 0; second < 30; second++) {

@@ -10,6 +10,7 @@ import io.rafty.vertx.sim.SimCluster;
 import io.rafty.vertx.sim.SimServer;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** One server gets the vote of another, and servers fail in the middle of the change (dissertation, section 4.3). */
@@ -30,6 +31,7 @@ class VoteSwapTest {
 
   /** A founder returns and gets its vote back from 6. Only 6 knows that when two of the five voters fail. */
   @Test
+  @Tag("full")
   void theOnlyServerThatKnowsThatItLostItsVoteCanStillLead() {
     cluster.start("1", "2", "3");
     cluster.runUntil("a leader", 10_000, () -> cluster.leader().isPresent() && members().voters().size() == 3);

@@ -13,6 +13,7 @@ import io.rafty.vertx.sim.SimServer;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Two servers with a state, and '3', a witness: it runs no state machine, but its log must not grow forever. */
@@ -61,6 +62,7 @@ class WitnessLogTest {
 
   /** Otherwise a few entries would cost the transfer of a large state each time. */
   @Test
+  @Tag("full")
   void aLargeStateIsSentAgainOnlyAfterAsMuchWasWritten() {
     int keys = 200;
     put(keys, keys);
@@ -72,6 +74,7 @@ class WitnessLogTest {
 
   /** The witness has the entries already: the leader need not keep them. */
   @Test
+  @Tag("full")
   void aSlowSnapshotKeepsNoEntriesInTheLeadersLog() {
     cluster.servers().forEach(server -> {
       server.kill();

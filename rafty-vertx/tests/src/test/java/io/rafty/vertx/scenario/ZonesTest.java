@@ -9,6 +9,7 @@ import io.rafty.vertx.sim.SpreadVotes;
 import io.rafty.vertx.status.ClusterStatus;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -45,6 +46,7 @@ public class ZonesTest extends Story {
 
   @ParameterizedTest
   @ValueSource(ints = {0, 5})
+  @Tag("full")
   public void aClusterThatGrowsZoneByZoneSurvivesTheLossOfEach(int maxVoters) {
     SimCluster cluster = grown(maxVoters, "x2", "x3", "y2", "y3", "z2", "z3");
     SpreadVotes.check(cluster);

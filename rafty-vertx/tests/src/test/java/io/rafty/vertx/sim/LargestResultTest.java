@@ -11,6 +11,7 @@ import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** On the production transport, a result at its limit, and one beyond it, end alike on all servers. */
@@ -35,6 +36,7 @@ class LargestResultTest {
   }
 
   @Test
+  @Tag("full")
   void everyServerGetsTheLargestResult() {
     for (SimServer server : cluster.servers()) {
       assertEquals(LARGEST, cluster.await(server.node().request(Buffer.buffer().appendInt(LARGEST))).length());

@@ -6,6 +6,7 @@ import io.rafty.vertx.Simulated;
 import io.rafty.vertx.sim.invariant.SteadyLeader;
 import io.rafty.vertx.sim.transport.Host;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A server does not count its own lateness against others, but that must not keep a cluster from failing over. */
@@ -55,6 +56,7 @@ class OwnLatenessTest {
   }
 
   @Test
+  @Tag("full")
   void aPauseOfAllServersCausesNoElectionOverHttp() {
     SimCluster cluster = SimCluster.of(1).overHttp(Host.Tuning.PLAIN).start("1", "2", "3");
     try {

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.random.RandomGenerator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.Test;
  * -Drafty.sim.damage.seeds=N} seeds.
  */
 @Simulated
+@Tag("full")
 class RunningDamageTest {
 
   private static final int CHECK_MILLIS = 4_000;

@@ -9,11 +9,13 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Small commands at a steady rate, on real disks and networks, in virtual time. */
 @Simulated
+@Tag("full")
 class SteadyLoadTest {
 
   private static final int PER_SECOND = 10_000;

@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Test;
 
 /** No guarantee depends on where bulk work pauses. */
 @Simulated
+@Tag("full")
 class TinyBudgetTest {
 
   private static final long SEEDS = Depth.of("rafty.sim.budget.seeds", 3, 60);
@@ -19,19 +20,16 @@ class TinyBudgetTest {
   }
 
   @Test
-  @Tag("full")
   void transactionsKeepTheirGuarantees() {
     Seeds.check("TinyBudgetTest", SEEDS, seed -> TransactionRun.run(seed, new TinyBudget(seed)));
   }
 
   @Test
-  @Tag("full")
   void consumersAndMigrationsKeepTheirGuarantees() {
     Seeds.check("TinyBudgetTest", SEEDS, seed -> BackgroundRun.run(seed, new TinyBudget(seed)));
   }
 
   @Test
-  @Tag("full")
   void sharedDataKeepsItsGuarantees() {
     Seeds.check("TinyBudgetTest", SEEDS, seed -> new SharedRun(seed, new TinyBudget(seed)).run());
   }

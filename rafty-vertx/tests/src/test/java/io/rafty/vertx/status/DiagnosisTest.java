@@ -61,6 +61,7 @@ class DiagnosisTest {
   }
 
   @Test
+  @Tag("full")
   void aHandoverIsNoOutage() {
     for (int delay = 0; delay < 12_000; delay += 400) {
       cluster.leader().orElseThrow().node().transferLeadership();

@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What running nodes say about their cluster when the network, disks and state machines fail. Server a leads. */
@@ -103,6 +104,7 @@ class StatusUnderFaultsTest {
   }
 
   @Test
+  @Tag("full")
   void allRequestsAreCountedFewAreTimedAndOldOnesLeaveTheCurve() {
     cluster.await(Future.all(Stream.generate(() -> node("a").request(Buffer.buffer("x"))).limit(600).toList()));
     cluster.run(4_000);

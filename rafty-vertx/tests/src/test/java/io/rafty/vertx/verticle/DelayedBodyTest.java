@@ -321,6 +321,7 @@ class DelayedBodyTest {
   }
 
   @Test
+  @Tag("full")
   void aBodyIsReadOnTheEventLoopAfterABlockingHandler() {
     application.route().blockingHandler(RoutingContext::next);
     Routes.withBody(application, HttpMethod.POST, "/thread")
@@ -341,6 +342,7 @@ class DelayedBodyTest {
   }
 
   @Test
+  @Tag("full")
   void aClientThatLeavesDuringTheDelayHoldsNoMemory() {
     Promise<Long> grown = Promise.promise();
     Promise<Void> arrived = Promise.promise();

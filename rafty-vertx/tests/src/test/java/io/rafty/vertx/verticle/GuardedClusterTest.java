@@ -250,6 +250,7 @@ class GuardedClusterTest {
   }
 
   @Test
+  @Tag("full")
   void anIdleExchangeIsClosed() {
     RaftVerticle quiet = RaftVerticle.create(single("quiet").setMinElectionTimeout(10).setMaxElectionTimeout(20)
       .setHeartbeatInterval(5).setRequestTimeout(50).setSecurity(new SecurityOptions().setIdleTimeout(IDLE)),

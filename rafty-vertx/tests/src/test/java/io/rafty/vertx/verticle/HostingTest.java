@@ -279,6 +279,7 @@ class HostingTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
+  @Tag("full")
   void aMountedNodeWithoutASecretServesOnlyServersWithACertificate(boolean oneRouter) throws Exception {
     TestKeys keys = TestKeys.in(folder);
     try (Server server = new Server(Way.MOUNTED, folder.resolve("a"))) {

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A server completes its requests in their order, at a speed that the test sets. Time passes in milliseconds. */
@@ -126,6 +127,7 @@ class AdmissionWindowTest {
   }
 
   @Test
+  @Tag("full")
   void onePauseStartsNoLimitWheneverItBegins() {
     Map<Integer, Long> rejectedByMoment = new TreeMap<>();
     for (int moment = 2_000; moment < 2_250; moment++) {

@@ -290,6 +290,7 @@ class RequestTableTest implements Env {
   }
 
   @Test
+  @Tag("full")
   void aDistantFollowerForwardsAllLargeCommandsAtOnce() {
     measureResponseTime(300);
     sendLarge(20);
@@ -311,6 +312,7 @@ class RequestTableTest implements Env {
   }
 
   @Test
+  @Tag("full")
   void aQuickRejectionDoesNotLiftTheByteLimit() {
     measureResponseTime(600);
     sendLarge(40);
@@ -339,6 +341,7 @@ class RequestTableTest implements Env {
   }
 
   @Test
+  @Tag("full")
   void aResponseBehindManyWindowsDoesNotMakeAShortQueueLookLong() {
     sendLarge(40);
     responses.remove().run();
@@ -351,6 +354,7 @@ class RequestTableTest implements Env {
   }
 
   @Test
+  @Tag("full")
   void aSlowResponseIsForgottenAfterOneTimeout() {
     measureResponseTime(600);
     now += options.getRequestTimeout();
@@ -360,6 +364,7 @@ class RequestTableTest implements Env {
   }
 
   @Test
+  @Tag("full")
   void theBytesAreLimitedOnceTheFirstResponseIsLate() {
     sendLarge(8);
     pass(700);
@@ -480,6 +485,7 @@ class RequestTableTest implements Env {
   }
 
   @Test
+  @Tag("full")
   void aCommandThatWasHeldUntilItsTimeoutIsRejected() {
     IntStream.range(0, ForwardingWindow.capacity(options)).forEach(i -> lost("x"));
     Future<Buffer> held = request("held");

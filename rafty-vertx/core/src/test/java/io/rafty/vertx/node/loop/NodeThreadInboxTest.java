@@ -149,6 +149,7 @@ class NodeThreadInboxTest {
   }
 
   @Test
+  @Tag("full")
   void aCommandThatTheStateKeepsHoldsNoOthersInMemory() {
     Future.future(done -> context.runOnContext(start -> Future.all(commands(0).stream().map(Buffer::buffer)
       .map(node::request).toList()).<Object>mapEmpty().onComplete(done))).await();

@@ -15,6 +15,7 @@ import io.rafty.vertx.protocol.raft.Ready;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Servers join the cluster of the leader 'a' on their own, and leave again. The cluster must survive that. */
@@ -50,6 +51,7 @@ class NewcomersTest {
 
   /** Pods get a new id each time. The third one once cost a cluster of three its majority. */
   @Test
+  @Tag("full")
   void serversThatJoinAndLeaveDoNotRemainAsDeadVoters() {
     for (int pod = 0; pod < 20; pod++) {
       joins("pod" + pod);
@@ -76,6 +78,7 @@ class NewcomersTest {
 
   /** Each is down for half a minute, and up again before the next one restarts. */
   @Test
+  @Tag("full")
   void restartedServersGetTheirVotesBack() {
     for (int pod = 0; pod < 6; pod++) {
       joins("pod" + pod);

@@ -13,6 +13,7 @@ import java.io.StringWriter;
 import java.io.Writer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -87,6 +88,7 @@ class ServiceDumpTest {
   }
 
   @Test
+  @Tag("full")
   void aStateMayBeNestedToAnyDepth() throws IOException {
     int depth = 100_000;
     assertEquals(List.of("{'path':'all/0','value':" + "{'all':[".repeat(depth) + "]}".repeat(depth) + "}"),

@@ -27,6 +27,7 @@ import io.vertx.core.buffer.Buffer;
 import java.util.List;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The limits follow the heap, keep room for locks and counters, and say what they refuse. */
@@ -78,6 +79,7 @@ class CapacityPolicyTest {
   }
 
   @Test
+  @Tag("full")
   void smallEntriesCountWithTheirRealCost() {
     StateAccess access = solo.access(smallHeap());
 
@@ -177,6 +179,7 @@ class CapacityPolicyTest {
   }
 
   @Test
+  @Tag("full")
   void theOpenRequestsOfAServerAreLimited() {
     Locks locks = Solo.locks(solo.access(options()), options());
     List<Future<FencedLock>> requests = IntStream.rangeClosed(0, Limits.REQUESTS)
@@ -188,6 +191,7 @@ class CapacityPolicyTest {
   }
 
   @Test
+  @Tag("full")
   void aBurstOfRequestsReachesTheNodeAFewAtATime() {
     Locks locks = Solo.locks(solo.access(options()), options());
     List<Future<Void>> uses = IntStream.range(0, 4 * LockRequestThrottle.MAX_OPEN_COMMANDS)

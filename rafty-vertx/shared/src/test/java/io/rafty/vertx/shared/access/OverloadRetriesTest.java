@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class OverloadRetriesTest {
@@ -102,6 +103,7 @@ class OverloadRetriesTest {
   }
 
   @Test
+  @Tag("full")
   void aLaterPutWithAnUnknownOutcomeIsNotOvertaken() {
     Future<SharedReply> earlier = retries.write(put("k", 1));
     Future<SharedReply> later = retries.write(put("k", 2));

@@ -29,6 +29,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A whole map is read in pages. */
@@ -151,6 +152,7 @@ class PagedMapReaderTest {
   }
 
   @Test
+  @Tag("full")
   void theOldestCursorMakesRoomForANewOne() {
     List<Long> cursors = Stream.generate(() -> solo.state.ask(new Query.Keys("m")).result().value().orElseThrow())
       .limit(PagedMapQueries.MAX_OPEN_CURSORS + 1).map(number -> number.getLong(0)).toList();

@@ -17,6 +17,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * -Drafty.sim.regenerate=true} writes new transcripts; the expectations of a scenario must be met even then.
  */
 @Simulated
+@Tag("full")
 class ScenarioFilesTest {
 
   private static final String REGENERATE = "./mvnw -B -f rafty-vertx test -Dtest=ScenarioFilesTest"
@@ -43,7 +44,6 @@ class ScenarioFilesTest {
   /** Expectations must not depend on one seed. */
   @ParameterizedTest
   @MethodSource("names")
-  @Tag("full")
   void expectationsHoldForOtherSeeds(String name) {
     for (long seed = 2; seed < 2 + Depth.of(1, 5); seed++) {
       Scenario.named(name).play(seed, Plant.NONE);

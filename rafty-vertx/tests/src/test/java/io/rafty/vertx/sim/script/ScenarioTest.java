@@ -11,6 +11,7 @@ import io.rafty.vertx.sim.Plant;
 import io.rafty.vertx.sim.Violation;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -74,6 +75,7 @@ class ScenarioTest {
   }
 
   @Test
+  @Tag("full")
   void aBrokenInvariantIsReportedInsteadOfAFailedExpectation() {
     Plant everyVote = new Plant() {
       @Override
