@@ -55,6 +55,8 @@
     <jackson-annotations.version>2.21</jackson-annotations.version>
     <kotlin.version>2.3.0</kotlin.version>
     <jspecify.version>1.0.0</jspecify.version>
+    <!-- The profile 'full' checks the Javadoc comments, together with the other linters. -->
+    <javac.doclint>none</javac.doclint>
     <!-- Surefire's own properties. Modules with many tests raise forkCount, since tests mostly wait for elections. -->
     <excludedGroups>full,trials</excludedGroups>
     <forkCount>1</forkCount>
@@ -135,8 +137,7 @@
             <compilerArgs>
               <!-- 'exports' wants optional modules to be transitive, and then no program would compile without them -->
               <arg>-Xlint:all,-processing,-serial,-classfile,-exports</arg>
-              <!-- comments are not demanded where names say all: Checkstyle demands them of public types -->
-              <arg>-Xdoclint:all,-missing</arg>
+              <arg>-Xdoclint:${javac.doclint}</arg>
               <arg>-Werror</arg>
               <!-- otherwise the JVM generates classes for each shape of concatenation while a server starts -->
               <arg>-XDstringConcat=inline</arg>
@@ -148,6 +149,8 @@
           <version>3.5.2</version>
           <configuration>
             <useModulePath>false</useModulePath>
+            <!-- the default order depends on the file system, and may start the longest test last -->
+            <runOrder>alphabetical</runOrder>
             <systemPropertyVariables>
               <rafty.search>${rafty.search}</rafty.search>
               <!-- Vert.x copies each key into a store in memory, whose password took most of the time of TLS tests -->
@@ -239,6 +242,8 @@
         <excludedGroups>trials</excludedGroups>
         <rafty.search>full</rafty.search>
         <testkit.seeds/>
+        <!-- comments are not demanded where names say all: Checkstyle demands them of public types -->
+        <javac.doclint>all,-missing</javac.doclint>
         <lint.folder>${maven.multiModuleProjectDirectory}/.mvn/lint</lint.folder>
         <!-- Checkstyle and Error Prone: the last versions that run on Java 17 -->
         <checkstyle.version>12.3.1</checkstyle.version>
