@@ -7,7 +7,7 @@ public final class OutdatedServerException extends IllegalStateException {
     super(message, cause);
   }
 
-  /** Whether a failure is a {@code OutdatedServerException}, or is directly caused by one. */
+  /** Whether a failure is an {@code OutdatedServerException}, or is directly caused by one. */
   public static boolean causes(Throwable failure) {
     return failure instanceof OutdatedServerException
       || failure.getCause() instanceof OutdatedServerException;
