@@ -221,7 +221,6 @@ class RaftClientTest {
   }
 
   @Test
-  @Tag("full")
   void aGroupIsServedUnderItsName() throws IOException {
     ports = FreePorts.take(1);
     RaftOptions options = options(0).setPeers(List.of());

@@ -277,7 +277,6 @@ class HttpHostTest {
   }
 
   @Test
-  @Tag("full")
   void onlyNodesWithATrustedCertificateJoin() throws Exception {
     TestKeys keys = TestKeys.in(folder);
     RaftClusterOptions options = loopback(2);

@@ -161,7 +161,6 @@ class BrowserEventFeedTest {
   }
 
   @Test
-  @Tag("full")
   void aPageThatHasHadNoEventLearnsThatItsStateIsFromAnotherHistory() {
     start(ThreadingModel.EVENT_LOOP);
     await(speaker.request(new Say(1, 2)));

@@ -130,7 +130,6 @@ class ClusterPageTest {
   }
 
   @Test
-  @Tag("full")
   void theStateHasEveryMember() {
     RaftNode node = serveOne();
     JsonObject state = ask(HttpMethod.GET, "/cluster/state", "").body().toJsonObject();

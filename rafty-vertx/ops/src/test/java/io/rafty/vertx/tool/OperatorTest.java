@@ -168,7 +168,6 @@ class OperatorTest {
   }
 
   @Test
-  @Tag("full")
   void groupsAreListedAndChosen() throws IOException {
     try (Servers servers = new Servers(temp, "a")) {
       RaftGroups groups = RaftGroups.create(new RaftOptions().setNodeId("a").setHost("127.0.0.1")

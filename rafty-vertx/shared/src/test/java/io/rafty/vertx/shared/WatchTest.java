@@ -15,7 +15,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** When a watch ends, and what is then known of it. */
@@ -58,7 +57,6 @@ class WatchTest {
   }
 
   @Test
-  @Tag("full")
   void aFollowerThatMissesChangesStartsAgainFromAFreshState() {
     fill();
     Map<String, String> copy = new TreeMap<>();

@@ -246,7 +246,6 @@ class WrongMachinesTest {
   }
 
   @Test
-  @Tag("full")
   void aStateThatOnlyTheDigestShows() {
     finds(check(server -> new DiskTally(server) {
       @Override
@@ -315,7 +314,6 @@ class WrongMachinesTest {
   }
 
   @Test
-  @Tag("full")
   void theSeedOfAFailureGivesTheSameFailureAgain() {
     StateMachineCheck check = check(server -> new Numbering()).options(new TestOptions().setSeed(77));
     StateMachineError first = finds(check, "Seed 77.");

@@ -160,7 +160,6 @@ class FleetTest {
   }
 
   @Test
-  @Tag("full")
   void aNodeThatStoodStillReturnsWithItsConsumers() {
     List<SimNode> nodes = clusterOf(3);
     nodes.get(2).freeze(8000);

@@ -158,7 +158,6 @@ class MutualTlsTest {
   }
 
   @Test
-  @Tag("full")
   void onlyTheAllowedTlsVersionsAreAccepted() {
     assertTrue(cluster.agree());
     for (int number = 0; number < GuardedServers.SERVERS; number++) {
@@ -170,7 +169,6 @@ class MutualTlsTest {
   }
 
   @Test
-  @Tag("full")
   void aRevokedCertificateIsRefusedOnceTheListIsReloaded() throws Exception {
     keys.revoke("revoked.pem", "expired");
     assertEquals(200, await(callers.ask(callers.client("renewed"), clientPort(0), HttpMethod.GET, "/status", "x/y")));

@@ -99,7 +99,6 @@ class TlsTest {
   }
 
   @Test
-  @Tag("full")
   void thePortForServersNeedsAValidCertificate() {
     for (HttpClient attacker : List.of(cluster.vertx.createHttpClient(), callers.client(), callers.client("stranger"),
       callers.client("expired"))) {
