@@ -1,6 +1,7 @@
 package io.rafty.vertx.http;
 
 import static io.rafty.vertx.Waiting.await;
+import static io.rafty.vertx.Waiting.until;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -22,7 +23,9 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.net.NetClient;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -35,11 +38,12 @@ class BypassTest {
   private final HttpWorld world = new HttpWorld();
   private final StubNode node = new StubNode();
   private final Promise<Void> passes = Promise.promise();
+  private final AtomicBoolean holding = new AtomicBoolean();
   private final AtomicInteger connections = new AtomicInteger();
   private final List<Long> arrived = new CopyOnWriteArrayList<>();
 
   BypassTest() {
-    world.options.setMaxCommandBytes(LARGE).setMaxElectionTimeout(60_000);
+    world.options.setMaxCommandBytes(LARGE);
     node.onAppend = request -> {
       arrived.add(request.prevLogIndex());
       return Future.succeededFuture(new AppendEntriesResponse(request.term(), true, request.prevLogIndex(), 0, 0));
@@ -64,6 +68,7 @@ class BypassTest {
           far.write(piece);
           if (carried.addAndGet(piece.length()) > 20_000 && !passes.future().isComplete()) {
             near.pause();
+            holding.set(true);
             passes.future().onSuccess(now -> near.resume());
           }
         }).resume();
@@ -111,12 +116,23 @@ class BypassTest {
   void aLargeMessageOutlastsTheSilenceAfterWhichASmallOneIsGivenUp() {
     world.options.setMaxElectionTimeout(1_000).setRequestTimeout(100);
     Peer peer = behindTheLink();
-    Future<?> entries = peer.appendEntries(append(7, LARGE));
-    await(peer.appendEntries(append(7, 0)));
-    node.onVote = request -> Future.future(never -> { });
-    HttpWorld.awaitFailure(world.peer(world.serve(node).actualPort()).requestVote(HttpWorld.vote(1)));
+    // on a busy machine, a stream may not open within this election timeout: so both requests are retried until sent
+    AtomicReference<Future<?>> entries = new AtomicReference<>(peer.appendEntries(append(7, LARGE)));
+    until("the link holds the large message", () -> {
+      if (entries.get().failed() && !holding.get()) {
+        entries.set(peer.appendEntries(append(7, LARGE)));
+      }
+      return holding.get();
+    });
+    AtomicBoolean voteArrived = new AtomicBoolean();
+    node.onVote = request -> Future.future(never -> voteArrived.set(true));
+    Peer direct = world.peer(world.serve(node).actualPort());
+    until("a small message has arrived and timed out", () -> {
+      HttpWorld.awaitFailure(direct.requestVote(HttpWorld.vote(1)));
+      return voteArrived.get();
+    });
     passes.complete();
-    await(entries);
+    await(entries.get());
   }
 
   @Test

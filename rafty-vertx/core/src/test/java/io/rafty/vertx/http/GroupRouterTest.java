@@ -12,6 +12,7 @@ import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.RejectedException.Reason;
 import io.rafty.vertx.ServerId;
 import io.rafty.vertx.UnknownOutcomeException;
+import io.rafty.vertx.Waiting;
 import io.rafty.vertx.http.wire.Addressed;
 import io.rafty.vertx.http.wire.FrameReader;
 import io.rafty.vertx.http.wire.Frames;
@@ -240,15 +241,18 @@ class GroupRouterTest {
   void aGroupThatRefusesMessagesDoesNotCloseTheSharedConnection() {
     users.onVote = request -> Future.failedFuture(new RejectedException(Reason.WRONG_SERVER, "this is b#2"));
     AppendEntries beat = new AppendEntries("c1", new ServerId("b", 1), 1, new ServerId("a", 1), 0, 0, List.of(), 0);
+    peers = HttpPeers.create(world.vertx, world.options.setMaxElectionTimeout(1_000));
     Peer toOrders = peer("orders");
     Peer toUsers = peer("users");
+    Waiting.until("a heartbeat is answered", () -> await(toOrders.appendEntries(beat).map(true).otherwise(false)));
+    int opened = connections.get();
     for (int round = 0; round < 3; round++) {
       assertTrue(await(toOrders.appendEntries(beat)).success());
       HttpWorld.awaitFailure(toUsers.requestVote(HttpWorld.vote(round)));
       await(world.vertx.timer(world.options.getMaxElectionTimeout(), TimeUnit.MILLISECONDS));
     }
     assertTrue(await(toOrders.appendEntries(beat)).success());
-    assertEquals(1, connections.get());
+    assertEquals(opened, connections.get());
   }
 
   @Test

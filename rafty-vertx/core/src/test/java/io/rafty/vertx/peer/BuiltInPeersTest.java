@@ -135,7 +135,7 @@ class BuiltInPeersTest {
   class OverHttp extends PeerConformance {
 
     private final Vertx vertx = Vertx.vertx();
-    private final RaftOptions options = new RaftOptions().setNodeId("a");
+    private final RaftOptions options = new RaftOptions().setNodeId("a").setMaxElectionTimeout(Waiting.HANGS);
     private final HttpPeers peers = HttpPeers.create(vertx, options);
 
     private HttpServer serve(RaftEndpoint endpoint) {

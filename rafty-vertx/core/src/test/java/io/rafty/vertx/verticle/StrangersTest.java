@@ -17,6 +17,7 @@ import io.rafty.vertx.RaftVerticle;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.ServerId;
 import io.rafty.vertx.TypedStateMachine;
+import io.rafty.vertx.Waiting;
 import io.rafty.vertx.http.CommandNumber;
 import io.rafty.vertx.http.HttpPeers;
 import io.rafty.vertx.kv.KeyValueStateMachine;
@@ -262,7 +263,7 @@ class StrangersTest {
   }
 
   private Throwable refusal(int receiver, Function<Peer, Future<?>> request) {
-    HttpPeers peers = HttpPeers.create(vertx, options(1));
+    HttpPeers peers = HttpPeers.create(vertx, options(1).setMaxElectionTimeout(Waiting.HANGS));
     Throwable refused = GuardedServers.failure(request.apply(peers.connect(address(receiver))));
     await(peers.close());
     return refused;

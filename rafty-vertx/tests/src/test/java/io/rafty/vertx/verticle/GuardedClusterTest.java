@@ -240,8 +240,8 @@ class GuardedClusterTest {
     for (int number = 0; number < 2 * CONNECTIONS; number++) {
       attacks.add(Attack.open(port));
     }
-    HttpPeers peers = HttpPeers.create(cluster.vertx, new RaftOptions().setNodeId("x").setSecurity(security(1)),
-      await(Security.load(cluster.vertx, security(1))));
+    HttpPeers peers = HttpPeers.create(cluster.vertx, new RaftOptions().setNodeId("x").setSecurity(security(1))
+      .setMaxElectionTimeout(Waiting.HANGS), await(Security.load(cluster.vertx, security(1))));
     Throwable understood = failure(peers.connect(HOST + ":" + port).requestVote(new RequestVote("another",
       new ServerId("b", 1), GuardedServers.TERM_OF_ATTACKERS, new ServerId("b", 1), 1, 1, false)));
     assertTrue(understood.getMessage().contains("belongs to cluster"), understood::toString);

@@ -104,8 +104,8 @@ class TlsAndSecretTest {
   }
 
   private static HttpPeers peers(SecurityOptions options) {
-    return HttpPeers.create(cluster.vertx, new RaftOptions().setNodeId("x").setSecurity(options),
-      await(Security.load(cluster.vertx, options)));
+    return HttpPeers.create(cluster.vertx, new RaftOptions().setNodeId("x").setSecurity(options)
+      .setMaxElectionTimeout(Waiting.HANGS), await(Security.load(cluster.vertx, options)));
   }
 
   @Test

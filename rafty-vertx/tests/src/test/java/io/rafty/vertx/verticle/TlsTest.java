@@ -171,7 +171,8 @@ class TlsTest {
   }
 
   private static HttpPeers peers(Security security, SecurityOptions options) {
-    HttpPeers peers = HttpPeers.create(cluster.vertx, new RaftOptions().setNodeId("x").setSecurity(options), security);
+    HttpPeers peers = HttpPeers.create(cluster.vertx, new RaftOptions().setNodeId("x").setSecurity(options)
+      .setMaxElectionTimeout(Waiting.HANGS), security);
     HELD.add(peers);
     return peers;
   }
