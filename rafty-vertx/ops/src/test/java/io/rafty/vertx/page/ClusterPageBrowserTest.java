@@ -132,10 +132,10 @@ class ClusterPageBrowserTest {
     String repaired = servers.otherThan("1", leader());
     assertEquals(200, browser.evaluate("fetch('../repair', {method: 'POST', body: JSON.stringify({id: '" + repaired
       + "'}), headers: {'Content-Type': 'application/json'}}).then(response => response.status)"));
-    browser.until("document.querySelector('#feed').innerText.includes('Server " + repaired + " gets its vote')");
+    for (String step : List.of("is being repaired", "rejoins after a repair", "gets its vote")) {
+      browser.until("document.querySelector('#feed').innerText.includes('Server " + repaired + " " + step + "')");
+    }
     String feed = browser.text("#feed");
-    assertTrue(feed.contains("Server " + repaired + " is being repaired"), feed);
-    assertTrue(feed.contains("Server " + repaired + " rejoins after a repair"), feed);
     assertFalse(feed.contains("lost contact with server " + repaired) || feed.contains("is removed"), feed);
     browser.look(1400, 900, false);
     assertEquals(1, browser.evaluate("new Set([...document.querySelectorAll('#servers .server')]"
@@ -274,6 +274,25 @@ class ClusterPageBrowserTest {
       .reports("2", 9, new JsonObject().put("events", list(reset))));
     assertEquals("Server 2 is being repaired|Server 1 has lost contact with server 2",
       browser.evaluate("[...document.querySelectorAll('.what')].map(line => line.innerText).join('|')"));
+  }
+
+  /** The event of server 1 for a configuration in which server 2 has this incarnation. */
+  private static JsonObject withIncarnation(int incarnation) {
+    Member second = new Member("2", "127.0.0.1:2", MemberRole.VOTER, 1, incarnation, 0, "", false);
+    return new RaftEvent.ConfigurationChanged("1", new Configuration("c", List.of(FakeNode.voter("1"), second)))
+      .toJson().put("number", incarnation).put("ago", 5);
+  }
+
+  @Test
+  void aLateReportOfARepairCorrectsTheEventThatIsAlreadyShown() {
+    FakeNode fake = new FakeNode(FakeNode.voter("1"), FakeNode.voter("2"))
+      .reports("1", 9, new JsonObject().put("events", list(withIncarnation(1), withIncarnation(2))));
+    serve(fake);
+    assertTrue(browser.text("#feed").contains("Server 2 rejoins with an empty data folder"), browser.text("#feed"));
+    fake.reports("2", 9, new JsonObject().put("events",
+      list(new RaftEvent.ConfigurationChanged("2", Configuration.NONE).toJson().put("number", 1).put("ago", 2000))));
+    browser.until("document.querySelector('#feed').innerText.includes('Server 2 is being repaired')");
+    assertTrue(browser.text("#feed").contains("Server 2 rejoins after a repair"), browser.text("#feed"));
   }
 
   @Test

@@ -15,14 +15,14 @@ import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** A node whose members report what a test sets. */
 final class FakeNode {
 
   final AtomicInteger questions = new AtomicInteger();
-  private final Map<String, JsonObject> reports = new TreeMap<>();
+  private final Map<String, JsonObject> reports = new ConcurrentHashMap<>();
   private final List<Member> members;
   private final String own;
 
