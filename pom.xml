@@ -520,6 +520,10 @@
           <plugin>
             <artifactId>maven-surefire-plugin</artifactId>
             <configuration>
+              <systemPropertyVariables>
+                <!-- a randomized test does about ten times its usual work, so the limit for a hanging test grows too -->
+                <junit.jupiter.execution.timeout.default>30 m</junit.jupiter.execution.timeout.default>
+              </systemPropertyVariables>
               <includes combine.children="append">
                 <include>**/*MutationTrial.java</include>
               </includes>
@@ -553,6 +557,10 @@
             <configuration>
               <!-- trials measure time and use fixed ports -->
               <forkCount>1</forkCount>
+              <systemPropertyVariables>
+                <!-- as in the profile 'search' -->
+                <junit.jupiter.execution.timeout.default>30 m</junit.jupiter.execution.timeout.default>
+              </systemPropertyVariables>
               <includes combine.children="append">
                 <include>**/*Trial.java</include>
               </includes>
