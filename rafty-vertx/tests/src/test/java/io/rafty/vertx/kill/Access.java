@@ -61,7 +61,13 @@ final class Access {
   }
 
   Future<Answer> members(ServerProcess server, JsonObject change) {
-    return call(server, HttpMethod.POST, "/members", change.toBuffer());
+    return call(options(server, HttpMethod.POST, "/members").putHeader("Content-Type", "application/json"),
+      change.toBuffer());
+  }
+
+  /** Completes when the snapshot is durable, however long that takes. */
+  Future<Answer> snapshot(ServerProcess server) {
+    return call(options(server, HttpMethod.POST, "/snapshot").setIdleTimeout(0), Buffer.buffer());
   }
 
   Future<JsonObject> status(ServerProcess server) {
@@ -78,8 +84,15 @@ final class Access {
   }
 
   private Future<Answer> call(ServerProcess server, HttpMethod method, String path, Buffer body) {
-    RequestOptions options = new RequestOptions().setMethod(method).setHost("127.0.0.1").setPort(server.port())
+    return call(options(server, method, path), body);
+  }
+
+  private RequestOptions options(ServerProcess server, HttpMethod method, String path) {
+    return new RequestOptions().setMethod(method).setHost("127.0.0.1").setPort(server.port())
       .setURI(prefix + path).setConnectTimeout(CONNECT_MILLIS).setIdleTimeout(IDLE_MILLIS);
+  }
+
+  private Future<Answer> call(RequestOptions options, Buffer body) {
     Promise<Answer> answer = Promise.promise();
     // All on one context: on the thread of the test, an answer could arrive before its body has a handler.
     vertx.getOrCreateContext().runOnContext(begin -> client.request(options)

@@ -12,7 +12,10 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 
-/** A server with a {@link FileMachine} in its own process, which ends with its standard input. */
+/**
+ * A server with a {@link FileMachine} in its own process, which ends with its standard input. It takes snapshots only
+ * on request.
+ */
 final class BigServer {
 
   private BigServer() {
@@ -25,12 +28,12 @@ final class BigServer {
       .setPort(Integer.parseInt(args[1]))
       .setPeers(List.of(args[2].split(",")))
       .setDataFolder(args[3])
-      .setSnapshots(new SnapshotOptions().setLogBytes(Long.parseLong(args[4])));
+      .setSnapshots(new SnapshotOptions().setLogBytes(0));
     JournalServer.endWithStandardInput();
     Vertx vertx = Vertx.vertx();
     ProbedPeers peers = new ProbedPeers(HttpPeers.create(vertx, options));
     AtomicReference<Standstill> standstill = new AtomicReference<>(Standstill.watch(vertx));
-    FileMachine machine = new FileMachine(vertx, Path.of(args[3], "state"), Integer.parseInt(args[5]));
+    FileMachine machine = new FileMachine(vertx, Path.of(args[3], "state"), Integer.parseInt(args[4]));
     RaftVerticle verticle = RaftVerticle.create(options, machine).peers(peers)
       .routes((router, node) -> router.get("/probe").handler(context -> {
         try (Standstill before = standstill.getAndSet(Standstill.watch(vertx))) {

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.SnapshotOptions;
 import io.rafty.vertx.FreePorts;
+import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
@@ -32,7 +33,6 @@ class BigSnapshotTrial {
   private static final boolean BIG = Boolean.getBoolean("rafty.big.snapshot");
   private static final int STATE_MIB = BIG ? 1024 : 48;
   private static final int HEAP_MIB = BIG ? 256 : 32;
-  private static final long LOG_BYTES = BIG ? 2 << 20 : 256 << 10;
   private static final int BLOCKS = (STATE_MIB << 20) / FileMachine.BLOCK;
   private static final int FILLERS = 32;
   private static final long WRITE_EVERY_MILLIS = 10;
@@ -79,7 +79,10 @@ class BigSnapshotTrial {
       WRITE_EVERY_MILLIS);
     load.start(WRITE_EVERY_MILLIS);
     phase("calm", () -> samples * SAMPLE_MILLIS >= CALM_MILLIS);
-    phase("snapshots taken", () -> servers.stream().allMatch(server -> usage.snapshotsOf(server) >= 2));
+    // only the second snapshot compacts the log, so that a new server needs a snapshot
+    Future<?> taken = snapshotAll().compose(first -> snapshotAll());
+    phase("snapshots taken", taken::isComplete);
+    await(taken);
     start(FreePorts.take(1).get(0), ports);
     ServerProcess newcomer = servers.get(3);
     phase("snapshot installed", () -> votes(newcomer) && status(newcomer).getLong("lastApplied") > 0);
@@ -102,7 +105,7 @@ class BigSnapshotTrial {
     String peers = known.stream().map(peer -> "127.0.0.1:" + peer).collect(Collectors.joining(","));
     ServerProcess server = new ServerProcess(id, port, folder, List.of("-Xmx" + HEAP_MIB + "m",
       BigServer.class.getName(), id, String.valueOf(port), peers, folder.resolve(id).toString(),
-      String.valueOf(LOG_BYTES), String.valueOf(BLOCKS)));
+      String.valueOf(BLOCKS)));
     servers.add(server);
     server.start();
   }
@@ -133,6 +136,11 @@ class BigSnapshotTrial {
     for (Promise<Void> each : done) {
       await(each.future());
     }
+  }
+
+  private Future<?> snapshotAll() {
+    return Future.all(servers.stream().map(server -> access.snapshot(server)
+      .expecting(answer -> answer.status() == 200)).toList());
   }
 
   private boolean votes(ServerProcess server) {
