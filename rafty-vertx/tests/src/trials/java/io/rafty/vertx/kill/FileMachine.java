@@ -22,7 +22,7 @@ import java.util.zip.CRC32C;
 
 /**
  * A state that is larger than the memory: blocks in a file. The file need not survive the process, because the state
- * comes back from snapshot and log; so it is never synced. One worker thread does everything that touches it, in order.
+ * comes back from snapshot and log. One worker thread does everything that touches it, in order.
  *
  * <p>A snapshot has the state of one moment: before a block changes that the snapshot has not read yet, its old content
  * is copied.
@@ -31,6 +31,9 @@ final class FileMachine implements StateMachine {
 
   static final int BLOCK = 64 << 10;
 
+  /** Unsynced data must not pile up: the log on the same disk would stall, and a leader would step down. */
+  private static final int BYTES_PER_SYNC = 4 << 20;
+
   private static final byte FILL = 0;
   private static final byte WRITE = 1;
 
@@ -38,6 +41,7 @@ final class FileMachine implements StateMachine {
   private final Path folder;
   private final int blocks;
   private FileChannel file;
+  private long unsynced;
   private Optional<Cut> cut = Optional.empty();
 
   FileMachine(Vertx vertx, Path folder, int blocks) throws IOException {
@@ -81,9 +85,19 @@ final class FileMachine implements StateMachine {
       if (cut.isPresent()) {
         cut.get().keep(block);
       }
-      file.write(ByteBuffer.wrap(bytes), (long) block * BLOCK);
+      store(file, bytes, (long) block * BLOCK);
       return Buffer.buffer();
     });
+  }
+
+  private int store(FileChannel to, byte[] bytes, long position) throws IOException {
+    int written = to.write(ByteBuffer.wrap(bytes), position);
+    unsynced += written;
+    if (unsynced >= BYTES_PER_SYNC) {
+      to.force(false);
+      unsynced = 0;
+    }
+    return written;
   }
 
   /** Returns a digest of the whole state. */
@@ -124,7 +138,7 @@ final class FileMachine implements StateMachine {
   private void copy(ChunkSource chunks, FileChannel to, long position, Promise<Void> restored) {
     chunks.next().onFailure(restored::fail).onSuccess(chunk -> {
       if (chunk.isPresent()) {
-        work(() -> to.write(ByteBuffer.wrap(chunk.get().getBytes()), position)).onFailure(restored::fail)
+        work(() -> store(to, chunk.get().getBytes(), position)).onFailure(restored::fail)
           .onSuccess(written -> copy(chunks, to, position + written, restored));
       } else {
         work(() -> {
