@@ -36,6 +36,9 @@ class AddressesTrial {
   /** So many answers take a second or two: enough for servers to notice which server they have reached. */
   private static final int MANY = 1000;
 
+  /** The same while the leader cannot reach a running server, whose requests then wait for {@code requestTimeout}. */
+  private static final int SOME = 100;
+
   /** The same without a majority, when most requests time out. */
   private static final int FEW = 20;
 
@@ -63,6 +66,7 @@ class AddressesTrial {
   private final List<ServerProcess> servers = new ArrayList<>();
   private final Map<String, Address> homes = new TreeMap<>();
   private ServersUnderLoad load;
+  private int directWrites;
   private Optional<ServerProcess> oldMachine = Optional.empty();
 
   @BeforeEach
@@ -97,7 +101,7 @@ class AddressesTrial {
   private void swapRunningServers(ServerProcess one, ServerProcess other) {
     home(one).leadTo(other);
     home(other).leadTo(one);
-    letClientsWrite("while two servers are reached at each other's address");
+    letClientsWriteWhileHidden(List.of(one, other), "while two servers are reached at each other's address");
     home(one).leadTo(one);
     home(other).leadTo(other);
     awaitWhole("their addresses were swapped");
@@ -123,7 +127,7 @@ class AddressesTrial {
   private void hideTheLeaderBehindAFollower() {
     ServerProcess leader = load.awaitLeader("a leader to hide", 0).server();
     home(leader).leadTo(servers.get((servers.indexOf(leader) + 1) % SERVERS));
-    letClientsWrite("while the address of the leader leads to a follower");
+    letClientsWriteWhileHidden(List.of(leader), "while the address of the leader leads to a follower");
     home(leader).leadTo(leader);
     awaitWhole("the address of the leader led to a follower");
   }
@@ -172,6 +176,15 @@ class AddressesTrial {
   /** Lets clients write for a while, and checks that a majority answers them. */
   private void letClientsWrite(String what) {
     load.awaitAnswers(MANY, what);
+    load.awaitAcknowledgements(what);
+  }
+
+  /** Lets clients write for a while, and checks that each server with a correct address acknowledges a write. */
+  private void letClientsWriteWhileHidden(List<ServerProcess> hidden, String what) {
+    load.awaitAnswers(SOME, what);
+    servers.stream().filter(server -> !hidden.contains(server)).forEach(server ->
+      load.access().await("a write through server " + server.id() + " " + what, () ->
+        load.writers().write(server, "direct-" + ++directWrites).map(done -> Optional.of(server).filter(any -> done))));
     load.awaitAcknowledgements(what);
   }
 

@@ -34,6 +34,7 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Discovers and calls the other servers. Timeouts use the node's own clock, so a peer that never responds costs only a
@@ -57,6 +58,7 @@ public final class Peers implements NodeLoopParticipant {
   private final Optional<BooleanSupplier> idleLeaders;
   private final RivalClusterDetector watch;
   private final MessageCorruptionDetector transportCheck;
+  private final LeaderAddressCheck addressCheck;
   private final Discovery discovery;
   private final BooleanSupplier often;
   private List<NodeCondition> knownConditions = List.of();
@@ -86,6 +88,7 @@ public final class Peers implements NodeLoopParticipant {
     this.idleLeaders = idleLeaders;
     this.watch = new RivalClusterDetector(context, core, conditions, idleLeaders.isPresent());
     this.transportCheck = new MessageCorruptionDetector(context, conditions);
+    this.addressCheck = new LeaderAddressCheck(context, core, conditions);
     this.often = () -> core.clusterId().isEmpty() || watch.isAlert();
     this.discovery = new Discovery(context, peerCache.provider(), conditions, addresses -> {
       core.seeds(env.now(), addresses);
@@ -142,9 +145,11 @@ public final class Peers implements NodeLoopParticipant {
 
   @Override
   public void turn(Ready ready) {
+    addressCheck.forgetIfOutdated();
     if (!knownConditions.equals(conditions.all())) {
       knownConditions = conditions.all();
-      core.cannotCall(conditions.subjects(HealthConditionKind.CONNECTION_FAILING));
+      core.cannotCall(Stream.of(HealthConditionKind.CONNECTION_FAILING, HealthConditionKind.WRONG_LEADER_ADDRESS)
+        .flatMap(kind -> conditions.subjects(kind).stream()).toList());
     }
     for (int i = 0; i < ready.sends().size(); i++) {
       send(ready.sends().get(i));
@@ -177,6 +182,7 @@ public final class Peers implements NodeLoopParticipant {
     call(() -> peerCache.at(join.address(), env.now()).join(request), response -> {
       core.answered(env.now(), join, response);
       watch.answered(join.address(), response);
+      addressCheck.answered(join.address(), response);
       if (response.standing() == JoinResponse.Standing.OTHER_APPLICATION) {
         adviseMigration(join.address());
       }
@@ -288,6 +294,9 @@ public final class Peers implements NodeLoopParticipant {
     forwardedInTerm = term;
     promise.future().onComplete((result, failure) -> {
       forwarded -= term == forwardedInTerm ? 1 : 0;
+      if (term == core.term()) {
+        addressCheck.forwardEnded(address, failure);
+      }
       if (failure != null) {
         suspectLeader();
       }
