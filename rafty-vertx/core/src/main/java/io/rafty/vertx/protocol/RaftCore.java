@@ -281,7 +281,7 @@ public final class RaftCore {
     }
   }
 
-  /** These are all addresses to which no connection can be opened. */
+  /** These are all addresses that accept no connection, or lead to the wrong server. */
   public void cannotCall(List<String> addresses) {
     following.cannotCall(addresses);
   }

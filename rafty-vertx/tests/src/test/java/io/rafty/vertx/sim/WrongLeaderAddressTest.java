@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.rafty.vertx.NodeCondition;
 import io.rafty.vertx.Simulated;
 import java.util.List;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -24,8 +24,7 @@ class WrongLeaderAddressTest {
   private long term;
   private List<SimServer> followers;
 
-  @BeforeEach
-  void start() {
+  private void start() {
     cluster.start("1", "2", "3", "4", "5").run(10_000);
     leader = cluster.leader().orElseThrow();
     term = leader.state().term();
@@ -34,7 +33,9 @@ class WrongLeaderAddressTest {
 
   @ParameterizedTest
   @EnumSource
+  @Tag("full")
   void theLeaderTransfersLeadershipIfNoQuorumReachesIt(Recipient recipient) {
+    start();
     String instead = recipient == Recipient.OTHER_CLUSTER ? "other" : followers.get(3).address();
     if (recipient == Recipient.OTHER_CLUSTER) {
       cluster.addNeighbour().start(instead);
@@ -48,36 +49,64 @@ class WrongLeaderAddressTest {
 
     for (SimServer follower : followers) {
       cluster.await(cluster.request(follower.id(), "through " + follower.id()));
-      assertEquals(List.of(), reported(follower));
     }
+    assertEquals(1, reported(followers.get(0)).size(), "the cause stays visible under the new leader");
   }
 
   @Test
-  void aSingleMisdirectedFollowerNamesTheCauseUntilARequestSucceeds() {
+  void aSingleMisdirectedFollowerNamesTheCauseUntilTheAddressIsCorrect() {
+    start();
     SimServer follower = followers.get(0);
-    misdirectAndRequest(follower, follower.address(), 9_000);
-    cluster.run(9_001);
-    assertEquals(List.of("the address " + leader.address() + " of leader '" + leader.id() + "' leads to server '"
-      + follower.id() + "', so this server cannot forward requests: check the DNS record or the proxy for that"
-      + " address"), reported(follower));
-
-    cluster.await(cluster.request(follower.id(), "after the correction"));
-
-    assertEquals(List.of(), reported(follower));
+    misdirectAndRequest(follower, follower.address(), 21_000);
     assertLeaderStays();
-  }
-
-  @Test
-  void theConditionEndsWithoutFurtherRequests() {
-    SimServer follower = followers.get(0);
-    misdirectAndRequest(follower, follower.address(), 9_000);
-    cluster.runUntil("the condition", 3_000, () -> !reported(follower).isEmpty());
+    assertEquals(List.of("the address " + leader.address() + " of member '" + leader.id() + "' leads to server '"
+      + follower.id() + "': check the DNS record or the proxy for that address"), reported(follower));
     cluster.runUntil("the end of the condition", 20_000, () -> reported(follower).isEmpty());
-    assertLeaderStays();
   }
 
   @Test
+  @Tag("full")
+  void theConditionEndsWhenTheWrongServerStops() {
+    start();
+    SimServer follower = followers.get(0);
+    SimServer other = cluster.addNeighbour().start("other").server("other");
+    cluster.run(5_000);
+    misdirectAndRequest(follower, other.address(), HOUR_MILLIS);
+    cluster.runUntil("the condition", 5_000, () -> !reported(follower).isEmpty());
+    other.crash();
+    cluster.runUntil("the end of the condition", 5_000, () -> reported(follower).isEmpty());
+  }
+
+  @Test
+  @Tag("full")
+  void theConditionEndsWhenTheMemberLeaves() {
+    start();
+    SimServer follower = followers.get(0);
+    misdirectAndRequest(follower, follower.address(), HOUR_MILLIS);
+    cluster.runUntil("the condition", 5_000, () -> !reported(follower).isEmpty());
+    leader.node().leave(10_000);
+    cluster.runUntil("the end of the condition", 20_000, () -> reported(follower).isEmpty());
+  }
+
+  @Test
+  @Tag("full")
+  void priorityBringsTheLeaderBackOnlyWhenItsAddressIsCorrect() {
+    cluster.limits(options -> options.setPriority(9 - Integer.parseInt(options.getNodeId())));
+    start();
+    SimServer successor = cluster.server("2");
+    followers.stream().filter(follower -> follower != successor)
+      .forEach(follower -> misdirectAndRequest(follower, follower.address(), 100_000));
+    cluster.runUntil("the transfer", 10_000, () -> successor.state().isLeader());
+    cluster.run(90_000);
+    assertEquals(term + 1, successor.state().term(), cluster::describe);
+    cluster.runUntil("the return of the leader", 40_000, () -> leader.state().isLeader());
+  }
+
+  @Test
+  @Tag("full")
   void aShortMisdirectionDoesNotMoveLeadership() {
+    cluster.limits(options -> options.setRequestTimeout(2_000));
+    start();
     followers.forEach(follower -> misdirectAndRequest(follower, follower.address(), 2_500));
     assertLeaderStays();
   }
@@ -88,7 +117,7 @@ class WrongLeaderAddressTest {
   }
 
   private static List<String> reported(SimServer server) {
-    return server.node().conditions().stream().filter(condition -> condition.kind().equals("wrong-leader-address"))
+    return server.node().conditions().stream().filter(condition -> condition.kind().equals("wrong-address"))
       .map(NodeCondition::detail).toList();
   }
 

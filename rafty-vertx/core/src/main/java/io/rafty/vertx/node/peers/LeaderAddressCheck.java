@@ -6,28 +6,33 @@ import io.rafty.vertx.conditions.HealthConditions;
 import io.rafty.vertx.message.JoinResponse;
 import io.rafty.vertx.node.NodeContext;
 import io.rafty.vertx.protocol.RaftCore;
-import org.jspecify.annotations.Nullable;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
 /**
  * Detects that the leader's address leads to another server. Connections succeed and heartbeats arrive in that case,
  * and a forwarded request does not name its recipient. The rejections of such requests also occur during an election,
  * so they prove nothing: if they continue, this class asks the server at that address for its identity.
  *
- * <p>Only rejections cause a probe. Periodic probes would keep the connection to the wrong server open after a proxy
- * has been corrected.
+ * <p>A wrong address is probed until it is correct, even under another leader. Otherwise, a priority would bring the
+ * unreachable leader back again and again.
  */
 final class LeaderAddressCheck {
 
-  /** Longer than the leader waits before it transfers its leadership, so that a single failed request is enough. */
-  private static final int FORGET_AFTER_TIMEOUTS = 10;
+  /** By default, an unused connection closes sooner. Behind a proxy, only a new connection sees a correction. */
+  private static final int MAX_PAUSE_TIMEOUTS = 16;
+
+  private record Finding(String memberId, long since, long nextProbe) {
+  }
 
   private final NodeContext context;
   private final RaftCore core;
   private final HealthConditions conditions;
-  /** The leader's address if the last request to it was rejected for lack of a leader; otherwise empty. */
-  private String suspect = "";
-  private long suspectTerm;
-  private long nextProbe;
+  private final Map<String, Finding> wrongAddresses = new TreeMap<>();
+  /** The last term in which a forwarded request was rejected for lack of a leader. */
+  private long rejectedInTerm;
+  private long nextLeaderProbe;
 
   LeaderAddressCheck(NodeContext context, RaftCore core, HealthConditions conditions) {
     this.context = context;
@@ -35,62 +40,84 @@ final class LeaderAddressCheck {
     this.conditions = conditions;
   }
 
-  /** A request that was forwarded to that address in the current term has ended. */
-  void forwardEnded(String address, @Nullable Throwable failure) {
-    if (failure == null) {
-      reset();
-    } else if (failure instanceof RejectedException rejected && address.equals(core.leaderAddress())) {
+  /** A request that was forwarded to that address has failed. */
+  void forwardFailed(String address, Throwable failure) {
+    if (failure instanceof RejectedException rejected && address.equals(core.leaderAddress())) {
       switch (rejected.reason()) {
-        case NO_LEADER, NOT_LEADER, TOO_MANY_HOPS, STOPPED -> probeIfDue(address);
+        case NO_LEADER, NOT_LEADER, TOO_MANY_HOPS, STOPPED -> probeLeaderIfDue(context.now());
         default -> { }
       }
     }
   }
 
-  private void probeIfDue(String address) {
-    forgetIfOutdated();
-    long now = context.now();
-    if (suspect.isEmpty()) {
-      suspect = address;
-      suspectTerm = core.term();
-      nextProbe = now + context.options().getMaxElectionTimeout();
-    } else if (now >= nextProbe) {
-      nextProbe = now + context.options().getMaxElectionTimeout();
-      core.members().askForCluster(address, false);
+  private void probeLeaderIfDue(long now) {
+    if (rejectedInTerm != core.term()) {
+      rejectedInTerm = core.term();
+      nextLeaderProbe = now + timeout();
+    } else if (now >= nextLeaderProbe) {
+      nextLeaderProbe = now + timeout();
+      core.members().askForCluster(core.leaderAddress(), false);
       context.wake();
     }
   }
 
   /** The server at that address has responded to a probe or a join request. */
   void answered(String address, JoinResponse response) {
-    forgetIfOutdated();
-    if (!address.equals(suspect)) {
+    Finding finding = wrongAddresses.get(address);
+    if (rejectedInTerm == core.term() && address.equals(core.leaderAddress())
+      && (finding == null || !finding.memberId().equals(core.leaderId()))) {
+      finding = new Finding(core.leaderId(), context.now(), context.now() + timeout());
+    }
+    if (finding == null) {
       return;
     }
     boolean sameCluster = response.configuration().clusterId().equals(core.clusterId());
-    if (sameCluster && response.server().name().equals(core.leaderId())) {
-      reset();
-    } else {
-      conditions.set(HealthConditionKind.WRONG_LEADER_ADDRESS, address, "the address " + address + " of leader '"
-        + core.leaderId() + "' leads to server '" + response.server().name() + "'"
-        + (sameCluster ? "" : " outside this cluster")
-        + ", so this server cannot forward requests: check the DNS record or the proxy for that address");
+    // a member that has lost its disk is at the right address, although it belongs to no cluster yet
+    if ((sameCluster || response.standing() == JoinResponse.Standing.FRESH)
+      && response.server().name().equals(finding.memberId())) {
+      forget(address);
+      return;
+    }
+    wrongAddresses.put(address, finding);
+    conditions.set(HealthConditionKind.WRONG_ADDRESS, address, "the address " + address + " of member '"
+      + finding.memberId() + "' leads to server '" + response.server().name() + "'"
+      + (sameCluster ? "" : " outside this cluster") + ": check the DNS record or the proxy for that address");
+  }
+
+  /** That address no longer leads to a wrong server, as far as this server can tell. */
+  void forget(String address) {
+    if (wrongAddresses.remove(address) != null) {
+      conditions.clear(HealthConditionKind.WRONG_ADDRESS, address);
     }
   }
 
-  /** Ends the condition if the leader has changed, or if no request has been rejected for a long time. */
-  void forgetIfOutdated() {
-    if (!suspect.isEmpty() && (suspectTerm != core.term() || !suspect.equals(core.leaderAddress())
-      || context.now() - nextProbe > FORGET_AFTER_TIMEOUTS * context.options().getMaxElectionTimeout())) {
-      reset();
+  void tick(long now) {
+    if (now >= deadline()) {
+      List.copyOf(wrongAddresses.keySet()).forEach(address -> probeAgainIfDue(now, address));
     }
   }
 
-  private void reset() {
-    if (!suspect.isEmpty()) {
-      String address = suspect;
-      suspect = "";
-      conditions.clear(HealthConditionKind.WRONG_LEADER_ADDRESS, address);
+  private void probeAgainIfDue(long now, String address) {
+    Finding finding = wrongAddresses.get(address);
+    if (finding == null || now < finding.nextProbe()) {
+      return;
     }
+    if (core.state().configuration().member(finding.memberId()).filter(member -> member.address().equals(address))
+      .isEmpty()) {
+      forget(address);
+      return;
+    }
+    long pause = Math.max(timeout(), Math.min((now - finding.since()) / 2, MAX_PAUSE_TIMEOUTS * timeout()));
+    wrongAddresses.put(address, new Finding(finding.memberId(), finding.since(), now + pause));
+    core.members().askForCluster(address, false);
+  }
+
+  long deadline() {
+    return wrongAddresses.isEmpty() ? Long.MAX_VALUE
+      : wrongAddresses.values().stream().mapToLong(Finding::nextProbe).min().orElseThrow();
+  }
+
+  private long timeout() {
+    return context.options().getMaxElectionTimeout();
   }
 }

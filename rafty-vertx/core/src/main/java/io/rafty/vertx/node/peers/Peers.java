@@ -145,10 +145,9 @@ public final class Peers implements NodeLoopParticipant {
 
   @Override
   public void turn(Ready ready) {
-    addressCheck.forgetIfOutdated();
     if (!knownConditions.equals(conditions.all())) {
       knownConditions = conditions.all();
-      core.cannotCall(Stream.of(HealthConditionKind.CONNECTION_FAILING, HealthConditionKind.WRONG_LEADER_ADDRESS)
+      core.cannotCall(Stream.of(HealthConditionKind.CONNECTION_FAILING, HealthConditionKind.WRONG_ADDRESS)
         .flatMap(kind -> conditions.subjects(kind).stream()).toList());
     }
     for (int i = 0; i < ready.sends().size(); i++) {
@@ -192,6 +191,7 @@ public final class Peers implements NodeLoopParticipant {
     }, () -> {
       core.lost(env.now(), join);
       watch.silent(join.address());
+      addressCheck.forget(join.address());
     });
   }
 
@@ -294,10 +294,8 @@ public final class Peers implements NodeLoopParticipant {
     forwardedInTerm = term;
     promise.future().onComplete((result, failure) -> {
       forwarded -= term == forwardedInTerm ? 1 : 0;
-      if (term == core.term()) {
-        addressCheck.forwardEnded(address, failure);
-      }
       if (failure != null) {
+        addressCheck.forwardFailed(address, failure);
         suspectLeader();
       }
     });
@@ -367,6 +365,7 @@ public final class Peers implements NodeLoopParticipant {
       listen();
     }
     discovery.tick(now, often);
+    addressCheck.tick(now);
     messages.expire(now);
     commands.expire(now);
     peerCache.tick(now, core.state().configuration(), options);
@@ -375,7 +374,8 @@ public final class Peers implements NodeLoopParticipant {
 
   @Override
   public long deadline() {
-    return Math.min(discovery.deadline(), Math.min(messages.deadline(), commands.deadline()));
+    return Math.min(Math.min(discovery.deadline(), addressCheck.deadline()),
+      Math.min(messages.deadline(), commands.deadline()));
   }
 
   /** The node stops: the outcome of forwarded requests stays unknown. */

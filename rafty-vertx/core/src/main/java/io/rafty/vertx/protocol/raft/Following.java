@@ -18,7 +18,7 @@ public final class Following {
     this.replica = replica;
   }
 
-  /** No connection can be opened to these addresses. Each acknowledgement tells the leader. */
+  /** The members at these addresses cannot be reached. Each acknowledgement tells the leader. */
   public void cannotCall(List<String> addresses) {
     unreachable = addresses;
   }
