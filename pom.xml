@@ -460,6 +460,8 @@
       <properties>
         <excludedGroups/>
         <maven.test.redirectTestOutputToFile>false</maven.test.redirectTestOutputToFile>
+        <!-- A run with many seeds can take hours. JUnit's timeout still ends a test that hangs. -->
+        <surefire.timeout>0</surefire.timeout>
         <argLine>-Xmx3g -XX:+UseParallelGC</argLine>
         <simulated.tag>no-such-tag</simulated.tag>
         <simulated.phase>none</simulated.phase>
