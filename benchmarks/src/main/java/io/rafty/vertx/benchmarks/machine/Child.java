@@ -68,6 +68,7 @@ public final class Child implements AutoCloseable {
     List<String> command = new ArrayList<>(launcher);
     command.addAll(List.of(JAVA, "-Djava.io.tmpdir=" + System.getProperty("java.io.tmpdir"),
       "-cp", System.getProperty("java.class.path")));
+    command.add(Scratch.jvmOption());
     command.addAll(jvm);
     command.addAll(Stream.of(System.getProperty("rafty.benchmarks.jvm", "").split(" "))
       .filter(each -> !each.isBlank()).toList());

@@ -23,6 +23,11 @@ public record Scratch(Path path) implements AutoCloseable {
     return new Scratch(Files.createTempDirectory(Files.createDirectories(parent()), "run"));
   }
 
+  /** The option that makes a child JVM write to the same disk as this JVM. */
+  static String jvmOption() {
+    return "-D" + ELSEWHERE + "=" + parent();
+  }
+
   private static Path parent() {
     return Optional.ofNullable(System.getProperty(ELSEWHERE)).map(Path::of).orElseGet(() -> {
       try {
