@@ -3,7 +3,6 @@ package io.rafty.vertx.benchmarks.report;
 import io.rafty.vertx.benchmarks.load.Metric;
 import java.math.BigDecimal;
 import java.math.MathContext;
-import java.text.NumberFormat;
 import java.util.Locale;
 
 /** The one number in a cell of the manual or README. */
@@ -44,11 +43,9 @@ record Figure(String subject, String name, Metric metric, Statistic statistic) {
 
   /** Three significant digits, but at most two decimals. */
   static String number(double value) {
-    double rounded = BigDecimal.valueOf(value).round(THREE_DIGITS).doubleValue();
-    NumberFormat format = NumberFormat.getNumberInstance(Locale.ROOT);
-    int decimals = rounded == 0 || rounded >= 100 ? 0 : rounded >= 10 ? 1 : 2;
-    format.setMinimumFractionDigits(decimals);
-    format.setMaximumFractionDigits(decimals);
-    return format.format(rounded);
+    // Below 1, the format does the rounding. Rounding twice could change the last digit.
+    double shown = value < 1 ? value : BigDecimal.valueOf(value).round(THREE_DIGITS).doubleValue();
+    String format = shown == 0 || shown >= 100 ? "%,.0f" : shown >= 10 ? "%.1f" : "%.2f";
+    return String.format(Locale.ROOT, format, shown);
   }
 }

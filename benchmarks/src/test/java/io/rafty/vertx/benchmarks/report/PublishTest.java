@@ -159,4 +159,12 @@ class PublishTest {
     assertEquals(List.of("0", "0.65", "4.01", "10.0", "211", "1,000", "9,660"),
       DoubleStream.of(0, 0.6512, 4.011, 9.999, 211.4, 999.7, 9_655).mapToObj(Figure::number).toList());
   }
+
+  @Test
+  void theManualAndTheReportRoundLatenciesAlike() {
+    for (int step = 1_000; step < 20_000; step++) {
+      double millis = step / 10_000.0;
+      assertEquals(Spread.number(millis), Figure.number(millis), millis + " ms");
+    }
+  }
 }
