@@ -550,7 +550,8 @@
         <rafty.search>long</rafty.search>
         <testkit.seeds/>
         <surefire.timeout>0</surefire.timeout>
-        <argLine>-Xmx2g</argLine>
+        <!-- ExplorerTrial retains about 2 GB -->
+        <argLine>-Xmx4g</argLine>
       </properties>
       <build>
         <plugins>

@@ -70,15 +70,14 @@ class ExplorerTest {
 
   /** Prints how far it got, and fails with the shortest trace to a broken rule. */
   static void breakNothing(List<Scope> scopes, Set<Judge> judges, int states) {
-    StringBuilder table = new StringBuilder(Scope.HEAD);
+    System.out.print(Scope.HEAD);
     for (Scope scope : scopes) {
       long began = System.nanoTime();
       Explorer.Report report = scope.explore(judges, states);
-      table.append(scope.line(report, System.nanoTime() - began));
+      System.out.print(scope.line(report, System.nanoTime() - began));
       report.verdict().ifPresent(verdict -> fail(report.trace().orElseThrow().explained(verdict)
         + "\nput these lines into src/test/resources/traces/new.trace, and play them with:"
         + " ./mvnw -B -f rafty-vertx test -Dtest=TracesTest"));
     }
-    System.out.println(table);
   }
 }

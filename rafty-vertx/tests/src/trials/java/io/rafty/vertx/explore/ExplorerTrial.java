@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Timeout;
 
 /**
  * Explores ten million states of each scope, or {@code -Drafty.explore.states=N}, with every judge and all faults. This
- * takes seven minutes and 2.5 GB, so give it more memory: {@code -DargLine=-Xmx4g}.
+ * takes about 25 minutes at 2 GHz, and needs the heap of {@code -Ptrials}.
  */
 class ExplorerTrial {
 
