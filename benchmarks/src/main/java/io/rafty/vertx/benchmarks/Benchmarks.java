@@ -42,6 +42,7 @@ public final class Benchmarks {
       jmh          JMH, with its arguments: Election and Replication (latency), Request (throughput), Parts
     """;
 
+  private static final int MEASUREMENT_FAILED = 1;
   private static final int WRONG_ARGUMENTS = 64;
 
   /** Servers in this process would bury the results in their logs. */
@@ -70,20 +71,16 @@ public final class Benchmarks {
 
   private static void asked(String what, Choices choices, List<String> args) throws Exception {
     switch (what) {
-      case "compare" -> compare(choices, args);
+      case "compare" -> exitUnless(new Compare(choices).run(args));
       case "publish" -> Compare.publish(choices);
-      case "ratios" -> {
-        if (!new RatiosRun(choices).run(args)) {
-          System.exit(1);
-        }
-      }
-      case "cluster" -> ClusterRun.run(choices, args);
+      case "ratios" -> exitUnless(new RatiosRun(choices).run(args));
+      case "cluster" -> exitUnless(ClusterRun.run(choices, args));
       case "publish-cluster" -> ClusterRun.publish(choices);
-      case "throughput" -> new LoadRun(List.of(Kind.WRITE), false).run(choices);
-      case "replication" -> new LoadRun(List.of(Kind.WRITE, Kind.WRITE_AT_FOLLOWER), false).run(choices);
-      case "reads" -> new LoadRun(List.of(Kind.READ, Kind.READ_AT_FOLLOWER), false).run(choices);
-      case "leases" -> new LoadRun(List.of(Kind.READ), true).run(choices);
-      case "election" -> ElectionRun.run(choices);
+      case "throughput" -> exitUnless(new LoadRun(List.of(Kind.WRITE), false).run(choices));
+      case "replication" -> exitUnless(new LoadRun(List.of(Kind.WRITE, Kind.WRITE_AT_FOLLOWER), false).run(choices));
+      case "reads" -> exitUnless(new LoadRun(List.of(Kind.READ, Kind.READ_AT_FOLLOWER), false).run(choices));
+      case "leases" -> exitUnless(new LoadRun(List.of(Kind.READ), true).run(choices));
+      case "election" -> exitUnless(ElectionRun.run(choices));
       case "idle-groups" -> IdleGroups.run(choices);
       case "limits" -> {
         choices.check();
@@ -96,11 +93,10 @@ public final class Benchmarks {
     }
   }
 
-  private static void compare(Choices choices, List<String> args) throws Exception {
-    List<String> failed = new Compare(choices).run(args);
-    if (!failed.isEmpty()) {
-      System.err.println("some parts have no new results; repeat them with parts=" + String.join(",", failed));
-      System.exit(1);
+  private static void exitUnless(boolean complete) {
+    if (!complete) {
+      System.err.println("a measurement has failed, so the results above are incomplete");
+      System.exit(MEASUREMENT_FAILED);
     }
   }
 }

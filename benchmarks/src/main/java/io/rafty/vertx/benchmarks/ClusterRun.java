@@ -18,7 +18,8 @@ final class ClusterRun {
   private ClusterRun() {
   }
 
-  static void run(Choices choices, List<String> arguments) throws Exception {
+  /** Returns false if a measurement has failed. */
+  static boolean run(Choices choices, List<String> arguments) throws Exception {
     List<String> parts = choices.texts("parts", "faults,costs", List.of("faults", "costs"));
     List<String> managers = choices.texts("contenders", String.join(",", Manager.NAMES), Manager.NAMES);
     List<String> faults = choices.texts("faults", String.join(",", Faults.ALL), Faults.ALL);
@@ -28,6 +29,7 @@ final class ClusterRun {
     int patience = choices.number("patience", 60, 1);
     Path folder = folder(choices);
     Files.createDirectories(folder);
+    boolean complete = true;
     for (String part : parts) {
       Results results = new Results();
       Machine machine = Machine.look(arguments);
@@ -45,12 +47,16 @@ final class ClusterRun {
             }
           } catch (IllegalStateException e) {
             results.note("The run '" + run + "' of " + manager + " ended early: " + e.getMessage() + ".");
+            complete = false;
           }
           results.write(folder, part);
         }
       }
+      // That a cluster does not recover from a fault in time is a result.
+      complete &= part.equals("faults") || results.isComplete();
     }
     new ClusterReport(Results.read(folder), Manager.NAMES).write(folder);
+    return complete;
   }
 
   static void publish(Choices choices) throws IOException {

@@ -108,8 +108,8 @@ final class Compare {
     return Results.read(folder);
   }
 
-  /** A part that fails keeps its earlier file, and the other parts go on. Returns the parts that failed. */
-  List<String> run(List<String> arguments) throws Exception {
+  /** A part that fails keeps its earlier file, and the other parts go on. Returns false after any failure. */
+  boolean run(List<String> arguments) throws Exception {
     Files.createDirectories(folder);
     Machine machine = Machine.look(arguments);
     String limits;
@@ -131,6 +131,9 @@ final class Compare {
           measure(part, round, results);
         }
         results.write(folder, part);
+        if (!results.isComplete()) {
+          failed.add(part);
+        }
       } catch (IllegalStateException e) {
         System.err.println(part + " failed: " + e.getMessage());
         failed.add(part);
@@ -141,7 +144,10 @@ final class Compare {
     Report report = new Report(Results.read(folder));
     System.out.println(report.summary());
     report.write(folder);
-    return failed;
+    if (!failed.isEmpty()) {
+      System.err.println("some parts lack new results; repeat them with parts=" + String.join(",", failed));
+    }
+    return failed.isEmpty();
   }
 
   private void measure(String part, int round, Results results) throws Exception {

@@ -24,7 +24,8 @@ final class ElectionRun {
   private ElectionRun() {
   }
 
-  static void run(Choices choices) throws Exception {
+  /** Returns false if a measurement has failed. */
+  static boolean run(Choices choices) throws Exception {
     List<Integer> nodes = choices.numbers("nodes", "3", 2);
     List<Integer> timeouts = choices.numbers("timeout", "0,150", 0);
     List<Subject> contenders = SubjectParser.chosen(choices);
@@ -56,6 +57,7 @@ final class ElectionRun {
       }
     }
     System.out.println(results.summary());
+    return results.isComplete();
   }
 
   /**

@@ -32,7 +32,8 @@ final class LoadRun {
     this.leases = leases;
   }
 
-  void run(Choices choices) throws IOException, InterruptedException {
+  /** Returns false if a measurement has failed. */
+  boolean run(Choices choices) throws IOException, InterruptedException {
     List<Integer> nodes = choices.numbers("nodes", "3", 1);
     List<String> transports = choices.texts("transport", HTTP, List.of(HTTP, "inProcess"));
     List<String> logs = choices.texts("log", FILE, List.of(FILE, "memory"));
@@ -62,6 +63,7 @@ final class LoadRun {
       }
     }
     System.out.println(results.summary());
+    return results.isComplete();
   }
 
   /** The warm-up has the most outstanding requests, and is shown, too. */

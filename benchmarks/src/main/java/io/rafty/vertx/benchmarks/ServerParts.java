@@ -89,8 +89,8 @@ record ServerParts(Timing timing, List<Product> products, Results results) {
         Servers servers = all.get(i);
         Usage used = Usage.now(servers.pids()).since(before.get(i));
         servers.checkAlive();
-        results.add(products.get(i).name(), Names.IDLE, beside.with(Metric.BUSY, used.percentOfCore(used.servers())));
-        results.add(products.get(i).name(), Names.AT_REST, beside.with(Metric.RESIDENT, servers.residentMib()));
+        addUsage(products.get(i).name(), Names.IDLE, beside.with(Metric.BUSY, used.percentOfCore(used.servers())));
+        addUsage(products.get(i).name(), Names.AT_REST, beside.with(Metric.RESIDENT, servers.residentMib()));
       }
     } finally {
       for (Servers servers : all) {
@@ -103,7 +103,7 @@ record ServerParts(Timing timing, List<Product> products, Results results) {
     withEach((product, servers) -> {
       measure(product, servers, servers.puts(),
         timing.coldToWarm(Names.http(256), MANY, timing.next(Names.http(64), FEW)));
-      results.add(product.name(), Names.AFTER_LOAD, Sample.of(Metric.RESIDENT, servers.residentMib()));
+      addUsage(product.name(), Names.AFTER_LOAD, Sample.of(Metric.RESIDENT, servers.residentMib()));
     });
   }
 
@@ -140,6 +140,13 @@ record ServerParts(Timing timing, List<Product> products, Results results) {
           results.add(product.name(), step.name(), Sample.FAILED);
         }
       }
+    }
+  }
+
+  /** Some operating systems do not report the usage of a process, which must not count as a failed measurement. */
+  private void addUsage(String product, String name, Sample usage) {
+    if (!usage.figures().isEmpty()) {
+      results.add(product, name, usage);
     }
   }
 }

@@ -48,6 +48,11 @@ public final class Results {
     System.out.println(sentence);
   }
 
+  /** False if a measurement was tried, but gave no figure. */
+  public boolean isComplete() {
+    return all.stream().noneMatch(each -> each.sample.figures().isEmpty());
+  }
+
   /** Without the baseline, since the documentation describes this release. */
   Results forPublication() {
     return without((subject, name) -> subject.endsWith(Baseline.NAME), note -> note.startsWith("The " + Baseline.NAME));
