@@ -96,8 +96,9 @@ final class Damages {
   /** A damaged backup. Often its header gets a valid checksum again: an attacker can do that. */
   byte[] damagedBackup(byte[] whole) {
     byte[] bytes = whole.clone();
-    int end = BACKUP_JSON_AT + ByteBuffer.wrap(bytes).getInt(BACKUP_JSON_LENGTH_AT);
-    if (random.nextInt(4) == 0) {
+    // The input may be damaged already, so that the end of its header is unknown.
+    int end = bytes.length < BACKUP_JSON_AT ? 0 : BACKUP_JSON_AT + ByteBuffer.wrap(bytes).getInt(BACKUP_JSON_LENGTH_AT);
+    if (random.nextInt(4) == 0 || end <= 0 || end > bytes.length) {
       return damaged("the backup", bytes);
     }
     for (int times = random.nextInt(1, 4); times > 0; times--) {
