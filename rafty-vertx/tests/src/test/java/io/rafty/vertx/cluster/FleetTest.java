@@ -55,6 +55,13 @@ class FleetTest {
     FleetSeeds.run("CHURN", 454, 1);
   }
 
+  /** In this seed, a frozen node is removed, and all remaining members close before it can rejoin. */
+  @Test
+  @Tag("full")
+  void aRemovedNodeRecoversAfterAllMembersHaveClosed() {
+    FleetSeeds.run("HAVOC", 102, 1);
+  }
+
   @Test
   void aLeaderThatHasStoodStillDoesNotRemoveANodeThatIsBackMeanwhile() {
     fleet.data.unusedUntil(Long.MAX_VALUE);

@@ -113,7 +113,7 @@ final class LocksAndCounters {
   void mayLoseLastWrites(SimNode victim) {
     majorityDied = true;
     origin(victim).filter(origin -> fleet.staying().stream().noneMatch(other -> other != victim
-      && other.host.state(DataGroup.NAME).filter(LocksAndCounters::isCopy).isPresent()
+      && other.host.state(DataGroup.NAME).filter(state -> isCopy(state) && !wasRemoved(state)).isPresent()
       && origin(other).equals(Optional.of(origin)))).ifPresent(origin -> {
         discarded.add(origin);
         allCopiesDied = true;
@@ -124,6 +124,14 @@ final class LocksAndCounters {
   private static boolean isCopy(NodeState state) {
     return state.configuration().isVoter(state.id())
       || state.configuration().member(state.id()).filter(own -> own.since() <= state.commitIndex()).isPresent();
+  }
+
+  /** A replica in memory that its cluster has removed is dropped as soon as its node learns of the removal. */
+  private boolean wasRemoved(NodeState replica) {
+    return fleet.options.getDataFolder().isEmpty() && Voters.states(DataGroup.NAME, fleet.nodes()).stream()
+      .filter(other -> other.commitIndex() > replica.lastIndex()).map(NodeState::configuration)
+      .filter(newer -> newer.clusterId().equals(replica.configuration().clusterId()))
+      .anyMatch(newer -> newer.everybody().stream().noneMatch(member -> member.id().equals(replica.id())));
   }
 
   void everyNodeHasAll() {
