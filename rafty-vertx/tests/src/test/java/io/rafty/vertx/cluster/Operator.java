@@ -9,9 +9,11 @@ import java.util.TreeSet;
 final class Operator {
 
   private static final long REACTION_MILLIS = 4 * Fleet.NODE_TIMEOUT;
+  private static final String RESTART_ADVICE = "stop all nodes that report this message";
 
   private final Fleet fleet;
   private boolean onCall;
+  private boolean onCallWithoutQuorum;
   private long nextCheck;
 
   Operator(Fleet fleet) {
@@ -23,17 +25,26 @@ final class Operator {
     onCall = true;
   }
 
+  /** The same, but only for {@link Voters#lackConfirmedQuorum}, which a death can cause together with a partition. */
+  void mayBeNeededWithoutQuorum() {
+    onCallWithoutQuorum = true;
+  }
+
   void networkHealed() {
     nextCheck = fleet.now() + REACTION_MILLIS;
   }
 
   void clusterHealed() {
     onCall = false;
+    onCallWithoutQuorum = false;
   }
 
-  /** Follows the manual: on one node that waits, declares the addresses dead at which no process runs. */
+  /**
+   * Follows the manual: on one node that waits, declares the addresses dead at which no process runs. If only new nodes
+   * are left, follows the advice in their message.
+   */
   void helpIfNeeded() {
-    if (!onCall || fleet.now() < nextCheck) {
+    if (fleet.now() < nextCheck || !(onCall || (onCallWithoutQuorum && fleet.voters.lackConfirmedQuorum()))) {
       return;
     }
     nextCheck = fleet.now() + REACTION_MILLIS;
@@ -45,6 +56,11 @@ final class Operator {
       dead.removeIf(address -> fleet.at(address).isPresent() || fleet.isForeign(address));
       fleet.happens("declares nodes dead", "the operator, on " + survivor + ", " + dead);
       survivor.run(() -> survivor.manager.self().declareDead(dead));
+    } else if (fleet.nodes().stream().allMatch(node -> node.manager.overview().trouble().contains(RESTART_ADVICE))) {
+      fleet.happens("restarts the new nodes", "the operator");
+      List<SimNode> all = fleet.nodes();
+      all.forEach(fleet::kill);
+      all.forEach(node -> fleet.startAt(node.address));
     }
   }
 

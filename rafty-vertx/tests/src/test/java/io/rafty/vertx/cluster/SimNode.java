@@ -1,5 +1,6 @@
 package io.rafty.vertx.cluster;
 
+import io.rafty.vertx.Configuration;
 import io.rafty.vertx.StateMachines;
 import io.rafty.vertx.cluster.internal.ClusterNode;
 import io.rafty.vertx.cluster.internal.directory.Directory;
@@ -35,6 +36,7 @@ final class SimNode implements View.Observer {
   private final Fleet fleet;
   private Rosters.Reader replica;
   private Optional<ClusterId> certainOf = Optional.empty();
+  private Configuration lastConfirmed = Configuration.NONE;
   private boolean joined;
   private boolean leaving;
   private boolean connected;
@@ -176,7 +178,16 @@ final class SimNode implements View.Observer {
     return () -> connected() && isolations == before;
   }
 
+  /** The members of the last confirmed cluster of this node; empty if it has never been in such a cluster. */
+  Optional<Configuration> lastConfirmed() {
+    return Optional.of(lastConfirmed).filter(members -> !members.voters().isEmpty());
+  }
+
   private void afterTask() {
+    if (host.state(Directory.GROUP).filter(state -> !state.configuration().equals(lastConfirmed)).isPresent()) {
+      manager.replicas().filter(own -> own.machine() instanceof Directory && own.counts() && !own.inDoubt())
+        .forEach(own -> lastConfirmed = own.configuration());
+    }
     if (!connected && !leaving && manager.view().connected()) {
       connected = true;
       if (isolations == 0) {

@@ -56,7 +56,7 @@ final class Storm {
   }
 
   private void end(List<SimNode> victims, Consumer<SimNode> how) {
-    victims.stream().filter(mayEnd).forEach(how);
+    victims.stream().filter(mayEnd).forEach(how.andThen(ended -> fleet.operator.mayBeNeededWithoutQuorum()));
   }
 
   private void restart(SimNode victim) {

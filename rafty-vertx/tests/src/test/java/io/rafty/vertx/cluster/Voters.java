@@ -4,6 +4,7 @@ import io.rafty.vertx.Configuration;
 import io.rafty.vertx.Member;
 import io.rafty.vertx.NodeState;
 import io.rafty.vertx.cluster.internal.directory.Directory;
+import io.rafty.vertx.cluster.internal.group.Replica;
 import io.rafty.vertx.cluster.internal.shared.DataGroup;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -11,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** Judges who votes, and knows which deaths a cluster can survive. */
@@ -76,13 +78,30 @@ final class Voters {
       .allMatch(state -> canElect(state, states(group, rest))));
   }
 
+  /**
+   * True if all live nodes are in one unconfirmed cluster, and cannot prove with their votes that no other cluster is
+   * running. That proof needs a majority of the last confirmed cluster of each node.
+   */
+  boolean lackConfirmedQuorum() {
+    List<String> live = fleet.staying().stream().map(node -> node.id).toList();
+    List<Configuration> confirmed = fleet.staying().stream().flatMap(node -> node.lastConfirmed().stream()).toList();
+    boolean unconfirmed = fleet.staying().stream()
+      .allMatch(node -> node.connected() && node.told.containsAll(live) && node.manager.cluster().isEmpty());
+    return unconfirmed && (confirmed.isEmpty()
+      || !confirmed.stream().allMatch(members -> hasQuorum(members, id -> live.contains(Replica.nodeId(id)))));
+  }
+
   static List<NodeState> states(String group, List<SimNode> nodes) {
     return nodes.stream().flatMap(node -> node.host.state(group).stream()).toList();
   }
 
   private static boolean canElect(NodeState state, List<NodeState> running) {
-    return Stream.of(state.configuration().voters(), state.configuration().outgoingVoters()).allMatch(voters ->
-      voters.isEmpty() || 2 * running.stream().filter(each -> voters.contains(each.id())).count() > voters.size());
+    return hasQuorum(state.configuration(), id -> running.stream().anyMatch(each -> each.id().equals(id)));
+  }
+
+  private static boolean hasQuorum(Configuration members, Predicate<String> present) {
+    return Stream.of(members.voters(), members.outgoingVoters())
+      .allMatch(voters -> voters.isEmpty() || 2 * voters.stream().filter(present).count() > voters.size());
   }
 
   /** A complaint, unless exactly the live nodes are members, and 1, 2, 3, 3 or 5 of them vote. */
