@@ -281,6 +281,26 @@ class DeclareDeadTest {
     }
   }
 
+  @Test
+  void foldersAreRecognizedThoughTheirNodesDiedSoonAfterARestart() {
+    fleet.options.setDataFolder("data");
+    List<SimNode> stopped = clusterOf(5).subList(3, 5);
+    stopped.forEach(fleet::kill);
+    fleet.run(3 * NODE_TIMEOUT);
+    stopped.forEach(node -> fleet.startAt(node.address));
+    fleet.awaitJoins();
+    fleet.run(NODE_TIMEOUT / 10);
+
+    for (SimNode node : fleet.nodes().subList(2, 5)) {
+      fleet.kill(node);
+      fleet.swapFolders(node.address, "m" + node.address);
+      fleet.startAt("m" + node.address);
+    }
+    fleet.run(4 * NODE_TIMEOUT);
+
+    assertAllReady();
+  }
+
   private List<SimNode> clusterOf(int size) {
     fleet.options.setJoinTimeout(6 * NODE_TIMEOUT);
     fleet.data.neverApart();

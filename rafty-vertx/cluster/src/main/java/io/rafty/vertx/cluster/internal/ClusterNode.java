@@ -173,7 +173,8 @@ public final class ClusterNode implements Group.Owner<Directory> {
   /** Only if the reason stays the same for a while: most doubts end with the next roll call. */
   private void reportDoubt() {
     Optional<String> latest = certainty.splitBrainRisk().or(data.group()::obstacle);
-    ticksInDoubt = latest.equals(doubt) ? ticksInDoubt + 1 : 0;
+    // A node between two clusters has no doubt to report, but has not ruled out anything either.
+    ticksInDoubt = latest.equals(doubt) && (latest.isPresent() || cluster().isPresent()) ? ticksInDoubt + 1 : 0;
     doubt = latest;
     if (ticksInDoubt == options.getNodeTimeout() / self.timing().tick() && (doubt.isPresent() || warnedOfDoubt)) {
       warnedOfDoubt = doubt.isPresent();

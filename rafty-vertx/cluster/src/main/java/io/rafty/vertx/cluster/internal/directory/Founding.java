@@ -55,13 +55,16 @@ public final class Founding {
         : "In Kubernetes, the Service must be headless, with publishNotReadyAddresses"));
     }
     Optional<String> smaller = roll.answers().entrySet().stream().filter(answer -> answer.getValue().founds())
-      .findFirst().filter(answer -> !answer.getValue().nodeId().equals(self.id())).map(Map.Entry::getKey);
+      .findFirst().filter(answer -> !answer.getValue().nodeId().equals(self.id())).map(Map.Entry::getKey)
+      .filter(address -> !wasMember || !isFounderBlocked(roll));
     founder = smaller.filter(address -> present.size() > Group.FEW_NODES);
     trustedUntil = now + options.getNodeTimeout();
+    // The responses to this roll call may have named missing nodes, which only the next roll call asks.
+    boolean askedAll = roll.asked().containsAll(self.fates().missing(roll).values());
     return unexpected(roll, wasMember).or(() -> silence(roll))
       .or(() -> smaller.map(address -> "the node at " + address + " has not bootstrapped the cluster: see its log"))
       .or(() -> Optional.of("the set of responding nodes keeps"
-        + " changing").filter(why -> now - unchangedSince < patience(roll)));
+        + " changing").filter(why -> !askedAll || now - unchangedSince < patience(roll)));
   }
 
   /** The address of the node that is about to found the cluster, if there are many. */
@@ -74,6 +77,13 @@ public final class Founding {
     founder = founder.filter(roll.answers()::containsKey);
   }
 
+  /** True if a new node must not bootstrap, and a former member with a smaller address would have done so by now. */
+  private boolean isFounderBlocked(RollCall roll) {
+    long wait = self.timing().silence() + self.timing().nodeTimeout();
+    return unexpected(roll, false).isPresent() && self.host().env().now() - unchangedSince >= wait
+      && self.fates().silentFor(roll.silent(), wait);
+  }
+
   /** New nodes that are locked out must not become ready: a rolling update would then stop the old nodes. */
   private Optional<String> unexpected(RollCall roll, boolean wasMember) {
     RaftClusterOptions options = self.options();
@@ -84,10 +94,13 @@ public final class Founding {
     int silent = roll.unknown().size();
     boolean starts = wasMember || self.continues() || areTooFewToMatter(options, silent, present.size())
       || (options.getExpectedNodes() == 0 && silent < present.size());
+    // Nodes tell each other of missing nodes, so they forget those only if they stop together.
+    String restart = self.fates().missing(roll).isEmpty() ? ""
+      : " and stop all nodes that report this message before you start them again";
     return Optional.of("waiting for " + roll.unknown() + ", where a cluster may be running: check the firewall or"
       + " network policy, and that options 'port' and 'security' are the same there. If you are sure that all those"
-      + " nodes have stopped, remove them from 'dns' or 'peers', or set option 'expectedNodes' to 1 for this start"
-      + " only")
+      + " nodes have stopped, remove them from 'dns' or 'peers'" + restart + ", or set option 'expectedNodes' to 1 for"
+      + " this start only")
       .filter(why -> !starts);
   }
 

@@ -1,5 +1,6 @@
 package io.rafty.vertx.cluster.internal.directory;
 
+import io.rafty.vertx.cluster.internal.group.Group;
 import io.rafty.vertx.cluster.internal.group.Host;
 import io.rafty.vertx.cluster.internal.group.RollCallResponse;
 import io.rafty.vertx.cluster.internal.group.Self;
@@ -32,9 +33,22 @@ public final class ProcessExitWatcher {
   public void tick() {
     for (Directory.Listing node : view.directory().nodes()) {
       if (!node.id().equals(self.id()) && watched.add(node.id())) {
+        learnFolder(node.id());
         watch(node.id());
       }
     }
+  }
+
+  /** The node may die before the first long poll returns. Only its folder then identifies a successor elsewhere. */
+  private void learnFolder(String nodeId) {
+    view.directory().node(nodeId).filter(node -> self.durable()).map(node -> node.enrolled().address())
+      .ifPresent(address -> host.ask(address).onSuccess(remote -> {
+        self.fates().onResponse(address, remote, 0);
+        boolean opensFolder = remote.replicaIn(Group.DATA).filter(data -> data.memberId().isEmpty()).isPresent();
+        if (opensFolder) {
+          host.env().schedule(self.timing().contact(), () -> learnFolder(nodeId));
+        }
+      }));
   }
 
   private void watch(String nodeId) {

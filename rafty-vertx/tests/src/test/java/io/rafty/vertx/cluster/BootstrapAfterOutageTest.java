@@ -1,0 +1,101 @@
+package io.rafty.vertx.cluster;
+
+import static io.rafty.vertx.cluster.Fleet.NODE_TIMEOUT;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.rafty.vertx.Simulated;
+import io.rafty.vertx.sim.Stories;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** No reachable node has a replica of the directory, but some nodes know of an earlier cluster. */
+@Simulated
+class BootstrapAfterOutageTest {
+
+  private final Fleet fleet = new Fleet(1);
+
+  @Test
+  void aNewNodeThatHasHeardOfHiddenNodesWaitsUntilItsAdviceIsFollowed() {
+    fleet.data.unusedUntil(Long.MAX_VALUE);
+    List<SimNode> three = fleet.start(3);
+    fleet.settle();
+    List<SimNode> hidden = three.subList(1, 3);
+    fleet.isolate(hidden);
+    fleet.dns(1, asker -> Fleet.addresses(fleet.nodes().stream()
+      .filter(node -> hidden.contains(node) == hidden.contains(asker)).toList()));
+    fleet.run(NODE_TIMEOUT);
+    SimNode newcomer = fleet.start(1).get(0);
+    fleet.isolate(hidden);
+    fleet.run(NODE_TIMEOUT / 10);
+    assertFalse(newcomer.joined());
+
+    fleet.kill(three.get(0));
+    fleet.run(4 * NODE_TIMEOUT);
+
+    String trouble = newcomer.manager.overview().trouble();
+    assertTrue(hidden.stream().allMatch(node -> trouble.contains(node.address)), trouble);
+    assertFalse(newcomer.joined());
+    hidden.forEach(fleet::kill);
+    fleet.operator.mayBeNeeded();
+    fleet.settle();
+  }
+
+  @ParameterizedTest(name = "the smallest address restarts last: {0}")
+  @ValueSource(booleans = {false, true})
+  void restartedPeersThatHaveHeardOfUnlistedMembersBootstrapNoSecondCluster(boolean smallestLast) {
+    fleet.data.neverApart();
+    fleet.options.setDns("").setPeers(List.of("a:7700", "b:7700"));
+    List<SimNode> peers = List.of(fleet.startAt("a:7700"), fleet.startAt("b:7700"));
+    List<SimNode> unlisted = fleet.start(3);
+    fleet.settle();
+    fleet.isolate(unlisted);
+    fleet.run(NODE_TIMEOUT);
+
+    for (SimNode peer : smallestLast ? List.of(peers.get(1), peers.get(0)) : peers) {
+      fleet.kill(peer);
+      fleet.startAt(peer.address);
+      fleet.run(NODE_TIMEOUT * 2 / 5);
+    }
+    fleet.run(4 * NODE_TIMEOUT);
+
+    assertEquals(unlisted, fleet.nodes().stream().filter(SimNode::joined).toList());
+    fleet.settle();
+  }
+
+  @ParameterizedTest(name = "DNS keeps the dead nodes: {0}")
+  @ValueSource(booleans = {false, true})
+  @Tag("full")
+  void aFormerMemberAndANewNodeWithASmallerAddressFormOneUnconfirmedCluster(boolean listed) {
+    fleet.data.unusedUntil(Long.MAX_VALUE);
+    List<SimNode> three = fleet.start(3);
+    fleet.settle();
+    SimNode survivor = three.get(0);
+    List<SimNode> dead = three.subList(1, 3);
+    fleet.isolate(dead);
+    fleet.run(5 * NODE_TIMEOUT);
+    fleet.heal();
+    fleet.runUntil(NODE_TIMEOUT, () -> survivor.manager.replicas().findAny().isEmpty());
+    assertEquals(0, survivor.manager.replicas().count());
+
+    dead.forEach(fleet::kill);
+    dead.stream().filter(node -> listed).forEach(node -> fleet.list(node.address));
+    fleet.startAt("a:7700");
+    fleet.settle();
+
+    assertTrue(fleet.nodes().stream().allMatch(node -> node.manager.cluster().isEmpty()));
+    assertFalse(hasLoggedConfirmation());
+    fleet.operator.declareDead(survivor, dead).await();
+    fleet.run(2 * NODE_TIMEOUT);
+    assertTrue(fleet.nodes().stream().allMatch(node -> node.manager.cluster().isPresent()));
+    assertTrue(hasLoggedConfirmation());
+  }
+
+  private boolean hasLoggedConfirmation() {
+    return Stories.last(100, fleet.world).contains("a split brain is ruled out");
+  }
+}
