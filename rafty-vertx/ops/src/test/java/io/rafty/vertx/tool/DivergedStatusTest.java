@@ -2,7 +2,6 @@ package io.rafty.vertx.tool;
 
 import static io.rafty.vertx.Waiting.await;
 import static io.rafty.vertx.Waiting.until;
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.micrometer.core.instrument.MeterRegistry;
@@ -46,8 +45,8 @@ class DivergedStatusTest {
       List.of("a", "b", "c").forEach(id -> RaftMeters.create(servers.server(id).node(), registry));
       await(servers.server("a").node().request(Buffer.buffer("well?")));
 
-      until("c knows that it differs", () -> diverged("c") == 1);
-      assertEquals(0, diverged("a") + diverged("b"));
+      // both sides are reported until the third server has applied the command
+      until("only c reports that it differs", () -> diverged("c") == 1 && diverged("a") + diverged("b") == 0);
       until("the status says so", () -> servers.rafty("a", "status").out().startsWith("Replicas differ: c, at the"));
       until("it names the version and the cure", () -> servers.rafty("a", "status").out()
         .matches("(?s).*rafty repair c.*\nc [^\n]*, machine 2 +c has a state that differs.*"));

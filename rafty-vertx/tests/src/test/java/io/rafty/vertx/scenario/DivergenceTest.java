@@ -59,6 +59,22 @@ class DivergenceTest {
   }
 
   @Test
+  void bothSidesAreReportedUntilTheThirdServerHasAppliedTheEntry() {
+    tallies.start();
+    cluster.isolate("b");
+    long index = diverge("c");
+    cluster.run(3_000);
+    assertTrue(tallies.alarms.containsAll(List.of("a: a since " + index, "c: c since " + index)),
+      tallies.alarms::toString);
+
+    cluster.heal();
+    cluster.run(5_000);
+
+    assertTrue(tallies.alarms.containsAll(List.of("a: a since 0", "c: a since 0")), tallies.alarms::toString);
+    assertNamed("c");
+  }
+
+  @Test
   void aLeaderThatDiffersIsNamedWithinFiveSecondsOfLoad() {
     tallies.start();
     tallies.load(2_000);
