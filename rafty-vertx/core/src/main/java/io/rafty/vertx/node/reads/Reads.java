@@ -70,10 +70,13 @@ public final class Reads implements NodeLoopParticipant {
   /** The reads of this turn that wait for a leader if there is none, and those that do not. */
   private final List<Read> patient = new ArrayList<>();
   private final List<Read> impatient = new ArrayList<>();
+  /** The reads that wait for a read index, by the number of their request for it. */
+  private final TreeMap<Long, List<Read>> unconfirmed = new TreeMap<>();
   private final TreeMap<Long, List<Read>> waiting = new TreeMap<>();
   /** The reads whose entries are applied. */
   private final Deque<Read> due = new ArrayDeque<>();
   private final BulkWork work;
+  private long lastRequest;
   private long appliedTo;
   private boolean applying;
   private boolean answering;
@@ -203,21 +206,37 @@ public final class Reads implements NodeLoopParticipant {
     }
     List<Read> reads = List.copyOf(arrived);
     arrived.clear();
+    long request = ++lastRequest;
+    unconfirmed.put(request, reads);
     long askedAt = env.now();
     Promise<Buffer> answer = Promise.promise();
     RequestTable.Attempts attempts = commands.readIndexes().readIndex(askedAt, waits, answer);
     reads.forEach(read -> read.confirmation = attempts);
-    context.back(answer.future().map(index -> index.getLong(0)), index -> confirmed(reads, askedAt, index),
-      failure -> reads.forEach(read -> end(read, null, failure instanceof RejectedException ? failure : tooLate())));
+    context.back(answer.future().map(index -> index.getLong(0)), index -> confirmed(request, askedAt, index),
+      failure -> notConfirmed(request, failure));
   }
 
-  private void confirmed(List<Read> reads, long askedAt, long index) {
+  private void notConfirmed(long request, Throwable failure) {
+    List<Read> reads = unconfirmed.remove(request);
+    if (reads != null) {
+      reads.forEach(read -> end(read, null, failure instanceof RejectedException ? failure : tooLate()));
+    }
+  }
+
+  /**
+   * The index also holds for the reads of earlier requests, since it was requested after they arrived. If those
+   * requests were lost, their reads would otherwise wait for a retry, and look like an overload meanwhile.
+   */
+  private void confirmed(long request, long askedAt, long index) {
     if (askedAt > confirmedAt) {
       confirmedAt = askedAt;
       confirmedIndex = index;
     }
-    reads.forEach(read -> read.confirmation = NO_ATTEMPTS);
-    await(reads, index);
+    while (!unconfirmed.isEmpty() && unconfirmed.firstKey() <= request) {
+      List<Read> reads = unconfirmed.pollFirstEntry().getValue();
+      reads.forEach(read -> read.confirmation = NO_ATTEMPTS);
+      await(reads, index);
+    }
     settle();
   }
 

@@ -81,7 +81,12 @@ final class FleetMutations {
       bug("a lookup does not wait for an election", "directory/Lookups", "!own.confirmedAfter(question.time)",
         "!own.confirmedAfter(question.time) && own.node().state().leaderId().isPresent()", "STORM",
         "CONSUMER_FOUND|OWN_ORDER"),
-      edit("a lookup overlooks a brief majority", "directory/Lookups", "!own.confirmedAfter(question.time)", "true",
+      Mutation.edits("a lookup overlooks a brief majority", "The cluster manager", List.of(
+        new MutatedSources.Edit("cluster/internal/directory/Lookups", "!own.confirmedAfter(question.time)", "true"),
+        new MutatedSources.Edit("node/reads/Reads", "!unconfirmed.isEmpty() && unconfirmed.firstKey() <= request",
+          "unconfirmed.containsKey(request)"),
+        new MutatedSources.Edit("node/reads/Reads", "unconfirmed.pollFirstEntry().getValue()",
+          "unconfirmed.remove(request)")),
         "IN_TIME").by((seed, plant) -> play(plant, BriefMajority.class, seed)),
       edit("a node takes its own answer for another cluster's", "group/LostMajority",
         "!seat.cluster().equals(own.cluster()))\n      .filter(seat -> !continues && seat.isKinOf(own.cluster())",

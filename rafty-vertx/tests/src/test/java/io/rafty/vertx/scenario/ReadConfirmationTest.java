@@ -1,0 +1,62 @@
+package io.rafty.vertx.scenario;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.rafty.vertx.Simulated;
+import io.rafty.vertx.sim.Network;
+import io.rafty.vertx.sim.SimCluster;
+import io.rafty.vertx.sim.SimServer;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Which reads of a follower are confirmed by a response of the leader. Each message takes 10 ms. */
+@Simulated
+class ReadConfirmationTest extends Story {
+
+  private SimCluster cluster;
+  private SimServer follower;
+
+  @BeforeEach
+  void startThreeServers() {
+    cluster = newCluster();
+    List<String> ids = List.of("1", "2", "3");
+    ids.forEach(id -> cluster.add(id, ids).start());
+    cluster.network().weather(new Network.Weather(0, 0, 10_000, 10_000, 0));
+    follower = cluster.server(leader(cluster) == cluster.server("1") ? "2" : "1");
+    cluster.await(read());
+  }
+
+  @Test
+  void aReadWhoseRequestWasLostCompletesWithTheNextRead() {
+    cluster.isolate(follower.id());
+    Future<Buffer> lost = read();
+    cluster.run(50);
+    cluster.heal();
+    assertFalse(lost.isComplete());
+
+    cluster.await(read());
+
+    assertTrue(lost.succeeded());
+  }
+
+  @Test
+  void aReadIsNotConfirmedByARequestThatWasSentBeforeIt() {
+    Future<Buffer> earlier = read();
+    cluster.run(35);
+    assertFalse(earlier.isComplete());
+    Future<Buffer> later = read();
+
+    cluster.await(earlier);
+
+    assertFalse(later.isComplete());
+    cluster.await(later);
+  }
+
+  private Future<Buffer> read() {
+    return follower.node().read(Buffer.buffer());
+  }
+}
