@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /**
  * One request, in as many attempts as it needs within its timeout. All attempts of a command carry the same number or
@@ -108,7 +109,9 @@ final class Call {
 
   /** The timeout is over. This does not count as a failure of the server: the timeout may be very short. */
   private void timedOut() {
-    current.ifPresent(server -> note(server, sent ? "has not responded yet" : "could not be reached yet"));
+    String pending = sent ? "has not responded yet" : "could not be reached yet";
+    current.ifPresent(server ->
+      note(server, errors.containsKey(server) ? errors.get(server) + ", and on retry " + pending : pending));
     giveUpAttempt();
     giveUp();
   }
@@ -291,7 +294,7 @@ final class Call {
   private void note(Server server, String what) {
     errors = new LinkedHashMap<>(errors);
     errors.remove(server);
-    errors.put(server, server + " " + what);
+    errors.put(server, what);
     if (errors.size() > MAX_ERRORS) {
       errors.remove(errors.keySet().iterator().next());
     }
@@ -330,7 +333,8 @@ final class Call {
   }
 
   private String attempts() {
-    return errors.isEmpty() ? "" : "; errors: " + String.join("; ", errors.values());
+    return errors.isEmpty() ? "" : errors.entrySet().stream().map(error -> error.getKey() + " " + error.getValue())
+      .collect(Collectors.joining("; ", "; errors: ", ""));
   }
 
   private void end(Future<Buffer> result) {
