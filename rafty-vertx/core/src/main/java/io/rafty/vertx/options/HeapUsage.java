@@ -59,7 +59,17 @@ public final class HeapUsage {
     return stateBytes.get();
   }
 
-  /** Adds to that estimate. A negative value subtracts. */
+  /** The counter behind that estimate. */
+  public AtomicLong stateCounter() {
+    return stateBytes;
+  }
+
+  /** See {@link HeapMeter#survivedMajorCollection}. */
+  public long survivedMajorCollection() {
+    return meter.survivedMajorCollection();
+  }
+
+  /** Adds to the estimate for the states. A negative value subtracts. */
   public void addState(long bytes) {
     if (bytes != 0) {
       stateBytes.addAndGet(bytes);
