@@ -104,6 +104,11 @@ public final class LogLines {
     write(unlessQuiet(Level.WARNING), "Advice", new JsonObject().put("what", what));
   }
 
+  /** Logs advice from a thread that is not the node's, and so does not know its term. */
+  public void adviseFromOtherThread(String what) {
+    new LogLines(env, nodeId, group, false).advise(what);
+  }
+
   /** Logs advice to the operator about a server that has no node yet. */
   public static void advise(Env env, String nodeId, String what) {
     new LogLines(env, nodeId, "", false).advise(what);

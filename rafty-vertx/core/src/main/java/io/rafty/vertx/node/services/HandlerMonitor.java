@@ -3,7 +3,6 @@ package io.rafty.vertx.node.services;
 import io.rafty.vertx.conditions.HealthConditionKind;
 import io.rafty.vertx.conditions.HealthConditions;
 import io.rafty.vertx.node.Env;
-import io.rafty.vertx.node.LogLines;
 import io.rafty.vertx.node.NodeContext;
 import io.rafty.vertx.node.events.Instrumentation;
 import io.rafty.vertx.node.limits.StateQuota;
@@ -129,8 +128,8 @@ final class HandlerMonitor implements HandlerLimits {
     long since = runningSince.get();
     if (name != null && since != reportedSince && context.now() - since >= STILL_RUNNING_MILLIS) {
       reportedSince = since;
-      LogLines.advise(context.env(), context.options().getNodeId(), "the handler of " + name + " is still running"
-        + " after " + (context.now() - since) + " ms, and blocks this server. If it does not end, correct its code");
+      context.lines().adviseFromOtherThread("the handler of " + name + " is still running after "
+        + (context.now() - since) + " ms, and blocks this server. If it does not end, correct its code");
     }
   }
 
