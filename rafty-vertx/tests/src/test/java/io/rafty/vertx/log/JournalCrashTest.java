@@ -32,4 +32,13 @@ class JournalCrashTest {
       new JournalHistory(1).cutPowerAfter(steps);
     }
   }
+
+  /** Few power cuts of a random history fall into the short time in which a failure is handled. */
+  @Test
+  @Tag("full")
+  void thePowerMayFailAtEveryStepAfterTheDiskOfAGroupHasFailed() {
+    for (int seed = 0; seed < Depth.of(150, 1_500); seed++) {
+      new JournalHistory(seed).cutPowerAfterAFailure(seed % 30);
+    }
+  }
 }

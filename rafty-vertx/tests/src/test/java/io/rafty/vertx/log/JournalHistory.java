@@ -31,6 +31,8 @@ import java.util.stream.Stream;
 public final class JournalHistory implements Runnable {
 
   private static final int LIVES = 6;
+  /** After so many steps, groups usually write through the journal. */
+  private static final int BUSY_STEPS = 100;
 
   private record Content(HardState state, long base, List<LogEntry> entries) {
 
@@ -90,6 +92,26 @@ public final class JournalHistory implements Runnable {
     live(steps % 20, false);
     die(true);
     openAll();
+  }
+
+  /** Lets the disk of a busy group fail at a checkpoint, and cuts the power that many steps later. */
+  void cutPowerAfterAFailure(int steps) {
+    journal = newJournal();
+    work(BUSY_STEPS);
+    SimDisk failing = groups.get(random.nextInt(groups.size())).disk;
+    failing.failWrites(oneIn(2));
+    failing.failNextForce(true);
+    journal.checkpoint();
+    work(steps);
+    die(true);
+    openAll();
+  }
+
+  private void work(int steps) {
+    for (int step = 0; step < steps; step++) {
+      groups.forEach(Group::act);
+      time.step();
+    }
   }
 
   private void live(int steps, boolean faults) {
