@@ -1,5 +1,6 @@
 package io.rafty.vertx.scenario;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -54,6 +55,22 @@ class ReadConfirmationTest extends Story {
 
     assertFalse(later.isComplete());
     cluster.await(later);
+  }
+
+  @Test
+  void aDelayedResponseDoesNotLetAStaleReadMissOlderWrites() {
+    cluster.run(100);
+    cluster.network().slow(leader(cluster).id(), follower.id(), 300_000);
+    Future<Buffer> delayed = read();
+    cluster.run(50);
+    write(cluster, "acknowledged");
+    long acknowledgedAt = cluster.world().millis();
+    cluster.await(delayed);
+    assertEquals(List.of(), cluster.journal(follower.id()), "the write has not reached the follower yet");
+
+    long maxAge = cluster.world().millis() - acknowledgedAt - 1;
+
+    assertEquals("acknowledged", cluster.await(follower.node().readStale(Buffer.buffer(), maxAge)).toString());
   }
 
   private Future<Buffer> read() {

@@ -182,6 +182,17 @@ class ElectionTimerTest {
     assertEquals(MIN + 2, askDelay(options -> options.setLeaseReads(true), leader));
   }
 
+  /** The leader may still serve reads by the lease that the follower has renewed just before its restart. */
+  @Test
+  void aRestartedFollowerDoesNotVoteBeforeTheLeaseEnds() {
+    CoreBench before = CoreBench.of(options -> options.setLeaseReads(true), List.of("a", "b", "c"), 1, 1);
+    before.append(1, "b", 1, 1, 1);
+    CoreBench restarted = before.sync().crashed();
+    assertFalse(restarted.wins(2, "c", 1, 1));
+    assertFalse(restarted.pass(MIN - 1).wins(2, "c", 1, 1));
+    assertTrue(restarted.pass(MIN).wins(2, "c", 1, 1));
+  }
+
   /** Otherwise a single server that restarts would end the idle state of all. */
   @Test
   void aFollowerOfAnIdleLeaderIgnoresCandidatesForTheLongerTimeout() {
