@@ -82,8 +82,11 @@ final class AllLoadsServer {
   public static void main(String[] args) {
     JournalServer.endWithStandardInput();
     Vertx vertx = Vertx.vertx();
+    // The three servers share the CPUs of one machine, and can stall for seconds. With long timeouts, a lack of CPU
+    // time fails no read, and requests hold their memory for longer.
     RaftGroups groups = RaftGroups.create(new RaftOptions().setNodeId(args[0]).setHost(HOST)
-      .setPort(Integer.parseInt(args[1])).setPeers(List.of(args[3].split(","))).setDataFolder(args[4]));
+      .setPort(Integer.parseInt(args[1])).setPeers(List.of(args[3].split(","))).setDataFolder(args[4])
+      .setMinElectionTimeout(5000).setMaxElectionTimeout(10_000).setRequestTimeout(30_000));
     vertx.deployVerticle(groups).await();
     Router web = Router.router(vertx);
     RaftVerticle shop = groups.verticle("shop", SHOP.newMachine());

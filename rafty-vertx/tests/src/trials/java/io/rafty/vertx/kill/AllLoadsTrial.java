@@ -60,10 +60,14 @@ class AllLoadsTrial {
     isOver = true;
     await(vertx.close());
     ServerProcess.kill(servers);
+    closeStalledSockets();
+    System.out.println(outcomes);
+  }
+
+  private void closeStalledSockets() throws IOException {
     for (Socket socket : stalled) {
       socket.close();
     }
-    System.out.println(outcomes);
   }
 
   @ParameterizedTest
@@ -79,14 +83,19 @@ class AllLoadsTrial {
       }
     }
 
+    for (int port : webPorts) {
+      repeat("small read", 20, () -> send(HttpMethod.GET, port, "/orders/" + (1 + random(50_000)), NOTHING));
+    }
+    for (int port : webPorts) {
+      stallDownloads(port);
+    }
     for (int i = 0; i < servers.size(); i++) {
       load(servers.get(i).port(), webPorts.get(i));
     }
-    loadWithClient();
+    loadWithLargeQueries();
     await(vertx.timer(LOAD_MILLIS));
     until("each load has had its effect", () -> !servers.stream().allMatch(ServerProcess::isAlive)
-      || outcomes.keySet().containsAll(List.of("backup 200", "snapshot 200", "upload 204", "stuck room 503", "room 204",
-        "medium list 200", "whole list 422")));
+      || outcomes.keySet().containsAll(List.of("backup 200", "snapshot 200", "upload 204", "stuck room 503", "room 204")));
     isOver = true;
     await(Future.join(loads));
 
@@ -94,6 +103,12 @@ class AllLoadsTrial {
       assertTrue(server.isAlive() && !server.printed().contains("MemoryError"), server::printed);
     }
     assertEquals(List.of("small read 200"), outcomes.keySet().stream().filter(key -> key.startsWith("small")).toList());
+
+    closeStalledSockets();
+    for (int port : webPorts) {
+      until("large answers fit again", () -> await(send(HttpMethod.GET, port, "/first/15000", NOTHING)) == 200);
+      until("the whole list is too large", () -> await(send(HttpMethod.GET, port, "/first/1000000", NOTHING)) == 422);
+    }
   }
 
   private void start(String collector) throws IOException {
@@ -109,36 +124,41 @@ class AllLoadsTrial {
     }
   }
 
-  private void load(int raftPort, int port) throws IOException {
+  private void stallDownloads(int port) throws IOException {
     for (int orders : List.of(21_000, 21_000, 10_000, 3000, 3000, 3000, 3000, 3000, 1000, 1000)) {
-      stall(port, "GET /first/" + orders + " HTTP/1.1\r\nHost: h\r\n\r\n");
+      // wait for the first byte, so that the server does not encode all of these answers without a pause
+      assertTrue(stall(port, "GET /first/" + orders + " HTTP/1.1\r\nHost: h\r\n\r\n").getInputStream().read() >= 0);
     }
-    repeat("small read", 20, () -> send(HttpMethod.GET, port, "/orders/" + (1 + random(50_000)), NOTHING));
-    repeat("room", 100, () -> send(HttpMethod.POST, port, "/rooms/" + 2 * random(AllLoadsServer.ROOMS / 2), NOTHING));
+  }
+
+  private void load(int raftPort, int port) {
+    repeat("room", 200, () -> send(HttpMethod.POST, port, "/rooms/" + 2 * random(AllLoadsServer.ROOMS / 2), NOTHING));
     repeat("stuck room", 100,
       () -> send(HttpMethod.POST, port, "/rooms/" + (1 + 2 * random(AllLoadsServer.ROOMS / 2)), NOTHING));
-    for (int uploader = 0; uploader < 2; uploader++) {
-      repeat("upload", 1000, () -> send(HttpMethod.POST, port, "/rewrite/" + random(80_000), UPLOAD));
-    }
+    repeat("upload", 1000, () -> send(HttpMethod.POST, port, "/rewrite/" + random(80_000), UPLOAD));
     repeat("stalled upload", 500, () -> http.request(HttpMethod.POST, port, HOST, "/rewrite/1").compose(request -> {
       request.exceptionHandler(reset -> { }).putHeader("Content-Length", "1000000").write(UPLOAD);
       vertx.setTimer(10_000, later -> request.reset());
       return Future.succeededFuture(0);
     }));
-    repeat("medium list", 1000, () -> send(HttpMethod.GET, port, "/first/" + (1000 + random(15_000)), NOTHING));
-    repeat("decoded list", 2000, () -> send(HttpMethod.GET, port, "/decoded/" + random(35_000), NOTHING));
-    repeat("whole list", 3000, () -> send(HttpMethod.GET, port, "/first/1000000", NOTHING));
     repeat("snapshot", 15_000, () -> send(HttpMethod.POST, raftPort, "/groups/shop/snapshot", NOTHING));
     if (raftPort == servers.get(0).port()) {
       repeat("backup", 10_000, () -> send(HttpMethod.GET, raftPort, "/groups/shop/backup", NOTHING));
     }
   }
 
-  /** Sends large queries through the streams of a client. */
-  private void loadWithClient() {
+  /**
+   * Sends large queries over HTTP, and through the streams of a client. Each of them holds an event loop while it is
+   * encoded, and three servers share the CPUs of this machine. More of these queries would overload the CPUs, and an
+   * overloaded server rejects reads however much memory it has.
+   */
+  private void loadWithLargeQueries() {
+    repeat("medium list", 1000, () -> get("/first/" + (1000 + random(15_000))));
+    repeat("decoded list", 3000, () -> get("/decoded/" + random(35_000)));
+    repeat("whole list", 5000, () -> get("/first/1000000"));
     RaftClient client = RaftClient.create(vertx, new RaftClientOptions().setGroup("shop").setMaxAnswerBytes(1 << 30)
       .setServers(servers.stream().map(server -> HOST + ":" + server.port()).toList()));
-    repeat("client's list", 2000, () -> client.service(AllLoadsServer.SHOP)
+    repeat("client's list", 5000, () -> client.service(AllLoadsServer.SHOP)
       .read(new AllLoadsServer.First(random(60_000))).map(200)
       .otherwise(failure -> failure instanceof CommandFailedException refusal ? refusal.status() : 0));
   }
@@ -163,6 +183,10 @@ class AllLoadsTrial {
     }.run()));
   }
 
+  private Future<Integer> get(String path) {
+    return send(HttpMethod.GET, webPorts.get(random(webPorts.size())), path, NOTHING);
+  }
+
   /** Returns the status, once the whole body has arrived. */
   private Future<Integer> send(HttpMethod method, int port, String path, Buffer body) {
     return http.request(method, port, HOST, path).compose(request -> request.send(body)
@@ -176,11 +200,13 @@ class AllLoadsTrial {
   }
 
   /** Sends a request, and never reads its response. */
-  private void stall(int port, String request) throws IOException {
+  private Socket stall(int port, String request) throws IOException {
     Socket socket = new Socket();
     stalled.add(socket);
     socket.setReceiveBufferSize(4096);
+    socket.setSoTimeout((int) LOAD_MILLIS);
     socket.connect(new InetSocketAddress(HOST, port));
     socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
+    return socket;
   }
 }
