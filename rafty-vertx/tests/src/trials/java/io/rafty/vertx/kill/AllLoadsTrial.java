@@ -95,7 +95,8 @@ class AllLoadsTrial {
     loadWithLargeQueries();
     await(vertx.timer(LOAD_MILLIS));
     until("each load has had its effect", () -> !servers.stream().allMatch(ServerProcess::isAlive)
-      || outcomes.keySet().containsAll(List.of("backup 200", "snapshot 200", "upload 204", "stuck room 503", "room 204")));
+      || outcomes.keySet().containsAll(List.of("backup 200", "snapshot 200", "upload 204", "stuck room 503",
+        "room 204")));
     isOver = true;
     await(Future.join(loads));
 
