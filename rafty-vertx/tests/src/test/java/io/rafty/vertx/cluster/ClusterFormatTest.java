@@ -15,7 +15,7 @@ import io.rafty.vertx.cluster.internal.group.ClockReport;
 import io.rafty.vertx.cluster.internal.group.ClusterId;
 import io.rafty.vertx.cluster.internal.group.Fields;
 import io.rafty.vertx.cluster.internal.group.FolderReport;
-import io.rafty.vertx.cluster.internal.group.History;
+import io.rafty.vertx.cluster.internal.group.MarkerHistory;
 import io.rafty.vertx.cluster.internal.group.RollCallResponse;
 import io.rafty.vertx.cluster.internal.shared.DataGroup;
 import io.rafty.vertx.cluster.internal.vertx.Serialization;
@@ -94,7 +94,8 @@ class ClusterFormatTest {
 
   @Test
   void theReportOfAFolderKeepsItsFormat() throws IOException {
-    History history = new History(4, 9, 3, List.of(new History.Marker(7, History.Cause.MOVE, 3, 6, 17, -5)));
+    MarkerHistory history =
+      new MarkerHistory(4, 9, 3, List.of(new MarkerHistory.Marker(7, MarkerHistory.Cause.MOVE, 3, 6, 17, -5)));
     FolderReport folder = new FolderReport(FolderReport.Stage.OPEN, "a.2", "id.origin.17", "host:7700", 2, 5,
       Optional.of(history));
     RollCallResponse response = new RollCallResponse(PRESENCE.application(), "a", "10.0.0.2", true, true, false,

@@ -14,7 +14,7 @@ import java.util.Optional;
  * @param history empty unless the replica is running
  */
 public record FolderReport(Stage stage, String memberId, String cluster, String address, long lastTerm, long lastIndex,
-                           Optional<History> history) {
+                           Optional<MarkerHistory> history) {
 
   static final FolderReport UNREAD = new FolderReport(Stage.IDLE, "", "", "", 0, 0, Optional.empty());
 
@@ -44,6 +44,6 @@ public record FolderReport(Stage stage, String memberId, String cluster, String 
   static FolderReport of(Fields json) {
     return new FolderReport(Stage.valueOf(json.text("stage")), json.text("memberId"), json.text("cluster"),
       json.text("address"), json.number("lastTerm"), json.number("lastIndex"),
-      json.has("history") ? Optional.of(History.of(json.object("history"))) : Optional.empty());
+      json.has("history") ? Optional.of(MarkerHistory.of(json.object("history"))) : Optional.empty());
   }
 }

@@ -2,8 +2,8 @@ package io.rafty.vertx.cluster.internal.group;
 
 import io.rafty.vertx.Member;
 import io.rafty.vertx.NodeState;
-import io.rafty.vertx.cluster.internal.group.History.Cause;
-import io.rafty.vertx.cluster.internal.group.History.Marker;
+import io.rafty.vertx.cluster.internal.group.MarkerHistory.Cause;
+import io.rafty.vertx.cluster.internal.group.MarkerHistory.Marker;
 import io.rafty.vertx.cluster.internal.group.RollCallResponse.ReplicaInfo;
 import io.rafty.vertx.spi.SnapshotStore;
 import io.vertx.core.Future;
@@ -74,7 +74,7 @@ final class ForkDetector {
     if (own.hasMajority()) {
       outvotedSince = Optional.empty();
       forkAt = Optional.empty();
-      if (own.barrier().takeUnsavedMove()) {
+      if (own.markers().takeUnsavedMove()) {
         // After a restart without a quorum, only a snapshot shows that the marker was committed.
         own.node().snapshot().onSuccess(SnapshotStore.Reader::close);
       }
@@ -92,7 +92,7 @@ final class ForkDetector {
     long writtenIn = term;
     Marker marker = new Marker(0, cause, term, termBegin, self.host().wallClock(),
       self.host().env().random().nextInt());
-    marking = own.node().machine(Barrier.NAME).request(Barrier.command(marker))
+    marking = own.node().machine(MarkerStateMachine.NAME).request(MarkerStateMachine.command(marker))
       .onSuccess(committed -> due = term == writtenIn ? Optional.empty() : due);
   }
 
@@ -109,8 +109,8 @@ final class ForkDetector {
     ReplicaInfo seat = fellow.get();
     // A node can have several addresses, and Raft uses the address at which the node has announced itself.
     noteAddress(seat.memberId(), there.folder().map(FolderReport::address).orElse(address));
-    History ours = own.history();
-    Optional<History> theirs = there.folder().flatMap(FolderReport::history);
+    MarkerHistory ours = own.history();
+    Optional<MarkerHistory> theirs = there.folder().flatMap(FolderReport::history);
     Optional<Long> fork = theirs.flatMap(ours::forkFrom);
     if (fork.isPresent()) {
       resolve(address, seat, ours.firstFrom(fork.get()), theirs.orElseThrow().firstFrom(fork.get()));

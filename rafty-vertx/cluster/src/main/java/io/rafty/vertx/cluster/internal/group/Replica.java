@@ -26,7 +26,7 @@ public final class Replica<M extends StateMachine> {
   private final RaftNode node;
   private final M machine;
   private final Storage storage;
-  private final Barrier barrier = new Barrier();
+  private final MarkerStateMachine markers = new MarkerStateMachine();
   private ClusterId cluster = ClusterId.parse(Configuration.NO_CLUSTER);
   private long confirmedAt;
   private boolean established;
@@ -37,7 +37,7 @@ public final class Replica<M extends StateMachine> {
     this.timing = timing;
     this.machine = machine;
     this.storage = storage;
-    this.node = create.apply(StateMachines.of(machine).with(Barrier.NAME, barrier));
+    this.node = create.apply(StateMachines.of(machine).with(MarkerStateMachine.NAME, markers));
     this.confirmedAt = env.now();
   }
 
@@ -81,13 +81,13 @@ public final class Replica<M extends StateMachine> {
     return storage;
   }
 
-  Barrier barrier() {
-    return barrier;
+  MarkerStateMachine markers() {
+    return markers;
   }
 
-  History history() {
+  MarkerHistory history() {
     NodeState state = node.state();
-    return barrier.history(state.lastApplied(), state.term());
+    return markers.history(state.lastApplied(), state.term());
   }
 
   public String id() {
@@ -123,7 +123,7 @@ public final class Replica<M extends StateMachine> {
   /** Succeeds when the state machine has all that was acknowledged before this call. */
   public Future<Void> confirm() {
     long asked = env.now();
-    return node.machine(Barrier.NAME).read(Buffer.buffer()).map(current -> {
+    return node.machine(MarkerStateMachine.NAME).read(Buffer.buffer()).map(current -> {
       confirmedAt = Math.max(confirmedAt, asked);
       established = true;
       return null;
@@ -133,7 +133,7 @@ public final class Replica<M extends StateMachine> {
   /** Succeeds when the present voters are committed, which a later entry proves. Fails if they have changed. */
   public Future<?> commitConfiguration() {
     List<String> voters = configuration().voters();
-    return node.machine(Barrier.NAME).request(Buffer.buffer()).compose(written -> confirm())
+    return node.machine(MarkerStateMachine.NAME).request(Buffer.buffer()).compose(written -> confirm())
       .expecting(current -> !configuration().joint() && configuration().voters().equals(voters));
   }
 

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
  * @param term the current term of the replica
  * @param markers in the order of the log
  */
-public record History(long after, long upTo, long term, List<Marker> markers) {
+public record MarkerHistory(long after, long upTo, long term, List<Marker> markers) {
 
   /** Why a leader has written a marker. After a fork, the side whose first marker has the earlier cause serves. */
   public enum Cause {
@@ -56,7 +56,7 @@ public record History(long after, long upTo, long term, List<Marker> markers) {
   }
 
   /** Returns the first index at which the two logs are known to have committed different entries. */
-  Optional<Long> forkFrom(History other) {
+  Optional<Long> forkFrom(MarkerHistory other) {
     long from = Math.max(after, other.after);
     long to = Math.min(upTo, other.upTo);
     Stream<Long> different = markers.equals(other.markers) ? Stream.empty()
@@ -70,12 +70,12 @@ public record History(long after, long upTo, long term, List<Marker> markers) {
    * The indexes at which a leader of this history has put its own entry, although the other replica has applied an
    * entry of an earlier term there. This finds a fork whose other side has stopped short of the first marker.
    */
-  private Stream<Long> overwritten(History other) {
+  private Stream<Long> overwritten(MarkerHistory other) {
     return markers.stream().filter(marker -> marker.term() > other.term && marker.termBegin() <= other.upTo)
       .map(Marker::termBegin);
   }
 
-  private Stream<Marker> missingFrom(History other) {
+  private Stream<Marker> missingFrom(MarkerHistory other) {
     return markers.stream().filter(marker -> !other.markers.contains(marker));
   }
 
@@ -87,8 +87,8 @@ public record History(long after, long upTo, long term, List<Marker> markers) {
     return JsonObject.of("after", after, "upTo", upTo, "term", term, "markers", Fields.array(markers, Marker::toJson));
   }
 
-  static History of(Fields json) {
-    return new History(json.number("after"), json.number("upTo"), json.number("term"),
+  static MarkerHistory of(Fields json) {
+    return new MarkerHistory(json.number("after"), json.number("upTo"), json.number("term"),
       json.list("markers", Marker::of));
   }
 }

@@ -3,8 +3,8 @@ package io.rafty.vertx.cluster.internal.group;
 import io.rafty.vertx.ChunkSource;
 import io.rafty.vertx.CommandFailedException;
 import io.rafty.vertx.StateMachine;
-import io.rafty.vertx.cluster.internal.group.History.Cause;
-import io.rafty.vertx.cluster.internal.group.History.Marker;
+import io.rafty.vertx.cluster.internal.group.MarkerHistory.Cause;
+import io.rafty.vertx.cluster.internal.group.MarkerHistory.Marker;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
@@ -14,12 +14,12 @@ import java.util.Optional;
 
 /**
  * The second state machine of every replica. A linearizable read of it proves that the replica reaches a majority, and
- * is up to date. It also collects the markers of the {@link History}.
+ * is up to date. It also collects the markers of the {@link MarkerHistory}.
  *
  * <p>Release 080440d2 and earlier releases ignore the content of its commands and snapshots. They write snapshots
  * without markers, so the history of a replica that restores such a snapshot begins there.
  */
-final class Barrier implements StateMachine {
+final class MarkerStateMachine implements StateMachine {
 
   static final String NAME = "barrier";
 
@@ -43,8 +43,8 @@ final class Barrier implements StateMachine {
       ? Optional.of(Fields.of(bytes.getBuffer(start, bytes.length()))) : Optional.empty();
   }
 
-  History history(long lastApplied, long term) {
-    return new History(after, lastApplied, term, List.copyOf(markers));
+  MarkerHistory history(long lastApplied, long term) {
+    return new MarkerHistory(after, lastApplied, term, List.copyOf(markers));
   }
 
   /** Returns whether a marker with {@link Cause#MOVE} was applied since the last snapshot and the last call. */
