@@ -2,12 +2,14 @@ package io.rafty.vertx.cluster.internal.group;
 
 import io.rafty.vertx.Member;
 import io.rafty.vertx.NodeState;
+import io.rafty.vertx.NodeVitals;
 import io.rafty.vertx.cluster.internal.group.MarkerHistory.Cause;
 import io.rafty.vertx.cluster.internal.group.MarkerHistory.Marker;
 import io.rafty.vertx.cluster.internal.group.RollCallResponse.ReplicaInfo;
 import io.rafty.vertx.spi.SnapshotStore;
 import io.vertx.core.Future;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -34,7 +36,10 @@ final class ForkDetector {
   private Optional<Cause> due = Optional.empty();
   private boolean leads;
   private Future<?> marking = Future.succeededFuture();
+  private Future<?> saving = Future.succeededFuture();
   private long nextSuspicion;
+  /** While this replica leads: when a marker is due for each follower that is silent. */
+  private final Map<String, Long> silences = new HashMap<>();
   /** Since when this replica has known of a fork without having a quorum. */
   private Optional<Long> outvotedSince = Optional.empty();
   private Optional<String> forkAt = Optional.empty();
@@ -56,7 +61,7 @@ final class ForkDetector {
     return forkAt.filter(address -> !own.hasMajority());
   }
 
-  /** Writes a marker for each leadership. Must be called before a new leader's quorum is confirmed. */
+  /** Writes the markers that are due, and saves them. Must be called before a new leader's quorum is confirmed. */
   void tick() {
     NodeState state = own.node().state();
     noteAddress(state.id(), self.address());
@@ -67,6 +72,7 @@ final class ForkDetector {
       term = state.term();
       leads = state.isLeader();
       termBegin = state.lastIndex();
+      silences.clear();
       boolean moved = movedAt.filter(time -> !own.confirmedAfter(time)).isPresent();
       due = leads ? Optional.of(moved ? Cause.MOVE : Cause.ELECTION) : Optional.empty();
     }
@@ -74,9 +80,30 @@ final class ForkDetector {
     if (own.hasMajority()) {
       outvotedSince = Optional.empty();
       forkAt = Optional.empty();
-      if (own.markers().takeUnsavedMove()) {
+      if (leads) {
+        own.node().vitals().onSuccess(vitals -> markSilences(vitals.followers()));
+      }
+      if (own.markers().hasUnsavedMarker() && saving.isComplete()) {
         // After a restart without a quorum, only a snapshot shows that the marker was committed.
-        own.node().snapshot().onSuccess(SnapshotStore.Reader::close);
+        saving = own.node().snapshot().onSuccess(SnapshotStore.Reader::close);
+      }
+    }
+  }
+
+  /**
+   * A silent follower may be forming the other side of a fork, while this side has no election. Without a marker, that
+   * side could overwrite the writes of this side on a replica that has restarted. The wait of a node timeout spares a
+   * busy cluster the snapshots, and lets a leader that is cut off step down first.
+   */
+  private void markSilences(List<NodeVitals.Follower> followers) {
+    // The marker of the election covers a follower that has not responded since.
+    List<String> silent = followers.stream().filter(follower -> !follower.alive() && follower.matchIndex() > 0)
+      .map(NodeVitals.Follower::id).toList();
+    silences.keySet().retainAll(silent);
+    for (String id : silent) {
+      if (now() >= silences.computeIfAbsent(id, first -> now() + self.timing().nodeTimeout()) && leads) {
+        silences.put(id, Long.MAX_VALUE);
+        due = due.or(() -> Optional.of(Cause.SUSPICION));
       }
     }
   }
@@ -139,6 +166,13 @@ final class ForkDetector {
 
   private void resolve(String address, ReplicaInfo seat, Optional<Marker> ours, Optional<Marker> theirs) {
     forkAt = Optional.of(address);
+    if (own.leaderAddress().filter(seat.leader()::equals).isPresent()) {
+      // There is no other side: a follower has mixed both logs, because it crashed before it had saved its marker.
+      if (seat.leads()) {
+        giveWay.accept(address);
+      }
+      return;
+    }
     if (!own.hasMajority() && seat.hasLeader()) {
       outvotedSince = outvotedSince.or(() -> Optional.of(now()));
     }

@@ -3,7 +3,6 @@ package io.rafty.vertx.cluster.internal.group;
 import io.rafty.vertx.ChunkSource;
 import io.rafty.vertx.CommandFailedException;
 import io.rafty.vertx.StateMachine;
-import io.rafty.vertx.cluster.internal.group.MarkerHistory.Cause;
 import io.rafty.vertx.cluster.internal.group.MarkerHistory.Marker;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -26,12 +25,12 @@ final class MarkerStateMachine implements StateMachine {
   /** Starts a command with a marker, and a snapshot with markers. Version 1 of both has no content. */
   private static final String VERSION_2 = "barrier 2\n";
 
-  /** Every roll call carries the markers. So many cover a partition during which one side has 63 elections. */
+  /** Every roll call carries the markers. So many cover a partition during which one side has 63 failures. */
   private static final int MAX_MARKERS = 64;
 
   private final List<Marker> markers = new ArrayList<>();
   private long after;
-  private boolean unsavedMove;
+  private boolean unsaved;
 
   static Buffer command(Marker marker) {
     return Buffer.buffer(VERSION_2).appendBuffer(marker.toJson().toBuffer());
@@ -47,10 +46,8 @@ final class MarkerStateMachine implements StateMachine {
     return new MarkerHistory(after, lastApplied, term, List.copyOf(markers));
   }
 
-  /** Returns whether a marker with {@link Cause#MOVE} was applied since the last snapshot and the last call. */
-  boolean takeUnsavedMove() {
-    boolean unsaved = unsavedMove;
-    unsavedMove = false;
+  /** True if a marker was applied since the last snapshot. */
+  boolean hasUnsavedMarker() {
     return unsaved;
   }
 
@@ -60,7 +57,7 @@ final class MarkerStateMachine implements StateMachine {
       // After a repair, the log may be applied again from its first entry.
       markers.removeIf(later -> later.index() >= index);
       markers.add(marker.at(index));
-      unsavedMove |= marker.cause() == Cause.MOVE;
+      unsaved = true;
       if (markers.size() > MAX_MARKERS) {
         after = markers.remove(0).index();
       }
@@ -83,7 +80,7 @@ final class MarkerStateMachine implements StateMachine {
 
   @Override
   public Future<Optional<ChunkSource>> snapshot() {
-    unsavedMove = false;
+    unsaved = false;
     JsonObject content = JsonObject.of("after", after, "markers", Fields.array(markers, Marker::toJson));
     return Future.succeededFuture(Optional.of(ChunkSource.of(markers.isEmpty() ? Buffer.buffer(NAME)
       : Buffer.buffer(VERSION_2).appendBuffer(content.toBuffer()))));
@@ -95,6 +92,7 @@ final class MarkerStateMachine implements StateMachine {
     return chunks.forEach(bytes::appendBuffer).map(all -> {
       Optional<Fields> content = content(bytes);
       after = content.map(json -> json.number("after")).orElse(index);
+      unsaved = false;
       markers.clear();
       content.ifPresent(json -> markers.addAll(json.list("markers", Marker::of)));
       return null;
