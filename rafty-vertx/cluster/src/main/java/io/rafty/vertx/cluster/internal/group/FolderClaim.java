@@ -18,16 +18,14 @@ import java.util.stream.Stream;
 
 /**
  * Asks the other nodes for a <em>rival</em>, which is a node with a copy of this node's data folder, before the folder
- * is opened. A rival that serves keeps its place. Among rivals that are still starting, the newest log goes first.
+ * is opened. A rival wins if it serves, or if it has a newer log. That is final, or this node would open an outdated
+ * folder as soon as the rival restarts. This node waits for any other rival that is open or has a smaller id.
  *
  * <p>This is the one-bit algorithm for mutual exclusion. A node opens its folder only after a roll call during which it
  * was {@link Stage#CLAIMING}, and in which no rival was claiming or open. A node that sees a better rival withdraws
  * its claim, so that the best rival gets through. A silent node is no rival, or a folder could never move.
  */
 final class FolderClaim {
-
-  private static final Comparator<FolderReport> BY_LOG =
-    Comparator.comparingLong(FolderReport::lastTerm).thenComparingLong(FolderReport::lastIndex);
 
   private final Self self;
   private final FolderReport own;
@@ -47,7 +45,7 @@ final class FolderClaim {
     this.begin = self.host().env().now();
   }
 
-  /** Succeeds with the address of a rival that serves, or with an empty result if no rival is in the way. */
+  /** Succeeds with the address of a rival that has won, or with an empty result if no rival is in the way. */
   Future<Optional<String>> decide() {
     ask();
     return outcome.future();
@@ -71,7 +69,8 @@ final class FolderClaim {
       candidates.get().otherwise(List.of()).compose(listed -> {
         Set<String> addresses = new TreeSet<>(listed);
         addresses.addAll(self.fates().discoveredAddresses());
-        addresses.remove(self.address());
+        // This node asks itself too, since it may be the leader of the directory, which names the members.
+        addresses.add(self.address());
         return RollCall.take(self, addresses, endsTheWait(listed));
       }).onSuccess(this::judge);
     }
@@ -106,10 +105,11 @@ final class FolderClaim {
   private void judge(RollCall roll) {
     List<Map.Entry<String, RollCallResponse>> rivals = roll.answers().entrySet().stream()
       .filter(answer -> answer.getValue().hasCopyOf(self.id(), own.memberId(), own.cluster())).toList();
-    Optional<String> serving = rivals.stream().filter(rival -> rival.getValue().servesData()).map(Map.Entry::getKey)
-      .findFirst();
-    if (serving.isPresent()) {
-      outcome.tryComplete(serving);
+    Optional<String> winner = rivals.stream().filter(rival -> rival.getValue().servesData()).findFirst()
+      .or(() -> rivals.stream().filter(rival -> own.isOlderThan(folderOf(rival.getValue())))
+        .max(Comparator.comparing(rival -> folderOf(rival.getValue()), FolderReport.BY_LOG))).map(Map.Entry::getKey);
+    if (winner.isPresent()) {
+      outcome.tryComplete(winner);
       return;
     }
     Optional<String> ahead = rivals.stream().filter(rival -> goesFirst(rival.getValue())).map(Map.Entry::getKey)
@@ -128,10 +128,14 @@ final class FolderClaim {
   }
 
   private boolean goesFirst(RollCallResponse rival) {
-    return rival.folder().map(folder -> {
-      int order = BY_LOG.compare(folder, own);
-      return folder.stage() == Stage.OPEN || order > 0 || (order == 0 && rival.nodeId().compareTo(self.id()) < 0);
-    }).orElseGet(this::waitsForOlderRelease);
+    return rival.folder()
+      .map(folder -> folder.stage() == Stage.OPEN
+        || (!folder.isOlderThan(own) && rival.nodeId().compareTo(self.id()) < 0))
+      .orElseGet(this::waitsForOlderRelease);
+  }
+
+  private static FolderReport folderOf(RollCallResponse rival) {
+    return rival.folder().orElse(FolderReport.UNREAD);
   }
 
   /** A node of release 080440d2 or before keeps running if its disk fails, or if Raft finds it to be a copy. */

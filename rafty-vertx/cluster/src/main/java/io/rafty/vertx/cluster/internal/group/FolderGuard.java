@@ -1,5 +1,6 @@
 package io.rafty.vertx.cluster.internal.group;
 
+import io.rafty.vertx.NodeState;
 import io.rafty.vertx.ServerId;
 import io.rafty.vertx.cluster.ClusterException;
 import io.rafty.vertx.cluster.internal.group.FolderReport.Stage;
@@ -10,14 +11,16 @@ import io.rafty.vertx.spi.RecoveredLog;
 import io.rafty.vertx.spi.TermRun;
 import io.vertx.core.Future;
 import java.io.IOException;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Decides whether this node may use its data folder. It may not if another node serves with a copy of the folder, or if
- * the shared data has forked and the other side stays in service.
+ * Decides whether this node may use its data folder. It may not if another node has a copy of the folder that serves or
+ * is newer, or if the shared data has forked and the other side stays in service.
  *
  * <p>The folder is then <em>retired</em>. Its log and snapshots stay as they are, since they may hold acknowledged
  * writes. A file marks the folder, so that its outdated data does not return to service if its node is restarted while
@@ -38,10 +41,14 @@ public final class FolderGuard {
   private final Self self;
   private final Host host;
   private FolderReport folder = FolderReport.UNREAD;
+  private long termWhenRead;
   private Optional<FolderClaim> claim = Optional.empty();
   private Optional<User> user = Optional.empty();
   private Optional<String> rival = Optional.empty();
   private Optional<String> refusal = Optional.empty();
+  /** By address: the process and the stage of each node that has stopped serving the other side of a fork. */
+  private final Map<String, String> losers = new HashMap<>();
+  private int losersSeen;
   private boolean closed;
 
   FolderGuard(Self self) {
@@ -62,6 +69,7 @@ public final class FolderGuard {
         ? refused(COPY_FOUND) : Future.succeededFuture(log))
       .map(log -> {
         HardState hard = log.hardState();
+        termWhenRead = hard.term();
         folder = new FolderReport(Stage.IDLE, hard.server().name(), hard.clusterId(), "", lastTerm(log),
           log.lastIndex(), Optional.empty());
         return log;
@@ -81,6 +89,11 @@ public final class FolderGuard {
     return refusal;
   }
 
+  /** Increases when a node is found that may have granted locks on the other side of a fork, and no longer does. */
+  public int losersSeen() {
+    return losersSeen;
+  }
+
   /** What keeps the folder from serving for now, if another folder is the reason. */
   Optional<String> obstacle() {
     return claim.map(FolderClaim::obstacle).filter(why -> !why.isEmpty())
@@ -93,9 +106,17 @@ public final class FolderGuard {
     if (!self.durable()) {
       return Optional.empty();
     }
-    return running().map(User::replica).map(own -> new FolderReport(Stage.OPEN, own.id(), own.cluster().text(),
-        self.address(), folder.lastTerm(), folder.lastIndex(), Optional.of(own.history())))
+    return running().map(User::replica).map(this::reportOf)
       .or(() -> Optional.of(claim.filter(FolderClaim::isClaiming).isPresent() ? folder.in(Stage.CLAIMING) : folder));
+  }
+
+  /** Each leader writes a marker, so the markers tell the term of the last entry without a read from the disk. */
+  private FolderReport reportOf(Replica<?> own) {
+    MarkerHistory history = own.history();
+    long lastTerm = history.markers().stream().mapToLong(MarkerHistory.Marker::term)
+      .reduce(folder.lastTerm(), Math::max);
+    return new FolderReport(Stage.OPEN, own.id(), own.cluster().text(), self.address(), lastTerm,
+      own.node().state().durableIndex(), Optional.of(history));
   }
 
   private Optional<User> running() {
@@ -116,10 +137,10 @@ public final class FolderGuard {
       FolderClaim next = new FolderClaim(self, folder, logged, candidates);
       claim = Optional.of(next);
       return next.decide();
-    }).compose(serving -> {
+    }).compose(winner -> {
       claim = Optional.empty();
-      if (serving.isPresent()) {
-        rival = serving;
+      if (winner.isPresent()) {
+        rival = winner;
         folder = folder.in(Stage.RETIRED);
         // The start fails as soon as there is a refusal, and the process may then exit.
         return markRetired(copyReason()).andThen(marked -> refuse(copyReason())).map(Optional.<String>empty());
@@ -162,8 +183,9 @@ public final class FolderGuard {
     String address = memberAddress.split("/", 2)[0];
     return new CheckedPeer(self, peer, () -> {
       long askedAt = host.env().now();
-      return host.ask(address).compose(there -> onResponse(address, there, askedAt) ? Future.succeededFuture()
-        : Future.failedFuture(new IOException("its replica is not running, or may belong to a fork")));
+      return self.clocks().observe(address, host.ask(address))
+        .compose(there -> onResponse(address, there, askedAt) ? Future.succeededFuture()
+          : Future.failedFuture(new IOException("its replica is not running, or may belong to a fork")));
     });
   }
 
@@ -178,14 +200,35 @@ public final class FolderGuard {
     return running().map(open -> {
       Replica<?> own = open.replica();
       boolean alike = open.forks().compare(address, there, askedAt);
+      there.folder().filter(theirs -> !there.servesData() && mayBeOfOtherSide(own, theirs))
+        .ifPresent(theirs -> noteLoser(address, there.nodeId() + " " + theirs.stage()));
       if (there.hasCopyOf(self.id(), own.id(), own.cluster().text())) {
         rival = Optional.of(address);
-        if (there.servesData() && !own.hasMajority() && open.forks().forkAt().isEmpty()) {
+        boolean displaced = there.servesData() && !own.hasMajority() && open.forks().forkAt().isEmpty();
+        if (displaced || (isUnused(own) && there.folder().filter(folder::isOlderThan).isPresent())) {
           retire(copyReason());
         }
       }
       return alike;
     }).orElse(true) && comparable && refusal.isEmpty();
+  }
+
+  /** A retired node no longer reports its markers, and it may retire before this node has compared them. */
+  private static boolean mayBeOfOtherSide(Replica<?> own, FolderReport theirs) {
+    return theirs.cluster().equals(own.cluster().text())
+      && (theirs.stage() == Stage.RETIRED || theirs.history().flatMap(own.history()::forkFrom).isPresent());
+  }
+
+  private void noteLoser(String address, String loser) {
+    if (!loser.equals(losers.put(address, loser))) {
+      losersSeen++;
+    }
+  }
+
+  /** True if the term and the log are as they were read, so that no other node relies on this replica. */
+  private boolean isUnused(Replica<?> own) {
+    NodeState state = own.node().state();
+    return !own.established() && state.term() == termWhenRead && state.lastIndex() == folder.lastIndex();
   }
 
   private String copyReason() {

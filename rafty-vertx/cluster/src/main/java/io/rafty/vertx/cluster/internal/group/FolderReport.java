@@ -1,7 +1,9 @@
 package io.rafty.vertx.cluster.internal.group;
 
 import io.vertx.core.json.JsonObject;
+import java.util.Comparator;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * What a node with a data folder says about that folder in a {@link RollCallResponse}.
@@ -9,14 +11,18 @@ import java.util.Optional;
  * @param memberId the id of the folder, which its copies share; empty while the folder is empty or has not been read
  * @param cluster the id of the data group's cluster; empty if the folder has not joined a cluster
  * @param address the address of the node; empty unless the replica is running
- * @param lastTerm the term of the last entry when the folder was read
- * @param lastIndex the index of that entry
+ * @param lastTerm the term of the last entry; a running replica may report an earlier term
+ * @param lastIndex the index of the last entry on the disk
  * @param history empty unless the replica is running
  */
 public record FolderReport(Stage stage, String memberId, String cluster, String address, long lastTerm, long lastIndex,
                            Optional<MarkerHistory> history) {
 
   static final FolderReport UNREAD = new FolderReport(Stage.IDLE, "", "", "", 0, 0, Optional.empty());
+
+  /** Compares logs as an election does (Raft paper, section 5.4.1). */
+  static final Comparator<FolderReport> BY_LOG =
+    Comparator.comparingLong(FolderReport::lastTerm).thenComparingLong(FolderReport::lastIndex);
 
   /** How far a node has come in using its folder. */
   public enum Stage {
@@ -34,6 +40,10 @@ public record FolderReport(Stage stage, String memberId, String cluster, String 
     return new FolderReport(newStage, memberId, cluster, address, lastTerm, lastIndex, history);
   }
 
+  boolean isOlderThan(FolderReport other) {
+    return BY_LOG.compare(this, other) < 0;
+  }
+
   JsonObject toJson() {
     JsonObject json = JsonObject.of("stage", stage.name(), "memberId", memberId, "cluster", cluster,
       "address", address, "lastTerm", lastTerm, "lastIndex", lastIndex);
@@ -42,7 +52,10 @@ public record FolderReport(Stage stage, String memberId, String cluster, String 
   }
 
   static FolderReport of(Fields json) {
-    return new FolderReport(Stage.valueOf(json.text("stage")), json.text("memberId"), json.text("cluster"),
+    // A folder in a stage that a later release has added may be in use.
+    Stage stage = Stream.of(Stage.values()).filter(known -> known.name().equals(json.text("stage"))).findFirst()
+      .orElse(Stage.OPEN);
+    return new FolderReport(stage, json.text("memberId"), json.text("cluster"),
       json.text("address"), json.number("lastTerm"), json.number("lastIndex"),
       json.has("history") ? Optional.of(MarkerHistory.of(json.object("history"))) : Optional.empty());
   }

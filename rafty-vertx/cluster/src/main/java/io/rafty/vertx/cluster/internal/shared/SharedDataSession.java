@@ -27,6 +27,8 @@ final class SharedDataSession {
   private Future<Void> tokensRaised;
   /** True while the tokens may be far below this node's clock, because other clocks have disagreed with it. */
   private boolean belowOwnClock;
+  /** The other side of a fork may have granted larger tokens, if one of its nodes has started later. */
+  private int losersAtRaise;
   private Future<Void> lateRaise = Future.succeededFuture();
 
   /** {@code opened} is called when the data has become usable. */
@@ -86,7 +88,8 @@ final class SharedDataSession {
   void tick() {
     tokensRaised = tokensRaised.failed() ? open() : tokensRaised;
     // The other clocks may have been the wrong ones. The data stays usable meanwhile.
-    boolean due = lateRaise.failed() || (belowOwnClock && self.tokenFloor().isOwnClockConfirmed());
+    boolean due = lateRaise.failed() || (belowOwnClock && self.tokenFloor().isOwnClockConfirmed())
+      || losersAtRaise != self.folder().losersSeen();
     if (due && tokensRaised.succeeded() && lateRaise.isComplete()) {
       lateRaise = raiseTokens();
     }
@@ -103,6 +106,7 @@ final class SharedDataSession {
   private Future<Void> raiseTokens() {
     TokenFloor.Choice floor = self.tokenFloor().choose();
     belowOwnClock = floor.belowOwnClock();
+    losersAtRaise = self.folder().losersSeen();
     return data.raiseTokens(floor.time() * TOKENS_PER_MILLI);
   }
 }
