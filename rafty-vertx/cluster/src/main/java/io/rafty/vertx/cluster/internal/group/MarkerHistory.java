@@ -19,7 +19,7 @@ public record MarkerHistory(long after, long upTo, long term, List<Marker> marke
 
   /** Why a leader has written a marker. After a fork, the side whose first marker has the earlier cause serves. */
   public enum Cause {
-    /** The leader has been leading for a while, and has met a replica that may belong to a fork. */
+    /** The leader has been leading for a while, and a replica is silent or may belong to a fork. */
     SUSPICION,
     /** The leader was elected. */
     ELECTION,
@@ -30,27 +30,36 @@ public record MarkerHistory(long after, long upTo, long term, List<Marker> marke
   /**
    * One committed marker.
    *
+   * @param cause the name of a {@link Cause}. A name of a later release is kept, since markers must stay equal
    * @param term the leader's term
    * @param termBegin the index of one of the first entries of that term
    * @param time the leader's wall clock
    * @param random distinguishes markers that are otherwise equal
    */
-  public record Marker(long index, Cause cause, long term, long termBegin, long time, int random) {
+  public record Marker(long index, String cause, long term, long termBegin, long time, int random) {
 
     static final Comparator<Marker> PREFERRED_FIRST =
-      Comparator.comparing(Marker::cause).thenComparingLong(Marker::time).thenComparingInt(Marker::random);
+      Comparator.comparing(Marker::rank).thenComparingLong(Marker::time).thenComparingInt(Marker::random);
+
+    public Marker(long index, Cause cause, long term, long termBegin, long time, int random) {
+      this(index, cause.name(), term, termBegin, time, random);
+    }
+
+    private Cause rank() {
+      return Stream.of(Cause.values()).filter(known -> known.name().equals(cause)).findFirst().orElse(Cause.ELECTION);
+    }
 
     Marker at(long newIndex) {
       return new Marker(newIndex, cause, term, termBegin, time, random);
     }
 
     JsonObject toJson() {
-      return JsonObject.of("index", index, "cause", cause.name(), "term", term, "termBegin", termBegin, "time", time,
+      return JsonObject.of("index", index, "cause", cause, "term", term, "termBegin", termBegin, "time", time,
         "random", random);
     }
 
     static Marker of(Fields json) {
-      return new Marker(json.number("index"), Cause.valueOf(json.text("cause")), json.number("term"),
+      return new Marker(json.number("index"), json.text("cause"), json.number("term"),
         json.number("termBegin"), json.number("time"), (int) json.number("random"));
     }
   }

@@ -2,6 +2,7 @@ package io.rafty.vertx.cluster.internal.group;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.ChunkSource;
 import io.rafty.vertx.CommandFailedException;
@@ -85,6 +86,24 @@ class MarkerHistoryTest {
 
     assertEquals(36, machine.history(100, 1).after());
     assertEquals(64, machine.history(100, 1).markers().size());
+  }
+
+  @Test
+  void aCauseOfALaterReleaseIsKeptAsItIs() {
+    MarkerStateMachine machine = new MarkerStateMachine();
+
+    machine.apply(12, Buffer.buffer("barrier 2\n" + MARKER_2.replace("MOVE", "NEW")));
+
+    assertEquals(SNAPSHOT_2.replace("MOVE", "NEW"),
+      machine.snapshot().result().orElseThrow().next().result().orElseThrow().toString());
+    assertTrue(Marker.PREFERRED_FIRST.compare(machine.history(12, 2).markers().get(0), MOVE) < 0);
+  }
+
+  @Test
+  void aFolderInAStageOfALaterReleaseCountsAsOpen() {
+    Fields report = new Fields(FolderReport.UNREAD.toJson().put("stage", "NEW"));
+
+    assertEquals(FolderReport.Stage.OPEN, FolderReport.of(report).stage());
   }
 
   @Test
