@@ -1,5 +1,6 @@
 package io.rafty.vertx.cluster.internal.directory;
 
+import io.rafty.vertx.cluster.internal.group.FolderReport;
 import io.rafty.vertx.cluster.internal.group.Group;
 import io.rafty.vertx.cluster.internal.group.Host;
 import io.rafty.vertx.cluster.internal.group.RollCallResponse;
@@ -44,7 +45,8 @@ public final class ProcessExitWatcher {
     view.directory().node(nodeId).filter(node -> self.durable()).map(node -> node.enrolled().address())
       .ifPresent(address -> host.ask(address).onSuccess(remote -> {
         self.fates().onResponse(address, remote, 0);
-        boolean opensFolder = remote.replicaIn(Group.DATA).filter(data -> data.memberId().isEmpty()).isPresent();
+        boolean opensFolder = remote.replicaIn(Group.DATA).filter(data -> data.memberId().isEmpty()).isPresent()
+          && remote.folder().filter(folder -> folder.stage() == FolderReport.Stage.RETIRED).isEmpty();
         if (opensFolder) {
           host.env().schedule(self.timing().contact(), () -> learnFolder(nodeId));
         }
