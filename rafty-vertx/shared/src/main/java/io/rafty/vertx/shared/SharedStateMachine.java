@@ -6,6 +6,7 @@ import io.rafty.vertx.StateMachine;
 import io.rafty.vertx.log.InMemorySnapshots;
 import io.rafty.vertx.safecalls.ThreadSafeUrgency;
 import io.rafty.vertx.shared.MapChange.Kind;
+import io.rafty.vertx.shared.access.StateAccess;
 import io.rafty.vertx.shared.format.Bytes;
 import io.rafty.vertx.shared.format.Change;
 import io.rafty.vertx.shared.format.Command;
@@ -185,11 +186,11 @@ public final class SharedStateMachine implements StateMachine, ThreadSafeUrgency
   }
 
   /**
-   * Whether this server's copy of the state has an entry of a map, or a counter that is not 0. Must be called on the
-   * node's context.
+   * Whether this server's copy of the state has an entry of a map, or a counter that is not 0. The claims of periodic
+   * jobs do not count. Must be called on the node's context.
    */
   public boolean hasValues() {
-    return state.maps().all().size() > 0 || state.counters().size() > 0;
+    return state.maps().hasEntriesOutside(StateAccess.JOB_KIND) || state.counters().size() > 0;
   }
 
   /**

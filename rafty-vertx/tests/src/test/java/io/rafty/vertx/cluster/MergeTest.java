@@ -110,6 +110,19 @@ class MergeTest {
   }
 
   @Test
+  void aSideThatHasOnlyRunAJobTakesTheDataOfTheOther() {
+    clusterOf(3, 2);
+    SimNode young = clusterOf(2, 0).get(0);
+    JobAcrossFork job = new JobAcrossFork(fleet, 3_600_000);
+    job.startOn(young);
+    job.awaitRunOn(List.of(young));
+
+    meet();
+
+    assertEquals(3, count(young));
+  }
+
+  @Test
   @Tag("full")
   void aFirstWriteDuringTheMergerIsKept() {
     for (int millis = 0; millis < 600; millis += 20) {

@@ -63,6 +63,11 @@ public final class Maps {
     return named == null ? 0 : named.size;
   }
 
+  /** True if a map whose name does not start with this prefix has an entry. */
+  public boolean hasEntriesOutside(String prefix) {
+    return names.keySet().stream().anyMatch(name -> !name.startsWith(prefix));
+  }
+
   /** The number of entries that belong to no lease. */
   int unleased() {
     return entries.size() - byLease.size();
