@@ -264,7 +264,8 @@ public final class RaftSharedData {
    * closed as by {@link PeriodicJob#close()}, so a run in progress keeps its lock, and delays the result.
    *
    * <p>When the node stops, or when the verticle that created this object is undeployed, it closes by itself. The
-   * cluster then keeps the locks until the lease expires, so that their holders have time to stop.
+   * cluster then keeps the locks until the lease expires, so that their holders have time to stop. A job's run is
+   * interrupted at once in that case, so wait for this method first if the run needs time to end.
    *
    * @return completes when the cluster has released everything; if it fails, the cluster does so when the lease expires
    */

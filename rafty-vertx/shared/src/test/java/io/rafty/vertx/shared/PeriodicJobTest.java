@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RaftVerticle;
 import io.rafty.vertx.Waiting;
@@ -18,6 +19,7 @@ import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.ThreadingModel;
+import io.vertx.core.VerticleBase;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
@@ -44,6 +46,7 @@ class PeriodicJobTest {
   private final CountDownLatch mayEnd = new CountDownLatch(1);
   private final Promise<Void> interrupted = Promise.promise();
   private String deployment;
+  private RaftNode server;
 
   @AfterEach
   void close() {
@@ -56,6 +59,7 @@ class PeriodicJobTest {
     deployment = await(vertx.deployVerticle(RaftVerticle.create(new RaftOptions().setNodeId("a").setHost("127.0.0.1")
       .setPort(0).setRequestTimeout(Waiting.HANGS), SharedStateMachine.create()).log(InMemoryLog.create())
       .routes((router, node) -> {
+        server = node;
         created.complete(RaftSharedData.create(vertx, node, options));
         inRoutes.accept(created.future().result());
       })));
@@ -158,6 +162,36 @@ class PeriodicJobTest {
     await(interrupted.future());
     assertFalse(run.isHeld());
     await(job.close());
+  }
+
+  @Test
+  @Tag("full")
+  void aVerticleThatClosesItsSharedDataWhenItStopsGivesItsRunTimeToEnd() throws InterruptedException {
+    start();
+    String verticle = await(vertx.deployVerticle(new VerticleBase() {
+      private RaftSharedData shared;
+
+      @Override
+      public Future<?> start() {
+        shared = RaftSharedData.create(vertx, server, options);
+        shared.every("job", OFTEN, PeriodicJobTest.this::block);
+        return Future.succeededFuture();
+      }
+
+      @Override
+      public Future<?> stop() {
+        return shared.close();
+      }
+    }));
+    JobRun run = begun.take();
+
+    Future<Void> undeployed = vertx.undeploy(verticle);
+    until("the run is signalled", () -> !run.isHeld());
+    assertFalse(undeployed.isComplete());
+    mayEnd.countDown();
+    await(undeployed);
+
+    assertFalse(interrupted.future().isComplete());
   }
 
   @Test
