@@ -61,6 +61,8 @@ final class Fleet {
   final Map<Storage, String> retirements = new HashMap<>();
   /** Whether a node responds to every long poll, as a real node does. That slows the simulation down. */
   boolean respondsToEveryPoll;
+  /** Whether a test mixes the logs of a fork on purpose. */
+  boolean replicasMayDiverge;
 
   /** The live nodes by address, the oldest first. */
   private final Map<String, SimNode> nodes = new LinkedHashMap<>();
@@ -215,6 +217,11 @@ final class Fleet {
   void copyFolder(String from, String to) {
     copies = true;
     folders.put(to, FolderCopy.of(folder(from)));
+  }
+
+  /** Gives a folder the snapshots of an earlier copy, as if its node had crashed before it stored the latest. */
+  void revertSnapshots(String address, Storage earlier) {
+    folders.put(address, new Storage(folder(address).log(), earlier.snapshots()));
   }
 
   /** True if a node may have a reason to refuse its folder. */

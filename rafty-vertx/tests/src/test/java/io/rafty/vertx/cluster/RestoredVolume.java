@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -33,11 +34,18 @@ final class RestoredVolume {
   final SimNode copy;
 
   private final Fleet fleet;
+  private Optional<JobAcrossFork> job = Optional.empty();
   private int writes;
 
   /** Returns when both sides serve. The side with the copy lacks exactly that one vote. */
   RestoredVolume(Fleet fleet, int size) {
+    this(fleet, size, () -> fleet.some(size / 2));
+  }
+
+  /** {@code cutOff} chooses the minority that the copy joins. */
+  RestoredVolume(Fleet fleet, int size, Supplier<List<SimNode>> cutOff) {
     this.fleet = fleet;
+    fleet.respondsToEveryPoll = true;
     fleet.options.setDataFolder("data");
     fleet.data.unusedUntil(Long.MAX_VALUE);
     fleet.start(size);
@@ -45,7 +53,7 @@ final class RestoredVolume {
     put(fleet.any(fleet.nodes()), "before");
     fleet.settle();
     fleet.run(NODE_TIMEOUT / 5);
-    withCopy.nodes.addAll(fleet.some(size / 2));
+    withCopy.nodes.addAll(cutOff.get());
     fleet.nodes().stream().filter(node -> !withCopy.nodes.contains(node)).forEach(withOriginal.nodes::add);
     original = fleet.any(withOriginal.nodes);
     String address = fleet.any(List.of("a", "z")) + original.address;
@@ -58,11 +66,16 @@ final class RestoredVolume {
     withCopy.nodes.add(copy);
     fleet.isolate(withOriginal.nodes);
     awaitReady(fleet.nodes());
+    // A node that crashes before it has stored the snapshot after its side's election is not protected.
+    fleet.run(NODE_TIMEOUT / 10);
   }
 
-  /** Either side may be idle or busy, and nodes may restart or die before the network is back. */
+  /** Either side may be idle or busy, a job may run, and nodes may restart or die before the network is back. */
   static void play(Fleet fleet) {
     RestoredVolume volume = new RestoredVolume(fleet, fleet.any(List.of(1, 3, 3, 3, 5)));
+    if (fleet.random.nextBoolean()) {
+      volume.startJob();
+    }
     for (Side side : List.of(volume.withCopy, volume.withOriginal)) {
       volume.write(side, fleet.any(List.of(0, 1, 5, 150)));
     }
@@ -72,11 +85,11 @@ final class RestoredVolume {
       case 1 -> volume.restart(fleet.any(volume.withOriginal.nodes));
       case 2 -> {
         fleet.kill(volume.copy);
-        volume.withCopy.nodes.stream().filter(node -> node.alive() && fleet.random.nextBoolean()).toList()
-          .forEach(volume::restart);
+        volume.restartSome(volume.withCopy);
       }
-      case 3 -> {
+      case 3, 4 -> {
         fleet.kill(volume.original);
+        volume.restartSome(volume.withOriginal);
         // Until its leader has stepped down, that side wins, and then waits for its node as any cluster would.
         fleet.run(NODE_TIMEOUT);
         boolean led = Voters.states(DataGroup.NAME, volume.withOriginal.nodes.stream().filter(SimNode::alive).toList())
@@ -88,6 +101,13 @@ final class RestoredVolume {
     fleet.run(Ordeal.moment(fleet, 15_000));
     fleet.heal();
     volume.rejoin(volume.awaitOneSide(preferred));
+  }
+
+  /** Returns when the job has run on both sides. Nodes that are restarted later start the job too. */
+  void startJob() {
+    job = Optional.of(new JobAcrossFork(fleet, 1000));
+    fleet.nodes().forEach(job.get()::startOn);
+    Stream.of(withCopy, withOriginal).map(Side::nodes).forEach(job.get()::awaitRunOn);
   }
 
   void write(Side side, int count) {
@@ -108,10 +128,15 @@ final class RestoredVolume {
 
   SimNode restart(SimNode node) {
     List<SimNode> side = (withCopy.nodes.contains(node) ? withCopy : withOriginal).nodes;
-    fleet.kill(node);
+    fleet.at(node.address).ifPresent(fleet::kill);
     SimNode next = fleet.startAt(node.address);
     side.set(side.indexOf(node), next);
+    job.ifPresent(running -> running.startOn(next));
     return next;
+  }
+
+  private void restartSome(Side side) {
+    side.nodes.stream().filter(node -> node.alive() && fleet.random.nextBoolean()).toList().forEach(this::restart);
   }
 
   private void awaitReady(List<SimNode> nodes) {
@@ -149,15 +174,17 @@ final class RestoredVolume {
     long leaders = Voters.states(DataGroup.NAME, fleet.nodes()).stream().filter(NodeState::isLeader).count();
     fleet.check(leaders == 1, Guarantee.ONE_FOLDER, () -> "the shared data has " + leaders + " leaders");
     checkKept(loser);
+    // If all nodes of the other side have exited, the tokens are raised only when the next node starts.
+    job.filter(running -> loser.nodes.stream().anyMatch(SimNode::alive)).ifPresent(JobAcrossFork::checkNextRuns);
     fleet.run(0);
     return winner;
   }
 
   /** Each write was in the folders of a majority, which is every folder of such a small side. */
   private void checkKept(Side loser) {
-    loser.keys.forEach(key -> fleet.check(loser.nodes.stream()
-      .anyMatch(node -> FolderCopy.contains(fleet.folder(node.address), key)), Guarantee.ONE_FOLDER,
-      () -> "no folder of " + loser.nodes + " has kept " + key));
+    loser.nodes.forEach(node -> loser.keys.forEach(key -> fleet.check(
+      FolderCopy.contains(fleet.folder(node.address), key), Guarantee.ONE_FOLDER,
+      () -> "the folder of " + node + " has not kept " + key)));
   }
 
   Set<String> keys(SimNode reader) {
@@ -176,6 +203,7 @@ final class RestoredVolume {
       Set<String> keys = keys(node);
       fleet.check(keys.equals(winner.keys), Guarantee.ONE_FOLDER, () -> node + " has rejoined with " + keys);
     });
+    job.ifPresent(JobAcrossFork::checkNextRuns);
     fleet.run(0);
   }
 }

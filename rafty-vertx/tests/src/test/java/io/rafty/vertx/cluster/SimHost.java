@@ -52,6 +52,7 @@ final class SimHost implements Host {
   private final Promise<RollCallResponse> connections = Promise.promise();
   private final Map<String, RaftNode> served = new HashMap<>();
   private final Set<String> watchers = new HashSet<>();
+  private final Map<String, Integer> responses = new HashMap<>();
 
   SimHost(Fleet fleet, SimNode owner, Runnable afterTask) {
     RandomGenerator random = fleet.world.split();
@@ -127,7 +128,13 @@ final class SimHost implements Host {
       }));
   }
 
+  /** How many roll calls and long polls of this node that node has responded to. */
+  int responsesFrom(SimNode there) {
+    return responses.getOrDefault(there.id, 0);
+  }
+
   private RollCallResponse presenceOf(SimNode there) {
+    responses.merge(there.id, 1, Integer::sum);
     RollCallResponse response = there.manager.presence(fleet.callerHost(owner), false);
     boolean withoutClock = fleet.withoutClockReports.contains(owner.address)
       || fleet.withoutClockReports.contains(there.address);
@@ -195,8 +202,8 @@ final class SimHost implements Host {
       }
     });
     served.put(group, node);
-    node.onEvent(event -> fleet.check(!(event instanceof RaftEvent.Diverged), Guarantee.EQUAL_REPLICAS,
-      () -> owner + " reports " + event + " in " + group));
+    node.onEvent(event -> fleet.check(!(event instanceof RaftEvent.Diverged) || fleet.replicasMayDiverge,
+      Guarantee.EQUAL_REPLICAS, () -> owner + " reports " + event + " in " + group));
     return node.onChange(state -> {
       fleet.voters.changed(group, state);
       if (group.equals(DataGroup.NAME)) {
