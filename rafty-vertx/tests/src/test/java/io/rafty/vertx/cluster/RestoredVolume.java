@@ -88,13 +88,14 @@ final class RestoredVolume {
         volume.restartSome(volume.withCopy);
       }
       case 3, 4 -> {
+        boolean spare = volume.canSpareOriginal();
         fleet.kill(volume.original);
         volume.restartSome(volume.withOriginal);
         // Until its leader has stepped down, that side wins, and then waits for its node as any cluster would.
         fleet.run(NODE_TIMEOUT);
         boolean led = Voters.states(DataGroup.NAME, volume.withOriginal.nodes.stream().filter(SimNode::alive).toList())
           .stream().anyMatch(NodeState::isLeader);
-        preferred = led ? volume.withOriginal : volume.withCopy;
+        preferred = led || spare ? volume.withOriginal : volume.withCopy;
       }
       default -> fleet.happens("both sides stay up", volume.copy);
     }
@@ -133,6 +134,14 @@ final class RestoredVolume {
     side.set(side.indexOf(node), next);
     job.ifPresent(running -> running.startOn(next));
     return next;
+  }
+
+  /** True if the side of the original has given up the voters of the other side, and has a quorum without that node. */
+  private boolean canSpareOriginal() {
+    List<String> voters = original.host.state(DataGroup.NAME).orElseThrow().configuration().voters();
+    List<SimNode> partners = withOriginal.nodes.stream().filter(node -> !node.equals(original)).toList();
+    return 2 * Voters.states(DataGroup.NAME, partners).stream().map(NodeState::id).filter(voters::contains).count()
+      > voters.size();
   }
 
   private void restartSome(Side side) {

@@ -18,6 +18,7 @@ import io.vertx.core.Promise;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -30,15 +31,22 @@ final class CheckedPeer implements Peer, BuiltInMarker {
   private final Host host;
   private final Timing timing;
   private final Peer peer;
+  private final BooleanSupplier running;
   private final Supplier<Future<?>> check;
   private final List<Promise<Void>> held = new ArrayList<>();
   private long trustedUntil = Long.MIN_VALUE;
 
-  /** {@code check} succeeds if the other replica may get messages. It need not complete. */
-  CheckedPeer(Self self, Peer peer, Supplier<Future<?>> check) {
+  /**
+   * Wraps a connection.
+   *
+   * @param running tells whether this node's replica has read its folder, and can be compared
+   * @param check succeeds if the other replica may get messages. It need not complete
+   */
+  CheckedPeer(Self self, Peer peer, BooleanSupplier running, Supplier<Future<?>> check) {
     this.host = self.host();
     this.timing = self.timing();
     this.peer = peer;
+    this.running = running;
     this.check = check;
   }
 
@@ -55,6 +63,11 @@ final class CheckedPeer implements Peer, BuiltInMarker {
       check();
     }
     return response;
+  }
+
+  /** A replica asks questions before it runs. It cannot be compared yet, so the responses must not create trust. */
+  private <T> Future<T> ask(Supplier<Future<T>> request) {
+    return running.getAsBoolean() ? send(request) : request.get();
   }
 
   /** A slow check also counts for later requests, or a busy node would never get any. */
@@ -92,13 +105,13 @@ final class CheckedPeer implements Peer, BuiltInMarker {
 
   @Override
   public Future<JoinResponse> join(JoinRequest request) {
-    return send(() -> peer.join(request));
+    return ask(() -> peer.join(request));
   }
 
   /** Only inspections go to any member. Other commands go to a leader from which this replica has just heard. */
   @Override
   public Future<CommandResponse> command(CommandRequest request) {
-    return request.kind() == CommandRequest.Kind.INSPECT ? send(() -> peer.command(request)) : peer.command(request);
+    return request.kind() == CommandRequest.Kind.INSPECT ? ask(() -> peer.command(request)) : peer.command(request);
   }
 
   @Override

@@ -181,7 +181,7 @@ public final class FolderGuard {
   /** Returns a connection to a replica that sends nothing to the other side of a fork. */
   Peer check(String memberAddress, Peer peer) {
     String address = memberAddress.split("/", 2)[0];
-    return new CheckedPeer(self, peer, () -> {
+    return new CheckedPeer(self, peer, () -> running().isPresent(), () -> {
       long askedAt = host.env().now();
       return self.clocks().observe(address, host.ask(address))
         .compose(there -> onResponse(address, there, askedAt) ? Future.succeededFuture()
@@ -210,7 +210,7 @@ public final class FolderGuard {
         }
       }
       return alike;
-    }).orElse(true) && comparable && refusal.isEmpty();
+    }).orElse(false) && comparable && refusal.isEmpty();
   }
 
   /** A retired node no longer reports its markers, and it may retire before this node has compared them. */
