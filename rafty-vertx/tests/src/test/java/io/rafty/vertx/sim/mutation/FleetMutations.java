@@ -138,7 +138,11 @@ final class FleetMutations {
       bug("the sides of a fork exchange entries", "group/ForkDetector", "return fork.isEmpty() && !suspect;",
         "return true;", "RESTORED_VOLUME", "ONE_FOLDER|EQUAL_REPLICAS"),
       bug("the side with the copy is preferred", "group/ForkDetector", "ours.get()) < 0", "ours.get()) > 0",
-        "RESTORED_VOLUME", "ONE_FOLDER"));
+        "RESTORED_VOLUME", "ONE_FOLDER"),
+      bug("a restarted node forgets its markers", "group/ForkDetector", "own.markers().hasUnsavedMarker()", "false",
+        "RESTORED_VOLUME", "ONE_FOLDER|EQUAL_REPLICAS"),
+      bug("a fork leaves the smaller tokens in service", "group/FolderGuard", "losersSeen++;", "",
+        "RESTORED_VOLUME", "LOCKS_AND_COUNTERS"));
   }
 
   private static Mutation bug(String name, String file, String text, String instead, String ordeal, String guarantees) {
