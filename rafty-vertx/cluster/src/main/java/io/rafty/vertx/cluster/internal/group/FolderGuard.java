@@ -213,10 +213,10 @@ public final class FolderGuard {
     }).orElse(false) && comparable && refusal.isEmpty();
   }
 
-  /** A retired node no longer reports its markers, and it may retire before this node has compared them. */
+  /** A node may retire before this node has compared their markers. It then reports its folder as it was read. */
   private static boolean mayBeOfOtherSide(Replica<?> own, FolderReport theirs) {
-    return theirs.cluster().equals(own.cluster().text())
-      && (theirs.stage() == Stage.RETIRED || theirs.history().flatMap(own.history()::forkFrom).isPresent());
+    return theirs.stage() == Stage.RETIRED || (theirs.cluster().equals(own.cluster().text())
+      && theirs.history().flatMap(own.history()::forkFrom).isPresent());
   }
 
   private void noteLoser(String address, String loser) {
