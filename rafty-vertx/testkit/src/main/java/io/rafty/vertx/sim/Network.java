@@ -69,6 +69,11 @@ public final class Network {
     cut.add(from + ">" + to);
   }
 
+  /** True if the link is cut in this direction. */
+  public boolean isCut(String from, String to) {
+    return cut.contains(from + ">" + to);
+  }
+
   /** Restores the link in one direction. */
   public void join(String from, String to) {
     cut.remove(from + ">" + to);

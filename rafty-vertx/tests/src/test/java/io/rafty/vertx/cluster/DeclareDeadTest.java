@@ -345,4 +345,35 @@ class DeclareDeadTest {
       assertTrue(node.manager.cluster().isPresent(), node + " would run no HA verticles");
     }
   }
+
+  @Test
+  void twoNodesThatDenyEachOtherAccessBothWait() {
+    List<SimNode> two = clusterOf(2);
+    count(two.get(0));
+    fleet.isolate(two.subList(0, 1));
+    two.forEach(node -> fleet.startDenying(node.address));
+    fleet.run(6 * NODE_TIMEOUT);
+
+    two.forEach(node -> assertFalse(node.manager.overview().ready()));
+  }
+
+  @Test
+  void aNodeThatOneSurvivorSawLeaveIsDeadForAllSurvivors() {
+    List<SimNode> five = clusterOf(5);
+    count(five.get(0));
+    fleet.isolate(five.subList(0, 1));
+    fleet.run(NODE_TIMEOUT / 2);
+    fleet.isolate(five.subList(1, 3));
+    fleet.run(4 * NODE_TIMEOUT);
+    fleet.data.mayLoseLastWrites(five.get(2));
+    five.get(2).leave();
+    fleet.run(2 * NODE_TIMEOUT);
+
+    kill(five.subList(3, 5));
+    fleet.heal();
+    five.subList(3, 5).forEach(node -> fleet.startAt(node.address));
+    fleet.run(8 * NODE_TIMEOUT);
+
+    assertAllReady();
+  }
 }

@@ -47,6 +47,8 @@ final class Fleet {
   final LocksAndCounters data = new LocksAndCounters(this);
   final Voters voters = new Voters(this);
   final Operator operator = new Operator(this);
+  final LinkErrors errors = new LinkErrors(this);
+  final Platform platform = new Platform(this);
   /** Called in the middle of a node's task, whenever the task reads the clock. */
   Consumer<SimNode> beforeClockRead = node -> { };
   /** The requests of the shared data's Raft group that are lost, while the directory's group works. */
@@ -260,7 +262,8 @@ final class Fleet {
 
   /** A node needs up to a second to learn that another accepts its connections again. */
   boolean refusedLately(SimNode from, SimNode to) {
-    return rejected.getOrDefault(List.of(from.address, to.address), Long.MIN_VALUE) > now() - 1000;
+    return rejected.getOrDefault(List.of(from.address, to.address), Long.MIN_VALUE) > now() - 1000
+      || errors.failedToConnectLately(from, to);
   }
 
   void dns(long delay, Function<SimNode, Future<List<String>>> answers) {
@@ -326,6 +329,7 @@ final class Fleet {
   void heal() {
     world.tell("network and DNS are well");
     network.heal();
+    errors.heal();
     rejected.replaceAll((link, until) -> Math.min(until, now()));
     network.weather(CLEAR);
     wrongDns = Optional.empty();

@@ -418,6 +418,40 @@ enum Ordeal {
       fleet.data.unusedUntil(fleet.now());
       fleet.run(moment(fleet, 5000));
     }
+  },
+
+  /** Running nodes give each other errors, wherever the cluster manager decides whether a node is dead. */
+  PEER_ERRORS {
+    @Override
+    void inflict(Fleet fleet) {
+      new FailingPeers(fleet).play();
+    }
+  },
+
+  /** Nodes on one machine, without discovery, deny each other access. */
+  LOCAL_DENIALS {
+    @Override
+    void inflict(Fleet fleet) {
+      new FailingPeers(fleet).playOnOneMachine();
+    }
+  },
+
+  /** One of the workloads with cut links, in which these links return errors instead of being silent. */
+  CUTS_WITH_ERRORS {
+    @Override
+    void inflict(Fleet fleet) {
+      fleet.errors.failCutLinksWith(PeerError.ofSeed(fleet.world.seed()));
+      fleet.any(List.of(HAVOC, MASSACRE, AUTOSCALING, BLIND_SPLIT, DNS_KEEPS_ALL, DNS_DROPS_UNHEALTHY,
+        DNS_OF_EACH_HOST)).inflict(fleet);
+    }
+  },
+
+  /** A platform restarts the nodes in turn, and restarts those that exceed the default {@code joinTimeout}. */
+  RESTARTS {
+    @Override
+    void inflict(Fleet fleet) {
+      new RestartsInTurn(fleet).play();
+    }
   };
 
   abstract void inflict(Fleet fleet);

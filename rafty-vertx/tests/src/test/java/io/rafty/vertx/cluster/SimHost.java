@@ -11,6 +11,7 @@ import io.rafty.vertx.cluster.internal.directory.Directory;
 import io.rafty.vertx.cluster.internal.group.ApplicationIdentity;
 import io.rafty.vertx.cluster.internal.group.Fields;
 import io.rafty.vertx.cluster.internal.group.Host;
+import io.rafty.vertx.cluster.internal.group.NodeAddresses;
 import io.rafty.vertx.cluster.internal.group.RollCallResponse;
 import io.rafty.vertx.cluster.internal.group.Storage;
 import io.rafty.vertx.cluster.internal.shared.DataGroup;
@@ -82,7 +83,8 @@ final class SimHost implements Host {
 
   @Override
   public int port() {
-    return RaftClusterOptions.DEFAULT_PORT;
+    boolean sharesMachine = new NodeAddresses(fleet.options).onLoopback();
+    return sharesMachine ? Integer.parseInt(owner.address.split(":")[1]) : RaftClusterOptions.DEFAULT_PORT;
   }
 
   @Override
@@ -162,6 +164,10 @@ final class SimHost implements Host {
   }
 
   private <A> Future<A> call(String target, Function<SimNode, Future<A>> handler) {
+    return fleet.errors.sendRollCall(owner, target, () -> send(target, handler));
+  }
+
+  private <A> Future<A> send(String target, Function<SimNode, Future<A>> handler) {
     String address = fleet.route(target);
     Promise<A> answer = Promise.promise();
     Handler<AsyncResult<A>> reply = result -> fleet.network.sendOnce(address, owner.answersAt,
@@ -250,9 +256,10 @@ final class SimHost implements Host {
       if (group.equals(DataGroup.NAME) && fleet.lostDataRequests.test(kind)) {
         return Promise.<A>promise().future();
       }
-      return SimHost.this.call(address, there -> Optional.ofNullable(there.host.served.get(group))
-        .map(node -> kind.method().apply(node.endpoint(), request))
-        .orElseGet(() -> Future.failedFuture("no group '" + group + "' at " + address)));
+      return fleet.errors.sendRaftMessage(owner, address, () -> send(address,
+        there -> Optional.ofNullable(there.host.served.get(group))
+          .map(node -> kind.method().apply(node.endpoint(), request))
+          .orElseGet(() -> Future.failedFuture("no group '" + group + "' at " + address))));
     }
 
     @Override

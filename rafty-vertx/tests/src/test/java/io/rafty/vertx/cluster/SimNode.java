@@ -86,6 +86,7 @@ final class SimNode implements View.Observer {
         refusal = Optional.of(refused.getMessage());
         leave();
       }
+      fleet.platform.joinFailed(this, end.cause());
       fleet.check(end.succeeded() || leaving, Guarantee.HEALS, () -> id + " cannot join: " + end.cause());
       joined = end.succeeded();
       host.env().execute(this::work);

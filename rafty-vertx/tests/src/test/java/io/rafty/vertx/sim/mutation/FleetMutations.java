@@ -15,7 +15,8 @@ final class FleetMutations {
   }
 
   static List<Mutation> all() {
-    return Stream.of(ofTheDirectory(), ofComingAndGoing(), ofComingBack(), ofCopies()).flatMap(List::stream).toList();
+    return Stream.of(ofTheDirectory(), ofComingAndGoing(), ofPeerErrors(), ofComingBack(), ofCopies())
+      .flatMap(List::stream).toList();
   }
 
   private static List<Mutation> ofTheDirectory() {
@@ -129,6 +130,26 @@ final class FleetMutations {
         "order.compare(this, other) < 0", "MASSACRE", "LOCKS_AND_COUNTERS"),
       bug("the event bus waits for a silent majority", "group/LostMajority", "|| expendable && !isMerelySlow",
         "|| false && !isMerelySlow", "GHOST", "HEALS"));
+  }
+
+  private static List<Mutation> ofPeerErrors() {
+    String split = "LOCKS_AND_COUNTERS|ONE_CLUSTER";
+    return List.of(
+      bug("a peer that denies access is dead", "group/DeadNodeDetector", "|| isPortClosed(address, roll)",
+        "|| isPortClosed(address, roll) || roll.refusals().containsKey(address)", "PEER_ERRORS", split),
+      bug("a peer that denies access hides no cluster", "group/DeadNodeDetector",
+        "(roll.asked().contains(address) && !roll.unknown()", "(roll.asked().contains(address) && !roll.silent()",
+        "PEER_ERRORS", split),
+      bug("a peer that denies access has a closed port", "group/DeadNodeDetector",
+        "onLoopback() && roll.asked().contains(address) && !roll.unknown()",
+        "onLoopback() && roll.asked().contains(address) && !roll.silent()", "LOCAL_DENIALS", split),
+      bug("a peer that sends a bad status is another application", "group/RollCall",
+        "failure == null && presence.reasonToIgnore",
+        "failure instanceof io.rafty.vertx.http.MalformedMessageException"
+          + " || failure == null && presence.reasonToIgnore", "PEER_ERRORS", split),
+      bug("a peer that resets a connection gets no messages", "directory/ProcessExitWatcher",
+        "failure instanceof ConnectException", "failure instanceof java.net.SocketException", "PEER_ERRORS",
+        "CONSUMER_FOUND"));
   }
 
   private static List<Mutation> ofCopies() {
