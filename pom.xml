@@ -69,6 +69,8 @@
     <simulated.phase>test</simulated.phase>
     <!-- How many seeds each random search tries: quick, full or long. See the class Depth. -->
     <rafty.search>quick</rafty.search>
+    <!-- The first seed of each random search: a number, or 'random' -->
+    <rafty.search.from>0</rafty.search.from>
     <!-- The seeds of each StateMachineCheck in the examples; empty for the number that the example sets -->
     <testkit.seeds>1</testkit.seeds>
   </properties>
@@ -153,6 +155,7 @@
             <runOrder>alphabetical</runOrder>
             <systemPropertyVariables>
               <rafty.search>${rafty.search}</rafty.search>
+              <rafty.search.from>${rafty.search.from}</rafty.search.from>
               <!-- Vert.x copies each key into a store in memory, whose password took most of the time of TLS tests -->
               <keystore.pkcs12.keyPbeIterationCount>1</keystore.pkcs12.keyPbeIterationCount>
             </systemPropertyVariables>
@@ -514,6 +517,7 @@
       <properties>
         <excludedGroups/>
         <rafty.search>long</rafty.search>
+        <rafty.search.from>random</rafty.search.from>
         <surefire.timeout>0</surefire.timeout>
         <argLine>-Xmx3g -XX:+UseParallelGC</argLine>
       </properties>

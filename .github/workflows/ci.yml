@@ -7,6 +7,10 @@ on:
   schedule:
     - cron: '23 2 * * *'
   workflow_dispatch:
+    inputs:
+      first-seed:
+        description: The first seed of the searches, to repeat an earlier run
+        default: random
 
 permissions:
   contents: read
@@ -50,10 +54,21 @@ jobs:
           path: '**/target/surefire-reports'
 
   search:
-    name: Long search
+    name: ${{ matrix.name }}
     if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
     runs-on: ubuntu-latest
     timeout-minutes: 180
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - name: Long search
+            reports: reports-long-search
+            arguments: ''
+          # Rare races of the cluster manager need more seeds than fit into the long search.
+          - name: Cluster manager search
+            reports: reports-cluster-manager-search
+            arguments: -Dtest=FleetTrial -Drafty.fleet.seeds=200
     steps:
       - uses: actions/checkout@v5
         with:
@@ -63,10 +78,18 @@ jobs:
           distribution: temurin
           java-version: '17'
           cache: maven
-      - run: ./mvnw -B -Psearch -f rafty-vertx test
+      # Maven could draw the seed too, but a job that hangs would then not name it.
+      - name: Search with new seeds
+        env:
+          FIRST_SEED: ${{ inputs.first-seed || 'random' }}
+        run: |
+          if [ "$FIRST_SEED" = random ]; then FIRST_SEED=$(shuf -i 2000000-99999999 -n 1); fi
+          command=(./mvnw -B -Psearch -f rafty-vertx test "-Drafty.search.from=$FIRST_SEED" ${{ matrix.arguments }})
+          echo "Repeat this search with: ${command[*]}" | tee -a "$GITHUB_STEP_SUMMARY"
+          "${command[@]}"
       - name: Keep the test reports, which name the failing seeds
         if: failure()
         uses: actions/upload-artifact@v4
         with:
-          name: reports-long-search
+          name: ${{ matrix.reports }}
           path: '**/target/surefire-reports'

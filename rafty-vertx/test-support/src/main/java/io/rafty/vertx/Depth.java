@@ -1,8 +1,13 @@
 package io.rafty.vertx;
 
+import java.util.SplittableRandom;
+import java.util.stream.IntStream;
+
 /**
- * Tells each random search how far to go. The system property {@code rafty.search} chooses the level: {@code quick} in
- * a plain {@code verify}, {@code full} in CI, and {@code long} in the profiles {@code search} and {@code trials}.
+ * Tells each random search where to begin, and how far to go. The system property {@code rafty.search} chooses the
+ * level: {@code quick} in a plain {@code verify}, {@code full} in CI, and {@code long} in the profiles {@code search}
+ * and {@code trials}. The property {@code rafty.search.from} is the first seed, by default 0. The profile
+ * {@code search} sets it to {@code random}, which draws a new first seed in each JVM.
  */
 public final class Depth {
 
@@ -10,7 +15,44 @@ public final class Depth {
   private static final int QUICK_DIVISOR = 5;
   private static final String LEVEL = System.getProperty("rafty.search", "full");
 
+  private static final String FROM = "rafty.search.from";
+  /** Drawn seeds begin above those that tests and trials use anyway. */
+  private static final int LOWEST_DRAWN_SEED = 2_000_000;
+  /** This limit leaves room for tests that multiply an int seed by a small factor. */
+  private static final int HIGHEST_FIRST_SEED = 100_000_000;
+  private static final int FIRST_SEED = parseFirstSeed(System.getProperty(FROM, "0"));
+
+  static {
+    // Postmortem prints this property in the command that repeats a failed test.
+    System.getProperties().replace(FROM, String.valueOf(FIRST_SEED));
+  }
+
   private Depth() {
+  }
+
+  static int parseFirstSeed(String text) {
+    if (text.equals("random")) {
+      return new SplittableRandom().nextInt(LOWEST_DRAWN_SEED, HIGHEST_FIRST_SEED);
+    }
+    if (!text.matches("\\d{1,9}") || Integer.parseInt(text) > HIGHEST_FIRST_SEED) {
+      throw new IllegalArgumentException(FROM + " is '" + text + "'; allowed: random, or 0 to " + HIGHEST_FIRST_SEED);
+    }
+    return Integer.parseInt(text);
+  }
+
+  /** The first seed of every search. A seed that reproduces a known bug must not depend on it. */
+  public static int firstSeed() {
+    return FIRST_SEED;
+  }
+
+  /** The number in this system property, or else {@link #firstSeed()}. */
+  public static long firstSeed(String property) {
+    return Long.getLong(property, FIRST_SEED);
+  }
+
+  /** This many consecutive seeds, from {@link #firstSeed()} on. */
+  public static IntStream seeds(int count) {
+    return IntStream.range(FIRST_SEED, FIRST_SEED + count);
   }
 
   /** The number of seeds, runs or states of a search. */

@@ -110,7 +110,9 @@ public final class Postmortem implements BeforeAllCallback, BeforeEachCallback, 
       + context.getTestMethod().map(method -> "#" + method.getName()).orElse("");
     String knobs = System.getProperties().stringPropertyNames().stream().filter(name -> name.startsWith("rafty."))
       .sorted().map(name -> " '-D" + name + "=" + System.getProperty(name) + "'").collect(Collectors.joining());
-    return "\nrepeat it with: ./mvnw -B -pl " + module + " -am test -Dtest='"
+    // The long search needs the heap and the time limit of its profile.
+    String profile = "long".equals(System.getProperty("rafty.search")) ? " -Psearch" : "";
+    return "\nrepeat it with: ./mvnw -B" + profile + " -pl " + module + " -am test -Dtest='"
       + test + "'" + knobs;
   }
 

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.rafty.vertx.Depth;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.RejectedException.Reason;
 import io.rafty.vertx.UnknownOutcomeException;
@@ -64,7 +65,7 @@ class ClientCallTest {
 
   private static List<Outcome> outcomes(UnaryOperator<ClientRequest> underWay) {
     List<Outcome> outcomes = new ArrayList<>();
-    for (int seed = 0; seed < SEEDS; seed++) {
+    for (int seed : Depth.seeds(SEEDS).toArray()) {
       PlayedWorld world = new PlayedWorld(seed);
       world.underWay = underWay;
       Replicated cluster = new Replicated();

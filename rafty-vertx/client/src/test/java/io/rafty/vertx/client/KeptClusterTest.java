@@ -27,7 +27,7 @@ class KeptClusterTest {
   @Test
   @Tag("full")
   void aServerOfAnotherClusterIsIgnored() {
-    for (int seed = 0; seed < SEEDS; seed++) {
+    for (int seed : Depth.seeds(SEEDS).toArray()) {
       PlayedWorld world = new PlayedWorld(seed);
       PlayedWorld.THREE.forEach(server -> world.servers.put(server, message -> inCluster("c", message)));
       world.status = Optional.of(PlayedWorld.status("b:1", "a:1", "b:1", "c:1"));
@@ -73,7 +73,7 @@ class KeptClusterTest {
 
   @Test
   void theOptionsMayNameTheCluster() {
-    for (int seed = 0; seed < SEEDS; seed++) {
+    for (int seed : Depth.seeds(SEEDS).toArray()) {
       PlayedWorld world = new PlayedWorld(seed);
       PlayedWorld.THREE.forEach(server -> world.servers.put(server, message -> inCluster("another", message)));
       world.servers.put("c:1", message -> inCluster("c", message));

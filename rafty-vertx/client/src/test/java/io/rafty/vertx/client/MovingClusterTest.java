@@ -3,6 +3,7 @@ package io.rafty.vertx.client;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.rafty.vertx.Depth;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.Optional;
@@ -61,7 +62,7 @@ class MovingClusterTest {
 
   @Test
   void anIdleClientLearnsOfTheSwapWithinOneInterval() {
-    for (int seed = 0; seed < SEEDS; seed++) {
+    for (int seed : Depth.seeds(SEEDS).toArray()) {
       startAndUse(seed);
       swap();
       pass(INTERVAL + 100);
@@ -72,7 +73,7 @@ class MovingClusterTest {
 
   @Test
   void oneServerThatKnowsOfTheSwapIsEnough() {
-    for (int seed = 0; seed < SEEDS; seed++) {
+    for (int seed : Depth.seeds(SEEDS).toArray()) {
       startAndUse(seed);
       swap();
       world.servers.remove("b:1");
@@ -85,7 +86,7 @@ class MovingClusterTest {
 
   @Test
   void theOldListOfARemovedServerCostsTheClientNoMember() {
-    for (int seed = 0; seed < SEEDS; seed++) {
+    for (int seed : Depth.seeds(SEEDS).toArray()) {
       startAndUse(seed);
       swap();
       assertEquals("new", answer());

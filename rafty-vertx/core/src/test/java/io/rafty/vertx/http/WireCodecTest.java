@@ -75,7 +75,7 @@ class WireCodecTest {
 
   @Test
   void everyTruncationIsRefused() {
-    for (long seed = 0; seed < SEEDS; seed++) {
+    for (long seed : Depth.seeds(SEEDS).toArray()) {
       for (Sample<?> sample : new Messages(seed).oneOfEach()) {
         Buffer whole = sample.encoded();
         for (int length = 0; length < whole.length(); length++) {
@@ -112,7 +112,7 @@ class WireCodecTest {
   void aCorruptByteGivesAnotherMessageOrIsRefused() {
     Random random = new Random(11);
     int refused = 0;
-    for (long seed = 0; seed < SEEDS; seed++) {
+    for (long seed : Depth.seeds(SEEDS).toArray()) {
       for (Sample<?> sample : new Messages(seed).oneOfEach()) {
         byte[] bytes = sample.encoded().getBytes();
         for (int i = 0; i < bytes.length; i++) {

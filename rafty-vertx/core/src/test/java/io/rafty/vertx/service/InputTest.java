@@ -134,7 +134,7 @@ class InputTest {
 
   /** The long search runs in ten parts, so that each part stays far below the time limit of a test. */
   static IntStream firstSeeds() {
-    return IntStream.range(0, Depth.of(1, 1, 10)).map(part -> part * SEEDS_PER_PART);
+    return IntStream.range(0, Depth.of(1, 1, 10)).map(part -> Depth.firstSeed() + part * SEEDS_PER_PART);
   }
 
   @ParameterizedTest

@@ -103,7 +103,7 @@ class PendingEvaluationsTest {
   }
 
   static IntStream seeds() {
-    return IntStream.range(0, Integer.getInteger("rafty.sim.seeds", Depth.of(2, 12, 120)));
+    return Depth.seeds(Integer.getInteger("rafty.sim.seeds", Depth.of(2, 12, 120)));
   }
 
   @ParameterizedTest

@@ -73,15 +73,15 @@ class RandomIndexesTest {
   private boolean hasDuplicate;
 
   static IntStream seeds() {
-    return IntStream.range(0, Integer.getInteger("rafty.sim.seeds", Depth.of(2, 12, 120)));
+    return Depth.seeds(Integer.getInteger("rafty.sim.seeds", Depth.of(2, 12, 120)));
   }
 
   static IntStream seedsOfBuilds() {
-    return IntStream.range(0, Integer.getInteger("rafty.sim.seeds", Depth.of(1, 12, 120)));
+    return Depth.seeds(Integer.getInteger("rafty.sim.seeds", Depth.of(1, 12, 120)));
   }
 
   static IntStream seedsOfLargeMaps() {
-    return IntStream.range(0, Integer.getInteger("rafty.sim.seeds", Depth.of(1, 1, 10)));
+    return Depth.seeds(Integer.getInteger("rafty.sim.seeds", Depth.of(1, 1, 10)));
   }
 
   @ParameterizedTest

@@ -225,7 +225,7 @@ class RandomKeysTest {
   private RandomGenerator random;
 
   static IntStream seeds() {
-    return IntStream.range(0, Integer.getInteger("rafty.sim.seeds", Depth.of(3, 10, 500)));
+    return Depth.seeds(Integer.getInteger("rafty.sim.seeds", Depth.of(3, 10, 500)));
   }
 
   @AfterEach

@@ -47,7 +47,7 @@ class RandomTransactionsTest {
   private RandomGenerator random;
 
   static IntStream seeds() {
-    return IntStream.range(0, Integer.getInteger("rafty.sim.seeds", Depth.of(2, 40, 1000)));
+    return Depth.seeds(Integer.getInteger("rafty.sim.seeds", Depth.of(2, 40, 1000)));
   }
 
   @ParameterizedTest

@@ -90,7 +90,7 @@ class ValueTypesTest {
   }
 
   static IntStream seeds() {
-    return IntStream.range(0, Depth.of(2, 10, 200));
+    return Depth.seeds(Depth.of(2, 10, 200));
   }
 
   @ParameterizedTest

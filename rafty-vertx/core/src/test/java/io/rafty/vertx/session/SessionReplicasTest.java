@@ -97,7 +97,7 @@ class SessionReplicasTest {
 
   @Test
   void snapshotsAndRestartsDoNotChangeWhichCommandsAreApplied() {
-    for (int seed = 0; seed < Depth.of(5, 20); seed++) {
+    for (int seed : Depth.seeds(Depth.of(5, 20)).toArray()) {
       SplittableRandom random = new SplittableRandom(seed);
       List<Buffer> log = log(random, 1_500);
       int cut = random.nextInt(log.size());

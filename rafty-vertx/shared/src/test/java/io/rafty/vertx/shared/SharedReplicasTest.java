@@ -57,7 +57,7 @@ class SharedReplicasTest {
 
   @Test
   void aReplayAndARestoredSnapshotLeadToTheSameBytes() {
-    for (int seed = 0; seed < Depth.of(20, 60); seed++) {
+    for (int seed : Depth.seeds(Depth.of(20, 60)).toArray()) {
       SplittableRandom random = new SplittableRandom(seed);
       List<Timed> log = log(random, 600);
       int cut = random.nextInt(log.size());
@@ -84,7 +84,7 @@ class SharedReplicasTest {
 
   @Test
   void tokensKeepGrowingAfterSnapshots() {
-    for (int seed = 0; seed < Depth.of(20, 60); seed++) {
+    for (int seed : Depth.seeds(Depth.of(20, 60)).toArray()) {
       SplittableRandom random = new SplittableRandom(seed);
       Shared shared = new Shared();
       long token = 0;

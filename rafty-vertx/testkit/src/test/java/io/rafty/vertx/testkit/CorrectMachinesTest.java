@@ -37,7 +37,12 @@ class CorrectMachinesTest {
 
   private static StateMachineCheck check(Function<TestServer, StateMachine> factory) {
     return StateMachineCheck.create(factory).commands(Codec.text(), Tally::anyCommand)
-      .queries(Codec.text(), Tally::anyKey).seeds(Depth.of(1, 2));
+      .queries(Codec.text(), Tally::anyKey).options(fromFirstSeed()).seeds(Depth.of(1, 2));
+  }
+
+  private static TestOptions fromFirstSeed() {
+    TestOptions options = new TestOptions();
+    return options.setSeed(options.getSeed() + Depth.firstSeed());
   }
 
   private static KvCommand anyKvCommand(RandomGenerator random) {
@@ -56,7 +61,7 @@ class CorrectMachinesTest {
     StateMachineCheck.create(server -> KeyValueStateMachine.create())
       .commands(KvCommand.CODEC, CorrectMachinesTest::anyKvCommand)
       .queries(KvCommand.CODEC, random -> KvCommand.get("key" + random.nextInt(30)))
-      .seeds(Depth.of(3, 10)).run();
+      .options(fromFirstSeed()).seeds(Depth.of(3, 10)).run();
   }
 
   @Test
@@ -120,14 +125,14 @@ class CorrectMachinesTest {
       .commands(Codec.text(), Tally::anyCommand)
       .commands("files", Codec.text(), Tally::anyCommand)
       .commands("kv", KvCommand.CODEC, CorrectMachinesTest::anyKvCommand)
-      .seeds(Depth.of(1, 2)).run();
+      .options(fromFirstSeed()).seeds(Depth.of(1, 2)).run();
   }
 
   @Test
   @Tag("full")
   void clustersOfOtherSizes() {
     for (int servers : List.of(1, 2, 5)) {
-      check(server -> new Tally()).options(new TestOptions().setServers(servers)).seeds(1).run();
+      check(server -> new Tally()).options(fromFirstSeed().setServers(servers)).seeds(1).run();
     }
   }
 
@@ -170,7 +175,7 @@ class CorrectMachinesTest {
         }
         return super.restore(index, chunks);
       }
-    }).seeds(2).run();
+    }).options(new TestOptions()).seeds(2).run();
 
     assertEquals(Set.of("new", "old"), seen);
   }

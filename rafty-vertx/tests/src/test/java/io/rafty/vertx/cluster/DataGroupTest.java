@@ -29,7 +29,7 @@ class DataGroupTest {
   private Fleet fleet;
 
   private void eachSeed(Runnable story) {
-    for (int seed = 0; seed < SEEDS; seed++) {
+    for (int seed : Depth.seeds(SEEDS).toArray()) {
       fleet = new Fleet(seed);
       fleet.shortLogs(seed % 2 == 1);
       try {

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 class FleetJobsTest {
 
   private static final long SEEDS = Depth.of("rafty.jobs.seeds", 4, 40);
-  private static final long FROM = Long.getLong("rafty.sim.from", 0);
+  private static final long FROM = Depth.firstSeed("rafty.sim.from");
   private static final int EVENTS = 8;
   /** More seeds are played until all required events have happened, but no more than this. */
   private static final long NEVER = 40;

@@ -3,11 +3,13 @@ package io.rafty.vertx.cluster;
 import io.rafty.vertx.sim.Coverage;
 import io.rafty.vertx.sim.Stories;
 import io.rafty.vertx.sim.Violation;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
-/** Runs seeds of the cluster manager's simulation. */
+/** Runs seeds of the cluster manager's simulation, on all cores. */
 public final class FleetSeeds {
 
   private FleetSeeds() {
@@ -21,10 +23,10 @@ public final class FleetSeeds {
   /** Prints each failure, and throws at the end. A single seed that fails also prints its story. */
   static Coverage run(String ordeals, long from, long seeds) {
     Coverage coverage = new Coverage();
-    List<String> failures = new ArrayList<>();
+    Queue<String> failures = new ConcurrentLinkedQueue<>();
     for (Ordeal ordeal : ordeals.equals("all") ? List.of(Ordeal.values())
       : Stream.of(ordeals.split(",")).map(Ordeal::valueOf).toList()) {
-      for (long seed = from; seed < from + seeds; seed++) {
+      coverage = coverage.plus(LongStream.range(from, from + seeds).parallel().mapToObj(seed -> {
         Fleet fleet = new Fleet(seed);
         if (seeds == 1) {
           fleet.world.tellEverything();
@@ -35,11 +37,11 @@ public final class FleetSeeds {
         } catch (Violation | RuntimeException e) {
           failures.add(report(ordeal, fleet, e));
         }
-        coverage = coverage.plus(fleet.coverage);
-      }
+        return fleet.coverage;
+      }).reduce(new Coverage(), Coverage::plus));
     }
     if (!failures.isEmpty()) {
-      throw new AssertionError(failures.size() + " runs have failed, the first: " + failures.get(0));
+      throw new AssertionError(failures.size() + " runs have failed, the first: " + failures.peek());
     }
     return coverage;
   }

@@ -34,10 +34,17 @@ class FleetTest {
   private final Fleet fleet = new Fleet(1);
 
   @ParameterizedTest
-  @EnumSource(names = "CROWD", mode = EnumSource.Mode.EXCLUDE)
+  @EnumSource(names = {"CROWD", "PEER_ERRORS"}, mode = EnumSource.Mode.EXCLUDE)
   @Tag("full")
   void theGuaranteesHoldUnderRandomFaults(Ordeal ordeal) {
-    FleetSeeds.run(ordeal.name(), 1, Depth.of(1, 2));
+    FleetSeeds.run(ordeal.name(), Depth.firstSeed() + 1, Depth.of(1, 1, 20));
+  }
+
+  /** Each seed plays another error. */
+  @Test
+  @Tag("full")
+  void noErrorOfARunningNodeCountsAsItsDeath() {
+    FleetSeeds.run("PEER_ERRORS", Depth.firstSeed(), Depth.of(1, 1, 2) * PeerError.values().length);
   }
 
   /** These seeds catch planted bugs that the first seeds miss: see {@code mutations/fleet.md}. */
@@ -106,7 +113,7 @@ class FleetTest {
   @Test
   @Tag("full")
   void selectorsAreToldAtOnceAlsoAfterABurstOfJoins() {
-    FleetSeeds.run("CROWD", 1, Depth.of(1, 2));
+    FleetSeeds.run("CROWD", Depth.firstSeed() + 1, Depth.of(1, 2));
   }
 
   @Test

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.rafty.vertx.Depth;
 import io.rafty.vertx.Simulated;
 import io.rafty.vertx.sim.Stories;
 import io.vertx.core.Future;
@@ -254,7 +255,7 @@ class WrongClockTest {
   @Test
   @Tag("full")
   void tokensIncreaseUnderRandomFaultsWithOneWrongClock() {
-    for (long seed = 0; seed < Long.getLong("rafty.clock.seeds", 4); seed++) {
+    for (long seed : Depth.seeds(Integer.getInteger("rafty.clock.seeds", 4)).toArray()) {
       fleet = newFleet(seed);
       lastToken = 0;
       try {

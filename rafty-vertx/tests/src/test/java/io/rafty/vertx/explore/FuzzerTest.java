@@ -24,7 +24,7 @@ class FuzzerTest {
 
   static final Set<Judge> JUDGES = EnumSet.allOf(Judge.class);
 
-  private static final long FROM = Long.getLong("rafty.explore.from", 0);
+  private static final long FROM = Depth.firstSeed("rafty.explore.from");
   private static final long RUNS = Depth.of("rafty.explore.runs", 1_500, 5_000);
   private static final int FORGETFUL_RUNS = 2_000;
 

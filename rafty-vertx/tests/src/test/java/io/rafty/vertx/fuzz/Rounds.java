@@ -1,12 +1,14 @@
 package io.rafty.vertx.fuzz;
 
+import io.rafty.vertx.Depth;
+
 /**
  * Runs a test with a fixed number of seeds, or until its number of inputs has reached {@code -Drafty.fuzz.inputs=N}.
  * The first seed is {@code -Drafty.fuzz.from=S}.
  */
 final class Rounds {
 
-  private static final long FROM = Long.getLong("rafty.fuzz.from", 0);
+  private static final long FROM = Depth.firstSeed("rafty.fuzz.from");
   private static final long INPUTS = Long.getLong("rafty.fuzz.inputs", 0);
 
   /** One round of a test, which depends on its seed alone. Returns its number of inputs. */

@@ -11,7 +11,6 @@ import io.rafty.vertx.sim.SimServer;
 import io.rafty.vertx.status.ClusterStatus;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -137,7 +136,7 @@ class GroupLivesTest {
 
   @Test
   void twoClustersOfOneGroupNeverArise() {
-    long byMajority = LongStream.range(0, Depth.of("rafty.sim.lives.seeds", 12, 200))
+    long byMajority = Depth.seeds(Depth.of("rafty.sim.lives.seeds", 12, 200)).asLongStream()
       .map(seed -> new GroupLives(seed, seed % 3 == 0 ? 5 : 3).storm()).sum();
 
     assertTrue(byMajority > 5, () -> "only " + byMajority + " groups were founded by a majority");

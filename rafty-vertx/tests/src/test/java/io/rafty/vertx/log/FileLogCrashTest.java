@@ -29,7 +29,7 @@ class FileLogCrashTest {
   @Test
   void afterEveryCrashTheLogHasAllDurableEntries() {
     Map<String, Integer> counts = CrashHistory.counts();
-    LongStream seeds = ONE_SEED.map(LongStream::of).orElseGet(() -> LongStream.range(0, SEEDS));
+    LongStream seeds = ONE_SEED.map(LongStream::of).orElseGet(() -> Depth.seeds(SEEDS).asLongStream());
     seeds.forEach(seed -> run(seed, UnaryOperator.identity(), counts));
     if (ONE_SEED.isEmpty()) {
       for (String event : List.of("power cut", "killed", "closed", "disk full", "sync failed", "failed to open",

@@ -43,7 +43,7 @@ class FileLogFlippedBitTest {
 
   @Test
   void aBitThatFlippedWhileTheLogWasClosedNeverGivesWrongEntries() {
-    for (long seed = 0; seed < SEEDS; seed++) {
+    for (long seed : Depth.seeds(SEEDS).toArray()) {
       write(seed);
       await(log.close());
       String what = "seed " + seed + ": " + disk.flipBit();
@@ -70,7 +70,7 @@ class FileLogFlippedBitTest {
 
   @Test
   void aFlippedBitOfAnEntryIsAlwaysDetectedAfterAPowerFailure() {
-    for (long seed = 0; seed < SEEDS; seed++) {
+    for (long seed : Depth.seeds(SEEDS).toArray()) {
       write(seed);
       disk = disk.crash();
       Optional<DurableFrames.Place> place = DurableFrames.any(disk, random);
@@ -87,7 +87,7 @@ class FileLogFlippedBitTest {
 
   @Test
   void aBitThatFlipsWhileTheLogIsOpenNeverGivesWrongEntries() {
-    for (long seed = 0; seed < SEEDS; seed++) {
+    for (long seed : Depth.seeds(SEEDS).toArray()) {
       write(seed);
       String what = "seed " + seed + ": " + disk.flipBit();
       for (LogEntry entry : durable) {

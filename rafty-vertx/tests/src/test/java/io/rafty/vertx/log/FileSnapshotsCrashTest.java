@@ -42,7 +42,7 @@ class FileSnapshotsCrashTest {
   @Tag("full")
   void afterEveryCrashThereIsTheNewestDurableSnapshotOrTheOneBeingCommitted() {
     Map<String, Integer> counts = new TreeMap<>();
-    LongStream seeds = ONE_SEED.map(LongStream::of).orElseGet(() -> LongStream.range(0, SEEDS));
+    LongStream seeds = ONE_SEED.map(LongStream::of).orElseGet(() -> Depth.seeds(SEEDS).asLongStream());
     seeds.forEach(seed -> run(seed, UnaryOperator.identity(), counts));
     if (ONE_SEED.isEmpty()) {
       for (String event : List.of("power cut", "killed", "closed", "disk full", "sync failed", "rename failed",
@@ -80,7 +80,7 @@ class FileSnapshotsCrashTest {
   void everyFlippedBitIsDetected() {
     int atOpening = 0;
     int seeds = Depth.of(500, 1500);
-    for (long seed = 0; seed < seeds; seed++) {
+    for (long seed : Depth.seeds(seeds).toArray()) {
       SplittableRandom random = new SplittableRandom(seed);
       SimDisk disk = new SimDisk(random, time);
       SnapshotStore store = FileSnapshots.create(disk);

@@ -16,7 +16,7 @@ class JournalCrashTest {
   @Test
   void afterEveryCrashAndFailureEachLogHasWhatItPromised() {
     Set<String> events = new TreeSet<>();
-    for (long seed = 0; seed < Depth.of("rafty.journal.seeds", 70, 200); seed++) {
+    for (long seed : Depth.seeds(Depth.of("rafty.journal.seeds", 70, 200)).toArray()) {
       JournalHistory history = new JournalHistory(seed);
       history.run();
       events.addAll(history.events);

@@ -46,8 +46,8 @@ class CustomPartsTest {
   private SimCluster cluster;
 
   static LongStream seeds() {
-    long count = Long.getLong("rafty.sim.seeds", Depth.of(1, 5, 100));
-    return LongStream.range(0, count).map(number -> number % 5 == 4 ? SimRun.withJournal(number) : number);
+    int count = Integer.getInteger("rafty.sim.seeds", Depth.of(1, 5, 100));
+    return Depth.seeds(count).mapToLong(number -> number % 5 == 4 ? SimRun.withJournal(number) : number);
   }
 
   /** A node that stops itself without a reason is a violation, so no check may raise a false alarm. */

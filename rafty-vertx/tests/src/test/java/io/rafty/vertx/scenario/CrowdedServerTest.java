@@ -138,7 +138,7 @@ class CrowdedServerTest {
   @Test
   @Tag("full")
   void allInvariantsHoldUnderRandomFaults() {
-    for (long seed = 0; seed < Depth.of("rafty.crowd.seeds", 1, 3); seed++) {
+    for (long seed : Depth.seeds(Depth.of("rafty.crowd.seeds", 1, 3)).toArray()) {
       new SimRun(seed, new Among(new AtomicInteger(CROWD))).run();
     }
   }

@@ -262,7 +262,7 @@ class EventShareTest {
   }
 
   static LongStream seeds() {
-    return LongStream.range(0, Depth.of(1, 3, 100));
+    return Depth.seeds(Depth.of(1, 3, 100)).asLongStream();
   }
 
   @ParameterizedTest

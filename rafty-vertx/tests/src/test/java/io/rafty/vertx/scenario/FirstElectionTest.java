@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.rafty.vertx.Depth;
 import io.rafty.vertx.Role;
 import io.rafty.vertx.Simulated;
 import io.rafty.vertx.sim.Network;
@@ -60,7 +61,7 @@ class FirstElectionTest {
   @Test
   void newClustersCommitAtOnceAndSpreadTheirLeaders() {
     Set<String> leaders = new TreeSet<>();
-    for (int seed = 0; seed < SEEDS; seed++) {
+    for (int seed : Depth.seeds(SEEDS).toArray()) {
       leaders.add(founded(seed).leader().orElseThrow().id());
     }
     assertEquals(IDS, List.copyOf(leaders));
@@ -69,7 +70,7 @@ class FirstElectionTest {
   @Test
   @Tag("full")
   void aNetworkThatIsSlowerThanATurnDoesNotSplitTheVote() {
-    for (int seed = 0; seed < SEEDS; seed++) {
+    for (int seed : Depth.seeds(SEEDS).toArray()) {
       SimCluster cluster = SimCluster.of(seed);
       cluster.network().weather(new Network.Weather(0, 0, 80_000, 120_000, 0));
       electsInOneTerm(cluster);
@@ -78,7 +79,7 @@ class FirstElectionTest {
 
   @Test
   void disksThatAreSlowerThanATurnDoNotSplitTheVote() {
-    for (int seed = 0; seed < SEEDS; seed++) {
+    for (int seed : Depth.seeds(SEEDS).toArray()) {
       SplittableRandom random = new SplittableRandom(seed);
       electsInOneTerm(SimCluster.of(seed).diskLatency(() -> random.nextLong(50_000, 150_000)));
     }
@@ -92,7 +93,7 @@ class FirstElectionTest {
   /** The first entry lists every founder as an ordinary voter. */
   @Test
   void aWitnessIsNotTheFirstLeader() {
-    for (int seed = 0; seed < SEEDS; seed++) {
+    for (int seed : Depth.seeds(SEEDS).toArray()) {
       SimCluster cluster = SimCluster.of(seed).limits(options -> options.setWitness(options.getNodeId().equals("3")));
       cluster.start("1", "2", "3").runUntil("a leader", TIMEOUT, () -> cluster.leader().isPresent());
       assertFalse(cluster.leader().orElseThrow().options().isWitness(), "seed " + seed);
@@ -101,7 +102,7 @@ class FirstElectionTest {
 
   @Test
   void aClusterCommitsAtOnceAfterARestartOfAll() {
-    for (int seed = 0; seed < SEEDS; seed++) {
+    for (int seed : Depth.seeds(SEEDS).toArray()) {
       SimCluster cluster = afterPowerFailure(seed);
       start(cluster, seed, 3);
       commitsWithin(AT_ONCE, cluster);
@@ -111,7 +112,7 @@ class FirstElectionTest {
   @Test
   @Tag("full")
   void aMissingServerCostsOnlyItsTurn() {
-    for (int seed = 0; seed < SEEDS; seed++) {
+    for (int seed : Depth.seeds(SEEDS).toArray()) {
       SimCluster cluster = afterPowerFailure(seed);
       start(cluster, seed, 2);
       commitsWithin(HEARTBEAT / 5 + AT_ONCE, cluster);

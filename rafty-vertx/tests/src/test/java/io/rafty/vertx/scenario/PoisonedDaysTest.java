@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 @Tag("full")
 class PoisonedDaysTest {
 
-  private static final long FROM = Long.getLong("rafty.sim.from", 0);
+  private static final long FROM = Depth.firstSeed("rafty.sim.from");
   private static final long DAYS = Depth.of("rafty.sim.seeds", 1, 3);
   private static final int HOURS = 60;
 

@@ -82,7 +82,7 @@ class SchemaDaysTest {
   private int sent;
 
   static IntStream seeds() {
-    return IntStream.range(0, Depth.of("rafty.sim.schema.seeds", 4, 60));
+    return Depth.seeds(Depth.of("rafty.sim.schema.seeds", 4, 60));
   }
 
   /** The last server may be a witness or a read replica, and each server may have a priority. */

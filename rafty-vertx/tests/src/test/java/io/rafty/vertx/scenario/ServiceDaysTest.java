@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class ServiceDaysTest {
 
   static IntStream seeds() {
-    return IntStream.range(0, Integer.getInteger("rafty.sim.service.seeds", Depth.of(6, 100)));
+    return Depth.seeds(Integer.getInteger("rafty.sim.service.seeds", Depth.of(6, 100)));
   }
 
   @ParameterizedTest
@@ -48,6 +48,6 @@ class ServiceDaysTest {
   }
 
   static IntStream transactionSeeds() {
-    return IntStream.range(0, Integer.getInteger("rafty.sim.service.seeds", Depth.of(1, 6, 100)));
+    return Depth.seeds(Integer.getInteger("rafty.sim.service.seeds", Depth.of(1, 6, 100)));
   }
 }

@@ -28,7 +28,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -65,7 +64,7 @@ class TurnoverTest {
   @Test
   @Tag("full")
   void serversComeAndGoAtRandom() {
-    LongStream.range(0, SEEDS).forEach(seed -> {
+    Depth.seeds(SEEDS).forEach(seed -> {
       assertDoesNotThrow(() -> Turnover.calm(seed, Plant.NONE), "calm seed " + seed);
       assertDoesNotThrow(() -> Turnover.stormy(seed, Plant.NONE), "stormy seed " + seed);
     });

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 class PeriodicJobSimulationTest {
 
   private static final long SEEDS = Depth.of("rafty.jobs.seeds", 8, 100);
-  private static final long FROM = Long.getLong("rafty.sim.from", 0);
+  private static final long FROM = Depth.firstSeed("rafty.sim.from");
   private static final int SEEDS_FOR_A_BUG = 10;
   /** More seeds are played until all required events have happened, but no more than this. */
   private static final long NEVER = 40;

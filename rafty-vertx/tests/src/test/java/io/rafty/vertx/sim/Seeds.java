@@ -2,6 +2,7 @@ package io.rafty.vertx.sim;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.rafty.vertx.Depth;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.LongConsumer;
@@ -19,7 +20,7 @@ final class Seeds {
       run.accept(single);
       return;
     }
-    long from = Long.getLong("rafty.sim.from", 0);
+    long from = Depth.firstSeed("rafty.sim.from");
     List<String> failures = LongStream.range(from, from + count).parallel().mapToObj(seed -> failure(seed, run))
       .flatMap(Optional::stream).peek(System.out::println).toList();
     assertTrue(failures.isEmpty(), () -> failures.size() + " of " + count + " seeds failed:\n"

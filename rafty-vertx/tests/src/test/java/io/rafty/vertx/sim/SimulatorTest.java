@@ -46,7 +46,7 @@ class SimulatorTest {
   private static final long NEVER = 3_000;
   /** In this many seeds, every pair of features runs together. */
   private static final long ALL_PAIRS = 1_000;
-  private static final long FROM = Long.getLong("rafty.sim.from", 0);
+  private static final long FROM = Depth.firstSeed("rafty.sim.from");
   private static final int SOME = 2;
   private static final int REPORTS = 3;
   private static final Path FOLDER = Path.of("target", "sim");

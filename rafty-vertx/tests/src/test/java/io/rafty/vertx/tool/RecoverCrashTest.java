@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.Configuration;
+import io.rafty.vertx.Depth;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.Role;
 import io.rafty.vertx.ServerId;
@@ -139,7 +140,7 @@ class RecoverCrashTest {
 
   private static Map<Left, Integer> crashes(UnaryOperator<RecoveryPlan> bug) throws IOException {
     Map<Left, Integer> counts = new EnumMap<>(Left.class);
-    for (long seed = 1; seed <= SEEDS; seed++) {
+    for (long seed = Depth.firstSeed() + 1; seed <= Depth.firstSeed() + SEEDS; seed++) {
       History history = new History(seed);
       history.recover(bug);
       history.crashSoon();

@@ -1,5 +1,6 @@
 package io.rafty.vertx.cluster;
 
+import io.rafty.vertx.Depth;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -14,6 +15,6 @@ class FleetTrial {
   @Timeout(value = 1, unit = TimeUnit.DAYS)
   void noSeedBreaksAGuarantee() {
     System.out.println(FleetSeeds.run(System.getProperty("rafty.fleet.ordeals", "all"),
-      Long.getLong("rafty.fleet.from", 0), Long.getLong("rafty.fleet.seeds", 1000)));
+      Depth.firstSeed("rafty.fleet.from"), Long.getLong("rafty.fleet.seeds", 1000)));
   }
 }

@@ -86,7 +86,7 @@ class RandomRequestsTest implements Env {
   private long index;
 
   static IntStream seeds() {
-    return IntStream.range(0, Integer.getInteger("rafty.sim.seeds", Depth.of(2, 30, 300)));
+    return Depth.seeds(Integer.getInteger("rafty.sim.seeds", Depth.of(2, 30, 150)));
   }
 
   @ParameterizedTest

@@ -25,7 +25,7 @@ class RandomHistoriesTest {
 
   @Test
   void theHistoryOfARealMachineIsLinearizable() {
-    for (long seed = 0; seed < Depth.of(170, 500); seed++) {
+    for (long seed : Depth.seeds(Depth.of(170, 500)).toArray()) {
       SplittableRandom random = new SplittableRandom(seed);
       History history = Sample.history(Sample.draw(random.nextLong(), shape(random)));
       assertEquals(Optional.empty(), Linearizability.check(history), "seed " + seed);
@@ -51,7 +51,7 @@ class RandomHistoriesTest {
     int good = 0;
     int bad = 0;
     int seeds = Depth.of(2_000, 6_000);
-    for (long seed = 0; seed < seeds; seed++) {
+    for (long seed : Depth.seeds(seeds).toArray()) {
       SplittableRandom random = new SplittableRandom(seed);
       List<Sample> samples = Sample.draw(random.nextLong(),
         new Sample.Shape(4 + random.nextInt(4), 1, 1 + random.nextInt(4), 2));
