@@ -6,6 +6,7 @@ import io.rafty.vertx.message.CommandRequest;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
@@ -31,13 +32,13 @@ public final class FloodRun {
   private final long timeout;
   private final boolean sessions;
 
-  private FloodRun(long seed, Plant plant) {
+  private FloodRun(long seed, Plant plant, boolean sessions) {
     cluster = (seed % 4 == 3 ? onSlowCores(seed) : SimCluster.of(seed).overHttpInOneOf(2, 0)).plant(plant)
       .withoutAppliedMarks();
     random = cluster.world().split("floods");
     outcomes = new TrueOutcomes(cluster);
     timeout = random.nextLong(1_500, 5_000);
-    sessions = seed % 5 != 4;
+    this.sessions = sessions;
     long sessionTimeout = random.nextInt(4) == 0 ? timeout : RaftOptions.DEFAULT_SESSION_TIMEOUT;
     // a server with a low limit rejects what other servers forward to it
     Map<String, Integer> maxPending = new HashMap<>();
@@ -59,13 +60,47 @@ public final class FloodRun {
 
   /** Returns what has happened. Throws a {@link Violation} if an invariant is broken. */
   public static Coverage run(long seed, Plant plant) {
-    FloodRun run = new FloodRun(seed, plant);
+    return new FloodRun(seed, plant, seed % 5 != 4).run(FloodRun::play);
+  }
+
+  /** Ends leaders while they owe responses. Half of the seeds have no sessions that could hide a wrong retry. */
+  public static Coverage runWithLostLeaders(long seed, Plant plant) {
+    return new FloodRun(seed, plant, seed % 2 == 1).run(FloodRun::loseLeaders);
+  }
+
+  private Coverage run(Consumer<FloodRun> script) {
     try {
-      run.play();
-      return run.cluster.coverage();
+      script.accept(this);
+      return cluster.coverage();
     } finally {
-      run.cluster.close();
+      cluster.close();
     }
+  }
+
+  /** The commands are in the log when the leader ends, and there may be no next leader before their deadline. */
+  private void loseLeaders() {
+    cluster.start(IDS.toArray(String[]::new));
+    for (int round = 0; round < 2 * ROUNDS; round++) {
+      cluster.runUntil("a leader", 30_000, () -> cluster.leader().isPresent());
+      cluster.run(1_000);
+      SimServer leader = leader();
+      List<SimServer> followers = othersThan(leader).toList();
+      outcomes.hang(leader, random.nextLong(START_MILLIS, timeout));
+      cluster.servers().forEach(server -> send(server, 20));
+      cluster.run(random.nextLong(START_MILLIS));
+      if (random.nextBoolean()) {
+        cluster.partition(List.of(followers.get(0).id()), List.of(followers.get(1).id()));
+      }
+      switch (round % 3) {
+        case 0 -> leader.stop();
+        case 1 -> leader.kill();
+        default -> followers.forEach(leader::disconnectedFrom);
+      }
+      cluster.run(2 * timeout);
+      repair();
+    }
+    cluster.run(2 * timeout);
+    outcomes.requireAllEnded();
   }
 
   private void play() {

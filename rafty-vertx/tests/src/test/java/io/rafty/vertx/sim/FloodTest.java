@@ -30,4 +30,9 @@ class FloodTest {
       assertTrue(sum.get().names().containsAll(EXPECTED), () -> "some of " + EXPECTED + " never occurred:\n" + sum);
     }
   }
+
+  @Test
+  void callersAreToldTheTruthWhenTheLeaderIsLost() {
+    Seeds.check("FloodTest", SEEDS / 2, seed -> FloodRun.runWithLostLeaders(seed, Plant.NONE));
+  }
 }

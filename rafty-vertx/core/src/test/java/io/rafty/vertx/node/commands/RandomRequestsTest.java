@@ -18,6 +18,7 @@ import io.rafty.vertx.node.admission.RequestLimits;
 import io.rafty.vertx.node.admission.SharedHeapBudgets;
 import io.rafty.vertx.session.Answer;
 import io.rafty.vertx.session.Envelope;
+import io.rafty.vertx.session.Envelopes;
 import io.rafty.vertx.session.SessionMachine;
 import io.vertx.core.Completable;
 import io.vertx.core.Future;
@@ -63,6 +64,7 @@ class RandomRequestsTest implements Env {
   private static final class Request {
 
     private boolean applied;
+    private long appliedAt;
     private boolean ended;
     private String rejection = "";
   }
@@ -81,12 +83,17 @@ class RandomRequestsTest implements Env {
   private Weather weather;
   private boolean leading;
   private boolean stopped;
+  private boolean hasOutages;
   private long now;
   private long scheduled;
   private long index;
 
   static IntStream seeds() {
     return Depth.seeds(Integer.getInteger("rafty.sim.seeds", Depth.of(2, 30, 150)));
+  }
+
+  static IntStream outageSeeds() {
+    return Depth.seeds(Integer.getInteger("rafty.sim.seeds", Depth.of(1, 8, 50)));
   }
 
   @ParameterizedTest
@@ -113,6 +120,14 @@ class RandomRequestsTest implements Env {
     assertEquals(0, limits.open());
   }
 
+  /** An outage outlasts the requests, so they reach their deadlines while they wait for a response or for room. */
+  @ParameterizedTest
+  @MethodSource("outageSeeds")
+  void eachCallerIsToldTheTruthDuringOutages(int seed) {
+    hasOutages = true;
+    eachCallerIsToldTheTruthInTime(seed);
+  }
+
   private void runFor(long millis) {
     long end = now + millis;
     while (!events.isEmpty() && events.peek().at() <= end) {
@@ -131,7 +146,22 @@ class RandomRequestsTest implements Env {
       leading = random.nextInt(3) == 0;
       table.leaderFound();
     }
-    schedule(random.nextLong(timeout / 2), this::changeWeather);
+    boolean outageFollows = hasOutages && random.nextBoolean();
+    schedule(random.nextLong(timeout / 2), outageFollows ? this::beginOutage : this::changeWeather);
+  }
+
+  /** This server leads without noticing that its commands take effect, and then follows a leader that is silent. */
+  private void beginOutage() {
+    long timeout = options.getRequestTimeout();
+    weather = new Weather(0, Reason.NO_LEADER, 0, 1, 1, 20);
+    leading = true;
+    schedule(random.nextLong(timeout), () -> {
+      leading = false;
+      if (!stopped) {
+        table.leaderFound();
+      }
+      schedule(random.nextLong(timeout, 2 * timeout), this::changeWeather);
+    });
   }
 
   /** Often nothing or all, as during a partition. */
@@ -162,6 +192,7 @@ class RandomRequestsTest implements Env {
     check(!request.applied, number, "is applied twice");
     check(request.rejection.isEmpty(), number, "is applied after its rejection");
     request.applied = true;
+    request.appliedAt = index;
     return command.copy();
   }
 
@@ -191,6 +222,11 @@ class RandomRequestsTest implements Env {
     @Override
     public void perform(long time, long deadline, Envelope command, Completable<Answer> outcome) {
       Buffer envelope = command.toBuffer();
+      int number = command.command().getInt(0);
+      Request request = requests.get(number);
+      // A cluster that has forgotten the session would apply such an attempt again.
+      check(!request.applied || Envelopes.since(command) < request.appliedAt, number,
+        "is sent as a new command after it was applied");
       if (options.getSessionTimeout() > 0 && random.nextInt(50) == 0) {
         // this attempt has no effect, and the cluster can no longer tell whether an earlier attempt had any
         later(() -> outcome.succeed(

@@ -9,6 +9,8 @@ final class FloodMutations {
 
   private static final CoreTestTrial RANDOM_REQUESTS =
     new CoreTestTrial("node/commands/RandomRequestsTest", "eachCallerIsToldTheTruthInTime", TrueOutcomes.NAME);
+  private static final CoreTestTrial OUTAGES =
+    new CoreTestTrial("node/commands/RandomRequestsTest", "eachCallerIsToldTheTruthDuringOutages", TrueOutcomes.NAME);
   private static final String TABLE = "node/commands/RequestTable";
 
   private FloodMutations() {
@@ -21,6 +23,17 @@ final class FloodMutations {
       RANDOM_REQUESTS.catches("A server that stops rejects a command that waits for its retry", TABLE,
         "each.end(each.allRejected() ?", "each.end(!each.awaitsResponse ?"),
       Mutation.edit("A retry is rejected as late, like a first attempt", "Guarantees", TABLE,
-        "request.attempts == 0 && rejectIfLate(", "rejectIfLate(", TrueOutcomes.NAME).by(FloodRun::run));
+        "request.attempts == 0 && rejectIfLate(", "rejectIfLate(", TrueOutcomes.NAME).by(FloodRun::run),
+      OUTAGES.catches("An unanswered command is rejected if its retry waits until the deadline", TABLE,
+        "attempts == 0 ? Deadlines", "attempts == 0 || heldForWindow ? Deadlines"),
+      RANDOM_REQUESTS.catches("An unanswered command is sent as new when its session expires", TABLE,
+        " || rejected < attempts - 1", ""),
+      Mutation.edit("An unanswered command is rejected when its leader stops", "Guarantees", "node/commands/Proposals",
+        "new UnknownOutcomeException(why)", "new RejectedException(RejectedException.Reason.STOPPED, why)",
+        TrueOutcomes.NAME).by(FloodRun::runWithLostLeaders),
+      Mutation.edit("An unanswered command is rejected when its connection fails", "Guarantees", "node/peers/Peers",
+        "new UnknownOutcomeException(\"the connection to the leader",
+        "new RejectedException(Reason.NO_LEADER, \"the connection to the leader", TrueOutcomes.NAME)
+        .by(FloodRun::runWithLostLeaders));
   }
 }

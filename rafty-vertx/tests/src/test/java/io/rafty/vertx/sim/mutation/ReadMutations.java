@@ -34,7 +34,7 @@ final class ReadMutations {
       edit("A read does not wait until its index is applied", "Dissertation 6.4", "node/reads/Reads",
         "waiting.firstKey() <= appliedTo", "waiting.firstKey() >= 0", STALE),
       edit("A read uses an index that was requested before it arrived", "Dissertation 6.4", "node/reads/Reads",
-        "unconfirmed.firstKey() <= request", "unconfirmed.firstKey() >= 0", STALE),
+        "unconfirmed.firstKey() <= request", "unconfirmed.firstKey() >= 0", STALE).by(ReadScript::run),
       edit("A read that may be stale is as old as it likes", "Dissertation 6.4", "node/reads/Reads",
         "env.now() - confirmedAt >= maxAgeMillis", "confirmedIndex == 0", STALE),
       edit("A read index is as old as the answer that brought it", "Dissertation 6.4", "node/reads/Reads",
