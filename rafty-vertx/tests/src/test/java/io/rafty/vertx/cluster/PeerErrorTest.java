@@ -1,0 +1,60 @@
+package io.rafty.vertx.cluster;
+
+import static io.rafty.vertx.Waiting.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+
+import io.rafty.vertx.FreePorts;
+import io.rafty.vertx.Waiting;
+import io.rafty.vertx.cluster.internal.HttpHost;
+import io.vertx.core.Future;
+import io.vertx.core.Handler;
+import io.vertx.core.Vertx;
+import io.vertx.core.http.HttpServerRequest;
+import java.io.IOException;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/**
+ * The real host reports errors as the simulation assumes. In particular, no error becomes a response, which would
+ * prove that another process has taken over the address.
+ */
+class PeerErrorTest {
+
+  private static final String LOOPBACK = "127.0.0.1";
+
+  private final Vertx vertx = Vertx.vertx();
+
+  @AfterEach
+  void close() {
+    await(vertx.close());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"401, '', DENIED", "403, '', BAD_STATUS", "404, '', BAD_STATUS", "502, '', BAD_STATUS",
+    "503, '{}', BAD_STATUS", "200, '<html>', MALFORMED", "200, '{}', UNKNOWN_VERSION"})
+  void anUnexpectedResponseIsAnError(int status, String body, PeerError expected) throws IOException {
+    assertFailsWith(expected, request -> request.response().setStatusCode(status).end(body));
+  }
+
+  @Test
+  void aClosedConnectionIsAnError() throws IOException {
+    assertFailsWith(PeerError.CLOSED, request -> request.connection().close());
+  }
+
+  private void assertFailsWith(PeerError expected, Handler<HttpServerRequest> peer) throws IOException {
+    int peerPort = await(vertx.createHttpServer().requestHandler(peer).listen(0, LOOPBACK)).actualPort();
+    RaftClusterOptions options = new RaftClusterOptions().setPort(FreePorts.take(1).get(0)).setLoopbackPorts(1)
+      .setNodeTimeout(Waiting.HANGS);
+    HttpHost host = await(HttpHost.open(vertx, "caller", options, name -> Future.succeededFuture(List.of())));
+
+    Throwable failure = await(host.ask(LOOPBACK + ":" + peerPort)
+      .transform(end -> Future.succeededFuture(end.cause())));
+
+    assertNotNull(failure, "the error was taken for a response");
+    assertEquals(expected.exception().getClass(), failure.getClass(), failure::toString);
+  }
+}
