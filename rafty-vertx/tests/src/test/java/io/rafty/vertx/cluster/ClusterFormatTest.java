@@ -97,13 +97,24 @@ class ClusterFormatTest {
     MarkerHistory history =
       new MarkerHistory(4, 9, 3, List.of(new MarkerHistory.Marker(7, MarkerHistory.Cause.MOVE, 3, 6, 17, -5)));
     FolderReport folder = new FolderReport(FolderReport.Stage.OPEN, "a.2", "id.origin.17", "host:7700", 2, 5,
-      Optional.of(history));
+      Optional.of(history), List.of());
     RollCallResponse response = new RollCallResponse(PRESENCE.application(), "a", "10.0.0.2", true, true, false,
       PRESENCE.lastCertain(), List.of(), Map.of(), List.of(), Optional.empty(), Optional.of(folder));
 
     try (Golden golden = Golden.open("cluster-folder-1.txt")) {
       assertEquals(response, RollCallResponse.of(Fields.of(golden.check("presence", response.toJson().toBuffer()))));
     }
+  }
+
+  @Test
+  void theReportOfAFolderCarriesTheFollowersInAnOptionalField() {
+    JsonObject json = PRESENCE.toJson().put("folder", JsonObject.of("stage", "OPEN", "memberId", "a.2",
+      "cluster", "id.origin.17", "address", "host:7700", "lastTerm", 2L, "lastIndex", 5L, "followers", List.of("b.2")));
+
+    RollCallResponse read = RollCallResponse.of(Fields.of(json.toBuffer()));
+
+    assertEquals(List.of("b.2"), read.folder().orElseThrow().followers());
+    assertEquals(read, RollCallResponse.of(Fields.of(read.toJson().toBuffer())));
   }
 
   private static Buffer snapshot(Directory directory) {

@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -53,6 +54,8 @@ final class Fleet {
   Consumer<SimNode> beforeClockRead = node -> { };
   /** The requests of the shared data's Raft group that are lost, while the directory's group works. */
   Predicate<PeerRequestType<?, ?>> lostDataRequests = kind -> false;
+  /** The machine that a caller reaches at an address. */
+  BiFunction<SimNode, String, String> resolver = (caller, address) -> address;
   /** How many milliseconds the wall clock of the machine at an address is ahead; negative if it is behind. */
   final Map<String, Long> clockErrors = new HashMap<>();
   /** The addresses of nodes that neither send nor read clocks, like those of release 4a9f3a35. */
@@ -192,8 +195,9 @@ final class Fleet {
     balancer = Optional.of(address);
   }
 
-  String route(String address) {
-    return balancer.filter(address::equals).map(virtual -> any(nodes()).address).orElse(address);
+  String route(SimNode caller, String address) {
+    return balancer.filter(address::equals).map(virtual -> any(nodes()).address)
+      .orElseGet(() -> resolver.apply(caller, address));
   }
 
   /** All calls seem to come from this host, as behind a proxy or a network that masquerades. */

@@ -44,6 +44,11 @@ final class RestoredVolume {
 
   /** {@code cutOff} chooses the minority that the copy joins. */
   RestoredVolume(Fleet fleet, int size, Supplier<List<SimNode>> cutOff) {
+    this(fleet, size, cutOff, false);
+  }
+
+  /** With {@code sameName}, the copy has the name of its original, which each side resolves to its own machine. */
+  RestoredVolume(Fleet fleet, int size, Supplier<List<SimNode>> cutOff, boolean sameName) {
     this.fleet = fleet;
     fleet.respondsToEveryPoll = true;
     fleet.options.setDataFolder("data");
@@ -62,7 +67,13 @@ final class RestoredVolume {
       .filter(node -> withOriginal.nodes.contains(node) == withOriginal.nodes.contains(asker)).toList()));
     fleet.isolate(withOriginal.nodes);
     fleet.run(Ordeal.moment(fleet, 15_000));
+    if (sameName) {
+      fleet.options.setPublicHost(original.address.split(":")[0]);
+      fleet.resolver = (caller, target) ->
+        target.equals(original.address) && !withOriginal.nodes.contains(caller) ? address : target;
+    }
     copy = fleet.startAt(address);
+    fleet.options.setPublicHost("");
     withCopy.nodes.add(copy);
     fleet.isolate(withOriginal.nodes);
     awaitReady(fleet.nodes());

@@ -168,7 +168,7 @@ final class SimHost implements Host {
   }
 
   private <A> Future<A> send(String target, Function<SimNode, Future<A>> handler) {
-    String address = fleet.route(target);
+    String address = fleet.route(owner, target);
     Promise<A> answer = Promise.promise();
     Handler<AsyncResult<A>> reply = result -> fleet.network.sendOnce(address, owner.answersAt,
       () -> env.run(() -> answer.handle(result)));

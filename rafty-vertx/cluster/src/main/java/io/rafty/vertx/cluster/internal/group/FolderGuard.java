@@ -71,7 +71,7 @@ public final class FolderGuard {
         HardState hard = log.hardState();
         termWhenRead = hard.term();
         folder = new FolderReport(Stage.IDLE, hard.server().name(), hard.clusterId(), "", lastTerm(log),
-          log.lastIndex(), Optional.empty());
+          log.lastIndex(), Optional.empty(), List.of());
         return log;
       });
   }
@@ -106,17 +106,18 @@ public final class FolderGuard {
     if (!self.durable()) {
       return Optional.empty();
     }
-    return running().map(User::replica).map(this::reportOf)
+    return running().map(this::reportOf)
       .or(() -> Optional.of(claim.filter(FolderClaim::isClaiming).isPresent() ? folder.in(Stage.CLAIMING) : folder));
   }
 
   /** Each leader writes a marker, so the markers tell the term of the last entry without a read from the disk. */
-  private FolderReport reportOf(Replica<?> own) {
+  private FolderReport reportOf(User open) {
+    Replica<?> own = open.replica();
     MarkerHistory history = own.history();
     long lastTerm = history.markers().stream().mapToLong(MarkerHistory.Marker::term)
       .reduce(folder.lastTerm(), Math::max);
     return new FolderReport(Stage.OPEN, own.id(), own.cluster().text(), self.address(), lastTerm,
-      own.node().state().durableIndex(), Optional.of(history));
+      own.node().state().durableIndex(), Optional.of(history), open.forks().followers());
   }
 
   private Optional<User> running() {

@@ -1,7 +1,9 @@
 package io.rafty.vertx.cluster.internal.group;
 
+import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -14,11 +16,12 @@ import java.util.stream.Stream;
  * @param lastTerm the term of the last entry; a running replica may report an earlier term
  * @param lastIndex the index of the last entry on the disk
  * @param history empty unless the replica is running
+ * @param followers if the replica leads, the ids of the members that are accepting its entries
  */
 public record FolderReport(Stage stage, String memberId, String cluster, String address, long lastTerm, long lastIndex,
-                           Optional<MarkerHistory> history) {
+                           Optional<MarkerHistory> history, List<String> followers) {
 
-  static final FolderReport UNREAD = new FolderReport(Stage.IDLE, "", "", "", 0, 0, Optional.empty());
+  static final FolderReport UNREAD = new FolderReport(Stage.IDLE, "", "", "", 0, 0, Optional.empty(), List.of());
 
   /** Compares logs as an election does (Raft paper, section 5.4.1). */
   static final Comparator<FolderReport> BY_LOG =
@@ -37,7 +40,7 @@ public record FolderReport(Stage stage, String memberId, String cluster, String 
   }
 
   FolderReport in(Stage newStage) {
-    return new FolderReport(newStage, memberId, cluster, address, lastTerm, lastIndex, history);
+    return new FolderReport(newStage, memberId, cluster, address, lastTerm, lastIndex, history, followers);
   }
 
   boolean isOlderThan(FolderReport other) {
@@ -48,7 +51,7 @@ public record FolderReport(Stage stage, String memberId, String cluster, String 
     JsonObject json = JsonObject.of("stage", stage.name(), "memberId", memberId, "cluster", cluster,
       "address", address, "lastTerm", lastTerm, "lastIndex", lastIndex);
     history.ifPresent(markers -> json.put("history", markers.toJson()));
-    return json;
+    return followers.isEmpty() ? json : json.put("followers", new JsonArray(followers));
   }
 
   static FolderReport of(Fields json) {
@@ -57,6 +60,7 @@ public record FolderReport(Stage stage, String memberId, String cluster, String 
       .orElse(Stage.OPEN);
     return new FolderReport(stage, json.text("memberId"), json.text("cluster"),
       json.text("address"), json.number("lastTerm"), json.number("lastIndex"),
-      json.has("history") ? Optional.of(MarkerHistory.of(json.object("history"))) : Optional.empty());
+      json.has("history") ? Optional.of(MarkerHistory.of(json.object("history"))) : Optional.empty(),
+      json.has("followers") ? json.texts("followers") : List.of());
   }
 }

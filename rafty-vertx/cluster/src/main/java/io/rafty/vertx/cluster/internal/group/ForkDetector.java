@@ -28,6 +28,9 @@ final class ForkDetector {
   private final Consumer<String> giveWay;
   /** Since when other leaders have been seen, by address, during {@link #term} and with an unbroken quorum. */
   private final Map<String, Long> otherLeaders = new HashMap<>();
+  /** By node id: since when this leader has known of a fork with a follower that names this leader's address. */
+  private final Map<String, Long> differingSince = new HashMap<>();
+  private List<String> followers = List.of();
   private long term;
   private long termBegin;
   /** When a folder was last seen at another address than the configuration has for it. */
@@ -61,12 +64,19 @@ final class ForkDetector {
     return forkAt.filter(address -> !own.hasMajority());
   }
 
+  /** The ids of the members that are accepting entries from this replica. */
+  List<String> followers() {
+    return followers;
+  }
+
   /** Writes the markers that are due, and saves them. Must be called before a new leader's quorum is confirmed. */
   void tick() {
     NodeState state = own.node().state();
     noteAddress(state.id(), self.address());
     if (state.term() != term || !own.hasMajority()) {
       otherLeaders.clear();
+      differingSince.clear();
+      followers = List.of();
     }
     if (state.term() != term || state.isLeader() != leads) {
       term = state.term();
@@ -81,7 +91,11 @@ final class ForkDetector {
       outvotedSince = Optional.empty();
       forkAt = Optional.empty();
       if (leads) {
-        own.node().vitals().onSuccess(vitals -> markSilences(vitals.followers()));
+        own.node().vitals().onSuccess(vitals -> {
+          followers = vitals.followers().stream().filter(follower -> follower.alive() && follower.matchIndex() > 0)
+            .map(NodeVitals.Follower::id).toList();
+          markSilences(vitals.followers());
+        });
       }
       if (own.markers().hasUnsavedMarker() && saving.isComplete()) {
         // After a restart without a quorum, only a snapshot shows that the marker was committed.
@@ -95,9 +109,9 @@ final class ForkDetector {
    * side could overwrite the writes of this side on a replica that has restarted. The wait of a node timeout spares a
    * busy cluster the snapshots, and lets a leader that is cut off step down first.
    */
-  private void markSilences(List<NodeVitals.Follower> followers) {
+  private void markSilences(List<NodeVitals.Follower> members) {
     // The marker of the election covers a follower that has not responded since.
-    List<String> silent = followers.stream().filter(follower -> !follower.alive() && follower.matchIndex() > 0)
+    List<String> silent = members.stream().filter(follower -> !follower.alive() && follower.matchIndex() > 0)
       .map(NodeVitals.Follower::id).toList();
     silences.keySet().retainAll(silent);
     for (String id : silent) {
@@ -140,7 +154,7 @@ final class ForkDetector {
     Optional<MarkerHistory> theirs = there.folder().flatMap(FolderReport::history);
     Optional<Long> fork = theirs.flatMap(ours::forkFrom);
     if (fork.isPresent()) {
-      resolve(address, seat, ours.firstFrom(fork.get()), theirs.orElseThrow().firstFrom(fork.get()));
+      resolve(address, there, seat, ours.firstFrom(fork.get()), theirs.orElseThrow().firstFrom(fork.get()));
     }
     boolean twoLeaders = seat.hasLeader() && own.leaderAddress().filter(ourLeader -> !ourLeader.equals(seat.leader()))
       .isPresent();
@@ -164,14 +178,19 @@ final class ForkDetector {
     }
   }
 
-  private void resolve(String address, ReplicaInfo seat, Optional<Marker> ours, Optional<Marker> theirs) {
+  private void resolve(String address, RollCallResponse there, ReplicaInfo seat, Optional<Marker> ours,
+                       Optional<Marker> theirs) {
     forkAt = Optional.of(address);
+    // One address does not prove that there is one leader, since a copy may have the name of its original.
     if (own.leaderAddress().filter(seat.leader()::equals).isPresent()) {
-      // There is no other side: a follower has mixed both logs, because it crashed before it had saved its marker.
-      if (seat.leads()) {
+      if (seat.leads() && there.folder().filter(leader -> leader.followers().contains(own.id())).isPresent()) {
+        // There is no other side: this replica has mixed both logs, because it crashed before it had saved its marker.
         giveWay.accept(address);
+        return;
       }
-      return;
+      if (!seat.leads() && mayHaveMixedLogs(there.nodeId(), seat)) {
+        return;
+      }
     }
     if (!own.hasMajority() && seat.hasLeader()) {
       outvotedSince = outvotedSince.or(() -> Optional.of(now()));
@@ -182,6 +201,15 @@ final class ForkDetector {
     if (seat.hasLeader() && (preferred || outvoted)) {
       giveWay.accept(address);
     }
+  }
+
+  /**
+   * Only the leader can tell a follower with mixed logs from the follower of another leader at its address. A follower
+   * with mixed logs accepts this leader's entries, or soon loses its quorum.
+   */
+  private boolean mayHaveMixedLogs(String nodeId, ReplicaInfo follower) {
+    return !leads || followers.contains(follower.memberId())
+      || now() - differingSince.computeIfAbsent(nodeId, first -> now()) <= patience();
   }
 
   /**
