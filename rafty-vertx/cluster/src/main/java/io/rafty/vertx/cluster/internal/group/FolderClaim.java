@@ -18,8 +18,9 @@ import java.util.stream.Stream;
 
 /**
  * Asks the other nodes for a <em>rival</em>, which is a node with a copy of this node's data folder, before the folder
- * is opened. A rival wins if it serves, or if it has a newer log. That is final, or this node would open an outdated
- * folder as soon as the rival restarts. This node waits for any other rival that is open or has a smaller id.
+ * is opened. A rival wins if it serves, or if it has a newer log while there is no sign of a quorum or a fork. That is
+ * final, or this node would open an outdated folder as soon as the rival restarts. This node waits for any other rival
+ * that is open, has a newer log, or has an equal log and a smaller id.
  *
  * <p>This is the one-bit algorithm for mutual exclusion. A node opens its folder only after a roll call during which it
  * was {@link Stage#CLAIMING}, and in which no rival was claiming or open. A node that sees a better rival withdraws
@@ -106,7 +107,7 @@ final class FolderClaim {
     List<Map.Entry<String, RollCallResponse>> rivals = roll.answers().entrySet().stream()
       .filter(answer -> answer.getValue().hasCopyOf(self.id(), own.memberId(), own.cluster())).toList();
     Optional<String> winner = rivals.stream().filter(rival -> rival.getValue().servesData()).findFirst()
-      .or(() -> rivals.stream().filter(rival -> own.isOlderThan(folderOf(rival.getValue())))
+      .or(() -> rivals.stream().filter(rival -> own.isOlderThan(folderOf(rival.getValue())) && logsDecide(roll))
         .max(Comparator.comparing(rival -> folderOf(rival.getValue()), FolderReport.BY_LOG))).map(Map.Entry::getKey);
     if (winner.isPresent()) {
       outcome.tryComplete(winner);
@@ -127,9 +128,17 @@ final class FolderClaim {
     self.host().env().schedule(self.timing().tick(), this::ask);
   }
 
+  /** The newer log may be the losing side of a fork. A quorum has all acknowledged writes, and can judge the rival. */
+  private static boolean logsDecide(RollCall roll) {
+    List<MarkerHistory> histories = roll.answers().values().stream()
+      .flatMap(there -> folderOf(there).history().stream()).toList();
+    return roll.answers().values().stream().noneMatch(RollCallResponse::servesData)
+      && histories.stream().noneMatch(one -> histories.stream().anyMatch(other -> one.forkFrom(other).isPresent()));
+  }
+
   private boolean goesFirst(RollCallResponse rival) {
     return rival.folder()
-      .map(folder -> folder.stage() == Stage.OPEN
+      .map(folder -> folder.stage() == Stage.OPEN || own.isOlderThan(folder)
         || (!folder.isOlderThan(own) && rival.nodeId().compareTo(self.id()) < 0))
       .orElseGet(this::waitsForOlderRelease);
   }

@@ -205,8 +205,10 @@ public final class FolderGuard {
         .ifPresent(theirs -> noteLoser(address, there.nodeId() + " " + theirs.stage()));
       if (there.hasCopyOf(self.id(), own.id(), own.cluster().text())) {
         rival = Optional.of(address);
-        boolean displaced = there.servesData() && !own.hasMajority() && open.forks().forkAt().isEmpty();
-        if (displaced || (isUnused(own) && there.folder().filter(folder::isOlderThan).isPresent())) {
+        boolean displaced = there.servesData() && !own.hasMajority();
+        boolean outdated = isUnused(own) && there.folder().filter(folder::isOlderThan).isPresent();
+        // After a fork, the newer log may belong to the side that loses.
+        if ((displaced || outdated) && open.forks().forkAt().isEmpty()) {
           retire(copyReason());
         }
       }
