@@ -9,8 +9,10 @@ import io.rafty.vertx.sim.Network.Weather;
 import io.rafty.vertx.sim.PeerRequestType;
 import io.rafty.vertx.sim.Violation;
 import io.rafty.vertx.sim.World;
+import io.rafty.vertx.spi.Log;
 import io.vertx.core.Future;
 import io.vertx.core.impl.future.FutureBase;
+import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -22,6 +24,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -223,6 +226,19 @@ final class Fleet {
   void copyFolder(String from, String to) {
     copies = true;
     folders.put(to, FolderCopy.of(folder(from)));
+  }
+
+  /** Lets a second process see the log at an address. Unlike a log in memory, a file has a lock for each process. */
+  void shareLog(String from, String to) {
+    Log shared = folder(from).log();
+    AtomicBoolean holdsLock = new AtomicBoolean();
+    Log view = (Log) Proxy.newProxyInstance(Log.class.getClassLoader(), new Class<?>[] {Log.class},
+      (proxy, method, arguments) -> switch (method.getName()) {
+        case "open" -> shared.open().onSuccess(opened -> holdsLock.set(true));
+        case "close" -> holdsLock.getAndSet(false) ? shared.close() : Future.succeededFuture();
+        default -> method.invoke(shared, arguments);
+      });
+    folders.put(to, new Storage(view, Storage.inMemory().snapshots()));
   }
 
   /** Gives a folder the snapshots of an earlier copy, as if its node had crashed before it stored the latest. */

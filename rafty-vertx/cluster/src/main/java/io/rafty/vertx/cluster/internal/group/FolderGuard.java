@@ -141,14 +141,20 @@ public final class FolderGuard {
     }).compose(winner -> {
       claim = Optional.empty();
       if (winner.isPresent()) {
-        rival = winner;
-        folder = folder.in(Stage.RETIRED);
-        // The start fails as soon as there is a refusal, and the process may then exit.
-        return markRetired(copyReason()).andThen(marked -> refuse(copyReason())).map(Optional.<String>empty());
+        // The rival may be using this very folder. Its lock then makes the read fail, or it has changed the log.
+        FolderReport claimed = folder;
+        return readLog().compose(again -> folder.equals(claimed) ? loseClaim(winner.get()) : claim(candidates));
       }
       folder = folder.in(closed ? Stage.IDLE : Stage.OPEN);
       return Future.succeededFuture(Optional.of(folder.memberId()).filter(id -> !closed));
     });
+  }
+
+  private Future<Optional<String>> loseClaim(String winner) {
+    rival = Optional.of(winner);
+    folder = folder.in(Stage.RETIRED);
+    // The start fails as soon as there is a refusal, and the process may then exit.
+    return markRetired(copyReason()).andThen(marked -> refuse(copyReason())).map(Optional.<String>empty());
   }
 
   /** Called with a replica that is about to start. {@code stop} must end it, and await the Future that it gets. */
