@@ -105,14 +105,14 @@ final class ForkDetector {
   }
 
   /**
-   * A silent follower may be forming the other side of a fork, while this side has no election. Without a marker, that
+   * A silent voter may be forming the other side of a fork, while this side has no election. Without a marker, that
    * side could overwrite the writes of this side on a replica that has restarted. The wait of a node timeout spares a
    * busy cluster the snapshots, and lets a leader that is cut off step down first.
    */
   private void markSilences(List<NodeVitals.Follower> members) {
     // The marker of the election covers a follower that has not responded since.
     List<String> silent = members.stream().filter(follower -> !follower.alive() && follower.matchIndex() > 0)
-      .map(NodeVitals.Follower::id).toList();
+      .map(NodeVitals.Follower::id).filter(id -> silences.containsKey(id) || own.configuration().isVoter(id)).toList();
     silences.keySet().retainAll(silent);
     for (String id : silent) {
       if (now() >= silences.computeIfAbsent(id, first -> now() + self.timing().nodeTimeout()) && leads) {
