@@ -10,8 +10,10 @@ import io.rafty.vertx.sim.PeerRequestType;
 import io.rafty.vertx.sim.Violation;
 import io.rafty.vertx.sim.World;
 import io.rafty.vertx.spi.Log;
+import io.rafty.vertx.spi.SnapshotStore;
 import io.vertx.core.Future;
 import io.vertx.core.impl.future.FutureBase;
+import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -239,6 +241,16 @@ final class Fleet {
         default -> method.invoke(shared, arguments);
       });
     folders.put(to, new Storage(view, Storage.inMemory().snapshots()));
+  }
+
+  /** Makes new snapshots in a folder fail while its disk is full. */
+  void failSnapshots(String address, BooleanSupplier diskIsFull) {
+    SnapshotStore real = folder(address).snapshots();
+    SnapshotStore failing = (SnapshotStore) Proxy.newProxyInstance(SnapshotStore.class.getClassLoader(),
+      new Class<?>[] {SnapshotStore.class}, (proxy, method, arguments) ->
+        method.getName().equals("create") && diskIsFull.getAsBoolean()
+          ? Future.failedFuture(new IOException("No space left on device")) : method.invoke(real, arguments));
+    folders.put(address, new Storage(folder(address).log(), failing));
   }
 
   /** Gives a folder the snapshots of an earlier copy, as if its node had crashed before it stored the latest. */

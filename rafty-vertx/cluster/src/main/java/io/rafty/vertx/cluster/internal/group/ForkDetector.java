@@ -40,6 +40,7 @@ final class ForkDetector {
   private boolean leads;
   private Future<?> marking = Future.succeededFuture();
   private Future<?> saving = Future.succeededFuture();
+  private long savingSince;
   private long nextSuspicion;
   /** While this replica leads: when a marker is due for each follower that is silent. */
   private final Map<String, Long> silences = new HashMap<>();
@@ -97,9 +98,11 @@ final class ForkDetector {
           markSilences(vitals.followers());
         });
       }
-      if (own.markers().hasUnsavedMarker() && saving.isComplete()) {
+      boolean retry = saving.failed() && now() - savingSince >= self.timing().nodeTimeout();
+      if (retry || (own.markers().hasUnsavedMarker() && saving.succeeded())) {
         // After a restart without a quorum, only a snapshot shows that the marker was committed.
         saving = own.node().snapshot().onSuccess(SnapshotStore.Reader::close);
+        savingSince = now();
       }
     }
   }
