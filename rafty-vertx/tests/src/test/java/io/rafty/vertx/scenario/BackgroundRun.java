@@ -16,24 +16,29 @@ import io.vertx.core.Promise;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.random.RandomGenerator;
 import java.util.stream.LongStream;
 
 /**
- * A consumer that often fails, and a migration after a rolling upgrade, under crashes, partitions, leader changes and
- * snapshots. The state keeps hardly any event for other readers.
+ * A consumer that often fails or hangs, and a migration after a rolling upgrade, under crashes, partitions, leader
+ * changes and snapshots. An operator skips some events whose calls hang. The state keeps hardly any event for other
+ * readers.
  */
 public final class BackgroundRun {
 
   public static final String CONSUMED = "a consumer gets every event in order";
+  public static final String ONE_CALL = "a consumer gets one call at a time";
   public static final String MIGRATED = "a migration visits each element once, unseen";
 
   private static final List<String> IDS = List.of("a", "b", "c");
   private static final Network.Weather STORM = new Network.Weather(0.05, 0, 200, 8000, 0.01);
   private static final int OLD_ORDERS = 1500;
+  private static final Duration CALL_LIMIT = Duration.ofMillis(500);
 
   record Shop(Map<Long, Long> orders, Cell<Long> events, @Since(1) Cell<Long> sum) {
   }
@@ -54,11 +59,19 @@ public final class BackgroundRun {
   record Totals(int version, long sum, long ofOrders, long events) {
   }
 
+  /** A call of the consumer. */
+  private record Call(long event, long beganAt, Promise<Void> outcome) {
+  }
+
   private final SimCluster cluster;
   private final RandomGenerator dice;
   private final Service<Shop, Long> client = current();
   private final Map<Long, String> keys = new HashMap<>();
   private final List<Violation> violations = new ArrayList<>();
+  private final List<Call> hanging = new ArrayList<>();
+  /** The events that the consumer has handled, or that the operator has asked to skip. */
+  private final Set<Long> finished = new HashSet<>();
+  /** This event and all earlier events are {@link #finished}. */
   private long handledUpTo;
   private int version;
 
@@ -106,7 +119,8 @@ public final class BackgroundRun {
 
   private Service<?, Long> service(int ofVersion) {
     Service<?, Long> service = ofVersion == 0 ? old() : current();
-    return service.keepChanges(1000).consumer("mail", this::consume);
+    List<Call> callsOfServer = new ArrayList<>();
+    return service.keepChanges(1000).consumer("mail", CALL_LIMIT, (event, key) -> consume(event, key, callsOfServer));
   }
 
   private static Void order(Map<Long, Long> orders, Cell<Long> events, Order order, Step<Long> step) {
@@ -123,20 +137,59 @@ public final class BackgroundRun {
     return null;
   }
 
-  private Future<?> consume(Long event, String key) {
+  private Future<?> consume(long event, String key, List<Call> callsOfServer) {
+    Call call = new Call(event, cluster.world().millis(), Promise.promise());
     demand(event <= handledUpTo + 1, CONSUMED, "event " + event + " came after " + handledUpTo);
     demand(keys.computeIfAbsent(event, first -> key).equals(key) && key.endsWith(":" + event), CONSUMED,
       "event " + event + " has the key " + key);
+    callsOfServer.removeIf(earlier -> mayBeOverlapped(earlier, call));
+    demand(callsOfServer.isEmpty(), ONE_CALL, call + " overlaps with " + callsOfServer);
+    // the calls that hang end during a later call, where they could be mistaken for that call
+    hanging.forEach(earlier -> endSoon(earlier, dice.nextBoolean()));
+    hanging.clear();
     if (dice.nextInt(8) == 0) {
       throw new IllegalStateException("the mail server is down");
     }
-    Promise<Void> sent = Promise.promise();
-    boolean fails = dice.nextInt(8) == 0;
+    callsOfServer.add(call);
+    if (dice.nextInt(12) > 0) {
+      endSoon(call, dice.nextInt(8) == 0);
+    } else {
+      hanging.add(call);
+      cluster.world().after(dice.nextInt(1_000_000), () -> skip(event));
+    }
+    return call.outcome.future();
+  }
+
+  /** The servers' clocks count whole milliseconds. */
+  private static boolean mayBeOverlapped(Call earlier, Call later) {
+    return earlier.outcome.future().isComplete() || earlier.event < later.event
+      || later.beganAt - earlier.beganAt >= CALL_LIMIT.toMillis() - 1;
+  }
+
+  private void endSoon(Call call, boolean fails) {
     cluster.world().after(dice.nextInt(20_000), () -> {
-      handledUpTo = fails ? handledUpTo : Math.max(handledUpTo, event);
-      sent.complete(null, fails ? new IllegalStateException("no response") : null);
+      if (fails) {
+        call.outcome.fail("no response");
+      } else {
+        finish(call.event);
+        call.outcome.complete();
+      }
     });
-    return sent.future();
+  }
+
+  /** Also skips events that were handled meanwhile, which must have no effect. */
+  private void skip(long event) {
+    any().ifPresent(server -> {
+      finish(event);
+      client.on(server.node()).skipEvent("mail", event);
+    });
+  }
+
+  private void finish(long event) {
+    finished.add(event);
+    while (finished.contains(handledUpTo + 1)) {
+      handledUpTo++;
+    }
   }
 
   private void play() {
