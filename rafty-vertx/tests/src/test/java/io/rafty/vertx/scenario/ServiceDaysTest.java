@@ -43,6 +43,18 @@ class ServiceDaysTest {
 
   @ParameterizedTest
   @MethodSource("transactionSeeds")
+  void aMigrationLocksWhatItHasModifiedAndANewConsumerGetsItsEvents(int seed) {
+    MigrationRun.run(seed);
+  }
+
+  @ParameterizedTest
+  @MethodSource("transactionSeeds")
+  void timersRunOnceAndKeepTheirPlaceAtALimit(int seed) {
+    TimerRun.run(seed);
+  }
+
+  @ParameterizedTest
+  @MethodSource("transactionSeeds")
   void noApplicationExhaustsItsCluster(int seed) {
     ExhaustionRun.run(seed, Plant.NONE);
   }
