@@ -3,6 +3,7 @@ package io.rafty.vertx.shared;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.rafty.vertx.ChunkSource;
 import io.rafty.vertx.Depth;
 import io.rafty.vertx.Golden;
 import io.rafty.vertx.shared.format.ClaimId;
@@ -16,7 +17,9 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.HexFormat;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -79,6 +82,24 @@ class SharedReplicasTest {
       Shared replayed = new Shared();
       log.forEach(entry -> replayed.at(entry.time).apply(entry.command));
       assertEquals(one.snapshot(), replayed.snapshot(), "seed " + seed);
+    }
+  }
+
+  /** The node reads the chunks of a snapshot while it applies further commands. */
+  @Test
+  void aSnapshotShowsTheStateAtItsBeginningHoweverLateItIsRead() {
+    for (int seed = 0; seed < Depth.of(20, 60); seed++) {
+      Shared shared = new Shared();
+      Map<ChunkSource, Buffer> unread = new LinkedHashMap<>();
+      List<Timed> log = log(new SplittableRandom(seed), 300);
+      for (int i = 0; i < log.size(); i++) {
+        if (i % 30 == 0) {
+          unread.put(shared.machine.snapshot().result().orElseThrow(), shared.snapshot());
+        }
+        shared.at(log.get(i).time).apply(log.get(i).command);
+      }
+      String run = "seed " + seed;
+      unread.forEach((chunks, readAtOnce) -> assertEquals(hex(readAtOnce), hex(Shared.all(chunks)), run));
     }
   }
 

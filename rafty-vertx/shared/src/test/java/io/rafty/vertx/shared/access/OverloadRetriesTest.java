@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.rafty.vertx.Depth;
 import io.rafty.vertx.RaftException;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.UnknownOutcomeException;
@@ -23,6 +24,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -145,6 +147,95 @@ class OverloadRetriesTest {
       assertEquals(expected, stored, "seed " + seed);
       assertEquals(100, counter, "seed " + seed);
     }
+  }
+
+  @Test
+  void underRandomOutcomesNoWriteOvertakesALaterWriteOfTheSameData() {
+    for (int seed = 0; seed < Depth.of(1_000, 20_000); seed++) {
+      SplittableRandom random = new SplittableRandom(seed);
+      List<Command> calls = new ArrayList<>();
+      List<Future<SharedReply>> results = new ArrayList<>();
+      List<Integer> applied = new ArrayList<>();
+      while (calls.size() < 8 || !results.stream().allMatch(Future::isComplete)) {
+        if (calls.size() < 8 && random.nextInt(3) > 0) {
+          calls.add(anyWrite(random));
+          results.add(retries.write(calls.get(calls.size() - 1)));
+        } else if (sent.isEmpty()) {
+          afterDelay();
+        } else {
+          // Two calls may have equal commands.
+          int call = IntStream.range(0, calls.size()).filter(i -> calls.get(i) == sent.element().command())
+            .findFirst().orElseThrow();
+          if (endAtRandom(random)) {
+            applied.add(call);
+          }
+        }
+      }
+      afterDelay();
+      checkOrder(seed, calls, results, applied);
+    }
+  }
+
+  private static Command anyWrite(SplittableRandom random) {
+    String map = "map " + random.nextInt(4) / 3;
+    String key = "key " + random.nextInt(2);
+    Condition condition = random.nextInt(3) == 0 ? Condition.PRESENT : Condition.ANY;
+    return switch (random.nextInt(7)) {
+      case 0 -> new Command.Clear(map);
+      case 1 -> new Command.Remove(map, key, condition);
+      case 2 -> new Command.Add("counter", 1);
+      case 3 -> new Command.Swap("counter", 0, 5);
+      default -> new Command.Put(map, key, condition, 0, random.nextInt(4) / 3, Buffer.buffer("v"));
+    };
+  }
+
+  /** Ends the oldest command that was sent, and returns whether it has taken effect. */
+  private boolean endAtRandom(SplittableRandom random) {
+    Promise<SharedReply> reply = sent.remove().reply();
+    int outcome = random.nextInt(8);
+    switch (outcome) {
+      case 0, 1 -> reply.complete(OK);
+      case 2, 3 -> reply.fail(new UnknownOutcomeException("lost"));
+      case 4 -> reply.fail(new RejectedException(RejectedException.Reason.NO_LEADER, "no leader"));
+      default -> reply.fail(OVERLOADED);
+    }
+    return outcome <= 2;
+  }
+
+  private static void checkOrder(int seed, List<Command> calls, List<Future<SharedReply>> results,
+                                 List<Integer> applied) {
+    Supplier<String> run = () -> "seed " + seed + ": of " + calls + ", " + applied + " are applied: " + results;
+    assertEquals(applied.stream().distinct().toList(), applied, run);
+    for (int i = 0; i < calls.size(); i++) {
+      Command call = calls.get(i);
+      boolean replaced = false;
+      for (int later = i + 1; later < calls.size(); later++) {
+        if (applied.contains(later) && orderMatters(call, calls.get(later))) {
+          assertTrue(applied.indexOf(i) < applied.indexOf(later), run);
+          replaced |= isPlainPut(call) && isPlainPut(calls.get(later));
+        }
+      }
+      assertTrue(applied.contains(i) ? !(results.get(i).cause() instanceof RejectedException)
+        : results.get(i).failed() || replaced, run);
+    }
+  }
+
+  private static boolean isPlainPut(Command command) {
+    return command instanceof Command.Put put && put.condition().equals(Condition.ANY) && put.lease() == 0;
+  }
+
+  private static boolean orderMatters(Command one, Command other) {
+    boolean commute = one.equals(other) && (one instanceof Command.Add || one instanceof Command.Clear);
+    return !commute && (pathOf(one).startsWith(pathOf(other)) || pathOf(other).startsWith(pathOf(one)));
+  }
+
+  private static String pathOf(Command write) {
+    if (write instanceof Command.Put put) {
+      return put.map() + "/" + put.key();
+    } else if (write instanceof Command.Remove remove) {
+      return remove.map() + "/" + remove.key();
+    }
+    return write instanceof Command.Clear clear ? clear.map() + "/" : "counter";
   }
 
   @Test
