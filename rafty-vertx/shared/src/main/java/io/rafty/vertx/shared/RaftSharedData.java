@@ -216,6 +216,14 @@ public final class RaftSharedData {
   }
 
   /**
+   * Whether a write to a map or a counter was called on this object, and has neither succeeded nor failed yet. Must be
+   * called on the context of this object.
+   */
+  public boolean hasPendingWrites() {
+    return access.hasPendingWrites();
+  }
+
+  /**
    * A semaphore.
    *
    * @param permits 1 to 10,000

@@ -104,6 +104,11 @@ final class OverloadRetries {
     return result;
   }
 
+  /** True while a write is on its way, or waits to be sent. */
+  boolean hasPendingWrites() {
+    return !writes.isEmpty();
+  }
+
   private void send(Write write) {
     write.state = State.SENT;
     sent++;

@@ -158,6 +158,11 @@ public final class StateAccess {
     return RetryOrderCheck.isWrite(command) ? retries.write(command) : send(command);
   }
 
+  /** True while a write to a map or a counter has not ended. */
+  public boolean hasPendingWrites() {
+    return retries.hasPendingWrites();
+  }
+
   private Future<SharedReply> send(Command command) {
     if (command.grows() && env.now() - measuredAt >= MEASURE_MILLIS) {
       measure();

@@ -410,13 +410,21 @@ public final class DataGroup implements Group.Owner<SharedStateMachine> {
     }
   }
 
+  /**
+   * The read shows only the writes that were committed before it began. A pending write of this node could still be
+   * acknowledged while the replica leaves, so it must end first. Other nodes keep the data for their own writes.
+   */
   private void giveUpEmptyData() {
     Replica<SharedStateMachine> own = group.replica().orElseThrow();
-    if (proposal.isComplete()) {
+    if (proposal.isComplete() && !hasPendingWrites()) {
       proposal = own.confirm().onSuccess(current -> host.env().execute(() -> group.replica()
-        .filter(same -> same.equals(own) && state() == State.YIELDING)
+        .filter(same -> same.equals(own) && state() == State.YIELDING && !hasPendingWrites())
         .ifPresent(empty -> group.abandon("the cluster has different shared data, and this node's data is empty"))));
     }
+  }
+
+  private boolean hasPendingWrites() {
+    return access.filter(open -> open.data().hasPendingWrites()).isPresent();
   }
 
   /** Waits a moment, in which the cluster takes this data if its own is empty. */
