@@ -13,6 +13,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.jar.JarOutputStream;
+import java.util.jar.Manifest;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -22,6 +24,7 @@ import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
@@ -50,6 +53,24 @@ class ImageSettingsTest {
     assertTrue(names.containsAll(List.of("RAFTY_SERVERS", "RAFTY_CA", "RAFTY_JAVA_OPTIONS")), names::toString);
     assertEquals(List.of(),
       RaftEnvironment.of(names.stream().distinct().collect(Collectors.toMap(name -> name, name -> "1"))).warnings());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"JDK_JAVA_OPTIONS, -Dx=1, Serial", "JDK_JAVA_OPTIONS, -XX:+UseParallelGC -Dx=1, Parallel",
+    "JAVA_TOOL_OPTIONS, -XX:+UseG1GC, G1", "RAFTY_JAVA_OPTIONS, -XX:+UseG1GC, G1"})
+  @DisabledOnOs(OS.WINDOWS)
+  @Tag("full")
+  void theToolInAnImageYieldsToTheUsersCollector(String variable, String choice, String expected, @TempDir Path folder)
+    throws IOException {
+    Path launcher = Files.copy(Path.of("../rafty-vertx/ops/bin/rafty"), folder.resolve("rafty"));
+    new JarOutputStream(Files.newOutputStream(folder.resolve("rafty-vertx-ops-1-cli.jar")), new Manifest()).close();
+    Map<String, String> variables = new HashMap<>(Map.of("JAVA_HOME", System.getProperty("java.home"),
+      "JDK_JAVA_OPTIONS", "", "JAVA_TOOL_OPTIONS", "", "RAFTY_JAVA_OPTIONS", ""));
+    variables.put(variable, choice);
+    // the JVM ends before it looks for a main class
+    variables.merge("RAFTY_JAVA_OPTIONS", " -Xlog:gc -version", String::concat);
+    Shell.End end = Shell.run(folder, variables, List.of("sh", launcher.toString()));
+    assertTrue(end.printed().contains("Using " + expected), end::printed);
   }
 
   @ParameterizedTest
