@@ -1,6 +1,7 @@
 # The objects are named after the release. After each "helm upgrade", run the script "roll" in this folder, or
 # enable the hook.
-# The values that are commented out show their defaults. Once you use one of them, an upgrade that omits it is rejected.
+# The values that are commented out show their defaults. Once you use one of them, an upgrade that omits it is rejected,
+# except for confirm, enabled, and a memory below the default. Any other omitted value returns to its default.
 
 # Required. An image like that of the starter project: it reads the RAFTY_* variables, serves the probes, runs as any
 # user, and contains sh, the core utilities, grep, sed, tar and rafty. The script "raise-ids" also needs curl.

@@ -129,12 +129,17 @@ image: {{ .Values.image }}
 {{ include "rafty.securityContext" . }}
 {{- end }}
 
+{{/* Prints "true" for a float of 2^53 or more, which cannot hold all digits of the number that the user wrote. */}}
+{{- define "rafty.isRounded" }}
+{{- if kindIs "float64" . }}
+{{- if or (ge . 9007199254740992.0) (le . -9007199254740992.0) }}true{{ end }}
+{{- end }}
+{{- end }}
+
 {{/* A label or an annotation as a quoted string. Helm reads numbers as floats, which "quote" gives an exponent. */}}
 {{- define "rafty.text" }}
-{{- if not (kindIs "float64" .) }}
+{{- if or (not (kindIs "float64" .)) (include "rafty.isRounded" .) }}
 {{- quote . }}
-{{- else if or (ge . 9007199254740992.0) (le . -9007199254740992.0) }}
-{{- fail (printf "a label or an annotation is about %v, and Helm has already rounded it: put the number in quotes" .) }}
 {{- else }}
 {{- toJson . | quote }}
 {{- end }}

@@ -30,7 +30,8 @@ that an upgrade needs no rights beyond those for the chart's own objects.
 {{- $installed = dict "replicas" .spec.replicas "env" $env "secrets" $secrets "tlsEntries" $tlsEntries }}
 {{- $_ := set $installed "storage" (dict "size" $claim.resources.requests.storage "className" ($claim.storageClassName | default "") "accessMode" (first $claim.accessModes)) }}
 {{- $_ := set $installed "memory" (dig "resources" "limits" "memory" "0" $server) }}
-{{- $_ := set $installed "securityContext" ($pod.securityContext | default dict) }}
+{{- $_ := set $installed "group" ($pod.securityContext).fsGroup }}
+{{- $_ := set $installed "user" (dig "securityContext" "runAsUser" ($pod.securityContext).runAsUser $server) }}
 {{- $_ := set $installed "record" (dig "metadata" "annotations" "rafty-vertx/upgrade-record" "{}" . | fromJson) }}
 {{- $_ := set $installed "hasOldPods" (lt (int (dig "status" "updatedReplicas" 0 .)) (int (dig "status" "replicas" 0 .))) }}
 {{- end }}
@@ -157,10 +158,11 @@ Rejects an upgrade that would harm the installed servers. The values that are no
 {{- end }}
 
 {{- /* The kubelet opens the private files of a volume to the group only when that group changes. */}}
-{{- $old := .securityContext }}
 {{- $new := include "rafty.podSecurityContext" $ | fromYaml }}
-{{- if and $old.runAsUser $new.runAsUser (ne (int $old.runAsUser) (int $new.runAsUser)) (eq (int $old.fsGroup) (int $new.fsGroup)) }}
-{{- fail (printf "podSecurityContext.runAsUser is %d, but only user %d can read the data: keep that user, or also change podSecurityContext.fsGroup, so that Kubernetes opens the files to the new group" (int $new.runAsUser) (int $old.runAsUser)) }}
+{{- $ofContainer := ($.Values.securityContext).runAsUser }}
+{{- $user := $ofContainer | default $new.runAsUser }}
+{{- if and .user $user (ne (int .user) (int $user)) (eq (int .group) (int $new.fsGroup)) }}
+{{- fail (printf "%s.runAsUser is %d, but only user %d can read the data: keep that user, or also change podSecurityContext.fsGroup, so that Kubernetes opens the files to the new group" (empty $ofContainer | ternary "podSecurityContext" "securityContext") (int $user) (int .user)) }}
 {{- end }}
 {{- end }}
 {{- end }}

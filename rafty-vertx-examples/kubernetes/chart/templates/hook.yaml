@@ -16,7 +16,7 @@ metadata:
 rules:
   - {apiGroups: [apps], resources: [statefulsets], resourceNames: [{{ quote $name }}], verbs: [get]}
   # a list cannot be limited to names
-  - {apiGroups: [""], resources: [pods], verbs: [list]}
+  - {apiGroups: [""], resources: [pods, persistentvolumeclaims], verbs: [list]}
   - apiGroups: [""]
     resources: [pods/eviction]
     verbs: [create]
@@ -51,7 +51,7 @@ spec:
   backoffLimit: 3
   podFailurePolicy:
     rules:
-      # the script's deadline has passed
+      # the script's deadline has passed, or it needs a person
       - action: FailJob
         onExitCodes: {containerName: roll, operator: In, values: [3]}
   template:
@@ -82,6 +82,9 @@ spec:
             # for the cache of kubectl, and the temporary files of the shell
             - {name: HOME, value: /scratch}
             - {name: TMPDIR, value: /scratch}
+            {{- if lt (int (include "rafty.replicas" .)) (int (include "rafty.installed" . | fromJson).replicas) }}
+            - {name: SCALING_DOWN, value: "true"}
+            {{- end }}
           volumeMounts:
             - {name: scratch, mountPath: /scratch}
           resources:

@@ -62,9 +62,10 @@ class ChartPlatformTest {
   }
 
   @Test
-  void theHookMayOnlyListPodsAndReadAndEvictItsOwnServers() throws IOException {
+  void theHookMayOnlyListPodsAndClaimsAndReadAndEvictItsOwnServers() throws IOException {
     Map<String, JsonObject> all = chart.objects(ALL_PODS + ",serviceAccountName=own");
-    assertEquals(List.of("[\"get\"] [\"statefulsets\"] [\"shop\"]", "[\"list\"] [\"pods\"] null",
+    assertEquals(List.of("[\"get\"] [\"statefulsets\"] [\"shop\"]",
+        "[\"list\"] [\"pods\",\"persistentvolumeclaims\"] null",
         "[\"create\"] [\"pods/eviction\"] [\"shop-0\",\"shop-1\",\"shop-2\"]"),
       list(all.get("Role shop-roll"), "rules").map(rule -> rule.getJsonArray("verbs") + " "
         + rule.getJsonArray("resources") + " " + rule.getJsonArray("resourceNames")).toList());
@@ -159,6 +160,15 @@ class ChartPlatformTest {
       .get("StatefulSet shop"), "spec.template.metadata");
     assertEquals(expected, at(metadata, "annotations").getValue("a"));
     assertEquals(expected, at(metadata, "labels").getValue("a"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1767389683123456789, 1.7673896831234568e+18", "1234e56, 1.234e+59", "-1e20, -1e+20"})
+  void anAnnotationThatHelmHasRoundedStaysValidWithAWarning(String written, String expected) throws IOException {
+    String values = "{podAnnotations: {build: " + written + "}}";
+    assertEquals(expected,
+      at(chart.objects(values).get("StatefulSet shop"), "spec.template.metadata.annotations").getValue("build"));
+    assertTrue(chart.notes(values).contains("Helm has rounded build in podAnnotations to " + expected));
   }
 
   @Test

@@ -142,7 +142,6 @@ class ChartTest {
     podLabels.app=other           | podLabels sets the label app
     commonLabels.app=other        | commonLabels sets the label app
     tlsEntries.key=tls.key        | tlsEntries
-    {podLabels: {a: 1e20}}        | put the number in quotes
     """)
   void aMistakeInTheValuesIsRejected(String values, String named) throws IOException {
     String message = chart.rejection(values);

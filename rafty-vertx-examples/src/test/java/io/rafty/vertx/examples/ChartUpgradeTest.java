@@ -10,6 +10,7 @@ import io.rafty.vertx.options.StateQuotaSizes;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
@@ -72,6 +73,8 @@ class ChartUpgradeTest {
     replicas=3                           | ports.web=0                          | delete the Service shop-web
     replicas=3                           | ports.web=9090,ports.clients=8080    | would become public
     replicas=3                           | podSecurityContext.runAsUser=1234567 | only user 10001 can read
+    replicas=3                           | securityContext.runAsUser=2000       | : securityContext.runAsUser is 2000
+    securityContext.runAsUser=2000       | securityContext.runAsUser=10001      | only user 2000 can read
     hook.enabled=true,hook.image=tools:1 | hook.image=tools:2                   | would reset hook.enabled:
     """)
   @Tag("full")
@@ -88,12 +91,25 @@ class ChartUpgradeTest {
     "replicas=1,confirm.replicas=1|replicas=3,confirm.replicas=1", "memory=8Gi|memory=2Gi",
     "replicas=3|clusterDomain=a,confirm.clusterDomain=a", "storage.size=1536Mi|storage.size=1.5Gi",
     "replicas=3|ports.web=0,webClosed=true", "replicas=3|assignedIds=true",
-    "replicas=3|podSecurityContext.runAsUser=7,podSecurityContext.fsGroup=7"})
+    "replicas=3|podSecurityContext.runAsUser=7,podSecurityContext.fsGroup=7",
+    "replicas=3|securityContext.runAsUser=7,podSecurityContext.fsGroup=7",
+    "securityContext.runAsUser=7|securityContext.runAsUser=7,podSecurityContext.runAsUser=8"})
   @Tag("full")
   void anUpgradeMayKeepResetOrConfirmValues(String before, String after) throws IOException {
     chart.apply(before);
     Shell.End end = chart.template(after);
     assertEquals(0, end.code(), end::printed);
+  }
+
+  @Test
+  void onlyTheHookOfTheUpgradeThatLowersReplicasIsToldSo() throws IOException {
+    List<Boolean> told = new ArrayList<>();
+    for (int replicas : List.of(3, 5, 3, 3)) {
+      JsonObject hook = at(chart.apply(HOOK + ",replicas=" + replicas).get("Job shop-roll"),
+        "spec.template.spec.containers");
+      told.add(list(hook, "env").anyMatch(variable -> variable.getString("name").equals("SCALING_DOWN")));
+    }
+    assertEquals(List.of(false, false, true, false), told);
   }
 
   /** Upgrades the release, of whose three pods this many are then up to date. */

@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -24,14 +26,16 @@ import org.junit.jupiter.params.provider.ValueSource;
 @DisabledOnOs(OS.WINDOWS)
 class RollScriptTest {
 
-  /** The set has three replicas. Another set has an old pod. The requests are recorded. */
+  /** By default, the set has three replicas. Another set has an old pod. The requests are recorded. */
   private static final String KUBECTL = """
     echo "$*" >> "$REQUESTS"
     case "$*" in
       *.metadata.namespace*) echo default ;;
-      *.metadata.generation*) echo "1 3 1 new $TEMPLATE" ;;
+      *.metadata.generation*) echo "1 ${REPLICAS:-3} 1 new $TEMPLATE" ;;
       'get pods -l statefulset.kubernetes.io/pod-name '*)
         echo "$PODS"; echo 'StatefulSet/other,other-0,old,False,false,,true,,,' ;;
+      'get persistentvolumeclaims '*) printf '%s\\n' data-a-0,Bound, data-a-b-7,Bound, data-b-7,Bound, $CLAIMS ;;
+      exec*'rafty members') [ -n "$MEMBERS" ] && printf '%s  address  voter  1\\n' SERVER $MEMBERS ;;
       create*) cat ;;
     esac
     """;
@@ -43,6 +47,8 @@ class RollScriptTest {
   /** The variables for the maintenance, for TLS and for secrets. */
   private static final Map<String, String> MODES = Map.of("plain", ",,,", "idle", "true,,,", "tls", ",/keys,,",
     "secrets", ",,/secrets,");
+
+  private final Map<String, String> variables = new HashMap<>();
 
   @TempDir
   private Path folder;
@@ -56,7 +62,8 @@ class RollScriptTest {
     }).collect(Collectors.joining("\n"));
     Shell.standIn(folder, "kubectl", KUBECTL);
     Shell.standIn(folder, "sleep", "exit 99");
-    return Shell.run(folder, Map.of("PODS", pods, "TEMPLATE", template, "REQUESTS", folder + "/requests"),
+    variables.putAll(Map.of("PODS", pods, "TEMPLATE", template, "REQUESTS", folder + "/requests"));
+    return Shell.run(folder, variables,
       Stream.of(List.of("sh", "kubernetes/roll"), List.of(options), List.of(set)).flatMap(List::stream).toList());
   }
 
@@ -125,6 +132,84 @@ class RollScriptTest {
     idle  | new ready idle, new ready idle, old stopping   | waiting: 2 of 3 pods are ready
     """)
   void withoutASwitchTheHookRollsInEveryMode(String mode, String states, String expected) throws IOException {
+    assertEquals(expected, roll("a", MODES.get(mode) + "rafty", states, "--hook", "86400").printed().strip());
+  }
+
+  @ParameterizedTest
+  @CsvSource(delimiter = '|', textBlock = """
+    new ready, new ready, old ready idle | replacing a-2
+    old ready idle, new ready, new ready | replacing a-0
+    old ready, old ready idle, old ready | replacing a-1
+    """)
+  void aSingleIdlePodBesideARunningMajorityIsReplacedFirst(String states, String expected) throws IOException {
+    assertEquals(expected, firstRound("a", states));
+    assertEquals(expected, roll("a", ",,,rafty", states, "--hook", "86400").printed().strip());
+  }
+
+  @ParameterizedTest
+  @CsvSource(delimiter = '|', textBlock = """
+    old crashing, old ready, new crashing    | waiting: 1 of 3 pods are ready
+    old crashing, old unready, new pending   | waiting: 0 of 3 pods are ready
+    old crashing, old ready, old stopping    | waiting: 1 of 3 pods are ready
+    old crashing, old ready                  | waiting: 1 of 3 pods are ready
+    old crashing, old unready, new unready   | replacing a-0
+    old crashing, old crashing, new crashing | replacing a-1
+    new crashing, new unready, old pending   | replacing a-2
+    """)
+  void theHookGivesAnUnprovenTemplateToASecondPodOnlyIfNoOldServerRuns(String states, String expected)
+    throws IOException {
+    assertEquals(expected, roll("a", ",,,rafty", states, "--hook", "86400").printed().strip());
+  }
+
+  /** All remaining pods are old and ready. The claims of the former pods still exist. */
+  private Shell.End rollAfterScaling(int before, int after, String members, String... options) throws IOException {
+    variables.putAll(Map.of("REPLICAS", String.valueOf(after), "MEMBERS", members, "CLAIMS",
+      IntStream.range(1, before).mapToObj(i -> "data-a-" + i + ",Bound,").collect(Collectors.joining(" "))));
+    return roll("a", ",,,rafty", String.join(", ", Collections.nCopies(after, "old ready")), options);
+  }
+
+  @ParameterizedTest
+  @CsvSource(delimiter = '|', textBlock = """
+    5 | 3 | a-0 a-1 a-2 a-3 a-4 | members: a-3 a-4
+    5 | 3 | a-0 a-1 a-2 a-3     | members: a-3
+    5 | 3 | ''                  | members: a-3 a-4
+    3 | 2 | a-0 a-1 a-2         | members: a-2
+    """)
+  void noServerIsStoppedIfMembersWithoutAPodLeaveTooFewVoters(int before, int after, String members, String named)
+    throws IOException {
+    Shell.End byHand = rollAfterScaling(before, after, members);
+    assertTrue(byHand.printed().contains(named + "\n"), byHand::printed);
+    Shell.End laterHook = rollAfterScaling(before, after, members, "--hook", "86400");
+    variables.put("SCALING_DOWN", "true");
+    Shell.End firstHook = rollAfterScaling(before, after, members, "--hook", "86400");
+
+    assertEquals(List.of(1, 0, 3), List.of(byHand.code(), firstHook.code(), laterHook.code()));
+    assertTrue(firstHook.printed().contains("rafty remove"), firstHook::printed);
+    assertFalse(requests().contains("eviction"));
+  }
+
+  @ParameterizedTest
+  @CsvSource(delimiter = '|', textBlock = """
+    5 | 3 | a-0 a-1 a-2         | replacing a-2
+    3 | 1 | a-0                 | replacing a-0
+    5 | 4 | a-0 a-1 a-2 a-3 a-4 | replacing a-3
+    1 | 1 | ''                  | replacing a-0
+    """)
+  void aRollContinuesIfTheFormerPodsWereRemovedOrEnoughVotersRemain(int before, int after, String members,
+    String expected) throws IOException {
+    assertEquals(expected, rollAfterScaling(before, after, members).printed().strip());
+  }
+
+  @ParameterizedTest
+  @CsvSource(delimiter = '|', textBlock = """
+    data-a-3,Pending, data-a-4,Bound,2030 | plain | old ready, old ready, old ready                | replacing a-2
+    data-a-3,Bound, data-a-4,Bound,       | plain | old unready, old crashing, old unready         | replacing a-1
+    data-a-3,Bound, data-a-4,Bound,       | plain | old unready, old unready, old unready          | replacing a-2
+    data-a-3,Bound, data-a-4,Bound,       | idle  | old ready idle, old ready idle, old ready idle | replacing a-2
+    """)
+  void theHookIgnoresUnusedClaimsAndAllClaimsIfThereIsNoQuorumToLose(String claims, String mode, String states,
+    String expected) throws IOException {
+    variables.put("CLAIMS", claims);
     assertEquals(expected, roll("a", MODES.get(mode) + "rafty", states, "--hook", "86400").printed().strip());
   }
 
