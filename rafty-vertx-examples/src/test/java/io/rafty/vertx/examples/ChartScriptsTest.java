@@ -237,26 +237,30 @@ class ChartScriptsTest {
   }
 
   /** Runs {@code restore} in a folder with these files. */
-  private Shell.End restoreFromHere(String files, String argument) throws IOException {
+  private Shell.End restoreFromHere(String files, String option, String argument) throws IOException {
     fill("a-0", "1.log");
     fill("a-1", "1.log");
     fill("my laptop", files);
-    return inPods("sh", "-c", "script=$PWD/kubernetes/chart/restore; cd \"$VOLUME/my laptop\"; \"$script\" a \"$1\"",
-      "sh", argument.replace("HERE", volume.resolve("my laptop").toString()));
+    return inPods("sh", "-c", "script=$PWD/kubernetes/chart/restore; cd \"$VOLUME/my laptop\"; \"$script\" $1 a \"$2\"",
+      "sh", option, argument.replace("HERE", volume.resolve("my laptop").toString()));
   }
 
   @ParameterizedTest
   @CsvSource(delimiter = '|', textBlock = """
-    monday.backup                   | monday.backup
-    site/a-20200101-000000.backup   | HERE/site/a-20200101-000000.backup
-    site/b/X.backup site/b/a.backup | site/b/
-    x.backup y.backup               | .
-    -odd                            | -odd
+    monday.backup                   | ''       | monday.backup                      | ''
+    site/a-20200101-000000.backup   | ''       | HERE/site/a-20200101-000000.backup | ''
+    site/b/X.backup site/b/a.backup | --groups | site/b/                            | X a
+    b.backup/x.backup               | ''       | b.backup/                          | x
+    x.backup y.backup               | --groups | .                                  | x y
+    -odd                            | ''       | -odd                               | ''
     """)
   @Tag("full")
-  void aFileOrFolderOnThisMachineIsRestoredWithoutAPodForBackups(String files, String argument) throws IOException {
-    Shell.End restored = restoreFromHere(files, argument);
+  void aFileOrFolderOnThisMachineIsRestoredWithoutAPodForBackups(String files, String option, String argument,
+    String groups) throws IOException {
+    Shell.End restored = restoreFromHere(files, option, argument);
     assertEquals(0, restored.code(), restored::printed);
+    assertEquals(groups, restored.printed().lines().filter(line -> line.startsWith("Restoring these groups:"))
+      .map(line -> line.split(":")[1].strip()).findAny().orElse(""));
     Shell.End checked = inPods("kubernetes/chart/check-volumes", "a");
     assertEquals(0, checked.code(), checked::printed);
   }
@@ -264,7 +268,8 @@ class ChartScriptsTest {
   @ParameterizedTest
   @CsvSource(delimiter = '|', textBlock = """
     damaged.backup                | damaged.backup | Cannot verify damaged.backup
-    b/x.backup b/incomplete       | b              | groups may be missing
+    b.backup/incomplete           | b.backup       | groups may be missing
+    b/mon.backup b/tue.backup     | ./b            | each backup in it would become a group
     site/a-20200101-000000.backup | site           | is a folder of scheduled backups
     twin                          | twin           | exists both here and in the pod
     other                         | missing        | Cannot find missing on this machine or in the pod
@@ -272,10 +277,51 @@ class ChartScriptsTest {
   @Tag("full")
   void aRejectedBackupOnThisMachineSetsNothingAside(String files, String argument, String says) throws IOException {
     fill("a-backups", "twin");
-    Shell.End refused = restoreFromHere(files, argument);
+    Shell.End refused = restoreFromHere(files, "", argument);
     assertEquals(1, refused.code(), refused::printed);
     assertTrue(refused.printed().contains(says), refused::printed);
     assertEquals(List.of("1.log"), names(volume.resolve("a-0")));
+  }
+
+  /** Runs the block of commands in the manual that contains a text. The chart's scripts only print their arguments. */
+  private Shell.End followTheManual(String text) throws IOException {
+    String block = Stream.of(Files.readString(Path.of("../src-docs/deployment.adoc")).split("\n----\n"))
+      .filter(part -> part.contains(text)).findFirst().orElseThrow();
+    for (String program : List.of("restore", "roll", "helm")) {
+      Shell.standIn(bin, program, "echo " + program + " \"$@\"");
+    }
+    return Shell.run(bin, Map.of("CHART", bin.toString(), "VOLUME", volume.toString()),
+      List.of("sh", "-c", "cd \"$VOLUME\"\n" + block));
+  }
+
+  @Test
+  void theManualRestoresTheNewestBackupOfItsOwnRelease() throws IOException {
+    String newest = "warehouse-20270102-000000.backup";
+    fill("backups", newest + " warehouse-20270101-000000.backup warehouse-staging-20260101-000000.backup"
+      + " warehouse-3-20260101-000000.backup");
+    Shell.standIn(bin, "kubectl", "[ $1 != exec ] || ls backups");
+    assertEquals("restore warehouse ./backups/" + newest + "\n", followTheManual("ls -d ./backups/").printed());
+    assertEquals("restore warehouse " + newest + "\n", followTheManual("exec warehouse-backups -- ls").printed());
+  }
+
+  @Test
+  void theManualStopsNoPodForASecretThatDoesNotExist() throws IOException {
+    Shell.standIn(bin, "kubectl", "[ $1 != get ] && echo kubectl \"$@\"");
+    assertEquals("roll warehouse\n", followTheManual("tlsEntries.key=").printed());
+  }
+
+  @Test
+  void theCommandThatRaisesIdsReachesNoOtherKindOfStateMachine() throws IOException {
+    Shell.standIn(bin, "kubectl", "shift 3; exec \"$@\"");
+    Shell.standIn(bin, "rafty", "echo \"$@\" >&2; exit 3");
+    Shell.standIn(bin, "curl", "touch \"$VOLUME/sent\"");
+    Shell.End end = Shell.run(bin, Map.of("VOLUME", volume.toString(), "TMPDIR", bin.toString(),
+      "RAFTY_ADDRESS", "localhost:1", "RAFTY_CLIENT_PORT", "2"),
+      List.of("kubernetes/chart/raise-ids", "a", "5", "east", "stock"));
+    assertEquals(1, end.code());
+    assertTrue(end.printed().startsWith("consumers --timeout 60s --group=east --machine=stock\nNo id was raised"),
+      end::printed);
+    assertEquals(List.of(), names(volume));
   }
 
   /** Downloads from the folder "claim" to the folder "site". The file "job" exists while the reading job does. */
@@ -291,6 +337,7 @@ class ChartScriptsTest {
         'delete job.batch/reader') rm job ;;
         'exec job.batch/reader')
           shift 5; cd claim
+          if [ -e unreadable ] && [ "$1" = tar ]; then "$@"; exit 2; fi
           if [ -e cut ]; then "$@" | head -c 1024; else exec "$@"; fi ;;
         *) exit 1 ;;
       esac
@@ -314,7 +361,7 @@ class ChartScriptsTest {
 
   @ParameterizedTest
   @CsvSource(delimiter = '|', value = {"cut " + NEW + "/x.backup " + NEW + "/y.backup | Cannot copy all of",
-    "monday.backup | no scheduled backup"})
+    "unreadable " + NEW + " | Cannot copy all of", "monday.backup | no scheduled backup"})
   @Tag("full")
   void aFailedDownloadLeavesNeitherABackupNorAJob(String files, String says) throws IOException {
     fill("claim", files);

@@ -1,6 +1,7 @@
 package io.rafty.vertx.examples;
 
 import io.rafty.vertx.examples.Typist.Step;
+import io.rafty.vertx.tool.Rafty;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -29,7 +30,8 @@ class StarterTlsPodTest {
     web=localhost:$RAFTY_WEB_PORT
     curl -sf --retry 200 --retry-delay 1 --retry-connrefused $web/stock/screws && echo
     "$CHART"/raise-ids a 5000
-    "$CHART"/raise-ids a 7
+    "$CHART"/raise-ids a 5000
+    "$CHART"/raise-ids a 7 2>&1 || echo "exit code $?"
     curl -sf -X POST $web/stock/screws/1 && echo
     curl -sf -X POST $web/holds/screws/1/600 && echo
     "$CHART"/raise-ids a 9000 no-such-group > /dev/null 2>&1 || echo "exit code $?"
@@ -40,6 +42,9 @@ class StarterTlsPodTest {
     {"article":"screws","pieces":0}
     All new ids are above 5000
     All new ids are above 5000
+    No id was raised, because the ids are already at 5000. Keep the callers away, and pass a number above all ids \
+    that were handed out before the restore
+    exit code 1
     {"article":"screws","pieces":1}
     5001
     exit code 1
@@ -50,6 +55,8 @@ class StarterTlsPodTest {
   void theScriptRaisesTheIdsWithThePodsOwnCredentials(@TempDir Path folder) throws Exception {
     SecurityPage.assumeOpenssl();
     Shell.standIn(Files.createDirectory(folder.resolve("bin")), "kubectl", "shift 3; TMPDIR=$PWD exec \"$@\"");
+    Shell.standIn(folder.resolve("bin"), "rafty", "RAFTY_SERVERS=localhost:$RAFTY_CLIENT_PORT exec java"
+      + " -XX:TieredStopAtLevel=1 -XX:+UseSerialGC " + Rafty.class.getName() + " \"$@\"");
     List<String> ports = FreePorts.take(3).stream().map(String::valueOf).toList();
     Map<String, String> variables = new HashMap<>(Map.of("RAFTY_ID", "a", "RAFTY_WEB_PORT", ports.get(0),
       "RAFTY_PORT", ports.get(1), "RAFTY_ADDRESS", "localhost:" + ports.get(1), "RAFTY_CLIENT_PORT", ports.get(2),
