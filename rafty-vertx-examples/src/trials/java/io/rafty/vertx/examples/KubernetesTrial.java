@@ -30,7 +30,8 @@ import org.junit.jupiter.api.io.TempDir;
  * Runs the manual's commands for Kubernetes on the cluster that {@code kubectl} points to, in new namespaces, while a
  * pod writes. It cordons one node for a moment. It runs only with {@code -Drafty.kubernetes.image=IMAGE}, which names
  * an image of the starter project that the cluster can use. The trials of the hook also need
- * {@code -Drafty.kubernetes.hookImage=IMAGE}, which names an image with kubectl and a shell.
+ * {@code -Drafty.kubernetes.hookImage=IMAGE}, which names an image with kubectl and a shell, and
+ * {@code -Drafty.kubernetes.nextImage=IMAGE}, which names a second image of the starter project.
  */
 @EnabledIfSystemProperty(named = KubernetesTrial.IMAGE, matches = ".+")
 @Timeout(value = 1, unit = TimeUnit.HOURS)
@@ -38,6 +39,7 @@ class KubernetesTrial {
 
   static final String IMAGE = "rafty.kubernetes.image";
   static final String HOOK_IMAGE = "rafty.kubernetes.hookImage";
+  static final String NEXT_IMAGE = "rafty.kubernetes.nextImage";
 
   /** The last release whose chart has no hook. */
   private static final String RELEASE = "080440d2";
@@ -182,6 +184,7 @@ class KubernetesTrial {
 
   @Test
   @EnabledIfSystemProperty(named = HOOK_IMAGE, matches = ".+")
+  @EnabledIfSystemProperty(named = NEXT_IMAGE, matches = ".+")
   void theHookRollsOutAGoodImageAndABrokenImageFailsWithOneServerDown() throws IOException, InterruptedException {
     install();
     List<String> pipeline = commands("Deploy from a pipeline");
@@ -191,18 +194,63 @@ class KubernetesTrial {
     perform("Enable the hook", pipeline.get(0), 3);
     assertEquals(before, uids(SERVERS));
 
-    // the annotation stands for a new tag of the image
-    perform("A good image", deploy + " --set podAnnotations.build=2", 3);
-    assertTrue(Collections.disjoint(before, uids(SERVERS)), "all pods are new");
+    String next = System.getProperty(NEXT_IMAGE);
+    perform("A good image", "IMAGE=" + next + "\n" + deploy, 3);
+    assertEquals(Collections.nCopies(3, next), images());
 
     before = uids(SERVERS);
-    perform("A broken image", "IMAGE=$IMAGE-missing\nif " + deploy + " --set hook.timeoutSeconds=90\n"
-      + "then echo 'the deployment has succeeded'; exit 1; fi", 3);
+    perform("A broken image", "IMAGE=$IMAGE-missing\n" + failing(deploy + " --set hook.timeoutSeconds=60"), 3);
     List<String> after = uids(SERVERS);
     assertEquals(before.subList(0, 2), after.subList(0, 2), "two servers were never stopped");
     assertNotEquals(before.get(2), after.get(2));
-    assertEquals(System.getProperty(IMAGE),
-      namespace.run("kubectl get pod $NAME-2 -o 'jsonpath={.spec.containers[0].image}'"));
+    assertEquals(Collections.nCopies(3, next), images());
+    writer.assertStock(writer.writes(), 1);
+  }
+
+  private List<String> images() throws IOException, InterruptedException {
+    return List.of(namespace.run("kubectl get " + SERVERS + " -o 'jsonpath={.items[*].spec.containers[0].image}'")
+      .split(" "));
+  }
+
+  @Test
+  @EnabledIfSystemProperty(named = HOOK_IMAGE, matches = ".+")
+  void noServerIsStoppedAfterReplicasWasLoweredWithoutARemoval() throws IOException, InterruptedException {
+    install();
+    follow("Scale up", 5);
+    namespace.run(commands("Deploy from a pipeline").get(0));
+    List<String> before = uids(SERVERS).subList(0, 3);
+    String refusal = "members: " + name + "-3 " + name + "-4\n";
+    String hookLog = "\nkubectl logs job/$NAME-roll";
+    for (String commands : List.of(UPGRADE + "--set replicas=3" + hookLog,
+      failing(UPGRADE + "--set cpu=400m") + hookLog, failing("\"$CHART\"/roll $NAME"))) {
+      String printed = namespace.run(commands);
+      assertTrue(printed.contains(refusal), printed);
+      assertEquals(before, uids(SERVERS), commands);
+    }
+
+    // by hand, the script asks the cluster, so the claims may still exist
+    perform("Remove the members", "kubectl exec $NAME-0 -- rafty remove $NAME-3 $NAME-4\n\"$CHART\"/roll $NAME", 3);
+    assertTrue(Collections.disjoint(before, uids(SERVERS)), "all pods are new");
+    writer.assertStock(writer.writes(), 1);
+  }
+
+  /** Inverts the result of a command. Unlike with "!", a success ends the shell even before the last line. */
+  private static String failing(String command) {
+    return "if " + command + "\nthen echo 'the command has succeeded'; exit 1; fi";
+  }
+
+  @Test
+  @EnabledIfSystemProperty(named = HOOK_IMAGE, matches = ".+")
+  void theHookReplacesAPodThatWasLeftInMaintenance() throws IOException, InterruptedException {
+    install();
+    namespace.run(commands("Deploy from a pipeline").get(0) + "\n" + UPGRADE + """
+      --set maintenance=true
+      kubectl delete pod $NAME-2
+      kubectl wait pod/$NAME-2 --for=create --timeout=5m
+      kubectl wait pod/$NAME-2 --for=condition=Ready --timeout=5m""");
+    List<String> before = uids(SERVERS);
+    perform("End the maintenance", UPGRADE + "--set maintenance=false", 3);
+    assertEquals(before.subList(0, 2), uids(SERVERS).subList(0, 2), "two servers were never stopped");
     writer.assertStock(writer.writes(), 1);
   }
 
