@@ -31,7 +31,7 @@ class RandomWatchersTest {
 
   @Test
   void aWatcherNeverMissesAChangeUnnoticed() {
-    for (int seed = 0; seed < Depth.of(1, 4, 40); seed++) {
+    for (int seed : Depth.seeds(Depth.of(1, 4, 40)).toArray()) {
       play(seed, seed % 2 == 0 ? 2_000 : 20);
     }
   }

@@ -88,7 +88,7 @@ class SharedReplicasTest {
   /** The node reads the chunks of a snapshot while it applies further commands. */
   @Test
   void aSnapshotShowsTheStateAtItsBeginningHoweverLateItIsRead() {
-    for (int seed = 0; seed < Depth.of(20, 60); seed++) {
+    for (int seed : Depth.seeds(Depth.of(20, 60)).toArray()) {
       Shared shared = new Shared();
       Map<ChunkSource, Buffer> unread = new LinkedHashMap<>();
       List<Timed> log = log(new SplittableRandom(seed), 300);

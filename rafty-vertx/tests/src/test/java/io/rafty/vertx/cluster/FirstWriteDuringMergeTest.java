@@ -29,7 +29,7 @@ class FirstWriteDuringMergeTest {
   @Test
   void anAcknowledgedWriteIsKeptHoweverLongItIsOnItsWay() {
     int acknowledged = 0;
-    for (int seed = 0; seed < Depth.of("rafty.merge.seeds", 24, 500); seed++) {
+    for (int seed : Depth.seeds(Depth.of("rafty.merge.seeds", 24, 500)).toArray()) {
       acknowledged += new Merge(seed).writeAtTheLastMoment() ? 1 : 0;
     }
     assertTrue(acknowledged > 0, "no write was acknowledged");

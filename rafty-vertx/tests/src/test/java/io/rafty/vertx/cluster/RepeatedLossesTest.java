@@ -27,7 +27,7 @@ class RepeatedLossesTest {
 
   @Test
   void locksKeepTheirGuaranteesThroughAnySequenceOfLosses() {
-    for (int seed = 0; seed < Depth.of("rafty.losses.seeds", 6, 200); seed++) {
+    for (int seed : Depth.seeds(Depth.of("rafty.losses.seeds", 6, 200)).toArray()) {
       try {
         new Run(seed).play();
       } catch (Violation | RuntimeException e) {

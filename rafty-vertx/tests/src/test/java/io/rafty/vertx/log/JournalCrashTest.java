@@ -37,7 +37,7 @@ class JournalCrashTest {
   @Test
   @Tag("full")
   void thePowerMayFailAtEveryStepAfterTheDiskOfAGroupHasFailed() {
-    for (int seed = 0; seed < Depth.of(150, 1_500); seed++) {
+    for (int seed : Depth.seeds(Depth.of(150, 1_500)).toArray()) {
       new JournalHistory(seed).cutPowerAfterAFailure(seed % 30);
     }
   }

@@ -38,7 +38,7 @@ class ClusterTimeRateTest {
   }
 
   static IntStream seeds() {
-    return IntStream.range(0, Depth.of(2, 20, 200));
+    return Depth.seeds(Depth.of(2, 20, 200));
   }
 
   @ParameterizedTest

@@ -151,7 +151,7 @@ class OverloadRetriesTest {
 
   @Test
   void underRandomOutcomesNoWriteOvertakesALaterWriteOfTheSameData() {
-    for (int seed = 0; seed < Depth.of(1_000, 20_000); seed++) {
+    for (int seed : Depth.seeds(Depth.of(1_000, 20_000)).toArray()) {
       SplittableRandom random = new SplittableRandom(seed);
       List<Command> calls = new ArrayList<>();
       List<Future<SharedReply>> results = new ArrayList<>();

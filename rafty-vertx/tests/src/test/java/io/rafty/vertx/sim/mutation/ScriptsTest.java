@@ -18,11 +18,11 @@ class ScriptsTest {
 
   /** These include the seeds with which the scripts have caught their planted bugs. */
   static IntStream fewSeeds() {
-    return IntStream.range(0, Depth.of(4, 4, 9));
+    return Depth.seeds(Depth.of(4, 4, 9));
   }
 
   static IntStream manySeeds() {
-    return IntStream.range(0, Depth.of(8, 8, 30));
+    return Depth.seeds(Depth.of(8, 8, 30));
   }
 
   @ParameterizedTest
