@@ -162,6 +162,34 @@ class VersionsTest {
     assertEquals("2 by 2 in 2", tallies.read("b"));
   }
 
+  /** The reports of "c" arrive late, so the old server joins before, during or after the leader's last survey. */
+  @ParameterizedTest
+  @ValueSource(ints = {0, 300, 600, 900, 1200})
+  @Tag("full")
+  void theVersionDoesNotRiseAfterAnOldServerHasJoined(int joinAfterMillis) {
+    tallies.start();
+    tallies.add(1);
+    run("a", 2);
+    run("b", 2);
+    tallies.lead("a");
+    SimServer leader = cluster.server("a");
+    cluster.network().slow("c", "a", leader.options().getMaxElectionTimeout() * 1000 / 2);
+    cluster.server("c").kill();
+    cluster.server("c").start();
+    cluster.run(joinAfterMillis);
+
+    cluster.machines(() -> new Counting(1)).add("d", List.of("a")).start();
+    cluster.runUntil("d is a member", 5_000, () -> leader.state().configuration().member("d").isPresent());
+    long joinedAt = leader.state().lastIndex();
+    cluster.runUntil("the leader has applied that", 5_000, () -> leader.state().lastApplied() >= joinedAt);
+    int before = ((Counting) leader.machine()).reached;
+    cluster.run(3_000);
+    assertEquals(before, reached("a"));
+
+    run("d", 2);
+    assertEquals(2, reached("a"));
+  }
+
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   @Tag("full")
