@@ -21,8 +21,8 @@ import java.util.stream.Stream;
 
 /**
  * Random commands and timers use a few collections, and set, replace and cancel timers under a few keys. The consumer
- * is often down, so that timers wait for the backlog. Leaders are cut off with entries in flight, and lead again.
- * {@link TimerHistory} checks what was committed.
+ * is often down, so that timers wait for the backlog. Leaders are cut off with entries in flight, serve local reads,
+ * and lead again. {@link TimerHistory} checks what was committed.
  */
 final class TimerRun {
 
@@ -48,6 +48,9 @@ final class TimerRun {
   record History() implements Query<List<Execution>> {
   }
 
+  record Size() implements Query<Integer> {
+  }
+
   private final SimCluster cluster;
   private final RandomGenerator random;
   private final Service<State, String> service;
@@ -61,6 +64,7 @@ final class TimerRun {
     service = Service.create("timers", State.class, String.class).keepChanges(KEPT_BYTES)
       .consumer("mail", (event, key) -> receiverWorks ? Future.succeededFuture() : Future.failedFuture("down"))
       .command(Operation.class, TimerRun::execute)
+      .query(Size.class, (state, size, now) -> state.a.size())
       .query(History.class, (state, history, now) -> Stream.of(state.a, state.b, state.c, state.d, state.e, state.f)
         .flatMap(List::stream).sorted(Comparator.comparingLong(Execution::order)).toList());
   }
@@ -156,6 +160,10 @@ final class TimerRun {
     }
     cluster.isolate(leader.id());
     send(leader, key);
+    if (random.nextBoolean()) {
+      // a read undoes the uncommitted writes early, but not their changes of timers
+      service.on(leader.node()).readLocal(new Size());
+    }
     cluster.run(3_000);
     cluster.heal();
     cluster.run(1_000);
