@@ -198,6 +198,33 @@ class ServiceTasksTest {
   }
 
   @Test
+  @Tag("full")
+  void aNewLeaderRepeatsAtMostAThousandEvents() {
+    int events = 2500;
+    Service<Notes, String> service = Service.create("notes", Notes.class, String.class)
+      .command(Confirm.class, (notes, confirm, step) -> {
+        IntStream.range(0, events).forEach(event -> step.emit("event"));
+        return null;
+      })
+      .consumer("mail", (event, key) -> {
+        calls.add(key);
+        return outcome.get();
+      });
+    Promise<Void> firstCall = Promise.promise();
+    outcome = firstCall::future;
+    start(service);
+    cluster.await(service.on(leader()).request(new Confirm()));
+    cluster.runUntil("the first call", 1_000, () -> !calls.isEmpty());
+
+    // the leader still calls the consumer until it steps down, but cannot commit its position
+    cluster.isolate(cluster.leader().orElseThrow().id());
+    firstCall.complete();
+    cluster.run(10_000);
+    assertEquals(events, Set.copyOf(calls).size());
+    assertEquals(1000, calls.size() - events, "repeated calls");
+  }
+
+  @Test
   void aCallThatNeverEndsIsRepeated() {
     start(mailing);
     outcome = () -> Promise.promise().future();
