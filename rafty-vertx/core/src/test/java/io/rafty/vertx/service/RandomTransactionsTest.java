@@ -30,6 +30,10 @@ class RandomTransactionsTest {
   record Pad(int count) implements Command<Void> {
   }
 
+  private static final long MAX_WRITE_BYTES = 32 << 10;
+  /** The undo records of this many writes exceed {@link #MAX_WRITE_BYTES}, so the handler's records get merged. */
+  private static final int OVERWRITES = 600;
+
   private static final Service<State, Void> SERVICE = Service.create("random", State.class)
     .command(Pad.class, (state, pad, step) -> {
       state.padding.clear();
@@ -37,7 +41,11 @@ class RandomTransactionsTest {
       return null;
     })
     .command(Change.class, (state, change, step) -> {
-      RandomHandler.run(state.tree, change.seed);
+      try {
+        RandomHandler.run(state.tree, change.seed);
+      } finally {
+        overwrite(state.tree.commands(), change.seed % 3 == 0 ? OVERWRITES : 0);
+      }
       return null;
     });
 
@@ -45,6 +53,14 @@ class RandomTransactionsTest {
   private final Replica<State> follower = new Replica<>(SERVICE);
   private Tree model = RandomHandler.emptyModel();
   private RandomGenerator random;
+
+  /** Leaves the cell as it was, so the model need not do the same. */
+  private static void overwrite(Cell<Long> cell, int times) {
+    long value = cell.get();
+    for (int left = times - 1; left >= 0; left--) {
+      cell.set(value + left);
+    }
+  }
 
   static IntStream seeds() {
     return Depth.seeds(Integer.getInteger("rafty.sim.seeds", Depth.of(2, 40, 1000)));
@@ -55,6 +71,7 @@ class RandomTransactionsTest {
   void allServersEqualTheModel(int seed) {
     random = new SplittableRandom(seed);
     for (int round = 0; round < 15; round++) {
+      TestLimits.of(leader).maxWriteBytes = MAX_WRITE_BYTES;
       // vary the padding, so that the first chunk ends at different places in the tree
       follower.apply(leader.commit(new Pad(55 + random.nextInt(15))));
       Buffer expected = follower.snapshot();

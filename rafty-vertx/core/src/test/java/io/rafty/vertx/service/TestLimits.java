@@ -4,10 +4,11 @@ import io.rafty.vertx.transaction.HandlerLimits;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Limits whose clock and headroom a test sets. */
+/** Limits whose clock, memory and headroom a test sets. */
 final class TestLimits implements HandlerLimits {
 
   long now;
+  long maxWriteBytes = 1 << 20;
   long headroom = Long.MAX_VALUE;
   long headroomWithReserve = Long.MAX_VALUE;
   final List<String> ended = new ArrayList<>();
@@ -25,7 +26,7 @@ final class TestLimits implements HandlerLimits {
 
   @Override
   public long maxWriteBytes() {
-    return 1 << 20;
+    return maxWriteBytes;
   }
 
   @Override
