@@ -58,6 +58,23 @@ class RestartedReadsTest {
     assertEquals("new", cluster.await(readAfterStart(server)));
   }
 
+  /** The stops fall before, into and after the periodic write of the applied mark. */
+  @Test
+  void aCleanRestartKeepsTheLastStateWheneverTheServerStops() {
+    for (int writes = 1; writes <= 8; writes++) {
+      cluster.runUntil("a leader", 20_000, () -> cluster.leader().isPresent());
+      for (int i = 1; i <= writes; i++) {
+        cluster.await(put("a", i + " of " + writes));
+        cluster.run(500);
+      }
+      SimServer server = follower();
+      cluster.await(server.stop());
+      cluster.servers().forEach(SimServer::kill);
+      assertEquals(writes + " of " + writes, cluster.await(readAfterStart(server)));
+      cluster.servers().stream().filter(other -> other != server).forEach(SimServer::start);
+    }
+  }
+
   @Test
   void aKilledServerHasTheStateOfAFewSecondsBefore() {
     SimServer server = follower();

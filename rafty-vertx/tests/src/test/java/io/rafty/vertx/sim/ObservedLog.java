@@ -7,6 +7,7 @@ import io.rafty.vertx.spi.Log;
 import io.rafty.vertx.spi.LogEntry;
 import io.rafty.vertx.spi.RecoveredLog;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -16,6 +17,9 @@ import java.util.Optional;
  * outlives its processes. It keeps entries that a snapshot covers, since the snapshot makes them durable.
  */
 final class ObservedLog implements Log, BuiltInMarker {
+
+  /** How long the write of an applied mark takes at least, in multiples of {@code maxElectionTimeout}. */
+  private static final long MARK_DELAY_IN_ELECTIONS = 5;
 
   /** The durable content of a server's log, entry {@code i} at position {@code i - 1}. */
   static final class Record {
@@ -179,8 +183,15 @@ final class ObservedLog implements Log, BuiltInMarker {
 
   @Override
   public Future<Void> writeAppliedMark(AppliedMark mark) {
-    return !cluster.hasAppliedMarks() ? Future.succeededFuture()
-      : log.writeAppliedMark(mark).onFailure(cause -> server.localReads().logFailed());
+    if (!cluster.hasAppliedMarks()) {
+      return Future.succeededFuture();
+    }
+    // A stop would rarely meet a write that takes a millisecond, so success is reported late. The next periodic write
+    // is due later still, so the delay changes no run of correct code.
+    Promise<Void> delay = Promise.promise();
+    cluster.world().after(1000 * MARK_DELAY_IN_ELECTIONS * server.options().getMaxElectionTimeout(), delay::complete);
+    return log.writeAppliedMark(mark).onFailure(cause -> server.localReads().logFailed())
+      .compose(written -> delay.future());
   }
 
   @Override
