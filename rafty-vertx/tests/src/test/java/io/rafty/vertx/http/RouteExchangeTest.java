@@ -118,6 +118,15 @@ class RouteExchangeTest {
   }
 
   @Test
+  void aStaleReadNeverTravelsInAnExchangeThatAllowsAnotherAge() {
+    for (long maxAge : List.of(3_600_000L, 60_000L, 7_200_000L)) {
+      await(world.shared(() -> client.readStale(Buffer.buffer("x"), maxAge)));
+      assertTrue(world.exchanges.stream().anyMatch(exchange -> exchange.uri().endsWith("maxAge=" + maxAge)),
+        "no exchange has the age " + maxAge);
+    }
+  }
+
+  @Test
   void exchangesWorkOverHttp2() {
     use(world.options().setHttp(new HttpClientOptions().setProtocolVersion(HttpVersion.HTTP_2)));
     await(world.shared(() -> command("x")));
