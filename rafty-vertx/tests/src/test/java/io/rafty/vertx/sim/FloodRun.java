@@ -6,6 +6,7 @@ import io.rafty.vertx.message.CommandRequest;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
@@ -24,6 +25,7 @@ public final class FloodRun {
   private static final int MIN_FLOOD = 1_400;
   private static final int MAX_FLOOD = 2_400;
   private static final int BURSTS = 12;
+  private static final int REUSED_KEYS = 40;
   private static final long START_MILLIS = 200;
 
   private final SimCluster cluster;
@@ -68,6 +70,11 @@ public final class FloodRun {
     return new FloodRun(seed, plant, seed % 2 == 1).run(FloodRun::loseLeaders);
   }
 
+  /** Sends different commands with the same keys to all servers, while commands wait in the leader's queue. */
+  public static Coverage runWithReusedKeys(long seed, Plant plant) {
+    return new FloodRun(seed, plant, true).run(FloodRun::reuseKeys);
+  }
+
   private Coverage run(Consumer<FloodRun> script) {
     try {
       script.accept(this);
@@ -100,6 +107,38 @@ public final class FloodRun {
       repair();
     }
     cluster.run(2 * timeout);
+    outcomes.requireAllEnded();
+  }
+
+  private void reuseKeys() {
+    for (String id : IDS) {
+      SimServer server = cluster.add(id, IDS);
+      // A forgotten key counts as new, so the judges could not demand that a key is applied only once.
+      server.options(options -> options.setSessionTimeout(RaftOptions.DEFAULT_SESSION_TIMEOUT));
+    }
+    cluster.servers().forEach(SimServer::start);
+    cluster.runUntil("a leader", 30_000, () -> cluster.leader().isPresent());
+    cluster.run(1_000);
+    SimServer leader = leader();
+    long hangMillis = random.nextLong(timeout / 2, timeout);
+    outcomes.hang(leader, hangMillis);
+    flood(leader);
+    for (int i = 0; i < 5 * REUSED_KEYS; i++) {
+      SimServer server = anyServer();
+      Optional<String> key = Optional.of("reused-" + random.nextInt(REUSED_KEYS));
+      cluster.world().after(1 + random.nextLong(1000 * timeout), () -> {
+        if (server.running()) {
+          outcomes.command(server, key);
+        }
+      });
+    }
+    cluster.run(hangMillis);
+    if (random.nextBoolean()) {
+      disturb(leader);
+    }
+    cluster.run(timeout);
+    repair();
+    cluster.run(3 * timeout);
     outcomes.requireAllEnded();
   }
 

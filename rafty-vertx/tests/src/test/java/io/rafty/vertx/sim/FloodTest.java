@@ -35,4 +35,16 @@ class FloodTest {
   void callersAreToldTheTruthWhenTheLeaderIsLost() {
     Seeds.check("FloodTest", SEEDS / 2, seed -> FloodRun.runWithLostLeaders(seed, Plant.NONE));
   }
+
+  @Test
+  void callersAreToldTheTruthWhenDifferentCommandsHaveTheSameKey() {
+    AtomicReference<Coverage> sum = new AtomicReference<>(new Coverage());
+
+    Seeds.check("FloodTest", SEEDS / 3,
+      seed -> sum.accumulateAndGet(FloodRun.runWithReusedKeys(seed, Plant.NONE), Coverage::plus));
+
+    if (SEEDS >= CI_SEEDS && Long.getLong("rafty.sim.seed") == null) {
+      assertTrue(sum.get().names().contains("commands rejected: KEY_REUSED"), () -> "no key was reused:\n" + sum);
+    }
+  }
 }

@@ -87,11 +87,16 @@ public final class TrueOutcomes implements Observer {
 
   /** Sends a command to a server, once. */
   void command(SimServer server, boolean withKey) {
+    command(server, withKey ? Optional.of("key-" + requests.size()) : Optional.empty());
+  }
+
+  /** Sends a new command to a server, once. Other commands may have the same key. */
+  void command(SimServer server, Optional<String> key) {
     int number = requests.size();
     Request request = new Request(server);
     requests.add(request);
     Buffer command = Buffer.buffer().appendInt(number);
-    (withKey ? server.node().request("key-" + number, command) : server.node().request(command))
+    (key.isPresent() ? server.node().request(key.get(), command) : server.node().request(command))
       .onComplete((result, failure) -> cluster.judges().observe(server, () -> {
         request.ended = true;
         if (failure == null) {
