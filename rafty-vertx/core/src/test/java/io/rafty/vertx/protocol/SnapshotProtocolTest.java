@@ -54,6 +54,17 @@ class SnapshotProtocolTest {
     assertTrue(follower.core().appliedState().inMemory(3).isEmpty());
   }
 
+  /** Figure 13, rule 7: the log has an entry at the index of the snapshot, but of another term. */
+  @Test
+  void aSnapshotReplacesALongerLogThatConflictsWithIt() {
+    CoreBench follower = CoreBench.of(List.of("a", "b", "c"), 3, 1, 2, 2, 2, 2);
+    SnapshotMeta meta = new SnapshotMeta(3, 3, MEMBERS, 1);
+    follower.core().snapshots().installed(1, meta);
+    follower.turn();
+    assertEquals(3, follower.core().state().lastIndex());
+    assertEquals(Optional.of(meta), follower.writing().orElseThrow().reset());
+  }
+
   /** The leader would not send it again, and a crash could leave neither a valid log nor a valid snapshot. */
   @Test
   void aSnapshotIsAcknowledgedOnceItHasReplacedTheLogOnTheDisk() {

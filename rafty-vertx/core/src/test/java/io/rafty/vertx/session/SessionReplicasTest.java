@@ -106,6 +106,7 @@ class SessionReplicasTest {
       apply(one, log, 0, cut);
       int before = always.applied.size();
       ChunkSource snapshot = one.snapshot().result().orElseThrow();
+      ChunkSource readLater = one.snapshot().result().orElseThrow();
 
       Journal restored = new Journal();
       SessionMachine other = SessionMachine.of(StateMachines.of(restored));
@@ -124,9 +125,22 @@ class SessionReplicasTest {
       assertEquals(expected, restored.applied, "seed " + seed);
       assertEquals(expected, durable.applied, "seed " + seed);
       assertEquals(sessions(one), sessions(other), "seed " + seed);
+      assertEquals(expected, appliedAfterRestoring(readLater, cut, log), "seed " + seed);
       assertTrue(always.applied.size() < log.size() && expected.size() > 0);
       assertOnce(log, always.applied, "seed " + seed);
     }
+  }
+
+  /**
+   * A node goes on applying commands while it writes a snapshot. Such a snapshot may lack answers that were dropped
+   * meanwhile, so only the applied commands can be compared.
+   */
+  private static List<Long> appliedAfterRestoring(ChunkSource snapshot, int index, List<Buffer> log) {
+    Journal journal = new Journal();
+    SessionMachine machine = SessionMachine.of(StateMachines.of(journal));
+    assertTrue(machine.restore(index, snapshot).succeeded());
+    apply(machine, log, index, log.size());
+    return journal.applied;
   }
 
   /** Commands with the same number in a session, or the same key, may be copies of one command. */
