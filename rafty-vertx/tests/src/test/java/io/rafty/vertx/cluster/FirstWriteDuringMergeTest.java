@@ -18,7 +18,8 @@ import org.junit.jupiter.api.Test;
 
 /**
  * In a merge, nodes discard their shared data if it is empty. Here it gets its first write at the last moment, when one
- * node has already learned of the other data. If that write is acknowledged, some node must keep it.
+ * node has already learned of the other data. If that write is acknowledged, some node must keep it, even if the writer
+ * has no vote, or its replica lags.
  */
 @Simulated
 @Tag("full")
@@ -46,7 +47,8 @@ class FirstWriteDuringMergeTest {
 
     /** Returns whether the write was acknowledged. */
     private boolean writeAtTheLastMoment() {
-      List<SimNode> empty = separateCluster(fleet.random.nextInt(2, 4));
+      fleet.options.setMaxVoters(fleet.any(List.of(1, 3)));
+      List<SimNode> empty = separateCluster(fleet.any(List.of(2, 2, 3, 4)));
       empty.get(0).await(fleet.data::findKeys).await();
       separateCluster(fleet.any(List.of(1, 1, 4))).get(0).await(fleet.data::count).await();
       fleet.run(NODE_TIMEOUT / 5);
@@ -57,12 +59,27 @@ class FirstWriteDuringMergeTest {
 
       SimNode writer = fleet.any(empty.stream().filter(node -> !hasOtherPlan(node, own)).toList());
       Future<Void> put = putWithDelay(writer, fleet.random.nextInt(4) == 0 ? 0 : fleet.random.nextInt(10));
+      if (fleet.random.nextInt(4) > 0) {
+        delayReplication(empty, writer);
+      }
       fleet.run(2 * NODE_TIMEOUT);
 
-      assertTrue(!put.succeeded() || fleet.nodes().stream()
-        .anyMatch(node -> node.manager.valueBytes("map", Buffer.buffer("first")) > 0),
-        () -> "seed " + fleet.world.seed() + ": the write of " + writer + " is lost\n" + Stories.last(30, fleet.world));
+      if (fleet.nodes().stream().allMatch(node -> node.manager.valueBytes("map", Buffer.buffer("first")) == 0)) {
+        check(!put.succeeded(), "the write of " + writer + " is lost");
+        check(fleet.nodes().stream().allMatch(SimNode::ready), "a node has not given up its empty data");
+      }
       return put.succeeded();
+    }
+
+    private void check(boolean holds, String otherwise) {
+      assertTrue(holds, () -> "seed " + fleet.world.seed() + ": " + otherwise + "\n" + Stories.last(30, fleet.world));
+    }
+
+    /** The writer still gets the response to its command, but no entries for longer than a leaving replica waits. */
+    private void delayReplication(List<SimNode> members, SimNode writer) {
+      members.stream().filter(other -> !other.equals(writer)).forEach(other -> fleet.block(other, writer));
+      fleet.run(fleet.random.nextLong(NODE_TIMEOUT / 4, NODE_TIMEOUT / 2));
+      fleet.network.heal();
     }
 
     /** Later requests overtake the command, as they do if it is large, or if one of its packets is lost. */

@@ -87,6 +87,8 @@ public final class Group<M extends StateMachine> {
   /** Not complete while one replica gives way to the next. */
   private Future<Void> transition = Future.succeededFuture();
   private String failure = "";
+  /** Why the replica has asked to be removed, while that request is open. */
+  private Optional<String> withdrawal = Optional.empty();
   private int replicas;
   private long nextContact;
   private long nextCall;
@@ -315,6 +317,25 @@ public final class Group<M extends StateMachine> {
     });
   }
 
+  /**
+   * Gives up a replica in memory, but only after its removal is committed, so that the remaining voters have all that
+   * it has acknowledged. {@link #abandon} stops a replica after a timeout even if the other members lag. The request
+   * may fail, so call this again for as long as the reason applies.
+   */
+  public void withdraw(String why) {
+    replica.filter(own -> !durable && !closed && withdrawal.isEmpty()).ifPresent(own -> {
+      if (own.configuration().everybody().stream().allMatch(member -> member.id().equals(own.id()))) {
+        abandon(why);
+        return;
+      }
+      withdrawal = Optional.of(why);
+      own.node().remove(own.id()).onComplete(removal -> host.env().execute(() -> {
+        withdrawal = Optional.empty();
+        replica.filter(same -> removal.succeeded() && same.equals(own)).ifPresent(removed -> abandon(why));
+      }));
+    });
+  }
+
   private Future<Void> depart(Replica<M> own, long millis) {
     boolean missed = own.inContact() && !durable;
     return (missed ? own.node().leave(millis) : own.node().stop()).otherwiseEmpty();
@@ -380,7 +401,8 @@ public final class Group<M extends StateMachine> {
       return;
     }
     if (event instanceof RaftEvent.Removed) {
-      abandon("the other nodes considered this node dead. If it was only slow, raise option 'nodeTimeout'");
+      abandon(withdrawal.orElse(
+        "the other nodes considered this node dead. If it was only slow, raise option 'nodeTimeout'"));
     } else if (event instanceof RaftEvent.StateMachineFailed failed) {
       abandon("its state machine has failed: " + failed.cause());
     } else if (event instanceof RaftEvent.LeaderChanged) {

@@ -412,14 +412,15 @@ public final class DataGroup implements Group.Owner<SharedStateMachine> {
 
   /**
    * The read shows only the writes that were committed before it began. A pending write of this node could still be
-   * acknowledged while the replica leaves, so it must end first. Other nodes keep the data for their own writes.
+   * acknowledged while the replica leaves, so it must end first. Other nodes keep the data for their own writes, but
+   * may get such a write long after its acknowledgement, so this replica stays until they can do without it.
    */
   private void giveUpEmptyData() {
     Replica<SharedStateMachine> own = group.replica().orElseThrow();
     if (proposal.isComplete() && !hasPendingWrites()) {
       proposal = own.confirm().onSuccess(current -> host.env().execute(() -> group.replica()
         .filter(same -> same.equals(own) && state() == State.YIELDING && !hasPendingWrites())
-        .ifPresent(empty -> group.abandon("the cluster has different shared data, and this node's data is empty"))));
+        .ifPresent(empty -> group.withdraw("the cluster has different shared data, and this node's data is empty"))));
     }
   }
 
