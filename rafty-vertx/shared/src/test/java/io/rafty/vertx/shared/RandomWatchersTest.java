@@ -3,8 +3,11 @@ package io.rafty.vertx.shared;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.rafty.vertx.Codec;
 import io.rafty.vertx.Depth;
 import io.rafty.vertx.shared.format.Change;
+import io.rafty.vertx.shared.format.Command;
+import io.rafty.vertx.shared.format.Condition;
 import io.rafty.vertx.shared.format.Limits;
 import io.rafty.vertx.shared.format.Query;
 import io.rafty.vertx.shared.format.SharedReply;
@@ -15,15 +18,20 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 
 /**
  * A watcher gets all changes after its revision, or learns that it lags. That must hold for any revision, with few maps
- * and with thousands, while old changes are dropped, and after a snapshot.
+ * and with thousands, while old changes are dropped, and after a snapshot. A watch that catches up by itself ends with
+ * the latest state.
  */
 class RandomWatchersTest {
 
   private static final int WRITES = 6_000;
+  private static final int ROUNDS = 8;
   private static final String LARGE = "x".repeat((int) (Limits.CHANGE_BYTES / 16));
 
   private record Write(String map, long revision) {
@@ -60,6 +68,49 @@ class RandomWatchersTest {
       }
     }
     assertTrue(lagging > WRITES / 10 && lagging < WRITES * 9 / 10, "seed " + seed + ": " + lagging + " watchers lag");
+  }
+
+  @Test
+  void aWatchThatHasMissedChangesEndsWithTheLatestState() {
+    for (int seed : Depth.seeds(Depth.of(1, 4, 40)).toArray()) {
+      SplittableRandom random = new SplittableRandom(seed);
+      Solo solo = new Solo();
+      RaftSharedData data = solo.sharedData();
+      AtomicReference<List<ServiceInstance>> instances = new AtomicReference<>();
+      data.services().watch("web", instances::set);
+      RaftMap<String, String> map = solo.ended(data.getAsyncMap("map", Codec.text())).await();
+      Map<String, String> copy = new TreeMap<>();
+      AtomicInteger states = new AtomicInteger();
+      solo.ended(map.follow("", state -> {
+        states.incrementAndGet();
+        copy.clear();
+        copy.putAll(state.entries());
+      }, change -> copy.compute(change.key(), (key, old) -> change.value().orElse(null)))).await();
+
+      for (int round = 0; round < ROUNDS; round++) {
+        changeAtOnce(solo.state, random, round % 2 == 1);
+        solo.clock.pass(1_000);
+        assertEquals(solo.ended(data.services().lookup("web")).await(), instances.get(), "seed " + seed);
+        assertEquals(solo.ended(map.entries()).await(), copy, "seed " + seed);
+      }
+      assertTrue(states.get() > 1, "seed " + seed + ": the watch has never missed a change");
+    }
+  }
+
+  /** Changes instances and entries before a watch can poll again, and may push those changes out of the history. */
+  private static void changeAtOnce(Shared shared, SplittableRandom random, boolean overflowsHistory) {
+    for (int i = 0; i < 20; i++) {
+      String map = random.nextBoolean() ? "services" : "map/map";
+      String key = "web/" + random.nextInt(8);
+      if (random.nextBoolean()) {
+        shared.put(map, key, "{\"port\":" + random.nextInt(100) + "}");
+      } else {
+        shared.apply(new Command.Remove(map, key, Condition.ANY));
+      }
+    }
+    for (long bytes = 0; overflowsHistory && bytes <= Limits.CHANGE_BYTES; bytes += LARGE.length()) {
+      shared.put("large", "key", LARGE);
+    }
   }
 
   /** Checks the answer to one poll. A poll that waits claims that there are no changes. */

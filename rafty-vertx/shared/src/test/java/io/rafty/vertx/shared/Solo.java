@@ -57,6 +57,10 @@ public final class Solo {
     return new StateAccess(clock, () -> node, options);
   }
 
+  RaftSharedData sharedData() {
+    return RaftSharedData.acrossNodes(clock, () -> node, new SharedDataOptions());
+  }
+
   /** Lets time pass until a call has ended. */
   public <T> Future<T> ended(Future<T> call) {
     for (int millis = 0; !call.isComplete(); millis++) {
