@@ -59,6 +59,37 @@ class ComebackTest {
   }
 
   @Test
+  void theLongerLogOfADeposedLeaderDoesNotReplaceAcknowledgedWrites() {
+    clusterOf(5);
+    SimNode deposed = fleet.leader(DataGroup.NAME).orElseThrow();
+    fleet.isolate(List.of(deposed));
+    for (int uncommitted = 0; uncommitted < 50; uncommitted++) {
+      deposed.run(() -> fleet.data.put(deposed));
+      fleet.run(1);
+    }
+    fleet.run(NODE_TIMEOUT / 2);
+    SimNode leader = fleet.leader(DataGroup.NAME).orElseThrow();
+    // A leader would repair the longer log before it steps down.
+    SimNode survivor = fleet.any(fleet.nodes().stream().filter(node -> node != leader && node != deposed).toList());
+    List<SimNode> dead = fleet.nodes().stream().filter(node -> node != survivor && node != deposed).toList();
+    long counted = count(survivor);
+    fleet.run(10);
+
+    kill(dead);
+    fleet.heal();
+    fleet.run(3 * NODE_TIMEOUT);
+    assertTrue(lastIndex(deposed) > lastIndex(survivor), "the deposed leader must have the longer log");
+    fleet.operator.declareDead(survivor, dead).await();
+    fleet.run(NODE_TIMEOUT);
+
+    assertEquals(counted + 1, count(survivor));
+  }
+
+  private static long lastIndex(SimNode node) {
+    return node.host.state(DataGroup.NAME).orElseThrow().lastIndex();
+  }
+
+  @Test
   void aLockThatNoSurvivorKnowsOfRunsOutBeforeItIsGrantedAgain() {
     clusterOf(3);
     SimNode holder = fleet.start(1).get(0);
