@@ -128,14 +128,22 @@ final class JobSimulation {
       return;
     }
     old.env().run(() -> {
-      if (way == 1) {
-        old.jobs().forEach(SimJobs.Participant::close);
-      } else {
-        old.shared().close();
-        old.jobs().forEach(job -> job.wasClosed(SimJobs.LEASE_MILLIS));
+      close(old, way == 1);
+      // An application may close a job, its shared data and its verticle in any order, and more than once.
+      if (random.nextBoolean()) {
+        old.env().schedule(random.nextInt((int) SimJobs.LEASE_MILLIS), () -> close(old, random.nextBoolean()));
       }
       deploy(server);
     });
+  }
+
+  private static void close(Deployment old, boolean onlyJobs) {
+    if (onlyJobs) {
+      old.jobs().forEach(SimJobs.Participant::close);
+    } else {
+      old.shared().close();
+      old.jobs().forEach(job -> job.wasClosed(SimJobs.LEASE_MILLIS));
+    }
   }
 
   private RaftNode observed(RaftNode node) {
