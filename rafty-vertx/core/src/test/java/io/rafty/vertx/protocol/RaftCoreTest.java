@@ -6,11 +6,14 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.Configuration;
+import io.rafty.vertx.MemberRole;
 import io.rafty.vertx.MembershipChange;
+import io.rafty.vertx.NodeState;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RejectedException.Reason;
 import io.rafty.vertx.Role;
 import io.rafty.vertx.ServerId;
+import io.rafty.vertx.conditions.HealthConditionKind;
 import io.rafty.vertx.entries.EntryPayload;
 import io.rafty.vertx.message.AppendEntries;
 import io.rafty.vertx.message.AppendEntriesResponse;
@@ -22,7 +25,9 @@ import io.rafty.vertx.message.JoinResponse.Standing;
 import io.rafty.vertx.message.RequestVote;
 import io.rafty.vertx.message.RequestVoteResponse;
 import io.rafty.vertx.protocol.raft.Ready;
+import io.rafty.vertx.spi.EntryType;
 import io.rafty.vertx.spi.HardState;
+import io.rafty.vertx.spi.LogEntry;
 import io.rafty.vertx.spi.RecoveredLog;
 import io.rafty.vertx.spi.SnapshotMeta;
 import io.vertx.core.buffer.Buffer;
@@ -32,6 +37,7 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
 /** The rules for all servers (Raft paper, figure 2), and the changes of role. */
@@ -75,6 +81,11 @@ class RaftCoreTest {
     inputs.put("a command", (core, now) -> core.propose(now, List.of(EntryPayload.of(Buffer.buffer("x")))));
     inputs.put("a removal", (core, now) -> core.receive(now, 1, Kind.CHANGE,
       MembershipChange.NONE.removing("c").toJson().toBuffer()));
+    inputs.put("a note", (core, now) -> core.note(now, Buffer.buffer("x")));
+    inputs.put("a less busy server", (core, now) -> core.lessBusy(now, "nobody"));
+    inputs.put("a server that is back", RaftCore::encouraged);
+    inputs.put("other timeouts", (core, now) -> core.stretched(now, 1));
+    inputs.put("a failure of the state machine", (core, now) -> core.appliedState().fail(now, 1, 1, "why"));
     inputs.put("a read", (core, now) -> core.readIndex(now, 1));
     inputs.put("a transfer", (core, now) -> core.receive(now, 1, Kind.TRANSFER, Buffer.buffer("nobody")));
     inputs.put("a stored chunk of a snapshot", (core, now) -> core.snapshots().answered(now, install,
@@ -199,5 +210,109 @@ class RaftCoreTest {
       .stream().map(call -> assertInstanceOf(Ready.Refusal.class, server.reply(call)).reason().reason()).toList());
     assertEquals("server 'a' belongs to cluster c1, not to c2",
       ((Ready.Refusal) server.reply(2)).reason().getMessage());
+  }
+
+  /** It may still be a voter, and its acknowledgements would count towards commits. */
+  @Test
+  void aReadReplicaTakesNoEntriesBeforeTheLeaderHasConfirmedItsRole() {
+    CoreBench replica = CoreBench.of(options -> options.setReadReplica(true), THREE, 1, 1);
+    long call = replica.append(1, "b", 1, 1, 1, CoreBench.entry(2, 1));
+    assertEquals(Reason.NOT_CONFIRMED, replica.refusal(call).reason());
+    assertEquals(1, replica.core().lastIndex());
+  }
+
+  /** Its cluster is a rival of the real one, so whatever it commits would be lost. */
+  @Test
+  void aRetiredLeaderStepsDownSaysWhyAndNeverCampaigns() {
+    CoreBench leader = leader();
+    leader.core().members().retire(HealthConditionKind.GAVE_WAY, "another cluster is older");
+    assertFalse(leader.turn().core().isLeader());
+    assertEquals("another cluster is older", leader.core().retirement());
+    assertEquals("another cluster is older", leader.note());
+    assertEquals(List.of(), leader.pass(10 * TIMEOUT).votesAsked());
+  }
+
+  private static void hasLeftOnlyAfter(BiConsumer<CoreBench, Ready.SendAppend> outcome) {
+    CoreBench leader = leader();
+    leader.removeProved("a");
+    leader.core().members().leave(leader.now());
+    leader.sync().taken().stream().filter(Ready.SendAppend.class::isInstance).map(Ready.SendAppend.class::cast)
+      .forEach(leader::stored);
+    Ready.SendAppend takeOver = leader.taken().stream().filter(Ready.SendAppend.class::isInstance)
+      .map(Ready.SendAppend.class::cast).filter(sent -> sent.message().timeoutNow()).findFirst().orElseThrow();
+    assertFalse(leader.core().members().hasLeft());
+    outcome.accept(leader, takeOver);
+    assertTrue(leader.core().members().hasLeft());
+  }
+
+  /** If it stopped earlier, the message might never leave, and the others would wait for an election timeout. */
+  @Test
+  void aLeaderHasLeftOnceItsRequestToTakeOverIsAnsweredOrLost() {
+    hasLeftOnlyAfter(CoreBench::stored);
+    hasLeftOnlyAfter((leader, sent) -> leader.core().lost(leader.now(), sent));
+  }
+
+  private static boolean leavesAtOnce(HardState recovered) {
+    RaftCore core = new RaftCore(new RaftOptions().setNodeId("a").setAddress("at-a"),
+      new RecoveredLog(recovered, 0, List.of(), List.of()), Optional.empty(), 0, new SplittableRandom(1), 0);
+    core.members().leave(0);
+    return core.members().hasLeft();
+  }
+
+  /** An earlier process may have been admitted, and would remain a member forever. */
+  @Test
+  void onlyAServerThatNobodyCanKnowLeavesWithoutAsking() {
+    assertTrue(leavesAtOnce(HardState.EMPTY));
+    assertFalse(leavesAtOnce(new HardState(CoreBench.ME, Configuration.NO_CLUSTER, 0, ServerId.NONE)));
+  }
+
+  /** Requests that wait for a new leader are sent at that moment. */
+  @Test
+  void aServerKnowsALaterLeaderOnlyOnceItHasHeardFromIt() {
+    CoreBench follower = CoreBench.of(THREE, 1, 1);
+    follower.append(1, "b", 1, 1, 1);
+    assertFalse(follower.core().knowsLeaderAfter(1));
+    assertTrue(follower.pass(TIMEOUT).wins(2, "c", 1, 1));
+    assertFalse(follower.core().knowsLeaderAfter(1));
+    follower.append(2, "c", 1, 1, 1);
+    assertTrue(follower.core().knowsLeaderAfter(1));
+  }
+
+  /** Whether listeners need no new state after that input to a follower of 'b'. */
+  private static boolean isUnchangedBy(Consumer<CoreBench> input) {
+    CoreBench follower = CoreBench.of(THREE, 1, 1);
+    follower.append(1, "b", 1, 1, 1);
+    NodeState before = follower.pass(0).sync().core().state();
+    input.accept(follower);
+    boolean unchanged = follower.core().isAsIn(before);
+    assertEquals(unchanged, follower.core().withIndexes(before).equals(follower.core().state()));
+    return unchanged;
+  }
+
+  @Test
+  void commandsLeaveTheStateAsItWasButTermsLeadersMembersAndElectionsDoNot() {
+    assertTrue(isUnchangedBy(follower -> follower.append(1, "b", 1, 1, 2, CoreBench.entry(2, 1))));
+    assertFalse(isUnchangedBy(follower -> follower.append(2, "b", 1, 1, 1)), "another term");
+    assertFalse(isUnchangedBy(follower -> follower.append(1, "c", 1, 1, 1)), "another leader");
+    assertFalse(isUnchangedBy(follower -> follower.append(1, "b", 1, 1, 1, new LogEntry(2, 1, EntryType.CONFIGURATION,
+      new Configuration(CoreBench.CLUSTER, List.of(CoreBench.member("b", MemberRole.VOTER, 0))).toBuffer()))),
+      "other members");
+    assertFalse(isUnchangedBy(follower -> {
+      follower.core().disconnected(follower.now(), "b");
+      follower.pass(BEAT);
+    }), "it asks whether the leader is gone");
+  }
+
+  /** The node does this when its server is short of memory. */
+  @Test
+  void releasingEntriesKeepsOnlyThoseThatAreNotCommitted() {
+    CoreBench follower = CoreBench.of(THREE, 1, 1);
+    follower.append(1, "b", 1, 1, 2, CoreBench.entry(2, 1), CoreBench.entry(3, 1));
+    assertTrue(follower.core().isWriting());
+    assertFalse(follower.sync().core().isWriting());
+    long both = follower.core().entryBytes();
+    follower.core().releaseEntries();
+    assertEquals(CoreBench.entry(3, 1).size(), follower.core().entryBytes());
+    assertTrue(both > follower.core().entryBytes());
   }
 }

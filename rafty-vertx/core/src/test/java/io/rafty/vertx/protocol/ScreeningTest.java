@@ -207,4 +207,13 @@ class ScreeningTest {
     assertTrue(follower.note().contains("claims to be in term -1"));
     assertEquals("", follower.pass(1).note());
   }
+
+  /** Only the term of that entry is left, and it is as committed as the entries in the log. */
+  @Test
+  void aMessageThatContradictsTheLastCompactedEntryIsRefused() {
+    follower.append(5, "b", 3, 5, 3);
+    follower.core().appliedState().appliedTo(2);
+    follower.core().snapshots().compact(2);
+    refused(follower, follower.append(5, "b", 2, 1, 3), "has entry 2 of term 1");
+  }
 }

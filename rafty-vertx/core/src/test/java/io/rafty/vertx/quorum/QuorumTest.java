@@ -48,9 +48,10 @@ class QuorumTest {
 
   @Test
   void learnersAreNotCounted() {
-    Map<String, Long> reached = Map.of("a", 2L, "b", 2L, "c", 5L, "learner", 9L);
-    assertEquals(2, Quorum.reached(voters(List.of("a", "b", "c")).with(
-      new Member("learner", "", MemberRole.LEARNER)), reached::get));
+    Configuration members = voters(List.of("a", "b", "c")).with(new Member("learner", "", MemberRole.LEARNER));
+    assertEquals(2, Quorum.reached(members, Map.of("a", 2L, "b", 2L, "c", 5L, "learner", 9L)::get));
+    assertEquals(5, Quorum.reached(members, Map.of("a", 2L, "b", 5L, "c", 5L, "learner", 0L)::get),
+      "a learner that lags holds nothing back");
   }
 
   private static Configuration voters(List<String> ids) {

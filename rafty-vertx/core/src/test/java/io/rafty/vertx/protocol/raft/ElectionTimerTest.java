@@ -8,8 +8,10 @@ import io.rafty.vertx.Member;
 import io.rafty.vertx.MemberRole;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.message.AppendEntries;
+import io.rafty.vertx.message.JoinRequest;
 import io.rafty.vertx.message.RequestVote;
 import io.rafty.vertx.protocol.CoreBench;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -252,5 +254,53 @@ class ElectionTimerTest {
     CoreBench candidate = CoreBench.with(options -> options, List.of(CoreBench.member("a", MemberRole.VOTER, 0),
       CoreBench.member("b", MemberRole.VOTER, 0), CoreBench.member("l", MemberRole.LEARNER, 0)), 1, 1);
     assertEquals(List.of("b"), candidate.campaign().stream().map(vote -> vote.message().to().name()).toList());
+  }
+
+  @Test
+  void failedElectionsAreForgottenOnceTheServerHasWon() {
+    follower.campaign();
+    follower.sync().elected().sync().pass(2 * RaftOptions.DEFAULT_MAX_ELECTION_TIMEOUT);
+    assertTrue(follower.wins(9, "c", 9, 8));
+    assertWaits(1);
+  }
+
+  /** Another cluster may still call it a member, and it would found a rival. */
+  @Test
+  void evenTheOnlyVoterListensAsLongAsItWasTold() {
+    CoreBench alone = CoreBench.of(List.of("a"), 1, 1);
+    alone.core().campaignNotBefore(alone.now() + 300);
+    assertFalse(alone.pass(299).sync().core().isLeader());
+    assertTrue(alone.pass(1).sync().core().isLeader());
+  }
+
+  private static void meetsAMajorityAtItsStart(CoreBench server) {
+    server.core().members().announce();
+    server.core().receive(server.now(), 7,
+      new JoinRequest(CoreBench.CLUSTER, CoreBench.server("b"), "at-b", List.of()));
+  }
+
+  @Test
+  void serversThatStartTogetherCampaignInTurnWithoutAnElectionTimeout() {
+    List<Long> waits = new ArrayList<>();
+    for (int priority : List.of(9, 0)) {
+      CoreBench server = CoreBench.with(options -> options.setPriority(priority), List.of(
+        CoreBench.member("a", MemberRole.VOTER, priority), CoreBench.member("b", MemberRole.VOTER, 5),
+        CoreBench.member("c", MemberRole.VOTER, 5)), 1, 1);
+      meetsAMajorityAtItsStart(server);
+      long start = server.now();
+      for (int i = 0; i < 100 && server.votesAsked().isEmpty(); i++) {
+        server.passToDeadline();
+      }
+      waits.add(server.now() - start);
+    }
+    assertEquals(List.of(0L, 2 * TURN), waits);
+  }
+
+  /** The other campaign may take longer than a turn, and a rival would split the vote. */
+  @Test
+  void aServerThatHasGrantedAPreVoteGivesUpItsTurn() {
+    meetsAMajorityAtItsStart(follower);
+    assertTrue(preVoteGranted("c"));
+    assertWaits(1);
   }
 }

@@ -4,9 +4,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.rafty.vertx.MemberRole;
 import io.rafty.vertx.RaftOptions;
+import io.rafty.vertx.conditions.HealthConditions;
+import io.rafty.vertx.message.AppendEntriesResponse;
 import io.rafty.vertx.protocol.CoreBench;
+import io.rafty.vertx.spi.EntryType;
 import io.vertx.core.buffer.Buffer;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -17,6 +22,9 @@ class FollowerHealthTest {
 
   private final CoreBench leader = CoreBench.of(List.of("a", "b", "c"), 1, 1).elected();
   private final FollowerHealth health = leader.leadership().health();
+  private final List<String> events = new ArrayList<>();
+  private final HealthConditions conditions = new HealthConditions((kind, subject, detail, figure) ->
+    events.add(kind + " " + subject + (detail.isEmpty() ? " ends" : figure > 0 ? " by " + figure : "")));
 
   /** A command arrives every 100 ms. 'c' answers each message, but has stored only so much. */
   private void cStoresUpTo(long index, long millis) {
@@ -81,5 +89,105 @@ class FollowerHealthTest {
   void theLeaderIsHealthyAndAStrangerIsNot() {
     assertTrue(health.isHealthy("a"));
     assertFalse(health.isHealthy("z") || health.mayBeAlive("z") || health.isGone("z"));
+  }
+
+  @Test
+  void aFollowerIsUnresponsiveFromAFailedMessageUntilItsNextAnswer() {
+    leader.followedBy("b", "c").passToDeadline().appendsTo("c").forEach(sent -> leader.core().lost(leader.now(), sent));
+    assertTrue(health.isAlive("c") && health.isUnreachable("c") && !health.isResponsive("c"));
+    leader.passToDeadline().followedBy("b", "c");
+    assertTrue(health.isResponsive("c"));
+  }
+
+  /** It would lose its vote to a learner whose answer has merely arrived first. */
+  @Test
+  void aFollowerStillCountsAsNewAfterOneMissedHeartbeat() {
+    leader.leads(2 * RaftOptions.DEFAULT_HEARTBEAT_INTERVAL, "b");
+    assertTrue(health.isNew("c"));
+  }
+
+  /** The report numbers the voters, and another configuration numbers them differently. */
+  @Test
+  void aReportOfUnreachableVotersCountsOnceTheFollowerHasTheCurrentConfiguration() {
+    leader.cannotCall("c", 1);
+    leader.followedBy("b", "c").leadership().append(EntryType.CONFIGURATION,
+      leader.core().state().configuration().with(CoreBench.member("l", MemberRole.LEARNER, 0)).toBuffer());
+    assertFalse(health.cannotCall("c", "a"));
+    leader.sync().appendsTo("c").forEach(leader::stored);
+    assertTrue(health.cannotCall("c", "a"));
+  }
+
+  /** The changes of the followers' conditions since the last call. */
+  private List<String> reported() {
+    events.clear();
+    leader.core().describe(conditions);
+    leader.core().describeFollowers(conditions);
+    return List.copyOf(events);
+  }
+
+  @Test
+  void aFollowerThatFallsBehindIsReportedUntilItHasCaughtUp() {
+    long stored = leader.followedBy("b", "c").core().lastIndex();
+    assertEquals(List.of(), reported());
+    cStoresUpTo(stored, 2 * TIMEOUT);
+    assertEquals(List.of("FOLLOWER_BEHIND c by " + (leader.core().lastIndex() - stored)), reported());
+    assertEquals(List.of("c"), leader.core().lagging());
+    assertEquals(List.of(), reported(), "it is reported once");
+    leader.leads(TIMEOUT, "b", "c");
+    assertEquals(List.of("FOLLOWER_BEHIND c ends"), reported());
+    assertEquals(List.of(), leader.core().lagging());
+  }
+
+  @Test
+  void aFollowerThatWasBehindAndThenLostRecoversWithOneEvent() {
+    cStoresUpTo(leader.followedBy("b", "c").core().lastIndex(), 2 * TIMEOUT);
+    reported();
+    leader.leads(2 * TIMEOUT, "b");
+    assertEquals(List.of("FOLLOWER_LOST c"), reported());
+    assertEquals(List.of("b"), leader.core().liveFollowers());
+    leader.leads(TIMEOUT, "b", "c");
+    assertEquals(List.of("FOLLOWER_LOST c ends"), reported());
+    assertEquals(List.of(), conditions.all());
+  }
+
+  /** It can no longer tell whether they have recovered. */
+  @Test
+  void aDeposedLeaderForgetsTheConditionsOfItsFollowers() {
+    leader.leads(2 * TIMEOUT, "b");
+    assertEquals(List.of("FOLLOWER_LOST c"), reported());
+    assertEquals(List.of(), reported(), "a leader remembers");
+    leader.append(3, "b", 2, 2, 2);
+    assertEquals(List.of(), reported());
+    assertEquals(List.of(), conditions.all());
+  }
+
+  /** Its data folder is an old copy. What it had acknowledged must not count towards a commit. */
+  @Test
+  void aFollowerThatRefusesWhatItHadAcknowledgedIsReportedAndGetsTheEntriesAgain() {
+    Ready.SendAppend heartbeat = leader.followedBy("b", "c").passToDeadline().appendsTo("c").get(0);
+    leader.answer(heartbeat, new AppendEntriesResponse(2, false, 0, 0, 2));
+    assertEquals(0, leader.leadership().matchIndex("c"));
+    assertEquals(List.of("c"), leader.core().setBack());
+    assertTrue(reported().contains("FOLLOWER_SET_BACK c"));
+    leader.stored(leader.appendsTo("c").get(0));
+    Ready.SendAppend again = leader.appendsTo("c").get(0);
+    assertEquals(2, again.message().entries().get(0).index());
+    leader.stored(again);
+    assertTrue(reported().contains("FOLLOWER_SET_BACK c ends"));
+    assertEquals(List.of(), leader.core().setBack());
+  }
+
+  @Test
+  void aFollowerThatIsStoringRecentEntriesDoesNotStoreSlowly() {
+    leader.followedBy("b", "c").propose(Buffer.buffer("x"));
+    leader.followedBy("b").leads(TIMEOUT / 2, "b");
+    assertFalse(health.storesSlowly("b") || health.storesSlowly("c"));
+  }
+
+  /** A member may be removed for its silence, and nobody knows how long it was silent before this term. */
+  @Test
+  void theSilenceOfAMemberCountsFromTheElection() {
+    leader.leads(5 * TIMEOUT, "b");
+    assertEquals(5 * TIMEOUT, health.unreachedFor("c"));
   }
 }

@@ -131,4 +131,31 @@ class LatenessTest {
     assertEquals(first + 50, bench.core().nextLatenessCheck(first));
     assertEquals(Long.MAX_VALUE, bench.pass(1_000).core().nextLatenessCheck(first), "it has no leader");
   }
+
+  @Test
+  void anOverdueTimerExcusesOnlyTheTimeSinceItWasDue() {
+    CoreBench bench = follower();
+    bench.core().timerSet(bench.now(), bench.now() + 600);
+    assertTrue(grantsPreVote(bench, bench.now() + 700));
+  }
+
+  @Test
+  void aTurnThatTakesLongCountsAsLateness() {
+    CoreBench bench = leader();
+    bench.core().timerSet(bench.now(), bench.now());
+    bench.core().timerSet(bench.now() + 2_000, Long.MAX_VALUE);
+    assertTrue(bench.pass(2_500).core().isLeader());
+  }
+
+  @Test
+  void latenessBeforeAWriteDoesNotExcuseTheDisk() {
+    CoreBench bench = late(leader(), 2_000).followedBy("b", "c");
+    bench.propose(Buffer.buffer("command"));
+    bench.turn();
+    assertEquals(bench.now(), bench.core().writingSince());
+    for (int i = 0; i < 11; i++) {
+      bench.pass(100).appendsTo("b").forEach(bench::stored);
+    }
+    assertFalse(bench.core().isLeader());
+  }
 }

@@ -203,4 +203,48 @@ class LeadershipTest {
     leader.propose(COMMAND);
     assertEquals(1, leader.turn().appendsTo("c").size(), "it gets the command at once");
   }
+
+  /** Until then, its commit index may be lower than what an earlier leader has acknowledged. */
+  @Test
+  void aLeaderIsNewUntilItHasCommittedTheEntryAfterThoseOfEarlierTerms() {
+    CoreBench leader = CoreBench.of(THREE, 1, 1, 1, 1);
+    assertFalse(leader.core().isNewLeader());
+    leader.elected().propose(COMMAND);
+    assertTrue(leader.core().isNewLeader());
+    assertEquals(3, leader.core().lastIndexBeforeTerm());
+    assertFalse(leader.followedBy("b").core().isNewLeader());
+  }
+
+  /** Its state machine has a quarantined state, to which no entry must be applied. */
+  @Test
+  void aFollowerThatRefusesTheFirstEntryGetsOneSnapshotAndNoEntries() {
+    CoreBench leader = CoreBench.of(THREE, 1, 1).elected().sync();
+    leader.answer(leader.appendsTo("b").get(0), new AppendEntriesResponse(2, false, 0, 0, 1));
+    leader.stored(leader.appendsTo("b").get(0));
+    Ready.SendAppend first = leader.appendsTo("b").get(0);
+    assertEquals(List.of(), leader.installs(), "an empty log alone is no reason for a snapshot");
+
+    leader.answer(first, new AppendEntriesResponse(2, false, 0, 0, 1));
+    leader.answer(first, new AppendEntriesResponse(2, false, 0, 0, 1));
+    leader.passToDeadline().appendsTo("b").forEach(heartbeat -> {
+      assertEquals(0, heartbeat.message().prevLogIndex());
+      leader.stored(heartbeat);
+    });
+
+    assertEquals(List.of(new Ready.Install(CoreBench.server("b"), "at-b", 2)), leader.installs());
+    assertEquals(List.of(), leader.appendsTo("b"));
+  }
+
+  /** It gets the decision to skip entry 2 with entry 3, and would apply entry 2 if it were told earlier. */
+  @Test
+  void aFollowerLearnsThatASkippedEntryIsCommittedTogetherWithTheDecision() {
+    CoreBench leader = CoreBench.of(options -> options.setMaxEntriesPerAppend(1), THREE, 1, 1, 1);
+    leader.append(1, "b", 2, 1, 0, new LogEntry(3, 1, EntryType.CONFIGURATION,
+      leader.core().state().configuration().skipping(List.of(2L)).toBuffer()));
+    leader.sync().elected().followedBy("b");
+    leader.answer(leader.passToDeadline().appendsTo("c").get(0), new AppendEntriesResponse(2, false, 0, 0, 2));
+    leader.stored(leader.appendsTo("c").get(0));
+    assertEquals(List.of(1L, 4L, 4L),
+      leader.appendsTo("c").stream().map(sent -> sent.message().leaderCommit()).toList(), "with entries 2, 3 and 4");
+  }
 }

@@ -123,4 +123,14 @@ class LogTailTest {
   private static long bytes(List<LogEntry> entries) {
     return entries.stream().mapToLong(LogEntry::size).sum();
   }
+
+  /** A snapshot may replace a longer log of an earlier leader. */
+  @Test
+  void noEntryFromBeforeAResetIsFoundAgain() {
+    LogTail tail = tail(5, 9);
+    tail.resetTo(7);
+    tail.append(CoreBench.run(CoreBench.entry(7, 2)));
+    assertEquals(List.of(CoreBench.entry(7, 2)), tail.slice(7, 10, Long.MAX_VALUE));
+    assertEquals(CoreBench.entry(7, 2).size(), tail.bytes());
+  }
 }

@@ -2,6 +2,7 @@ package io.rafty.vertx.protocol.raft;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.Configuration;
@@ -161,5 +162,59 @@ class MembershipTest {
     assertTrue(membership.neverVoted(C.serverId()));
     assertFalse(membership.neverVoted(B.serverId()), "it was a voter before");
     assertTrue(membership.neverVoted(C.in(2).serverId()), "the vote was that of another incarnation");
+  }
+
+  private static LogEntry skip(long index, Long... skipped) {
+    return new LogEntry(index, 1, EntryType.CONFIGURATION,
+      new Configuration("c1", List.of(A, B)).skipping(List.of(skipped)).toBuffer());
+  }
+
+  /** The follower would apply the entry, and its state would differ from that of the others. */
+  @Test
+  void aFollowerIsNotToldThatASkippedEntryIsCommittedBeforeItHasTheDecision() {
+    membership.appended(CoreBench.run(skip(10, 6L)));
+    membership.appended(CoreBench.run(skip(20, 6L, 15L)));
+    long[][] matchingAndCommittedAndTold = {
+      {7, 25, 5}, {9, 25, 5}, {9, 3, 3}, {10, 25, 14}, {19, 25, 14}, {20, 25, 25}};
+    for (long[] row : matchingAndCommittedAndTold) {
+      assertEquals(row[2], membership.commitFor(row[0], row[1]), "the follower has the entries up to " + row[0]);
+    }
+  }
+
+  @Test
+  void aTruncatedDecisionToSkipHoldsNoFollowerBack() {
+    membership.appended(CoreBench.run(skip(10, 6L)));
+    membership.appended(CoreBench.run(skip(20, 6L, 15L)));
+    membership.truncatedFrom(20);
+    assertEquals(19, membership.commitFor(19, 19));
+    assertEquals(5, membership.commitFor(9, 19), "the earlier decision remains");
+  }
+
+  /** The log reports only its last two configurations, which repeat the decision. */
+  @Test
+  void afterARestartADecisionToSkipIsKnownFromTheSnapshot() {
+    SnapshotMeta meta = new SnapshotMeta(12, 1, Configuration.fromBuffer(skip(10, 6L).data()), 10);
+    Membership restarted = new Membership("a", Optional.of(meta), List.of(skip(20, 6L), skip(30, 6L)));
+    assertEquals(15, restarted.commitFor(15, 15), "a follower with entry 15 has the decision");
+  }
+
+  /** The log reports only its last two configurations. The others are met again while the log is replayed. */
+  @Test
+  void aSnapshotDuringAReplayNamesTheMembersThatWereInForceAtItsEnd() {
+    SnapshotMeta last = new SnapshotMeta(9, 1, new Configuration("c1", List.of(A)), 4);
+    Membership restarted = new Membership("a", Optional.of(last), List.of(entry(20, A, B), entry(30, A, B, C)));
+    assertEquals(new SnapshotMeta(11, 1, last.configuration(), 4), restarted.snapshot(11, 1));
+
+    restarted.reached(CoreBench.run(entry(12, A, C)));
+
+    assertEquals(new SnapshotMeta(12, 1, new Configuration("c1", List.of(A, C)), 12), restarted.snapshot(12, 1));
+    assertNotEquals(List.of(A, C), restarted.inState(11).members(), "entry 12 is not applied yet");
+  }
+
+  @Test
+  void aDecisionToSkipThatASnapshotHasReplacedHoldsNoFollowerBack() {
+    membership.appended(CoreBench.run(skip(10, 6L)));
+    membership.resetTo(new SnapshotMeta(8, 2, new Configuration("c1", List.of(A, B)), 4));
+    assertEquals(9, membership.commitFor(9, 9));
   }
 }

@@ -7,10 +7,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.rafty.vertx.NodeVitals;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.entries.EncodedEntryList;
+import io.rafty.vertx.message.AppendEntries;
 import io.rafty.vertx.protocol.CoreBench;
 import io.rafty.vertx.spi.EntryType;
 import io.rafty.vertx.spi.LogEntry;
 import io.vertx.core.buffer.Buffer;
+import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
@@ -152,5 +154,92 @@ class ProgressTest {
     assertFalse(follower.mayStream(2));
     follower.fetching(false);
     assertTrue(follower.mayStream(2));
+  }
+
+  private static void sendLarge(Progress to, long now, int bytes) {
+    to.sentEntries(now, EncodedEntryList.of(List.of(
+      new LogEntry(to.nextIndex(), 1, EntryType.COMMAND, Buffer.buffer(new byte[bytes])))));
+  }
+
+  /** The options promise at most {@code maxAppendsInFlight} times {@code maxBytesPerAppend} bytes in flight. */
+  @Test
+  void messagesThatAreFullByTheirBytesShareNoRoom() {
+    Progress limited = new Progress(CoreBench.server("b"),
+      new RaftOptions().setMaxAppendsInFlight(2).setMaxBytesPerAppend(2_000), 10, false, 0);
+    sendLarge(limited, 0, 10);
+    limited.heard(40);
+    limited.matched(10);
+    sendLarge(limited, 100, 10);
+    sendLarge(limited, 101, 10);
+    assertTrue(limited.mayStream(102));
+    sendLarge(limited, 102, 1_950);
+    assertFalse(limited.mayStream(103));
+  }
+
+  /** These messages are never acknowledged, so they would fill the window forever. */
+  @Test
+  void entriesThatASnapshotHasReplacedTakeNoRoomInTheWindow() {
+    sendLarge(follower, 1, 3 << 20);
+    sendLarge(follower, 1, 3 << 20);
+    follower.beginInstall();
+    follower.matched(20);
+    assertTrue(follower.mayStream(2));
+  }
+
+  /** The leader would step down, as if its entries reached nobody. */
+  @Test
+  void aDeliveredSnapshotEndsTheWaitForEarlierEntries() {
+    send(1, 12);
+    assertTrue(follower.waitsSince(50_000));
+    follower.beginInstall();
+    follower.heard(60_000);
+    follower.matched(20);
+    assertFalse(follower.waitsSince(50_000));
+  }
+
+  /** A follower refuses a heartbeat that has overtaken the entry which it names. */
+  @Test
+  void aHeartbeatDoesNotDependOnEntriesThatAreLateOrLarge() {
+    send(1_000, 12);
+    assertEquals(12, follower.heartbeatAfter(1_001), "a few bytes that have just left");
+    assertEquals(9, follower.heartbeatAfter(1_000 + RaftOptions.DEFAULT_HEARTBEAT_INTERVAL));
+    sendLarge(follower, 1_001, 1 << 20);
+    assertEquals(9, follower.heartbeatAfter(1_001));
+  }
+
+  /** The lease and the roll call depend on when the latest answered message was sent. */
+  @Test
+  void aLateAnswerDoesNotUndoAConfirmation() {
+    follower.confirmed(new Ready.Round(3, 200));
+    follower.confirmed(new Ready.Round(3, 100));
+    assertEquals(new Ready.Round(3, 200), follower.confirmed());
+  }
+
+  private static Ready.SendAppend heartbeat(long sentAt, long prevLogIndex) {
+    return new Ready.SendAppend(new Ready.Round(0, sentAt), "at-b", new AppendEntries(CoreBench.CLUSTER,
+      CoreBench.server("b"), 1, CoreBench.ME, prevLogIndex, 1, List.of(), 0));
+  }
+
+  /** On a slow link, it would get the same entries again and again, and count as unreachable. */
+  @Test
+  void aLostHeartbeatCountsAgainstAFollowerOnlyIfNothingExplainsIt() {
+    send(1, 12);
+    follower.lost(heartbeat(100, 12));
+    assertFalse(follower.failing(), "it has waited behind the entries");
+    follower.confirmed(new Ready.Round(0, 300));
+    follower.lost(heartbeat(200, 9));
+    assertFalse(follower.failing(), "a later message was answered");
+    follower.lost(heartbeat(400, 9));
+    assertTrue(follower.failing());
+    assertEquals(13, follower.nextIndex(), "the entries may still arrive");
+  }
+
+  @Test
+  void aFollowerThatHasJustStartedIsProbedWithoutWaitingForTheHeartbeat() {
+    follower.greeted();
+    assertTrue(follower.mayStream(1), "nothing was lost");
+    follower.lost(10);
+    follower.greeted();
+    assertTrue(follower.mayProbe());
   }
 }

@@ -3,6 +3,8 @@ package io.rafty.vertx.protocol.raft;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertNotSame;
+import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.Configuration;
@@ -11,6 +13,7 @@ import io.rafty.vertx.MemberRole;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.Role;
 import io.rafty.vertx.ServerId;
+import io.rafty.vertx.entries.EncodedEntryRange;
 import io.rafty.vertx.protocol.CoreBench;
 import io.rafty.vertx.spi.EntryType;
 import io.rafty.vertx.spi.HardState;
@@ -154,5 +157,16 @@ class ReplicaTest {
     CoreBench server = CoreBench.of(List.of("a", "b"), 1, 1);
     server.append(1, "b", 1, 1, 1, new LogEntry(2, 1, EntryType.CONFIGURATION, MEMBERS.of("old").toBuffer()));
     assertEquals(MEMBERS, server.core().state().configuration());
+  }
+
+  /** A configuration of many members is large, and a cluster may change its members for years. */
+  @Test
+  void aParsedConfigurationIsCachedOnlyForOneTurn() {
+    Replica replica = replica(new RaftOptions(), new RecoveredLog(HardState.EMPTY, 0, List.of(), List.of()), 1);
+    EncodedEntryRange entry = CoreBench.run(new LogEntry(1, 1, EntryType.CONFIGURATION, MEMBERS.toBuffer()));
+    Configuration first = replica.membership().read(entry);
+    assertSame(first, replica.membership().read(entry));
+    replica.drain(Long.MAX_VALUE);
+    assertNotSame(first, replica.membership().read(entry));
   }
 }

@@ -77,4 +77,46 @@ class UnreachedQuorumTest {
       assertTrue(leader.core().isLeader(), "second " + second);
     }
   }
+
+  /** The entries have arrived, so the network is fine, and another leader would wait for the same disks. */
+  @Test
+  void aLeaderWhoseFollowersRefuseEntriesAsOverloadedGoesOn() {
+    for (long passed = 0; passed < 40_000; passed += 50) {
+      for (Ready.Send each : leader.pass(50).sync().taken()) {
+        if (each instanceof Ready.SendAppend sent && sent.message().entries().isEmpty()) {
+          withoutTheEntry(sent);
+        } else if (each instanceof Ready.SendAppend sent) {
+          leader.core().overloaded(sent);
+          leader.core().lost(leader.now(), sent);
+        }
+      }
+    }
+    assertTrue(leader.core().isLeader());
+  }
+
+  /** Entries could not reach it while it was down, which says nothing about the network. */
+  @Test
+  void aFollowerThatComesBackGetsTheWholeTimeToReceiveItsEntries() {
+    leader.leads(20_000, "b");
+    answerHeartbeats(5_000, heartbeat -> {
+      if (heartbeat.to().equals("c")) {
+        withoutTheEntry(heartbeat);
+      }
+    });
+    assertTrue(leader.core().isLeader());
+  }
+
+  /** The operator has chosen that timeout because large commands take so long. */
+  @Test
+  void aLeaderWaitsLongerThanTheRequestTimeoutForItsEntriesToArrive() {
+    CoreBench patient = CoreBench.of(options -> options.setRequestTimeout(20_000), List.of("a", "b"), 1, 1).elected()
+      .followedBy("b");
+    long before = patient.propose(Buffer.buffer("large")) - 1;
+    for (long passed = 0; passed <= 20_000; passed += 100) {
+      patient.pass(100).sync().appendsTo("b").stream()
+        .filter(sent -> sent.message().entries().isEmpty() && sent.message().prevLogIndex() == before)
+        .forEach(patient::stored);
+    }
+    assertTrue(patient.core().isLeader());
+  }
 }
