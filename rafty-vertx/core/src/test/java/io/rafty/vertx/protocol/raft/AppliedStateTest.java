@@ -25,6 +25,7 @@ import io.rafty.vertx.spi.RecoveredLog;
 import io.rafty.vertx.spi.SnapshotMeta;
 import io.rafty.vertx.spi.TermRun;
 import io.vertx.core.buffer.Buffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
@@ -215,5 +216,15 @@ class AppliedStateTest {
 
   private static LogEntry configuration(long index, Configuration members) {
     return new LogEntry(index, 1, EntryType.CONFIGURATION, members.toBuffer());
+  }
+
+  @Test
+  void aFailureIsReportedOnce() {
+    List<String> events = new ArrayList<>();
+    HealthConditions conditions = new HealthConditions((kind, subject, detail, figure) -> events.add(subject));
+    state.fail(server.now(), 3, 3, "why");
+    server.core().describe(conditions);
+    server.core().describe(conditions);
+    assertEquals(List.of("3"), events);
   }
 }

@@ -242,4 +242,16 @@ class ProgressTest {
     follower.greeted();
     assertTrue(follower.mayProbe());
   }
+
+  /** No later answer would end that wait, and the leader would step down. */
+  @Test
+  void entriesThatHadArrivedBeforeAreNotWaitedForWhenTheyAreSentAgain() {
+    send(1, 12);
+    follower.received(12);
+    follower.lost(10);
+    follower.matched(9);
+    send(2, 12);
+    follower.matched(12);
+    assertFalse(follower.waitsSince(50_000));
+  }
 }

@@ -205,4 +205,12 @@ class QuiescenceTest {
     assertEquals(0, group.now() % BEAT);
     assertEquals(alone.core().deadline(), group.core().deadline());
   }
+
+  @Test
+  void aFollowerThatWasLostShortlyBeforeTheSlowdownDoesNotCountAsAliveAgain() {
+    leader.leads(3 * TIMEOUT / 2, "b", "c").leads(TIMEOUT + BEAT, "b");
+    for (long passed = 0; passed < 2 * TIMEOUT; passed += BEAT) {
+      assertEquals(List.of("b"), leader.leads(BEAT, "b").core().liveFollowers(), passed + " ms later");
+    }
+  }
 }

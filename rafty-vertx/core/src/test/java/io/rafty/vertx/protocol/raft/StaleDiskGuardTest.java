@@ -57,6 +57,12 @@ class StaleDiskGuardTest {
     assertFalse(afterTheLeadersDeath().wins(4, "c", 2, 1));
   }
 
+  @Test
+  void receivingSomeOfTheCommittedEntriesDoesNotEndItsCaution() {
+    server.append(3, "b", 2, 1, 9, CoreBench.entry(3, 3));
+    assertFalse(afterTheLeadersDeath().wins(4, "c", 3, 3));
+  }
+
   /** A follower that is merely slow has never acknowledged the entries that it lacks. */
   @Test
   void onceItHasCaughtUpItVotesAndCampaignsByTheUsualRules() {

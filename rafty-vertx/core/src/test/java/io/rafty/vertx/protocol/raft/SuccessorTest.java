@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.Member;
 import io.rafty.vertx.MemberRole;
@@ -204,5 +205,17 @@ class SuccessorTest {
     assertEquals(List.of("b"), leader.taken().stream().filter(Ready.SendAppend.class::isInstance)
       .map(Ready.SendAppend.class::cast).filter(sent -> sent.message().timeoutNow())
       .map(Ready.SendAppend::to).toList());
+  }
+
+  /** No request to take over is sent, so the leader would wait forever for its answer. */
+  @Test
+  void aLeaderWhoseBestSuccessorLacksEntriesLeavesWithoutAHandover() {
+    leader = CoreBench.of(List.of("a", "b", "c", "d"), 1, 1).elected().followedBy("b", "c", "d");
+    leader.removeProved("a");
+    leader.core().appliedState().compared(Map.of("b", false, "c", true, "d", true));
+    leader.core().members().leave(leader.now());
+    storesUpTo.put("b", leader.sync().core().lastIndex() - 1);
+    followersAnswer();
+    assertTrue(leader.core().members().hasLeft());
   }
 }
