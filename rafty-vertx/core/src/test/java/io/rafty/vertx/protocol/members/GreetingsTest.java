@@ -1,0 +1,109 @@
+package io.rafty.vertx.protocol.members;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.rafty.vertx.Configuration;
+import io.rafty.vertx.RaftOptions;
+import io.rafty.vertx.message.JoinRequest;
+import io.rafty.vertx.message.JoinResponse;
+import io.rafty.vertx.message.JoinResponse.Standing;
+import io.rafty.vertx.message.RequestVote;
+import io.rafty.vertx.protocol.CoreBench;
+import io.rafty.vertx.protocol.raft.Ready;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** The voter 'a' of five has just started. It campaigns before its election timeout only if nobody leads. */
+class GreetingsTest {
+
+  private static final List<String> VOTERS = List.of("a", "b", "c", "d", "e");
+
+  private CoreBench server = started(false);
+
+  private static CoreBench started(boolean leases) {
+    CoreBench started = CoreBench.of(options -> options.setLeaseReads(leases), VOTERS, 1, 1);
+    started.core().members().announce();
+    return started.turn();
+  }
+
+  private void isGreetedBy(String clusterId, String... ids) {
+    for (String id : ids) {
+      server.core().receive(server.now(), 9000, new JoinRequest(clusterId, CoreBench.server(id), "at-" + id,
+        List.of()));
+    }
+  }
+
+  private void isAnsweredBy(String leaderAddress, Configuration configuration, String... ids) {
+    for (String id : ids) {
+      server.core().answered(server.now(), new Ready.SendJoin("at-" + id, new JoinRequest(CoreBench.CLUSTER,
+        CoreBench.ME, "at-a", List.of())), new JoinResponse(CoreBench.server(id), Standing.NOT_LEADER, configuration, 1,
+        leaderAddress, List.of()));
+    }
+  }
+
+  private boolean campaignsAtOnce() {
+    return !server.pass(RaftOptions.DEFAULT_HEARTBEAT_INTERVAL).votesAsked().isEmpty();
+  }
+
+  @Test
+  void itCampaignsOnceWhenItHasMetAMajorityOfItsOwnCluster() {
+    isGreetedBy(CoreBench.CLUSTER, "b", "b", "x");
+    isGreetedBy("another cluster", "c");
+    assertFalse(campaignsAtOnce());
+    isGreetedBy(CoreBench.CLUSTER, "c");
+    assertTrue(campaignsAtOnce());
+    isGreetedBy(CoreBench.CLUSTER, "b", "c");
+    assertFalse(campaignsAtOnce());
+  }
+
+  @Test
+  void anAnswerCountsOnlyIfItsServerKnowsNoLeader() {
+    Configuration members = server.core().state().configuration();
+    isAnsweredBy("at-e", members, "b", "c");
+    isAnsweredBy("", members.of("another cluster"), "b", "c");
+    assertFalse(campaignsAtOnce());
+    isAnsweredBy("", members, "b", "c");
+    assertTrue(campaignsAtOnce());
+  }
+
+  /** It may have promised a leader not to vote just before it stopped. */
+  @Test
+  void withLeasesItWaitsForTheTimeout() {
+    server = started(true);
+    isGreetedBy(CoreBench.CLUSTER, "b", "c");
+    assertFalse(campaignsAtOnce());
+  }
+
+  @Test
+  void itDoesNotDisturbALeader() {
+    server.append(1, "e", 1, 1, 1);
+    isGreetedBy(CoreBench.CLUSTER, "b", "c");
+    assertFalse(campaignsAtOnce());
+  }
+
+  @Test
+  void itDoesNotDisturbAnElection() {
+    assertTrue(server.wins(2, "e", 1, 1));
+    isGreetedBy(CoreBench.CLUSTER, "b", "c");
+    assertFalse(campaignsAtOnce());
+  }
+
+  @Test
+  void itGivesWayToACandidateWhosePreVoteItHasGranted() {
+    isGreetedBy(CoreBench.CLUSTER, "b", "c");
+    server.core().receive(server.now(), 9001,
+      new RequestVote(CoreBench.CLUSTER, CoreBench.ME, 2, CoreBench.server("e"), 1, 1, true));
+    assertFalse(campaignsAtOnce());
+  }
+
+  /** A leader sends nothing more to a server that it has removed. */
+  @Test
+  void whenItsLeaderFallsSilentItAsksTheOthersWhetherItIsStillAMember() {
+    server.append(1, "e", 1, 1, 1);
+    server.taken();
+    assertEquals(List.of("at-b", "at-c", "at-d", "at-e"), server.pass(RaftOptions.DEFAULT_MAX_ELECTION_TIMEOUT).taken()
+      .stream().filter(Ready.SendJoin.class::isInstance).map(Ready.Send::address).toList());
+  }
+}

@@ -1,0 +1,84 @@
+package io.rafty.vertx.protocol.members;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.rafty.vertx.MemberRole;
+import io.rafty.vertx.RaftOptions;
+import io.rafty.vertx.message.JoinRequest;
+import io.rafty.vertx.protocol.CoreBench;
+import io.rafty.vertx.protocol.raft.Ready;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** The leader 'a' changes the voters only if they have shown, for this very change, that they can commit it. */
+class RollCallTest {
+
+  private static final long HEARTBEAT = RaftOptions.DEFAULT_HEARTBEAT_INTERVAL;
+
+  private CoreBench leader;
+
+  private List<String> voters() {
+    return leader.core().state().configuration().voters();
+  }
+
+  private List<Ready.SendAppend> appends() {
+    return leader.sync().taken().stream().filter(Ready.SendAppend.class::isInstance).map(Ready.SendAppend.class::cast)
+      .toList();
+  }
+
+  /** The learner 'd' catches up, and fails the next moment. */
+  private void proposesALearnerThatHasJustFailed() {
+    leader = CoreBench.with(options -> options, Stream.of("a", "b", "c", "d")
+      .map(id -> CoreBench.member(id, MemberRole.of(!id.equals("d"), false), 0)).toList(), 1, 1).elected();
+    appends().forEach(leader::stored);
+    leader.followedBy("b", "c");
+  }
+
+  /** For a heartbeat interval, 'b' answers empty messages but stores nothing more, and 'c' stores everything. */
+  private void theDiskOfBHasStalledAt(long durable) {
+    for (int round = 0; round < 10; round++) {
+      for (Ready.SendAppend sent : appends()) {
+        if (sent.to().equals("c")) {
+          leader.stored(sent);
+        } else if (sent.to().equals("b") && sent.message().entries().isEmpty()) {
+          leader.stored(sent, durable);
+        }
+      }
+      leader.pass(HEARTBEAT / 10);
+    }
+  }
+
+  private void leaves(String id) {
+    leader.core().receive(leader.now(), 9000,
+      new JoinRequest(CoreBench.CLUSTER, CoreBench.server(id), "at-" + id, List.of(), 0, false, 1, false, "", true));
+  }
+
+  /** With a dead fourth voter, the cluster would tolerate no other failure. */
+  @Test
+  void aLearnerGetsNoVoteUntilItHasAnsweredItself() {
+    proposesALearnerThatHasJustFailed();
+    assertEquals(List.of("a", "b", "c"), voters());
+  }
+
+  @Test
+  void anOperatorsChangeDoesNotRelyOnTheDiskTestOfAnEarlierProposal() {
+    proposesALearnerThatHasJustFailed();
+    long durable = leader.core().lastIndex();
+    leader.pass(1).remove("c");
+    theDiskOfBHasStalledAt(durable);
+    assertEquals(List.of("a", "b", "c"), voters());
+  }
+
+  @Test
+  void aChangeDoesNotRelyOnTheDiskTestOfThePreviousChange() {
+    leader = CoreBench.of(List.of("a", "b", "c", "d"), 1, 1).elected().followedBy("b", "c", "d");
+    leaves("d");
+    leader.followedBy("b", "c", "d").pass(1);
+    assertEquals(List.of("a", "b", "c"), voters());
+    long durable = leader.core().lastIndex();
+    leaves("c");
+    theDiskOfBHasStalledAt(durable);
+    assertEquals(List.of("a", "b", "c"), voters());
+  }
+}
