@@ -139,4 +139,11 @@ class ApplicantsTest {
     leader.append(3, "b", 2, 2, 2);
     assertTrue(leader.sync().core().members().resting());
   }
+
+  @Test
+  void aNewServerMayTakeTheAddressOfAMemberAsSoonAsMessagesToThatFail() {
+    assertEquals(Standing.ADDRESS_IN_USE, standing(asks("d", "at-c")));
+    leader.passToDeadline().appendsTo("c").forEach(sent -> leader.core().lost(leader.now(), sent));
+    assertEquals(Standing.PENDING, standing(asks("d", "at-c")));
+  }
 }

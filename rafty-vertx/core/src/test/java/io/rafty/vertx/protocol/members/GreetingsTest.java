@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.Configuration;
+import io.rafty.vertx.Member;
+import io.rafty.vertx.MemberRole;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.message.JoinRequest;
 import io.rafty.vertx.message.JoinResponse;
@@ -12,8 +14,12 @@ import io.rafty.vertx.message.JoinResponse.Standing;
 import io.rafty.vertx.message.RequestVote;
 import io.rafty.vertx.protocol.CoreBench;
 import io.rafty.vertx.protocol.raft.Ready;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The voter 'a' of five has just started. It campaigns before its election timeout only if nobody leads. */
 class GreetingsTest {
@@ -105,5 +111,19 @@ class GreetingsTest {
     server.taken();
     assertEquals(List.of("at-b", "at-c", "at-d", "at-e"), server.pass(RaftOptions.DEFAULT_MAX_ELECTION_TIMEOUT).taken()
       .stream().filter(Ready.SendJoin.class::isInstance).map(Ready.Send::address).toList());
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1, 2, 3, 4})
+  void votersCampaignInTheOrderOfTheirPriorities(int better) {
+    List<Member> members = new ArrayList<>(List.of(CoreBench.member("a", MemberRole.VOTER, 1),
+      CoreBench.member("l", MemberRole.LEARNER, 2)));
+    IntStream.range(1, 5).forEach(i -> members.add(CoreBench.member(VOTERS.get(i), MemberRole.VOTER,
+      i <= better ? 2 : 0)));
+    server = CoreBench.with(options -> options.setPriority(1), members, 1, 1);
+    server.core().members().announce();
+    isGreetedBy(CoreBench.CLUSTER, "b", "c");
+    assertEquals(better == 0, !server.pass(0).votesAsked().isEmpty());
+    assertEquals(better > 0, campaignsAtOnce());
   }
 }

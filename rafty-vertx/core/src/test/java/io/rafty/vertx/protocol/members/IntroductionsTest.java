@@ -8,6 +8,7 @@ import io.rafty.vertx.Configuration;
 import io.rafty.vertx.Member;
 import io.rafty.vertx.MemberRole;
 import io.rafty.vertx.RaftOptions;
+import io.rafty.vertx.conditions.HealthConditions;
 import io.rafty.vertx.message.JoinRequest;
 import io.rafty.vertx.message.JoinResponse;
 import io.rafty.vertx.message.JoinResponse.Standing;
@@ -242,5 +243,33 @@ class IntroductionsTest {
       server.core().receive(server.now(), 9000, new JoinRequest(CoreBench.CLUSTER, CoreBench.ME, address, List.of()));
       assertEquals(standing, ((Ready.JoinReply) server.turn().reply(9000)).response().standing());
     });
+  }
+
+  @Test
+  void aRepeatedResultOfDiscoveryKeepsTheAnswersOfThePeersAndAddsNoOthers() {
+    FreshServer server = FreshServer.withDefaults().discovers("at-b", "at-c");
+    server.members().askForCluster("at-x", true);
+    server.pass(0).answer("at-x", fresh("x", "at-x")).answer("at-b", fresh("b", "at-a", "at-b", "at-c"));
+    server.discovers("at-b", "at-c").answer("at-c", fresh("c", "at-a", "at-b", "at-c"));
+    assertEquals(List.of("a", "b", "c"), server.core().state().configuration().voters());
+  }
+
+  @Test
+  void aFollowerReportsItsNewZoneUntilTheLogHasItAndThenRests() {
+    CoreBench server = CoreBench.with(options -> options.setZone("east"), OTHERS.with(SELF).members(), 1, 1);
+    HealthConditions conditions = new HealthConditions((kind, subject, detail, figure) -> { });
+    server.append(2, "b", 1, 1, 1);
+    questions(server, HEARTBEAT);
+    Ready.SendJoin again = questions(server, HEARTBEAT).get(0);
+    assertEquals("east", again.message().zone());
+    assertTrue(server.core().deadline() <= server.now() + HEARTBEAT, "it asks again");
+    server.core().answered(server.now(), again, answer("b", Standing.PENDING, OTHERS.with(SELF), 2));
+    server.core().describe(conditions);
+    assertTrue(conditions.note(true).startsWith("telling the leader the zone 'east'"), conditions.note(true));
+    server.append(2, "b", 1, 1, 2,
+      new LogEntry(2, 2, EntryType.CONFIGURATION, OTHERS.with(SELF.placed("east", false)).toBuffer()));
+    assertTrue(server.sync().core().members().resting());
+    server.core().describe(conditions);
+    assertEquals("", conditions.note(true));
   }
 }

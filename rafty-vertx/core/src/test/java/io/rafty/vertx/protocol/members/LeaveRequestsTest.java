@@ -14,7 +14,10 @@ import io.rafty.vertx.protocol.CoreBench;
 import io.rafty.vertx.protocol.raft.Ready;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Servers ask 'a', the leader of 'a', 'b' and 'c', to remove them. They stop as soon as it says that they are out. */
 class LeaveRequestsTest {
@@ -146,5 +149,49 @@ class LeaveRequestsTest {
     assertTrue(leader.core().members().hasLeft());
     assertFalse(leader.core().members().removed());
     assertEquals(List.of("a", "w"), configuration().voters());
+  }
+
+  @Test
+  void aLeaderThatIsLeftAloneMayStopAtOnce() {
+    leaves("b");
+    leaves("c");
+    leader.followedBy("b", "c");
+    assertEquals(List.of("a"), configuration().voters());
+    leader.core().members().leave(leader.now());
+    assertTrue(leader.core().members().hasLeft());
+  }
+
+  @Test
+  void aLearnerThatLeavesCostsASilentVoterNoVote() {
+    leader = CoreBench.with(options -> options, List.of(CoreBench.member("a", MemberRole.VOTER, 0),
+      CoreBench.member("b", MemberRole.VOTER, 0), CoreBench.member("d", MemberRole.LEARNER, 0)), 1, 1).elected();
+    leader.followedBy("b").leads(TIMEOUT / 2);
+    leaves("d");
+    leader.leads(TIMEOUT / 4);
+    assertEquals(List.of("a", "b"), configuration().voters());
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aNewLeaderWaitsAFewHeartbeatsForAVoterUnlessMessagesToItFail(boolean fail) {
+    leader = CoreBench.of(List.of("a", "b", "c"), 1, 1).elected();
+    leader.sync().taken().stream().map(Ready.SendAppend.class::cast).forEach(sent -> {
+      if (sent.to().equals("c")) {
+        leader.stored(sent);
+      } else if (fail) {
+        leader.core().lost(leader.now(), sent);
+      }
+    });
+    leaves("c");
+    leader.followedBy("c").leads(2 * RaftOptions.DEFAULT_HEARTBEAT_INTERVAL, "c");
+    assertEquals(fail ? List.of("a") : List.of("a", "b", "c"), configuration().voters());
+  }
+
+  @Test
+  void aServerWhoseRequestFindsNoRoomIsToldToAskAgainAndIsNotTakenForAnApplicant() {
+    JoinRequest request = new JoinRequest(Configuration.NO_CLUSTER, D, "at-d", List.of(), 0, false, 1, true, "", true);
+    IntStream.range(0, 5000).forEach(i -> leader.core().receive(leader.now(), ++calls, request));
+    assertEquals(List.of(), leader.turn().taken().stream().filter(Ready.SendJoin.class::isInstance).toList());
+    assertEquals(Standing.PENDING, answer(calls));
   }
 }

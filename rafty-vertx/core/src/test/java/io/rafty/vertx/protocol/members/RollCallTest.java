@@ -1,9 +1,12 @@
 package io.rafty.vertx.protocol.members;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.rafty.vertx.Configuration;
 import io.rafty.vertx.MemberRole;
 import io.rafty.vertx.RaftOptions;
+import io.rafty.vertx.ServerId;
 import io.rafty.vertx.message.JoinRequest;
 import io.rafty.vertx.protocol.CoreBench;
 import io.rafty.vertx.protocol.raft.Ready;
@@ -35,13 +38,13 @@ class RollCallTest {
     leader.followedBy("b", "c");
   }
 
-  /** For a heartbeat interval, 'b' answers empty messages but stores nothing more, and 'c' stores everything. */
+  /** For a heartbeat interval, 'b' answers empty messages but stores nothing more, and the others store everything. */
   private void theDiskOfBHasStalledAt(long durable) {
     for (int round = 0; round < 10; round++) {
       for (Ready.SendAppend sent : appends()) {
-        if (sent.to().equals("c")) {
+        if (!sent.to().equals("b")) {
           leader.stored(sent);
-        } else if (sent.to().equals("b") && sent.message().entries().isEmpty()) {
+        } else if (sent.message().entries().isEmpty()) {
           leader.stored(sent, durable);
         }
       }
@@ -80,5 +83,30 @@ class RollCallTest {
     leaves("c");
     theDiskOfBHasStalledAt(durable);
     assertEquals(List.of("a", "b", "c"), voters());
+  }
+
+  /** Four voters would depend on the new server. In a quiet cluster, only its admission reveals the stalled disk. */
+  @Test
+  void aNewServerGetsNoAdditionalVoteUntilTheVotersHaveStoredItsAdmission() {
+    leader = CoreBench.of(List.of("a", "b", "c"), 1, 1).elected().followedBy("b", "c");
+    long durable = leader.core().lastIndex();
+    ServerId d = CoreBench.server("d");
+    leader.core().receive(leader.now(), 9000, new JoinRequest(Configuration.NO_CLUSTER, d, "at-d", List.of()));
+    leader.turn().answersAt("at-d", d);
+    theDiskOfBHasStalledAt(durable);
+    assertTrue(leader.leadership().health().isCaughtUp("d"));
+    assertEquals(List.of("a", "b", "c"), voters());
+  }
+
+  @Test
+  void aRollCallEndsAlthoughEveryAnswerTakesTime() {
+    proposesALearnerThatHasJustFailed();
+    leader.leads(RaftOptions.DEFAULT_MAX_ELECTION_TIMEOUT, "b", "c");
+    for (int round = 0; round < 50; round++) {
+      List<Ready.SendAppend> sent = appends();
+      leader.pass(HEARTBEAT / 10);
+      sent.forEach(leader::stored);
+    }
+    assertEquals(List.of("a", "b", "c", "d"), voters());
   }
 }

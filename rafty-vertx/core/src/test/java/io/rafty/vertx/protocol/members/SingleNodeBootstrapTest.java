@@ -8,10 +8,12 @@ import io.rafty.vertx.Configuration;
 import io.rafty.vertx.Member;
 import io.rafty.vertx.MemberRole;
 import io.rafty.vertx.RaftOptions;
+import io.rafty.vertx.conditions.HealthConditionKind;
 import io.rafty.vertx.message.JoinRequest;
 import io.rafty.vertx.message.JoinResponse;
 import io.rafty.vertx.message.JoinResponse.Standing;
 import io.rafty.vertx.protocol.CoreBench;
+import io.rafty.vertx.protocol.raft.Ready;
 import io.rafty.vertx.spi.EntryType;
 import io.rafty.vertx.spi.LogEntry;
 import java.util.List;
@@ -217,5 +219,39 @@ class SingleNodeBootstrapTest {
     assertTrue(within > idleSlowdown * RaftOptions.DEFAULT_HEARTBEAT_INTERVAL);
     assertTrue(group.discovers().pass(within - 1).isFresh());
     assertFalse(group.pass(RaftOptions.DEFAULT_HEARTBEAT_INTERVAL).isFresh());
+  }
+
+  @Test
+  void theAnswerOfAnUnrelatedCallerIsNoResultOfDiscovery() {
+    server.members().listen(false);
+    learnsFromD(WITHOUT_FORMER);
+    assertTrue(server.pass(3 * TIMEOUT).isFresh());
+  }
+
+  @Test
+  void aServerWhoseOnlyPeerIsItselfHasNoPeers() {
+    server.members().listen(false);
+    server.discovers("at-a").members().called("old", FORMER.serverId());
+    assertTrue(server.pass(3 * TIMEOUT).isFresh());
+  }
+
+  /** Otherwise two clusters could keep triggering each other's probes. */
+  @Test
+  void onlyAProbeThatTheOtherServerHasPromptedIsRateLimited() {
+    for (int i = 0; i < 2; i++) {
+      server.members().askForCluster("at-b", true);
+      server.members().askForCluster("at-c", false);
+    }
+    List<Ready.SendJoin> probes = server.pass(0).questions();
+    assertEquals(List.of("at-b", "at-c", "at-c"), probes.stream().map(Ready.SendJoin::address).toList());
+    assertTrue(probes.stream().allMatch(probe -> MemberManager.isOfStranger(probe.message())));
+  }
+
+  @Test
+  void aServerThatHasGivenWayToAnotherClusterNeverLeadsAgain() {
+    hasFoundedAlone();
+    server.members().retire(HealthConditionKind.GAVE_WAY, "another cluster has replaced this cluster");
+    assertFalse(server.pass(0).core().isLeader());
+    assertFalse(server.pass(3 * TIMEOUT).core().isLeader());
   }
 }

@@ -294,4 +294,15 @@ class SkippingTest {
     core.persisted(follower.now());
     assertEquals(Optional.of(3L), core.appliedState().appliedThoughSkipped());
   }
+
+  @Test
+  void anEntryThatMayHaveBeenAcknowledgedIsNotSkippedAndTheOperatorIsToldWhy() {
+    leadsAndFails();
+    server.core().appliedState().examined(server.core().term(), Optional.of("may have been acknowledged"));
+    long call = skip(3);
+    server.leads(3 * TIMEOUT, "b", "c");
+    assertEquals(Reason.INVALID_CHANGE, refusal(call).reason());
+    assertTrue(refusal(call).getMessage().contains("entry 3 may have been acknowledged"));
+    assertEquals(List.of(), server.core().state().configuration().skipped());
+  }
 }

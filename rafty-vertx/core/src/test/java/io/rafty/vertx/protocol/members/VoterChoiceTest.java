@@ -7,7 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.rafty.vertx.Configuration;
 import io.rafty.vertx.Member;
 import io.rafty.vertx.MemberRole;
+import io.rafty.vertx.MembershipChange;
 import io.rafty.vertx.RaftOptions;
+import io.rafty.vertx.message.CommandRequest;
 import io.rafty.vertx.protocol.CoreBench;
 import io.rafty.vertx.protocol.raft.DerivedProtocolTimeout;
 import io.rafty.vertx.protocol.raft.Ready;
@@ -209,5 +211,60 @@ class VoterChoiceTest {
     pass(GONE + 2 * TIMEOUT);
     assertEquals(List.of("a", "b", "newer!", "same!"),
       leader.core().state().configuration().members().stream().map(Member::id).toList());
+  }
+
+  @Test
+  void aReadReplicaDoesNotKeepOtherLearnersFromGettingVotes() {
+    leads(voter("b"), voter("c"), learner("d"), learner("r").placed("", true));
+    votersAre("a", "b", "c", "d");
+  }
+
+  @Test
+  void anOperatorCannotGiveAReadReplicaAVoteButCanChangeTheOtherMembers() {
+    leads(voter("b"), voter("c"), learner("r").placed("", true));
+    long promotion = leader.request(CommandRequest.Kind.CHANGE,
+      MembershipChange.NONE.adding("r", "at-r").toJson().toBuffer());
+    assertTrue(leader.refusal(promotion).getMessage().contains("'r' is a read replica"));
+    leader.remove("c");
+    pass(0);
+    votersAre("a", "b");
+  }
+
+  /** The cluster would depend on each of the two other voters. */
+  @Test
+  void withoutMaxVotersZonesMoveNoVoteWhileAVoterThatWouldStayIsSilent() {
+    settings.setZone("x");
+    leads(voter("x-1"), voter("y-1!"), learner("z-1"));
+    votersAre("a", "x-1", "y-1!");
+  }
+
+  @Test
+  void withMaxVotersALiveLearnerInAnyZoneIsBetterThanASilentVoter() {
+    settings.setMaxVoters(3).setZone("x");
+    leads(learner("x-1"), voter("y-1"), voter("z-1!"));
+    pass(2 * TIMEOUT);
+    votersAre("a", "x-1", "y-1");
+  }
+
+  @Test
+  void votesAreSpreadAlsoIfThereAreMoreZonesThanVotes() {
+    settings.setMaxVoters(3).setZone("x");
+    leads(voter("x-1"), voter("y-1"), preferred("z-1"), learner("w-1"));
+    votersAre("a", "y-1", "z-1");
+  }
+
+  @Test
+  void aWitnessKeepsTheVoteOfItsZoneWhileTwoVotersHaveTheState() {
+    settings.setMaxVoters(3).setZone("x");
+    leads(voter("y-1"), member("z-1", MemberRole.WITNESS), learner("z-2"));
+    votersAre("a", "y-1", "z-1");
+  }
+
+  @Test
+  void zonesDoNotGiveTheVoteOfTheOnlyOtherServerWithTheStateToAWitness() {
+    settings.setZone("x");
+    leads(voter("y-1!"), member("y-2", MemberRole.WITNESS_LEARNER), member("z-1", MemberRole.WITNESS));
+    pass(GONE + TIMEOUT);
+    votersAre("a", "y-1!", "z-1");
   }
 }
