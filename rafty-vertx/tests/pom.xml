@@ -283,6 +283,13 @@
                 <param>io.rafty.vertx.scenario.DeparturesCommitTest</param>
                 <param>io.rafty.vertx.scenario.DeparturesLogTest</param>
                 <param>io.rafty.vertx.scenario.DeparturesVotingTest</param>
+                <!-- fast simulations of the first election, bootstrapping, and changes of the voters -->
+                <param>io.rafty.vertx.scenario.FirstElectionTest</param>
+                <param>io.rafty.vertx.scenario.LoneStartTest</param>
+                <param>io.rafty.vertx.scenario.ReadReplicaTest</param>
+                <param>io.rafty.vertx.scenario.RejoinTest</param>
+                <param>io.rafty.vertx.scenario.StalledVoterTest</param>
+                <param>io.rafty.vertx.scenario.ZonesTest</param>
                 <param>io.rafty.vertx.explore.*Test</param>
               </targetTests>
               <excludedGroups>
