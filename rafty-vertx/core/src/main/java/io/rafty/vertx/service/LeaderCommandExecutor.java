@@ -29,8 +29,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs command handlers on the leader, and turns their changes into the writes of log entries. Each evaluation
- * joins the {@link PendingEvaluations}, so that the next evaluation sees it.
+ * Runs command handlers on the leader, and turns their changes into the writes of log entries. Each transaction
+ * joins the {@link UncommittedState}, so that the next handler sees it.
  */
 final class LeaderCommandExecutor<S, E> {
 
@@ -45,26 +45,26 @@ final class LeaderCommandExecutor<S, E> {
   private final StateMigrationRunner<S, E> migrations;
   private final HandlerRunner handlers;
   private final TransactionAdmission admission;
-  private final PendingEvaluations pending;
+  private final UncommittedState uncommitted;
   /** True if a migration was unfinished during this batch. */
   private boolean migrating;
 
   LeaderCommandExecutor(Service<S, E> service, StateStore store, ServiceMetadata metadata,
                         EventConsumerTracker<E> consumers, StateMigrationRunner<S, E> migrations,
-                        HandlerRunner handlers, PendingEvaluations pending) {
+                        HandlerRunner handlers, UncommittedState uncommitted) {
     this.service = service;
     this.store = store;
     this.metadata = metadata;
     this.consumers = consumers;
     this.migrations = migrations;
     this.handlers = handlers;
-    this.pending = pending;
-    this.admission = new TransactionAdmission(store, metadata, consumers, handlers, pending);
+    this.uncommitted = uncommitted;
+    this.admission = new TransactionAdmission(store, metadata, consumers, handlers, uncommitted);
   }
 
-  /** Called before each evaluation. */
+  /** Called before each transaction. */
   void advance(long clusterMillis) {
-    pending.advance(clusterMillis);
+    uncommitted.advance(clusterMillis);
     migrating |= migrations.current(metadata) > 0;
   }
 
@@ -73,9 +73,9 @@ final class LeaderCommandExecutor<S, E> {
    * because the node's status then reads the collections.
    */
   void endBatch() {
-    pending.endBatch();
+    uncommitted.endBatch();
     if (migrating || store.unreadable().mayExist()) {
-      pending.committedState();
+      uncommitted.committedState();
     }
     migrating = false;
   }
@@ -263,7 +263,7 @@ final class LeaderCommandExecutor<S, E> {
       }
     }
     store.indexes().end();
-    pending.add(writes, change, all, timer != null, consumers.exist(metadata));
+    uncommitted.add(writes, change, all, timer != null, consumers.exist(metadata));
     return CommandHandlerOutcome.succeeded(logged, writes,
       store.warnings().isEmpty() ? List.of() : warnings("the handler of " + name));
   }
@@ -298,7 +298,7 @@ final class LeaderCommandExecutor<S, E> {
   /** Runs the handler of a query. */
   Buffer query(String name, Buffer request, Supplier<Buffer> handler) {
     // the locks must be set on the collections that the query reads
-    pending.committedState();
+    uncommitted.committedState();
     try {
       return handlers.run(store.statementLimit(), name, false, () -> request,
         () -> withIndexes(false, () -> guarded(Use.QUERY, handler)));
@@ -347,7 +347,7 @@ final class LeaderCommandExecutor<S, E> {
   private byte[] writesOf(long lastId, List<ServiceMetadataChange> effects) {
     int mark = store.mark();
     byte[] writes = encode(mark, lastId, effects, Integer.MAX_VALUE);
-    pending.add(writes, store.endTrial(mark), effects, false, false);
+    uncommitted.add(writes, store.endTrial(mark), effects, false, false);
     return writes;
   }
 
@@ -423,7 +423,7 @@ final class LeaderCommandExecutor<S, E> {
     store.checkEntry(writes);
     StateChange change = putOnTrial(mark, writes);
     admission.checkQuota(transaction, true);
-    pending.add(writes, change, all, false, consumers.exist(metadata));
+    uncommitted.add(writes, change, all, false, consumers.exist(metadata));
     migrations.succeeded(writes.length, maxBytes);
     return writes;
   }

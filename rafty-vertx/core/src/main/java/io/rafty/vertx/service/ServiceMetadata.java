@@ -188,7 +188,7 @@ final class ServiceMetadata {
     return lastId;
   }
 
-  /** Sets the last id and the time, either to the values of an entry, or back to their values before an evaluation. */
+  /** Sets the last id and the time, either to the values of an entry, or back to their values before a transaction. */
   void reset(long id, long clusterMillis) {
     lastId = id;
     time = clusterMillis;

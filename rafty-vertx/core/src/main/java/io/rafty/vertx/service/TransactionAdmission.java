@@ -36,7 +36,7 @@ final class TransactionAdmission {
   private final ServiceMetadata metadata;
   private final EventConsumerTracker<?> consumers;
   private final HandlerRunner handlers;
-  private final PendingEvaluations pending;
+  private final UncommittedState uncommitted;
   /**
    * The smallest size of this service's backlog since the commands of consumers used up their extra room in the heap
    * share that all services use. {@link Long#MAX_VALUE} while they have room.
@@ -44,12 +44,12 @@ final class TransactionAdmission {
   private long backlogAtFullShare = Long.MAX_VALUE;
 
   TransactionAdmission(StateStore store, ServiceMetadata metadata, EventConsumerTracker<?> consumers,
-                       HandlerRunner handlers, PendingEvaluations pending) {
+                       HandlerRunner handlers, UncommittedState uncommitted) {
     this.store = store;
     this.metadata = metadata;
     this.consumers = consumers;
     this.handlers = handlers;
-    this.pending = pending;
+    this.uncommitted = uncommitted;
   }
 
   boolean keepsEvents(List<ServiceMetadataChange> effects) {
@@ -61,7 +61,7 @@ final class TransactionAdmission {
   }
 
   private boolean isOwnLimitReached(int extraBacklogs) {
-    return consumers.isFull(metadata.backlogBytes() + pending.eventBytes(), extraBacklogs,
+    return consumers.isFull(metadata.backlogBytes() + uncommitted.eventBytes(), extraBacklogs,
       handlers.limits().maxExtraBacklogBytes());
   }
 
@@ -71,7 +71,7 @@ final class TransactionAdmission {
    */
   private boolean isShareFull(int extraBacklogs) {
     BacklogLimit limit = handlers.limits().backlog();
-    return limit.headroom(extraBacklogs) <= pending.eventBytes()
+    return limit.headroom(extraBacklogs) <= uncommitted.eventBytes()
       && backlogHeapBytes() >= (1L + extraBacklogs) * limit.minimum();
   }
 
@@ -90,7 +90,7 @@ final class TransactionAdmission {
   }
 
   private long backlogHeapBytes() {
-    return metadata.backlogHeapBytes() + pending.eventBytes();
+    return metadata.backlogHeapBytes() + uncommitted.eventBytes();
   }
 
   private boolean isReserveUsedUp() {
@@ -185,7 +185,7 @@ final class TransactionAdmission {
    * migration, because a consumer may be waiting for the collections that the migration locks.
    */
   void checkBacklogOfMigration(Transaction step) {
-    long bytes = metadata.backlogBytes() + pending.eventBytes();
+    long bytes = metadata.backlogBytes() + uncommitted.eventBytes();
     long headroom = handlers.limits().headroom(true);
     boolean hasQuota = headroom != Long.MAX_VALUE;
     if (keepsEvents(step.effects) && (hasQuota ? isBacklogFull(1) && bytes >= headroom : isShareFull(2))) {
@@ -217,7 +217,7 @@ final class TransactionAdmission {
       effect.timerKey().ifPresent(key -> after.put(key, effect instanceof ServiceMetadataChange.Schedule schedule
         ? ServiceMetadata.heapBytes(key, schedule.command()) : 0));
     }
-    return after.entrySet().stream().mapToLong(each -> each.getValue() - pending.timers().timer(each.getKey())
+    return after.entrySet().stream().mapToLong(each -> each.getValue() - uncommitted.timers().timer(each.getKey())
       .map(old -> ServiceMetadata.heapBytes(each.getKey(), old.command())).orElse(0L)).sum();
   }
 

@@ -46,13 +46,13 @@ final class TransactionalServiceStateMachine<S, E> extends AbstractServiceStateM
   private Supplier<String> clusterId = () -> "";
   private boolean detectsChangedCopies;
   private boolean hadUnreadableValues;
-  private PendingEvaluations evaluations;
+  private UncommittedState uncommitted;
   private LeaderCommandExecutor<S, E> evaluator;
   private boolean attached;
   private boolean conversionAllowed;
   private boolean converted;
   private boolean restoring;
-  /** The arrival time of the command for which {@link #hasDueTimer} was last called. */
+  /** The arrival time of the command for which {@link #hasOwnWork} was last called. */
   private long commandArrivedAt = Long.MAX_VALUE;
   /** Caches the last decoded command, since the leader validates a command just before evaluating it. */
   private @Nullable Buffer checkedBytes;
@@ -67,9 +67,9 @@ final class TransactionalServiceStateMachine<S, E> extends AbstractServiceStateM
     this.schemaStatus = schemaCheck.compare(Optional.empty());
     this.pendingWork = new PendingWorkCheck(service, metadata, consumers);
     StateStore store = service.newStore();
-    this.evaluations = new PendingEvaluations(store, metadata, service.keptBytes());
+    this.uncommitted = new UncommittedState(store, metadata, service.keptBytes());
     this.evaluator = new LeaderCommandExecutor<>(service, store, metadata, consumers, migrations, handlers,
-      evaluations);
+      uncommitted);
   }
 
   private void replaceState(StateStore store, ServiceMetadata nextMetadata) {
@@ -78,14 +78,14 @@ final class TransactionalServiceStateMachine<S, E> extends AbstractServiceStateM
     if (detectsChangedCopies) {
       store.detectChangedCopies();
     }
-    evaluations = new PendingEvaluations(store, metadata, service.keptBytes());
-    evaluator = new LeaderCommandExecutor<>(service, store, metadata, consumers, migrations, handlers, evaluations);
+    uncommitted = new UncommittedState(store, metadata, service.keptBytes());
+    evaluator = new LeaderCommandExecutor<>(service, store, metadata, consumers, migrations, handlers, uncommitted);
   }
 
   @Override
   Object state() {
     requireState();
-    return evaluations.committedState().state();
+    return uncommitted.committedState().state();
   }
 
   private void requireState() {
@@ -102,7 +102,7 @@ final class TransactionalServiceStateMachine<S, E> extends AbstractServiceStateM
   @Override
   long checksumOfState(ToLongBiFunction<TypeSerializer, Object> checksum) {
     requireState();
-    StateStore store = evaluations.committedState();
+    StateStore store = uncommitted.committedState();
     return store.serialize(state -> checksum.applyAsLong(store.stateSerializer(), state));
   }
 
@@ -141,11 +141,11 @@ final class TransactionalServiceStateMachine<S, E> extends AbstractServiceStateM
   public void versionReached(int version) {
     requireVersion(version);
     // the new version may decode the same writes differently
-    evaluations.discard();
+    uncommitted.discard();
     metadata.version(version);
     metadata.resumeTimers();
     if (version == service.version()) {
-      evaluations.committedState().removedFields().forget();
+      uncommitted.committedState().removedFields().forget();
     }
   }
 
@@ -187,7 +187,7 @@ final class TransactionalServiceStateMachine<S, E> extends AbstractServiceStateM
 
   @Override
   public long heapBytes() {
-    return evaluations.heapBytes();
+    return uncommitted.heapBytes();
   }
 
   @Override
@@ -197,11 +197,11 @@ final class TransactionalServiceStateMachine<S, E> extends AbstractServiceStateM
 
   @Override
   public boolean releaseDeleted() {
-    return evaluations.releaseRemoved();
+    return uncommitted.releaseRemoved();
   }
 
   @Override
-  public boolean hasDueTimer(long clusterMillis, long arrivedAt) {
+  public boolean hasOwnWork(long clusterMillis, long arrivedAt) {
     long now = Math.max(clusterMillis, metadata.time());
     commandArrivedAt = arrivedAt < clusterMillis ? arrivedAt : now;
     return migrations.isFirstStepDue(metadata, now) || evaluator.nextTimer(now, commandArrivedAt) != null;
@@ -214,7 +214,7 @@ final class TransactionalServiceStateMachine<S, E> extends AbstractServiceStateM
 
   @Override
   long earliestTimer() {
-    return evaluations.timers().earliestCommitted();
+    return uncommitted.timers().earliestCommitted();
   }
 
   @Override
@@ -228,7 +228,7 @@ final class TransactionalServiceStateMachine<S, E> extends AbstractServiceStateM
     }
     TimerQueue.Due timer = Objects.requireNonNull(
       evaluator.nextTimer(metadata.time(), Math.min(metadata.time(), commandArrivedAt)));
-    return pendingWork.decodeTimer(timer.key(), evaluations.timers().timer(timer.key()).orElseThrow())
+    return pendingWork.decodeTimer(timer.key(), uncommitted.timers().timer(timer.key()).orElseThrow())
       .map(scheduled -> evaluator.command(() -> scheduled, () -> Buffer.buffer(timer.toString()), timer, maxBytes))
       .orElseGet(() -> evaluator.retryLater(timer,
         new RetryLater(OverloadCause.UPGRADE, "this code cannot read the scheduled command")));
@@ -240,13 +240,18 @@ final class TransactionalServiceStateMachine<S, E> extends AbstractServiceStateM
   }
 
   @Override
-  public boolean hasEvaluations() {
-    return evaluations.hasWritesInState();
+  public int uncommittedTransactions() {
+    return uncommitted.transactions();
   }
 
   @Override
-  public void discardEvaluations() {
-    evaluations.discard();
+  public boolean hasUncommittedWrites() {
+    return uncommitted.hasWritesInState();
+  }
+
+  @Override
+  public void discardUncommitted() {
+    uncommitted.discard();
   }
 
   @Override
@@ -332,14 +337,14 @@ final class TransactionalServiceStateMachine<S, E> extends AbstractServiceStateM
   @Override
   public void detectChangedCopies() {
     detectsChangedCopies = true;
-    evaluations.committedState().detectChangedCopies();
+    uncommitted.committedState().detectChangedCopies();
   }
 
   @Override
   public void applyWrites(long clusterMillis, byte[] writes, boolean distinctKeys) {
     requireSnapshotRead();
     try {
-      evaluations.apply(clusterMillis, writes, distinctKeys);
+      uncommitted.apply(clusterMillis, writes, distinctKeys);
     } catch (BrokenKeyException e) {
       throw incompatible(e);
     }
@@ -354,7 +359,7 @@ final class TransactionalServiceStateMachine<S, E> extends AbstractServiceStateM
     return ExceptionSafeCalls.call(() -> {
       requireState();
       return Future.succeededFuture(
-        Optional.of(ServiceStateSnapshot.begin(metadata, evaluations.committedState(), clusterId.get())));
+        Optional.of(ServiceStateSnapshot.begin(metadata, uncommitted.committedState(), clusterId.get())));
     });
   }
 
@@ -377,7 +382,7 @@ final class TransactionalServiceStateMachine<S, E> extends AbstractServiceStateM
     requireAttached();
     restoring = true;
     unreadSnapshot = Optional.empty();
-    evaluations.committedState().closeSnapshot();
+    uncommitted.committedState().closeSnapshot();
     replaceState(service.newStore(), new ServiceMetadata());
     StateStore next = service.newStore();
     boolean mayConvert = conversionAllowed;

@@ -158,7 +158,7 @@ public final class Envelope implements EntryPayload {
     return command;
   }
 
-  boolean isPlain() {
+  public boolean isPlain() {
     return kind == PLAIN;
   }
 
@@ -176,7 +176,7 @@ public final class Envelope implements EntryPayload {
     return kind == KEYED;
   }
 
-  SessionId session() {
+  public SessionId session() {
     return session;
   }
 

@@ -22,43 +22,46 @@ public interface LeaderExecutedStateMachine extends StateMachine, MeasuredStateM
   void useLimits(HandlerLimits limits);
 
   /**
-   * Whether a scheduled command or the first step of a migration is due at that time, after the evaluations so far.
+   * Whether a scheduled command or the first step of a migration is due at that time, after the uncommitted writes.
    *
    * @param arrivedAt the cluster time at which the next command has arrived. It does not wait for a later timer that
    *                  another timer has scheduled
    */
-  boolean hasDueTimer(long clusterMillis, long arrivedAt);
+  boolean hasOwnWork(long clusterMillis, long arrivedAt);
 
-  /** Returns the status of the overdue and postponed timers. Not called during a batch of evaluations. */
+  /** Returns the status of the overdue and postponed timers. Not called during a batch. */
   TimerStatus timerStatus(long clusterMillis);
 
   /** Releases some of the memory of deleted data, and returns true if more is left. */
   boolean releaseDeleted();
 
   /**
-   * Runs the handler of a command on the applied state and the writes of the evaluations so far. Throws only if the
-   * state can no longer be trusted.
+   * Runs the handler of a command on the applied state and the uncommitted writes. Throws only if the state
+   * can no longer be trusted.
    *
-   * @param command empty for the work that {@link #hasDueTimer} has announced
+   * @param command empty for the work that {@link #hasOwnWork} has announced
    * @param maxBytes the limit for the result and the writes together
    * @param hasTime returns false once a migration step should end
    */
   CommandHandlerOutcome evaluate(long clusterMillis, Optional<Buffer> command, int maxBytes, BooleanSupplier hasTime);
 
   /**
-   * Called before the end of the event loop task that made evaluations. Their writes may stay in the state until their
-   * entries are applied, but only later handlers see them.
+   * Called before the end of the event loop task that has evaluated transactions. Their writes may stay in the state
+   * until their entries are applied, but only later handlers see them.
    */
   void endBatch();
 
-  /**
-   * True if there are evaluations whose entries are not applied, and their writes are still in the state. If they are
-   * not, for example after a query, the next batch must wait until those entries are applied.
-   */
-  boolean hasEvaluations();
+  /** The number of transactions that were evaluated, and are neither applied nor discarded. */
+  int uncommittedTransactions();
 
-  /** Undoes and forgets the evaluations whose entries are not applied. */
-  void discardEvaluations();
+  /**
+   * True if there are uncommitted transactions, and their writes are still in the state. If the writes are not, for
+   * example after a query, the next batch must wait until their entries are applied.
+   */
+  boolean hasUncommittedWrites();
+
+  /** Undoes and forgets the uncommitted transactions. */
+  void discardUncommitted();
 
   /**
    * Applies the writes of a committed entry. Throws an {@link IllegalArgumentException} if they cannot be read.
@@ -81,7 +84,7 @@ public interface LeaderExecutedStateMachine extends StateMachine, MeasuredStateM
    */
   SchemaStatus schemaStatus();
 
-  /** Continues the search for data that this code cannot read. Not called during a batch of evaluations. */
+  /** Continues the search for data that this code cannot read. Not called during a batch. */
   UnreadableData findUnreadable(BooleanSupplier hasTime);
 
   /** Updates the indexes, and continues to build them while {@code mayBuild} returns true. Not called in a batch. */
@@ -91,7 +94,7 @@ public interface LeaderExecutedStateMachine extends StateMachine, MeasuredStateM
   List<String> warnings();
 
   /**
-   * Makes evaluations warn about a mutable value that a handler changes without putting it back. This check is slow.
+   * Makes transactions warn about a mutable value that a handler changes without putting it back. This check is slow.
    */
   void detectChangedCopies();
 
@@ -101,7 +104,7 @@ public interface LeaderExecutedStateMachine extends StateMachine, MeasuredStateM
   /** The id of the cluster that has emitted an event. It is not the current id if the event was in a backup. */
   String clusterOfEvent(long number);
 
-  /** The state of its consumers and migrations. Not called during a batch of evaluations. */
+  /** The state of its consumers and migrations. Not called during a batch. */
   PendingBackgroundWork backgroundWork(long clusterMillis);
 
   /**

@@ -88,7 +88,7 @@ class LimitedTimersTest {
   private void pass(long millis) {
     now += millis;
     leader.pass(millis);
-    while (leader.machine.hasDueTimer(now, now)) {
+    while (leader.machine.hasOwnWork(now, now)) {
       leader.commitTimer();
     }
   }

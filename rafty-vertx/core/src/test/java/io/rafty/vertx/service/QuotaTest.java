@@ -83,7 +83,7 @@ class QuotaTest {
     limits.headroomWithReserve = 0;
     assertTrue(service.leader.commitTimer().rejection().isPresent());
     assertEquals(1, service.leader.machine.timerStatus(0).postponed());
-    assertFalse(service.leader.machine.hasDueTimer(0, 0));
+    assertFalse(service.leader.machine.hasOwnWork(0, 0));
 
     service.script((state, step) -> step.schedule("c", Duration.ZERO, new ScriptedService.Run()));
     assertEquals(OverloadCause.QUOTA, commit().rejection().orElseThrow().overloadCause());
@@ -95,7 +95,7 @@ class QuotaTest {
     limits.headroomWithReserve = 1;
     service.leader.pass(100);
     service.script((state, step) -> state.archive.put(7, user(0)));
-    assertTrue(service.leader.machine.hasDueTimer(100, 100));
+    assertTrue(service.leader.machine.hasOwnWork(100, 100));
     service.leader.commitTimer();
     assertEquals(Set.of(7), service.leader.state().archive.keySet());
     assertEquals(new TimerStatus(0, 0, ""), service.leader.machine.timerStatus(100));

@@ -129,7 +129,7 @@ class RandomIndexesTest {
   private void play(int rounds) {
     for (int round = 0; round < rounds; round++, roundsWithoutLookups--) {
       int action = random.nextInt(22);
-      if (action < 11 && (inFlight.isEmpty() || leader.machine.hasEvaluations())) {
+      if (action < 11 && (inFlight.isEmpty() || leader.machine.hasUncommittedWrites())) {
         evaluate();
       } else if (action < 16 && !inFlight.isEmpty()) {
         follower.apply(leader.apply(inFlight.remove()));
@@ -151,7 +151,7 @@ class RandomIndexesTest {
 
   private void discard() {
     inFlight.clear();
-    leader.machine.discardEvaluations();
+    leader.machine.discardUncommitted();
   }
 
   /** The indexes are built one after the other, so this many steps may end within any of them. */

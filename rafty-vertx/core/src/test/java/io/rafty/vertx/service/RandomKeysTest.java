@@ -305,7 +305,7 @@ class RandomKeysTest {
         assertEquals(Invalid.class, outcome.bug().orElseThrow().cause().getClass());
       }
     }
-    leader.machine.discardEvaluations();
+    leader.machine.discardUncommitted();
     assertEqualsModel(leader);
     if (random.nextInt(8) == 0) {
       return List.of();

@@ -109,7 +109,7 @@ class RandomTransactionsTest {
         assertInstanceOf(RandomHandler.Abort.class, outcome.bug().orElseThrow().cause());
       }
     }
-    leader.machine.discardEvaluations();
+    leader.machine.discardUncommitted();
     assertEqualsModel(leader);
     if (random.nextInt(8) == 0) {
       return List.of();

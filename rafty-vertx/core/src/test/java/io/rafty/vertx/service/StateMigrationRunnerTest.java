@@ -135,7 +135,7 @@ class StateMigrationRunnerTest {
   @Test
   void aMigrationLocksOnlyItsOwnCollectionsAndResumesOnAnotherServer() {
     Replica<Shop> first = upgraded(indexing, 5000);
-    assertTrue(first.machine.hasDueTimer(0, 0), "the first step precedes all commands");
+    assertTrue(first.machine.hasOwnWork(0, 0), "the first step precedes all commands");
     assertEquals(List.of("total"), available(first));
     first.commitBackground(9);
     assertEquals(10, first.state().total.get());
@@ -178,14 +178,14 @@ class StateMigrationRunnerTest {
     assertTrue(replica.commitTimer().rejection().isPresent());
     replica.commitTimer();
     assertEquals(List.of("note"), replica.state().notes);
-    assertFalse(replica.machine.hasDueTimer(0, 0));
+    assertFalse(replica.machine.hasOwnWork(0, 0));
     assertEquals(1000, replica.machine.nextAlarm().orElseThrow().clusterMillis(), "the first retry");
 
     runUntilIdle(replica);
-    assertTrue(replica.machine.hasDueTimer(0, 0));
+    assertTrue(replica.machine.hasOwnWork(0, 0));
     replica.commitTimer();
     assertEquals("late", replica.state().orders.get(-1L));
-    assertFalse(replica.machine.hasDueTimer(0, 0));
+    assertFalse(replica.machine.hasOwnWork(0, 0));
   }
 
   @Test

@@ -140,7 +140,7 @@ class StatementLimitTest {
     service.run((state, step) -> IntStream.range(0, 100)
       .forEach(each -> step.schedule("t" + each, Duration.ZERO, new ScriptedService.Run())));
     service.script((state, step) -> loop(() -> !state.queue.isEmpty()));
-    while (service.leader.machine.hasDueTimer(0, 0)) {
+    while (service.leader.machine.hasOwnWork(0, 0)) {
       service.leader.commitTimer();
     }
     assertTrue(limits.now < 2 * 5200, limits.now + " ms");

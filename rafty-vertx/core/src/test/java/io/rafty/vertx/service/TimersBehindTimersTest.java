@@ -73,7 +73,7 @@ class TimersBehindTimersTest {
   private void pass(long millis) {
     now += millis;
     leader.pass(millis);
-    while (leader.machine.hasDueTimer(now, now)) {
+    while (leader.machine.hasOwnWork(now, now)) {
       leader.commitTimer();
     }
   }

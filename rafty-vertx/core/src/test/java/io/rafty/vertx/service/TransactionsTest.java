@@ -290,11 +290,11 @@ class TransactionsTest {
     handler = (shop, step) -> step.schedule("bell", Duration.ofMillis(5), new Run());
     leader.commit(new Run());
     leader.pass(5);
-    assertTrue(leader.restored().machine.hasDueTimer(5, 5));
+    assertTrue(leader.restored().machine.hasOwnWork(5, 5));
     handler = (shop, step) -> shop.queue.remove();
 
     assertTrue(leader.commitTimer().bug().orElseThrow().command().contains("'bell'"));
-    assertFalse(leader.machine.hasDueTimer(5, 5));
+    assertFalse(leader.machine.hasOwnWork(5, 5));
   }
 
   @Test

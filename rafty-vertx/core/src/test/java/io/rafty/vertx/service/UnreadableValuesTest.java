@@ -200,10 +200,10 @@ class UnreadableValuesTest {
     assertTrue(report(server).isPresent());
     hotel.script((state, step) -> state.bookings.get("old"));
     assertTrue(server.commitTimer().rejection().isPresent());
-    assertFalse(server.machine.hasDueTimer(0, 0));
+    assertFalse(server.machine.hasOwnWork(0, 0));
     commit(server, state -> state.bookings.clear());
     assertEquals(Optional.empty(), report(server));
-    assertTrue(server.machine.hasDueTimer(0, 0));
+    assertTrue(server.machine.hasOwnWork(0, 0));
   }
 
   @Test

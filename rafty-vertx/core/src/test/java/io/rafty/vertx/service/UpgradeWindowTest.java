@@ -144,10 +144,10 @@ class UpgradeWindowTest {
       Replica<Shop> server = shop.leader.restored();
       shop.script((state, step) -> handler.accept(state));
       assertTrue(server.commitTimer().rejection().isPresent());
-      assertFalse(server.machine.hasDueTimer(0, 0));
+      assertFalse(server.machine.hasOwnWork(0, 0));
       server.machine.versionReached(2);
       server.commitBackground(Integer.MAX_VALUE);
-      assertTrue(server.machine.hasDueTimer(0, 0));
+      assertTrue(server.machine.hasOwnWork(0, 0));
       CommandHandlerOutcome outcome = server.commitTimer();
       assertTrue(outcome.rejection().isEmpty() && outcome.refusal().isEmpty());
     }

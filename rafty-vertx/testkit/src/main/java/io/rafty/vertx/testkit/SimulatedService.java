@@ -55,8 +55,8 @@ final class SimulatedService extends SimulatedStateMachine implements LeaderExec
   }
 
   @Override
-  public boolean hasDueTimer(long clusterMillis, long arrivedAt) {
-    return get("the timers", own -> own.hasDueTimer(clusterMillis, arrivedAt));
+  public boolean hasOwnWork(long clusterMillis, long arrivedAt) {
+    return get("the timers", own -> own.hasOwnWork(clusterMillis, arrivedAt));
   }
 
   @Override
@@ -86,13 +86,18 @@ final class SimulatedService extends SimulatedStateMachine implements LeaderExec
   }
 
   @Override
-  public boolean hasEvaluations() {
-    return get("the evaluations in flight", LeaderExecutedStateMachine::hasEvaluations);
+  public int uncommittedTransactions() {
+    return get("the uncommitted transactions", LeaderExecutedStateMachine::uncommittedTransactions);
   }
 
   @Override
-  public void discardEvaluations() {
-    run("undoing the evaluations", LeaderExecutedStateMachine::discardEvaluations);
+  public boolean hasUncommittedWrites() {
+    return get("the uncommitted writes", LeaderExecutedStateMachine::hasUncommittedWrites);
+  }
+
+  @Override
+  public void discardUncommitted() {
+    run("undoing the uncommitted writes", LeaderExecutedStateMachine::discardUncommitted);
   }
 
   @Override

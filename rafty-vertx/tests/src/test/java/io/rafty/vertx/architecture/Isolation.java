@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 final class Isolation {
 
   private static final String SERVICE = Uses.ROOT + ".service.";
-  private static final String EVALUATIONS = SERVICE + "PendingEvaluations";
+  private static final String UNCOMMITTED = SERVICE + "UncommittedState";
   private static final String STORE = SERVICE + "state.StateStore";
   private static final String WITHDRAWAL = "committedState";
   /** The methods for consumers, the change feed, the status and alarms. */
@@ -30,22 +30,22 @@ final class Isolation {
 
   static Stream<ArchRule> rules() {
     return Stream.of(
-      methods().that(describe("undo all entries on trial", (JavaMethod method) -> method.getMethodCallsFromSelf()
+      methods().that(describe("undo all uncommitted writes", (JavaMethod method) -> method.getMethodCallsFromSelf()
           .stream().anyMatch(call -> call.getTargetOwner().getName().equals(STORE)
             && call.getName().equals("undoAll"))))
-        .should().haveFullName(EVALUATIONS + "." + WITHDRAWAL + "()").as("one method withdraws the evaluations"),
+        .should().haveFullName(UNCOMMITTED + "." + WITHDRAWAL + "()").as("one method withdraws those writes"),
       methods().that().haveRawReturnType(STORE).and().areDeclaredInClassesThat().haveNameMatching(
-          SERVICE + "(PendingEvaluations|LeaderCommandExecutor|TransactionAdmission|\\w+StateMachine)")
+          SERVICE + "(UncommittedState|LeaderCommandExecutor|TransactionAdmission|\\w+StateMachine)")
         .should().haveName(WITHDRAWAL).as("only that method returns the state"),
       fields().that().haveRawType(STORE).and().areDeclaredInClassesThat().resideInAPackage(Uses.ROOT + ".service")
         .should().bePrivate().andShould().beDeclaredInClassesThat().haveNameMatching(
-          SERVICE + "(PendingEvaluations|LeaderCommandExecutor|TransactionAdmission|StateMigrationRunner.*"
+          SERVICE + "(UncommittedState|LeaderCommandExecutor|TransactionAdmission|StateMigrationRunner.*"
             + "|MigrationCursor)")
-        .as("besides that method, only the evaluations hold the state, and not queries, snapshots or digests"),
+        .as("besides that method, only the transactions hold the state, and not queries, snapshots or digests"),
       methods().that(describe("observe a service", (JavaMethod method) -> OBSERVERS.contains(method.getName())
           && method.getOwner().getName().endsWith("ServiceStateMachine")))
         .should(not(be(describe("withdrawing", (JavaMethod method) -> withdraws(method, new HashSet<>())))))
-        .as("consumers, the change feed, the status and alarms do not withdraw the evaluations"));
+        .as("consumers, the change feed, the status and alarms do not withdraw uncommitted writes"));
   }
 
   private static boolean withdraws(JavaCodeUnit method, Set<JavaCodeUnit> visited) {

@@ -114,6 +114,8 @@ final class Layers {
     new Row(".http.RouteService", ".node.admission.QueuedAnswer"),
     // a route that has sent a command must not respond that nothing was changed
     new Row(".service.(ServiceNode|HttpResponseWriter)", ".http.exchange.RouteCommands"),
+    // they check the order of transactions
+    new Row(".service.UncommittedState .service.state.StorePhase", ".protocol.raft.Invariant"),
     // the only class that asks the JVM about its garbage collections
     new Row(".options.JvmHeapMeter", "java.lang.management.*"),
     // they prepare the routers of a node

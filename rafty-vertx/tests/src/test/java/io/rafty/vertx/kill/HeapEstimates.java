@@ -77,7 +77,7 @@ final class HeapEstimates {
       measure(shape, machine, number -> {
         byte[] writes = machine.evaluate(0, Optional.of(SERVICE.commands().encode(new Fill(shape, 100))), 1 << 20,
           () -> true).writes();
-        machine.discardEvaluations();
+        machine.discardUncommitted();
         machine.applyWrites(0, writes, true);
       });
     }

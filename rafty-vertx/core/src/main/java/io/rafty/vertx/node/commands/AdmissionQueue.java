@@ -10,41 +10,32 @@ import io.vertx.core.Completable;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The commands of a leader that cannot enter its log yet, in their order. They wait while the log has enough work for
- * the state machine, and while the event loop has no time for them. The commands of a
- * {@link CommandEvaluator} also wait until that is ready.
+ * the state machine, and while the event loop has no time for them. Commands whose handlers run on the leader also
+ * wait until the {@link UncommittedTransactions} allow that.
  */
 final class AdmissionQueue {
 
   private final NodeContext context;
   private final RaftCore core;
   private final LeaderAppendBatch batch;
+  private final UncommittedTransactions transactions;
   private final BulkWork work;
   private final ResentCommandDeduplicator resent = new ResentCommandDeduplicator();
   private final Deque<Waiting> queue = new ArrayDeque<>();
   /** Commands whose entries were void, in their order. They come before the queue. */
   private final Deque<Waiting> voided = new ArrayDeque<>();
-  private @Nullable CommandEvaluator evaluator;
 
-  AdmissionQueue(NodeContext context, RaftCore core, LeaderAppendBatch batch) {
+  AdmissionQueue(NodeContext context, RaftCore core, LeaderAppendBatch batch, UncommittedTransactions transactions) {
     this.context = context;
     this.core = core;
     this.batch = batch;
+    this.transactions = transactions;
     this.work = batch.work();
-  }
-
-  void evaluateWith(CommandEvaluator ofServices) {
-    evaluator = ofServices;
-  }
-
-  private CommandEvaluator evaluator() {
-    return Objects.requireNonNull(evaluator);
   }
 
   int size() {
@@ -54,7 +45,7 @@ final class AdmissionQueue {
   /** Adds commands to the batch or, if they must wait, to the queue. Rejects those that have too little time left. */
   void submit(long now, List<CommandBatcher.Command> commands) {
     for (CommandBatcher.Command command : commands) {
-      if (size() > 0 || evaluator().evaluatesAny() || !work.hasTime() || !batch.hasRoom()
+      if (size() > 0 || transactions.evaluatesAny() || !work.hasTime() || !batch.hasRoom()
         || Deadlines.isTooLate(context.options(), command.deadline() - now, 0)) {
         enqueue(now, command);
         continue;
@@ -95,7 +86,7 @@ final class AdmissionQueue {
   /** True if a waiting command can go on, or must be rejected. */
   boolean isDue(long now) {
     return size() > 0 && (!core.isLeader() || now >= deadline()
-      || (!work.isWaiting() && batch.hasRoom() && (!evaluator().evaluatesAny() || canEvaluate())));
+      || (!work.isWaiting() && batch.hasRoom() && (!transactions.evaluatesAny() || canEvaluate())));
   }
 
   /** True if commands wait because the event loop has had no time for them. */
@@ -108,7 +99,7 @@ final class AdmissionQueue {
    * return to this queue first, so that no later command overtakes them.
    */
   private boolean canEvaluate() {
-    return evaluator().isReady() && (voided.isEmpty() || evaluator().isCaughtUp());
+    return transactions.isReady() && (voided.isEmpty() || transactions.isCaughtUp());
   }
 
   /**
@@ -125,7 +116,7 @@ final class AdmissionQueue {
     if (size() == 0) {
       return;
     }
-    while (!voided.isEmpty() && (evaluator().isCaughtUp() || now >= deadline())) {
+    while (!voided.isEmpty() && (transactions.isCaughtUp() || now >= deadline())) {
       queue.addFirst(voided.removeLast());
     }
     try {
@@ -134,21 +125,21 @@ final class AdmissionQueue {
         more = releaseFirst(work.now());
       }
     } finally {
-      evaluator().endBatch();
+      transactions.endBatch();
     }
   }
 
   /** Returns false if the first command must wait. */
   private boolean releaseFirst(long now) {
     Waiting first = queue.element();
-    boolean evaluated = evaluator().evaluates(first.command.envelope().machine());
+    boolean evaluated = transactions.evaluates(first.command.envelope().machine());
     long estimate = batch.hasRoom() ? batch.estimatedMillis() : 0;
     // a late command that is urgent is not rejected, and enters the log even if the log has no room
     boolean overdue = Deadlines.isTooLate(context.options(), first.command.deadline() - now, estimate);
     if (overdue && rejectIfLate(first.command, now, first.since, estimate)) {
       queue.remove();
       work.spend(1, 0);
-    } else if ((!overdue && !batch.hasRoom()) || (evaluated && !evaluator().isReady())) {
+    } else if ((!overdue && !batch.hasRoom()) || (evaluated && !transactions.isReady())) {
       return false;
     } else if (!batch.admits(first.command)) {
       work.spend(1, queue.remove().command.envelope().length());
@@ -165,19 +156,19 @@ final class AdmissionQueue {
   /** Returns true if the command is rejected, because it is not urgent, and has too little time left. */
   private boolean rejectIfLate(CommandBatcher.Command command, long now, long since, long estimatedMillis) {
     long left = command.deadline() - now;
-    boolean evaluated = evaluator().evaluates(command.envelope().machine());
+    boolean evaluated = transactions.evaluates(command.envelope().machine());
     if (!Deadlines.isTooLate(context.options(), left, estimatedMillis)
       || (!evaluated && context.machine().isUrgent(command.envelope()))) {
       return false;
     }
-    batch.reject(command, (evaluated ? evaluator().whyDelayed(now, since) : Optional.<RejectedException>empty())
+    batch.reject(command, (evaluated ? transactions.whyDelayed(now, since) : Optional.<RejectedException>empty())
       .orElseGet(() -> Deadlines.tooLate(context.options(), left)));
     return true;
   }
 
   private void evaluate(long now, Waiting first) {
     try {
-      if (evaluator().evaluate(now, first.command.envelope(), first.since, first.command.deadline(), first, batch)) {
+      if (transactions.evaluate(now, first.command.envelope(), first.since, first.command.deadline(), first, batch)) {
         queue.remove();
       }
     } catch (RejectedException later) {

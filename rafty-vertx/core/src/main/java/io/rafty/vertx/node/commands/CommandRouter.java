@@ -55,6 +55,7 @@ public final class CommandRouter implements NodeLoopParticipant, RequestTable.Pe
   private final Proposals proposals;
   private final LeaderAppendBatch batch;
   private final AdmissionQueue queue;
+  private final UncommittedTransactions transactions;
   private final ClusterTime clusterTime = new ClusterTime();
   private final Map<String, RequestTable> tables = new HashMap<>();
   /**
@@ -85,7 +86,8 @@ public final class CommandRouter implements NodeLoopParticipant, RequestTable.Pe
     this.logBacklog = new LogBacklog(options, stopwatch);
     this.batcher = new CommandBatcher(busyLeaders, options, new GroupCommitDelay(context.env()));
     this.batch = new LeaderAppendBatch(context, core, limits, logBacklog, proposals, quota);
-    this.queue = new AdmissionQueue(context, core, batch);
+    this.transactions = new UncommittedTransactions(context, core);
+    this.queue = new AdmissionQueue(context, core, batch, transactions);
     this.operations = new RequestTable(StateMachines.UNNAMED, context, limits, this);
     this.readIndexes = new RequestTable(StateMachines.UNNAMED, context, limits, this);
   }
@@ -267,9 +269,8 @@ public final class CommandRouter implements NodeLoopParticipant, RequestTable.Pe
     return clusterTime.estimate(context.now() + context.env().skipped(), machine.commands(), machine.time());
   }
 
-  /** Sets the evaluator that turns the commands of services into entries. Called before the first command. */
-  public void evaluateWith(CommandEvaluator evaluator) {
-    queue.evaluateWith(evaluator);
+  public UncommittedTransactions transactions() {
+    return transactions;
   }
 
   /**
@@ -368,6 +369,7 @@ public final class CommandRouter implements NodeLoopParticipant, RequestTable.Pe
 
   @Override
   public void turn(Ready ready) {
+    transactions.watchLeadership();
     batcher.observe(core.isWriting(), queue.size() + proposals.size());
     if (limits.areEntriesTight()) {
       core.releaseEntries();

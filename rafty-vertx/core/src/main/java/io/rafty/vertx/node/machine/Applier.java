@@ -272,6 +272,7 @@ public final class Applier implements NodeLoopParticipant {
       busy = false;
       feed.serve();
       failIfOutdated();
+      commands.transactions().applied();
       services.applied();
       advance();
     }
@@ -439,6 +440,7 @@ public final class Applier implements NodeLoopParticipant {
     failIfOutdated();
     alarms.look();
     survey.look();
+    commands.transactions().applied();
     services.applied();
     feed.serve();
     endBatch();

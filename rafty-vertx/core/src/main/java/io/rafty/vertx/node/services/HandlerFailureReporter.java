@@ -3,6 +3,7 @@ package io.rafty.vertx.node.services;
 import io.rafty.vertx.conditions.HealthConditionKind;
 import io.rafty.vertx.conditions.HealthConditions;
 import io.rafty.vertx.node.NodeContext;
+import io.rafty.vertx.node.commands.TransactionListener;
 import io.rafty.vertx.node.events.Instrumentation;
 import io.rafty.vertx.transaction.CommandHandlerOutcome;
 import java.util.HashMap;
@@ -12,7 +13,7 @@ import java.util.Map;
 import java.util.Set;
 
 /** Reports the exceptions and warnings of handlers as log messages and meters, once their entries are committed. */
-final class HandlerFailureReporter {
+final class HandlerFailureReporter implements TransactionListener {
 
   /** A bug in a frequent command must not flood the log. The meter counts all failures. */
   private static final int STACK_TRACES_PER_SECOND = 10;
@@ -37,6 +38,12 @@ final class HandlerFailureReporter {
     this.conditions = conditions;
   }
 
+  @Override
+  public void committedWithProblem(String machine, CommandHandlerOutcome outcome) {
+    outcome.bug().ifPresent(bug -> failed(machine, bug));
+    warn(outcome.warnings());
+  }
+
   private void commandFailed(CommandHandlerOutcome.Bug bug) {
     instrumentation.handlerFailed();
     long now = context.now();
@@ -50,7 +57,7 @@ final class HandlerFailureReporter {
   }
 
   /** Logs each warning once. */
-  void warn(List<CommandHandlerOutcome.Warning> warnings) {
+  private void warn(List<CommandHandlerOutcome.Warning> warnings) {
     for (int i = 0; i < warnings.size(); i++) {
       if (warnings.get(i).discarded()) {
         instrumentation.writeDiscarded();
@@ -62,7 +69,7 @@ final class HandlerFailureReporter {
   }
 
   /** Reports the failure of a handler. The failure of a timer also sets a condition, because no caller learns of it. */
-  void failed(String machine, CommandHandlerOutcome.Bug bug) {
+  private void failed(String machine, CommandHandlerOutcome.Bug bug) {
     commandFailed(bug);
     if (!bug.ofTimer()) {
       return;

@@ -16,7 +16,6 @@ import java.util.Optional;
 /** Everything that a node does for its services, as one participant of its loop. */
 public final class Services implements NodeLoopParticipant {
 
-  private final TransactionPipeline transactions;
   private final HandlerFailureReporter failures;
   private final HandlerMonitor handlers;
   private final List<BackgroundWorkDriver> tasks;
@@ -31,7 +30,6 @@ public final class Services implements NodeLoopParticipant {
                   StateQuota quota, HealthConditions conditions, Instrumentation instrumentation,
                   Inspection inspection) {
     this.failures = new HandlerFailureReporter(context, instrumentation, conditions);
-    this.transactions = new TransactionPipeline(context, core, failures);
     this.handlers = new HandlerMonitor(context, core, conditions, instrumentation, quota, commands::timeForQueries);
     this.tasks = context.machines().transactional().keySet().stream()
       .map(name -> new BackgroundWorkDriver(context, core, commands, conditions, instrumentation, name)).toList();
@@ -42,7 +40,7 @@ public final class Services implements NodeLoopParticipant {
     this.saveCheck = new UnsavableStateCheck(context, snapshots);
     this.snapshots = snapshots;
     this.quota = quota;
-    commands.evaluateWith(transactions);
+    commands.transactions().reportTo(failures);
   }
 
   /** Decides, within the survey of the members' versions, which schemas are recorded. */
@@ -52,7 +50,6 @@ public final class Services implements NodeLoopParticipant {
 
   /** Called after a batch of entries was applied, or a snapshot was restored. */
   public void applied() {
-    transactions.applied();
     quota.stateChanged();
     storedData.applied();
     indexes.forEach(IndexMaintainer::look);
@@ -82,12 +79,11 @@ public final class Services implements NodeLoopParticipant {
 
   @Override
   public void turn(Ready ready) {
-    transactions.watchLeadership();
   }
 
   @Override
   public void tick(long now) {
-    if (!transactions.evaluatesAny()) {
+    if (tasks.isEmpty()) {
       return;
     }
     tasks.forEach(BackgroundWorkDriver::look);

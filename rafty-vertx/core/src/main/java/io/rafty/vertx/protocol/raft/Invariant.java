@@ -8,7 +8,12 @@ public final class Invariant {
 
   public static void check(boolean holds, String invariant, long left, long right) {
     if (!holds) {
-      throw new IllegalStateException("broken invariant: " + invariant + ": " + left + " and " + right);
+      throw broken(invariant + ": " + left + " and " + right);
     }
+  }
+
+  /** The exception for an invariant that does not hold. */
+  public static IllegalStateException broken(String invariant) {
+    return new IllegalStateException("broken invariant: " + invariant);
   }
 }

@@ -34,19 +34,19 @@ final class ServiceMutations {
       Mutation.edits("Transactions have counted ids, and a leader does not wait for earlier entries", "Transactions",
         List.of(new MutatedSources.Edit("session/ManagedStateMachine", "lastTransaction = index;",
           "lastTransaction++;"),
-          new MutatedSources.Edit("session/TransactionChain", "predecessors.put(service, index);",
-            "predecessors.put(service, predecessor + 1);"),
-          new MutatedSources.Edit("node/services/TransactionPipeline", "return core.appliedState().failedAt() > 0",
+          new MutatedSources.Edit("node/commands/UncommittedTransactions", "machine.newest = batch.nextIndex();",
+            "machine.newest = predecessor + 1;"),
+          new MutatedSources.Edit("node/commands/UncommittedTransactions", "return core.appliedState().failedAt() > 0",
             "return core.appliedState().failedAt() >= 0")), TransactionRun.OUTCOMES).by(TransactionRun::run),
       edit("A transaction takes effect although the sessions have dropped its predecessor", "Transactions",
         "session/SessionMachine", "entry.predecessor() != slot.lastTransaction()", "false", TransactionRun.OUTCOMES)
         .by(TransactionRun::run),
       withoutWithdrawal("A query sees the writes of entries in flight",
-        new MutatedSources.Edit(MACHINE, "evaluations.committedState().state();", "evaluations.anyState().state();"),
-        new MutatedSources.Edit("service/LeaderCommandExecutor", "reads\n    pending.committedState();", "reads")),
+        new MutatedSources.Edit(MACHINE, "uncommitted.committedState().state();", "uncommitted.anyState().state();"),
+        new MutatedSources.Edit("service/LeaderCommandExecutor", "reads\n    uncommitted.committedState();", "reads")),
       withoutWithdrawal("A snapshot has the writes of entries in flight",
-        new MutatedSources.Edit(MACHINE, "(metadata, evaluations.committedState(),",
-          "(metadata, evaluations.anyState(),")),
+        new MutatedSources.Edit(MACHINE, "(metadata, uncommitted.committedState(),",
+          "(metadata, uncommitted.anyState(),")),
       edit("A failed call of a consumer counts as handled", "Consumers", "node/services/EventConsumerDispatcher",
         "if (cause == null) {", "if (true) {", BackgroundRun.CONSUMED).by(BackgroundRun::run),
       edit("A command waits for the timers that timers schedule", "Timers", "service/TimerQueue",
@@ -61,7 +61,7 @@ final class ServiceMutations {
   }
 
   private static Mutation withoutWithdrawal(String name, MutatedSources.Edit... edits) {
-    MutatedSources.Edit backDoor = new MutatedSources.Edit("service/PendingEvaluations", "boolean hasWritesInState() {",
+    MutatedSources.Edit backDoor = new MutatedSources.Edit("service/UncommittedState", "boolean hasWritesInState() {",
       "StateStore anyState() { return store; } boolean hasWritesInState() {");
     return Mutation.edits(name, "Transactions", Stream.concat(Stream.of(backDoor), Stream.of(edits)).toList(),
       TransactionRun.ISOLATION, TransactionRun.OUTCOMES).by(withMutatedService(TransactionRun.class));

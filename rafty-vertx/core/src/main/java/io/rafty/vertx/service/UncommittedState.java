@@ -1,5 +1,6 @@
 package io.rafty.vertx.service;
 
+import io.rafty.vertx.protocol.raft.Invariant;
 import io.rafty.vertx.service.state.StateChange;
 import io.rafty.vertx.service.state.StateStore;
 import java.util.ArrayDeque;
@@ -9,17 +10,18 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds the state of a service, and the evaluations whose entries are not applied yet. Their writes stay in the state,
- * so the leader need not undo and decode the writes, and the next batch need not wait for their commit.
+ * Holds the state of a service, and its uncommitted transactions. Their writes stay in the state, so the leader need
+ * not undo and decode the writes, and the next batch need not wait for their commit. The node decides when they are
+ * discarded, and checks that it knows each of them.
  *
  * <p>Readers get the state only from {@link #committedState}. The {@link ServiceMetadata} has only committed
  * values, except for the ids, the time and the position of a migration during a batch.
  */
-final class PendingEvaluations {
+final class UncommittedState {
 
   @SuppressWarnings("ArrayRecordComponent") // it is never compared
-  private record Evaluation(byte[] writes, StateChange change, List<ServiceMetadataChange> effects, long lastId,
-                            long time, long eventBytes) {
+  private record Transaction(byte[] writes, StateChange change, List<ServiceMetadataChange> effects, long lastId,
+                             long time, long eventBytes) {
   }
 
   /** The committed values that a batch changes. */
@@ -29,23 +31,23 @@ final class PendingEvaluations {
   private final StateStore store;
   private final ServiceMetadata metadata;
   private final long keptBytes;
-  private final PendingTimers timers;
-  /** The evaluations, oldest first. Each handler saw the applied state plus the writes of the evaluations before it. */
-  private final Deque<Evaluation> pending = new ArrayDeque<>();
+  private final UncommittedTimers timers;
+  /** The oldest is first. Each handler saw the applied state, plus the writes of the transactions before it. */
+  private final Deque<Transaction> transactions = new ArrayDeque<>();
   /** Null except during a batch. */
   private @Nullable Committed beforeBatch;
-  /** True if there are evaluations, but their writes are no longer in the state. */
+  /** True if there are transactions, but their writes are no longer in the state. */
   private boolean withdrawn;
   private long eventBytes;
 
-  PendingEvaluations(StateStore store, ServiceMetadata metadata, long keptBytes) {
+  UncommittedState(StateStore store, ServiceMetadata metadata, long keptBytes) {
     this.store = store;
     this.metadata = metadata;
     this.keptBytes = keptBytes;
-    this.timers = new PendingTimers(metadata);
+    this.timers = new UncommittedTimers(metadata);
   }
 
-  /** Returns the state without any uncommitted write. This is the only method that undoes the writes of evaluations. */
+  /** Returns the state without any uncommitted write. This is the only method that undoes those writes. */
   StateStore committedState() {
     if (beforeBatch != null) {
       throw new IllegalStateException("the committed state cannot be read while a handler runs");
@@ -56,34 +58,38 @@ final class PendingEvaluations {
     return store;
   }
 
-  boolean hasWritesInState() {
-    return !withdrawn && !pending.isEmpty();
+  int transactions() {
+    return transactions.size();
   }
 
-  PendingTimers timers() {
+  boolean hasWritesInState() {
+    return !withdrawn && !transactions.isEmpty();
+  }
+
+  UncommittedTimers timers() {
     return timers;
   }
 
-  /** The size of the pending events that consumers will need. */
+  /** The size of the uncommitted events that consumers will need. */
   long eventBytes() {
     return eventBytes;
   }
 
-  /** Called before each evaluation. */
+  /** Called before each transaction. */
   void advance(long clusterMillis) {
     if (withdrawn) {
-      throw new IllegalStateException("a handler would not see the writes of " + pending.size() + " earlier entries");
+      throw Invariant.broken("a handler sees the writes of the " + transactions.size() + " transactions before it");
     } else if (beforeBatch == null) {
       beforeBatch = new Committed(metadata.lastId(), metadata.time(), metadata.positions());
-      if (!pending.isEmpty()) {
-        metadata.reset(pending.getLast().lastId, Math.max(metadata.time(), pending.getLast().time));
+      if (!transactions.isEmpty()) {
+        metadata.reset(transactions.getLast().lastId, Math.max(metadata.time(), transactions.getLast().time));
       }
     }
     metadata.advance(clusterMillis);
   }
 
   /**
-   * Adds an evaluation whose writes are in the state, but not committed. Its effects on timers and migrations are
+   * Adds a transaction whose writes are in the state, but not committed. Its effects on timers and migrations are
    * applied now. Its other effects wait for the commit, because handlers cannot see events or consumers.
    */
   void add(byte[] writes, StateChange change, List<ServiceMetadataChange> effects, boolean byTimer,
@@ -100,7 +106,7 @@ final class PendingEvaluations {
       }
     }
     eventBytes += bytes;
-    pending.add(new Evaluation(writes, change, effects, metadata.lastId(), metadata.time(), bytes));
+    transactions.add(new Transaction(writes, change, effects, metadata.lastId(), metadata.time(), bytes));
   }
 
   /** Ends a batch, if there is one. The metadata then has its committed values again. */
@@ -117,11 +123,12 @@ final class PendingEvaluations {
   }
 
   /**
-   * Applies a committed entry. If its writes equal those of the oldest evaluation, that evaluation is committed. This
-   * is correct even if another leader logged the entry, because the same bytes have the same effect on the same state.
+   * Applies a committed entry. If its writes equal those of the oldest transaction, that transaction is committed.
+   * This is correct even if another leader logged the entry, because the same bytes have the same effect on the same
+   * state.
    */
   void apply(long clusterMillis, byte[] writes, boolean distinctKeys) {
-    Evaluation own = pending.peek();
+    Transaction own = transactions.peek();
     if (own == null || !Arrays.equals(own.writes, writes)) {
       discard();
       metadata.advance(clusterMillis);
@@ -136,8 +143,8 @@ final class PendingEvaluations {
     } else {
       store.commit(own.change, writes.length);
     }
-    pending.remove();
-    withdrawn &= !pending.isEmpty();
+    transactions.remove();
+    withdrawn &= !transactions.isEmpty();
     eventBytes -= own.eventBytes;
     for (ServiceMetadataChange effect : own.effects) {
       effect.timerKey().ifPresentOrElse(key -> timers.commit(key, effect), () -> effect.applyTo(metadata, keptBytes));
@@ -151,13 +158,13 @@ final class PendingEvaluations {
     return effects;
   }
 
-  /** Undoes and forgets all evaluations. */
+  /** Undoes and forgets all transactions. */
   void discard() {
     endBatch();
-    if (!pending.isEmpty()) {
+    if (!transactions.isEmpty()) {
       committedState();
       timers.discard();
-      pending.clear();
+      transactions.clear();
       withdrawn = false;
       eventBytes = 0;
     }

@@ -25,7 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** A leader that keeps its evaluations must never differ from a server that decodes each entry. */
-class PendingEvaluationsTest {
+class UncommittedStateTest {
 
   /** Its constructor changes some values each time they are read. */
   record Drifting(int value) {
@@ -62,7 +62,7 @@ class PendingEvaluationsTest {
       RandomHandler.run(state.tree, nested.seed);
       return null;
     })
-    .command(Flat.class, PendingEvaluationsTest::flat);
+    .command(Flat.class, UncommittedStateTest::flat);
 
   private final Replica<State> leader = new Replica<>(SERVICE);
   /** Evaluates each command alone, and then decodes its entry. */
@@ -119,7 +119,7 @@ class PendingEvaluationsTest {
         leader.machine.versionReached(1);
         model.machine.versionReached(1);
         log.clear();
-      } else if (action < 35 && (log.isEmpty() || leader.machine.hasEvaluations())) {
+      } else if (action < 35 && (log.isEmpty() || leader.machine.hasUncommittedWrites())) {
         evaluateBatch(random);
       } else if (action < 88) {
         commitOldest();
@@ -161,13 +161,13 @@ class PendingEvaluationsTest {
 
   private CommandHandlerOutcome commitOnModel(Command<?> command) {
     CommandHandlerOutcome outcome = model.evaluate(command);
-    model.machine.discardEvaluations();
+    model.machine.discardUncommitted();
     return model.apply(outcome);
   }
 
   private void applyEntryOfAnotherLeader(RandomGenerator random) {
     log.clear();
-    leader.machine.discardEvaluations();
+    leader.machine.discardUncommitted();
     leader.apply(commitOnModel(new Nested(random.nextLong())));
   }
 
@@ -184,14 +184,14 @@ class PendingEvaluationsTest {
   }
 
   private void assertSameStatus() {
-    boolean hadEvaluations = leader.machine.hasEvaluations();
+    boolean hadEvaluations = leader.machine.hasUncommittedWrites();
     assertEquals(model.machine.nextAlarm(), leader.machine.nextAlarm());
     assertEquals(model.machine.timerStatus(1L << 40), leader.machine.timerStatus(1L << 40));
     assertEquals(model.machine.changesAfter(0).result(), leader.machine.changesAfter(0).result());
     assertEquals(model.settledHeapBytes(), leader.settledHeapBytes());
     assertEquals(model.work(), leader.work());
     assertEquals(Optional.empty(), leader.machine.findUnreadable(() -> true).found());
-    assertEquals(hadEvaluations, leader.machine.hasEvaluations(), "the status has withdrawn the evaluations");
+    assertEquals(hadEvaluations, leader.machine.hasUncommittedWrites(), "the status has withdrawn the evaluations");
   }
 
   @Test

@@ -11,9 +11,9 @@ import org.jspecify.annotations.Nullable;
  * The timer changes that a leader has evaluated, but not applied yet. They are already in the {@link TimerQueue}, which
  * decides what the leader runs next. The {@link ServiceMetadata} contains only committed timers.
  */
-final class PendingTimers {
+final class UncommittedTimers {
 
-  /** The pending changes of one key. */
+  /** The uncommitted changes of one key. */
   private static final class Changes {
     private @Nullable Timer committed;
     private @Nullable Timer latest;
@@ -29,7 +29,7 @@ final class PendingTimers {
   private final TimerQueue queue;
   private final Map<String, Changes> changes = new LinkedHashMap<>();
 
-  PendingTimers(ServiceMetadata metadata) {
+  UncommittedTimers(ServiceMetadata metadata) {
     this.metadata = metadata;
     this.queue = metadata.timerQueue();
   }
@@ -40,7 +40,7 @@ final class PendingTimers {
     return changed == null ? metadata.timer(key) : Optional.ofNullable(changed.latest);
   }
 
-  /** An evaluation has set or removed the timer with that key. */
+  /** A transaction has set or removed the timer with that key. */
   void add(String key, ServiceMetadataChange effect, boolean byTimer) {
     Changes changed = changes.computeIfAbsent(key, first -> new Changes(metadata.timer(key).orElse(null)));
     Timer next = timerOf(effect);
