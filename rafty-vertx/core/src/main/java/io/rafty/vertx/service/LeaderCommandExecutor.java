@@ -3,6 +3,7 @@ package io.rafty.vertx.service;
 import io.rafty.vertx.CommandFailedException;
 import io.rafty.vertx.OverloadCause;
 import io.rafty.vertx.service.TimerQueue.Due;
+import io.rafty.vertx.service.TransactionAdmission.Transaction;
 import io.rafty.vertx.service.json.UnknownJsonNameException;
 import io.rafty.vertx.service.state.EarlyMoveException;
 import io.rafty.vertx.service.state.IndexFailedException;
@@ -24,6 +25,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -31,12 +33,16 @@ import org.jspecify.annotations.Nullable;
 /**
  * Runs command handlers on the leader, and turns their changes into the writes of log entries. Each transaction
  * joins the {@link UncommittedState}, so that the next handler sees it.
+ *
+ * <p>Commands, timers and the steps of migrations take the same way: {@link #begin}, {@link #handle}, and then {@link
+ * #keep} or, after any exception, {@link #abort}. They differ only in their checks, and in what a failure means.
  */
 final class LeaderCommandExecutor<S, E> {
 
   private static final Buffer NO_RESULT = Buffer.buffer();
 
-  private enum Use { COMMAND, ENCODING, QUERY }
+  /** Who uses the collections. A migration is exempt from the locks, which are its own. */
+  private enum Use { COMMAND, ENCODING, QUERY, MIGRATION }
 
   private final Service<S, E> service;
   private final StateStore store;
@@ -118,16 +124,15 @@ final class LeaderCommandExecutor<S, E> {
    */
   CommandHandlerOutcome command(Supplier<Command<?>> decoder, Supplier<Buffer> request, @Nullable Due timer,
                                 int maxBytes) {
-    int mark = store.mark();
-    long lastId = metadata.lastId();
+    Transaction transaction = begin(timer);
     String name = "a command";
     try {
       Command<?> command = decoder.get();
       name = command.getClass().getSimpleName();
-      return command instanceof BuiltInCommand builtIn ? runBuiltIn(builtIn) : run(command, request, timer, maxBytes);
+      return command instanceof BuiltInCommand builtIn ? runBuiltIn(transaction, builtIn)
+        : run(transaction, command, request, maxBytes);
     } catch (Throwable thrown) {
-      store.indexes().end();
-      undo(mark, lastId);
+      abort(transaction);
       if (thrown instanceof RetryLater later) {
         return retryLater(timer, later);
       } else if (thrown instanceof IndexNotReadyException) {
@@ -195,77 +200,109 @@ final class LeaderCommandExecutor<S, E> {
     return metadata.version() < service.version();
   }
 
-  private void undo(int mark, long lastId) {
-    store.undo(mark);
-    metadata.reset(lastId, metadata.time());
+  // The way of a transaction
+
+  private Transaction begin(@Nullable Due timer) {
+    return new Transaction(store.begin(), metadata.lastId(), timer, new ArrayList<>());
   }
 
-  private CommandHandlerOutcome runBuiltIn(BuiltInCommand command) {
-    if (command instanceof BuiltInCommand.RemoveConsumer removal) {
-      boolean had = metadata.positions().consumers().containsKey(removal.consumer());
-      return CommandHandlerOutcome.succeeded(Buffer.buffer(Boolean.toString(had)),
-        writesOf(List.of(consumers.remove(removal.consumer()))), List.of());
-    } else if (command instanceof BuiltInCommand.SkipEvent skip) {
-      List<ServiceMetadataChange> effects = consumers.skip(skip.consumer(), skip.event(), metadata).stream().toList();
-      return CommandHandlerOutcome.succeeded(JsonObject.of("skipped", !effects.isEmpty()).toBuffer(),
-        writesOf(effects), List.of());
-    }
-    long before = metadata.lastId();
-    metadata.reset(Math.max(before, ((BuiltInCommand.RaiseIds) command).floor()), metadata.time());
-    return CommandHandlerOutcome.succeeded(Buffer.buffer(Long.toString(metadata.lastId())), writesOf(before, List.of()),
-      List.of());
-  }
-
-  private Step<E> newStep(boolean scheduled) {
-    return new Step<>(service, metadata, scheduled, isUpgrading() ? store.warnings()::discarded : null,
-      store.statementLimit());
-  }
-
-  private CommandHandlerOutcome run(Command<?> command, Supplier<Buffer> request, @Nullable Due timer, int maxBytes) {
-    int mark = store.mark();
-    long lastId = metadata.lastId();
-    Step<E> step = newStep(timer != null);
-    if (timer != null) {
-      step.cancel(timer.key());
-    }
-    Object state = store.state();
-    List<ServiceMetadataChange> effects = step.effects();
-    TransactionAdmission.Transaction transaction = new TransactionAdmission.Transaction(mark, timer, effects);
-    String name = command.getClass().getSimpleName();
-    Buffer result;
+  /** Runs a handler under the statement limit, with the right to write. The transaction gets its effects. */
+  private <T> T handle(Transaction transaction, String name, Supplier<Buffer> request, boolean isScheduled,
+                       Function<Step<E>, T> handler) {
+    Step<E> step = new Step<>(service, metadata, isScheduled, isUpgrading() ? store.warnings()::discarded : null,
+      store.statementLimit(), transaction.effects());
+    Due timer = transaction.timer();
     try {
-      result = handlers.run(store.statementLimit(), name, timer != null, request, () -> withIndexes(true, () ->
-        store.handle(() -> guarded(Use.COMMAND, () ->
-          admission.watch(transaction, command, () -> service.apply(state, command, step))))));
+      if (timer != null) {
+        step.cancel(timer.key());
+      }
+      return handlers.run(store.statementLimit(), name, timer != null, request,
+        () -> withIndexes(true, () -> store.handle(() -> handler.apply(step))));
     } finally {
       step.end();
     }
+  }
+
+  /**
+   * Encodes a handler's writes, and adds its transaction to the uncommitted state. Unless decoding would change
+   * nothing, the writes are replaced by their decoded form, so that the leader's state equals the state that every
+   * server gets from the entry.
+   *
+   * @param checks may reject the transaction once the state has the writes of its entry
+   */
+  private CommandHandlerOutcome keep(Transaction transaction, String handler, Buffer result, int maxBytes,
+                                     Use encoding, Runnable checks) {
+    List<ServiceMetadataChange> effects = withRegistrations(transaction.effects());
+    // encoding copies a collection that the handler has stored in a second place
+    byte[] writes = guarded(encoding, () -> encode(transaction, effects, maxBytes - result.length()));
+    store.checkEntry(writes);
+    if (!store.isUnchangedByDecoding(transaction.mark(), metadata.version())) {
+      store.beginDecoding(transaction.mark());
+      EncodedWrites.apply(writes, store, metadata);
+    }
+    StateChange change = store.place(transaction.mark());
+    checks.run();
+    store.indexes().end();
+    CommandHandlerOutcome outcome = CommandHandlerOutcome.succeeded(result, writes, store.warnings().isEmpty()
+      ? List.of() : warnings(encoding == Use.MIGRATION ? handler : "the handler of " + handler));
+    uncommitted.add(writes, change, effects, transaction.timer() != null, consumers.exist(metadata));
+    return outcome;
+  }
+
+  /** Like {@link #keep}, for a transaction that has run no handler. Returns its writes. */
+  private byte[] keepEffects(Transaction transaction, List<ServiceMetadataChange> effects) {
+    byte[] writes = encode(transaction, effects, Integer.MAX_VALUE);
+    uncommitted.add(writes, store.place(transaction.mark()), effects, false, false);
+    return writes;
+  }
+
+  /** Undoes a transaction. Throws if an invariant of the store is broken, which so never counts as a handler's bug. */
+  private void abort(Transaction transaction) {
+    store.indexes().end();
+    store.abort(transaction.mark());
+    metadata.reset(transaction.lastId(), metadata.time());
+  }
+
+  private CommandHandlerOutcome runBuiltIn(Transaction transaction, BuiltInCommand command) {
+    if (command instanceof BuiltInCommand.RemoveConsumer removal) {
+      boolean had = metadata.positions().consumers().containsKey(removal.consumer());
+      return CommandHandlerOutcome.succeeded(Buffer.buffer(Boolean.toString(had)),
+        keepEffects(transaction, List.of(consumers.remove(removal.consumer()))), List.of());
+    } else if (command instanceof BuiltInCommand.SkipEvent skip) {
+      List<ServiceMetadataChange> effects = consumers.skip(skip.consumer(), skip.event(), metadata).stream().toList();
+      return CommandHandlerOutcome.succeeded(JsonObject.of("skipped", !effects.isEmpty()).toBuffer(),
+        keepEffects(transaction, effects), List.of());
+    }
+    metadata.reset(Math.max(metadata.lastId(), ((BuiltInCommand.RaiseIds) command).floor()), metadata.time());
+    return CommandHandlerOutcome.succeeded(Buffer.buffer(Long.toString(metadata.lastId())),
+      keepEffects(transaction, List.of()), List.of());
+  }
+
+  private CommandHandlerOutcome run(Transaction transaction, Command<?> command, Supplier<Buffer> request,
+                                    int maxBytes) {
+    boolean byTimer = transaction.timer() != null;
+    Object state = store.state();
+    String name = command.getClass().getSimpleName();
+    Buffer result = handle(transaction, name, request, byTimer, step ->
+      guarded(Use.COMMAND, () -> admission.watch(transaction, command, () -> service.apply(state, command, step))));
     boolean mustDelete = admission.checkOrder(transaction, command);
     admission.checkBacklog(transaction, command);
-    Buffer logged = timer != null ? NO_RESULT : result;
-    // encoding copies a collection that the handler has stored in a second place
-    List<ServiceMetadataChange> all = withRegistrations(effects);
-    byte[] writes = guarded(Use.ENCODING, () -> encode(mark, lastId, all, maxBytes - logged.length()));
-    store.checkEntry(writes);
-    StateChange change = putOnTrial(mark, writes);
-    if (mustDelete) {
-      admission.requireDeletion(transaction);
-    }
-    boolean hasReserve = timer != null || consumers.needs(command);
-    admission.checkQuota(transaction, hasReserve);
-    if (!store.indexes().isEmpty()) {
-      handlers.run(store.statementLimit(), name, timer != null, request, () -> {
-        store.indexes().checkWrites();
-        return true;
-      });
-      if (store.indexes().growth() > 0) {
-        admission.checkQuota(transaction, hasReserve);
+    return keep(transaction, name, byTimer ? NO_RESULT : result, maxBytes, Use.ENCODING, () -> {
+      if (mustDelete) {
+        admission.requireDeletion(transaction);
       }
-    }
-    store.indexes().end();
-    uncommitted.add(writes, change, all, timer != null, consumers.exist(metadata));
-    return CommandHandlerOutcome.succeeded(logged, writes,
-      store.warnings().isEmpty() ? List.of() : warnings("the handler of " + name));
+      boolean hasReserve = byTimer || consumers.needs(command);
+      admission.checkQuota(transaction, hasReserve);
+      if (!store.indexes().isEmpty()) {
+        handlers.run(store.statementLimit(), name, byTimer, request, () -> {
+          store.indexes().checkWrites();
+          return true;
+        });
+        if (store.indexes().growth() > 0) {
+          admission.checkQuota(transaction, hasReserve);
+        }
+      }
+    });
   }
 
   private List<CommandHandlerOutcome.Warning> warnings(String handler) {
@@ -283,7 +320,7 @@ final class LeaderCommandExecutor<S, E> {
    */
   private <T> T guarded(Use use, Supplier<T> work) {
     int version = migrations.current(metadata);
-    if (version == 0 && !isUpgrading()) {
+    if (use == Use.MIGRATION || (version == 0 && !isUpgrading())) {
       return work.get();
     }
     return store.locks().guard(version == 0 ? Set.of() : migrations.locked(store, metadata, use == Use.QUERY),
@@ -321,34 +358,9 @@ final class LeaderCommandExecutor<S, E> {
       : Stream.concat(consumers.registrations(metadata).stream(), effects.stream()).toList();
   }
 
-  /** Encodes the writes since a mark. */
-  private byte[] encode(int mark, long lastId, List<ServiceMetadataChange> effects, int maxBytes) {
-    return EncodedWrites.encode(store, mark, AbstractServiceStateMachine.rules(metadata), isUpgrading(),
-      metadata.lastId() == lastId ? 0 : metadata.lastId(), effects, maxBytes);
-  }
-
-  /**
-   * Replaces the writes since a mark by their decoded form, unless decoding would change nothing. The leader's state
-   * then equals the state that every server gets from the entry.
-   */
-  private StateChange putOnTrial(int mark, byte[] writes) {
-    if (!store.isUnchangedByDecoding(mark, metadata.version())) {
-      store.undo(mark);
-      EncodedWrites.apply(writes, store, metadata);
-    }
-    return store.endTrial(mark);
-  }
-
-  private byte[] writesOf(List<ServiceMetadataChange> effects) {
-    return writesOf(metadata.lastId(), effects);
-  }
-
-  /** Evaluates an entry that changes no collection. {@code lastId} is the last id before it. */
-  private byte[] writesOf(long lastId, List<ServiceMetadataChange> effects) {
-    int mark = store.mark();
-    byte[] writes = encode(mark, lastId, effects, Integer.MAX_VALUE);
-    uncommitted.add(writes, store.endTrial(mark), effects, false, false);
-    return writes;
+  private byte[] encode(Transaction transaction, List<ServiceMetadataChange> effects, int maxBytes) {
+    return EncodedWrites.encode(store, transaction.mark(), AbstractServiceStateMachine.rules(metadata), isUpgrading(),
+      metadata.lastId() == transaction.lastId() ? 0 : metadata.lastId(), effects, maxBytes);
   }
 
   /**
@@ -356,7 +368,8 @@ final class LeaderCommandExecutor<S, E> {
    * otherwise be due forever.
    */
   private CommandHandlerOutcome failed(String name, Optional<String> timer, Throwable thrown) {
-    byte[] writes = writesOf(timer.<ServiceMetadataChange>map(ServiceMetadataChange.Cancel::new).stream().toList());
+    byte[] writes = keepEffects(begin(null),
+      timer.<ServiceMetadataChange>map(ServiceMetadataChange.Cancel::new).stream().toList());
     if (thrown instanceof CommandFailedException refusal) {
       return new CommandHandlerOutcome(NO_RESULT, Optional.of(refusal), writes, Optional.empty());
     }
@@ -377,21 +390,19 @@ final class LeaderCommandExecutor<S, E> {
     // if a failed step has used up the time, the next entry retries with a smaller step
     for (boolean first = true; migrations.isStepDue(metadata, metadata.time()) && (first || hasTime.getAsBoolean());
          first = false) {
-      int mark = store.mark();
-      long lastId = metadata.lastId();
+      String name = "the migration to version " + migrations.current(metadata);
+      Transaction transaction = begin(null);
       try {
-        String name = "the migration to version " + migrations.current(metadata);
-        return CommandHandlerOutcome.succeeded(NO_RESULT, migrate(progress, maxBytes, hasTime), warnings(name));
+        return migrate(transaction, name, progress, maxBytes, hasTime);
       } catch (Throwable thrown) {
-        undo(mark, lastId);
+        abort(transaction);
         if (isFinal(thrown) || !migrations.shrinkStep()) {
-          String what = "the migration to version " + migrations.current(metadata);
-          bug = Optional.of(new CommandHandlerOutcome.Bug(what, thrown, false));
+          bug = Optional.of(new CommandHandlerOutcome.Bug(name, thrown, false));
           migrations.failed(metadata, thrown);
         }
       }
     }
-    return new CommandHandlerOutcome(NO_RESULT, Optional.empty(), writesOf(progress), bug);
+    return new CommandHandlerOutcome(NO_RESULT, Optional.empty(), keepEffects(begin(null), progress), bug);
   }
 
   /** True if a smaller step of a migration would fail too. */
@@ -399,32 +410,24 @@ final class LeaderCommandExecutor<S, E> {
     return thrown instanceof RetryLater || (thrown instanceof StatementLimitError stop && stop.isTimeout());
   }
 
-  private byte[] migrate(List<ServiceMetadataChange> progress, int maxBytes, BooleanSupplier hasTime) {
-    int mark = store.mark();
-    long lastId = metadata.lastId();
-    Step<E> step = newStep(true);
-    List<ServiceMetadataChange> effects = new ArrayList<>(progress);
+  private CommandHandlerOutcome migrate(Transaction transaction, String name, List<ServiceMetadataChange> progress,
+                                        int maxBytes, BooleanSupplier hasTime) {
+    ServiceMetadataChange position;
     try {
-      effects.add(handlers.run(store.statementLimit(), "the migration to version " + migrations.current(metadata),
-        false,
-        () -> Buffer.buffer(metadata.positions().running().toString()),
-        () -> withIndexes(true, () -> store.handle(() -> migrations.step(store, metadata, step, hasTime)))));
+      position = handle(transaction, name, () -> Buffer.buffer(metadata.positions().running().toString()), true,
+        step -> migrations.step(store, metadata, step, hasTime));
     } catch (IndexNotReadyException e) {
       throw withoutIndex(e);
     } finally {
       store.indexes().end();
-      step.end();
     }
-    effects.addAll(step.effects());
-    TransactionAdmission.Transaction transaction = new TransactionAdmission.Transaction(mark, null, effects);
+    // the entry has the positions before the effects of the migration's function
+    transaction.effects().add(0, position);
+    transaction.effects().addAll(0, progress);
     admission.checkBacklogOfMigration(transaction);
-    List<ServiceMetadataChange> all = withRegistrations(effects);
-    byte[] writes = encode(mark, lastId, all, maxBytes);
-    store.checkEntry(writes);
-    StateChange change = putOnTrial(mark, writes);
-    admission.checkQuota(transaction, true);
-    uncommitted.add(writes, change, all, false, consumers.exist(metadata));
-    migrations.succeeded(writes.length, maxBytes);
-    return writes;
+    CommandHandlerOutcome outcome = keep(transaction, name, NO_RESULT, maxBytes, Use.MIGRATION,
+      () -> admission.checkQuota(transaction, true));
+    migrations.succeeded(outcome.writes().length, maxBytes);
+    return outcome;
   }
 }

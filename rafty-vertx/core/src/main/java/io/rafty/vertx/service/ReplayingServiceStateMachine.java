@@ -135,7 +135,7 @@ final class ReplayingServiceStateMachine<S, E> extends AbstractServiceStateMachi
   }
 
   private Buffer run(Command<?> command, boolean scheduled) {
-    Step<E> step = new Step<>(service, metadata, scheduled, null, null);
+    Step<E> step = new Step<>(service, metadata, scheduled, null, null, new ArrayList<>());
     Buffer result = service.apply(state, command, step);
     step.effects().forEach(effect -> effect.applyTo(metadata, service.keptBytes()));
     return result;

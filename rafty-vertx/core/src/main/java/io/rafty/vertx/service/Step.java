@@ -11,7 +11,6 @@ import io.rafty.vertx.service.state.StatementLimit;
 import io.rafty.vertx.service.state.UnstorableException;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -33,7 +32,7 @@ public final class Step<E> {
   private final Service<?, E> service;
   private final ServiceMetadata metadata;
   private final long minDelayMillis;
-  private final List<ServiceMetadataChange> effects = new ArrayList<>();
+  private final List<ServiceMetadataChange> effects;
   /**
    * Receives a description of each value that is discarded because its version is not reached. Null unless a
    * transaction is running while this code has a higher version than the cluster.
@@ -48,7 +47,8 @@ public final class Step<E> {
    * endless loop of scheduled commands.
    */
   Step(Service<?, E> service, ServiceMetadata metadata, boolean scheduled,
-       @Nullable Consumer<String> discarded, @Nullable StatementLimit limit) {
+       @Nullable Consumer<String> discarded, @Nullable StatementLimit limit, List<ServiceMetadataChange> effects) {
+    this.effects = effects;
     this.discarded = discarded;
     this.limit = limit;
     this.service = service;

@@ -28,8 +28,13 @@ final class TransactionAdmission {
    */
   private static final long SAME_SIZE_INDEX_BYTES = 256;
 
-  /** A handler's writes since a mark, and its other effects. The timer is null unless a timer has run the handler. */
-  record Transaction(int mark, @Nullable Due timer, List<ServiceMetadataChange> effects) {
+  /**
+   * A handler's writes since a mark, and its other effects.
+   *
+   * @param lastId the last id that was taken before the transaction
+   * @param timer null unless a timer has run the handler
+   */
+  record Transaction(int mark, long lastId, @Nullable Due timer, List<ServiceMetadataChange> effects) {
   }
 
   private final StateStore store;

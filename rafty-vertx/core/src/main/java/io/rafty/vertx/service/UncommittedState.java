@@ -107,6 +107,7 @@ final class UncommittedState {
     }
     eventBytes += bytes;
     transactions.add(new Transaction(writes, change, effects, metadata.lastId(), metadata.time(), bytes));
+    store.keep();
   }
 
   /** Ends a batch, if there is one. The metadata then has its committed values again. */

@@ -7,6 +7,7 @@ import io.rafty.vertx.service.json.Json;
 import io.rafty.vertx.service.json.TypeSerializer;
 import io.rafty.vertx.service.json.TypeSerializers;
 import io.rafty.vertx.service.json.ValueHooks;
+import io.rafty.vertx.service.state.StorePhase.Phase;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.ArrayList;
@@ -26,14 +27,15 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Only log entries change the state permanently. A handler writes to the same collections. Its writes are encoded
  * and, unless decoding would change nothing, replaced by their decoded form, so that the next handler sees exactly the
- * state that every server will have. The entry is then "on trial", until it is committed or undone.
+ * state that every server will have. The transaction is then uncommitted, until it is committed or undone.
+ * {@link StorePhase} has the legal order of the calls.
  */
 public final class StateStore {
 
   private static final long ROOT_ID = 1;
   private static final int MIN_SWEEP_PER_ENTRY = 1000;
   private static final int SWEEP_PER_TASK = 10_000;
-  private static final ValueHooks ON_TRIAL = new ValueHooks() {
+  private static final ValueHooks UNCOMMITTED = new ValueHooks() {
     @Override
     public boolean rejectsChange() {
       return true;
@@ -43,6 +45,7 @@ public final class StateStore {
   /** The map in which an error has interrupted a write. */
   @Nullable StoredMap interrupted;
 
+  private final StorePhase phase = new StorePhase();
   private final CollectionsById ids = new CollectionsById();
   private final StateSize size = new StateSize(this);
   private final RemovedCollectionSweeper sweeper = new RemovedCollectionSweeper(ids, size);
@@ -61,6 +64,7 @@ public final class StateStore {
   private StoredSequence root;
   private long nextId = ROOT_ID + 1;
   private NestedCollectionWriter writer = NestedCollectionWriter.PLAIN;
+  /** Null unless a handler runs. */
   private @Nullable Thread handlerThread;
   /**
    * The latest mark. Only the writes after it may be merged, because a migration takes further marks while its handler
@@ -69,14 +73,6 @@ public final class StateStore {
   private int lastMark;
   private @Nullable SnapshotWriter snapshot;
   private int snapshotNumber;
-  private boolean restoring;
-  private boolean converting;
-  private boolean committing;
-  private boolean distinctKeys = true;
-  /**
-   * True if the last encoded entry contains each write of its handler unchanged: no write was dropped, merged or split.
-   */
-  private boolean encodedVerbatim;
   /** The detector for the last handler; null unless {@link #detectChangedCopies} was called. */
   private @Nullable ChangedCopyDetector changedCopies;
 
@@ -185,17 +181,26 @@ public final class StateStore {
     return found;
   }
 
-  // Handlers
+  // Transactions
+
+  /** Begins a transaction, and returns the mark of its first write. */
+  public int begin() {
+    phase.require(StorePhase.IDLE, "begin");
+    phase.enter(Phase.OPEN);
+    return mark();
+  }
 
   /** Runs a handler, which may write to the collections. */
   public <T> T handle(Supplier<T> handler) {
-    handlerThread = Thread.currentThread();
+    phase.require(StorePhase.OPEN, "handle");
     warnings.clear();
     transfer.takeRemovedUnreadable();
     changedCopies = changedCopies == null ? null : new ChangedCopyDetector();
     transfer.watch(changedCopies);
     int mark = mark();
     try {
+      phase.enter(Phase.HANDLING);
+      handlerThread = Thread.currentThread();
       T result = handler.get();
       requireIntact();
       elementCopies.requireUnchanged();
@@ -204,20 +209,23 @@ public final class StateStore {
       }
       return result;
     } finally {
+      phase.enter(Phase.OPEN);
+      handlerThread = null;
       elementCopies.clear();
       transfer.watch(null);
-      handlerThread = null;
     }
   }
 
   /** Runs code of the application that must not write, even if a handler has called it. */
   <T> T readOnly(Supplier<T> code) {
-    Thread handler = handlerThread;
-    handlerThread = null;
+    if (!phase.is(Phase.HANDLING)) {
+      return code.get();
+    }
     try {
+      phase.enter(Phase.INDEXING);
       return code.get();
     } finally {
-      handlerThread = handler;
+      phase.enter(Phase.HANDLING);
     }
   }
 
@@ -237,7 +245,7 @@ public final class StateStore {
   }
 
   void requireWritable(StoredCollection collection) {
-    if (!Thread.currentThread().equals(handlerThread)) {
+    if (!phase.is(Phase.HANDLING) || !Thread.currentThread().equals(handlerThread)) {
       throw new IllegalStateException(collection.serializer.field()
         + " can be changed only by the handler of a command,"
         + " while that runs: in a query, a constructor or another thread, change a copy");
@@ -277,23 +285,30 @@ public final class StateStore {
 
   /** Called before a write, which does not happen if this throws. */
   void record(CollectionChange write) {
-    if (committing) {
+    if (phase.isCommitting()) {
       size.writing(write);
-    } else if (handlerThread != null) {
+    } else if (phase.is(Phase.HANDLING)) {
       statementLimit.writing(write);
     }
     write.markInIndexes();
     undoLog.add(write);
   }
 
-  /** The position to which {@link #undo} can return. */
+  /** The position of the next write. */
   public int mark() {
     lastMark = undoLog.mark();
     return lastMark;
   }
 
+  /** Ends the transaction that began at a mark, and undoes its writes. */
+  public void abort(int mark) {
+    phase.require(StorePhase.IN_TRANSACTION, "abort");
+    undo(mark);
+    phase.enter(Phase.IDLE);
+  }
+
   /** Undoes everything since a mark. */
-  public void undo(int mark) {
+  void undo(int mark) {
     if (interrupted != null) {
       closeSnapshot();
       Objects.requireNonNull(interrupted).repair();
@@ -302,12 +317,13 @@ public final class StateStore {
     undoLog.undo(mark);
   }
 
-  boolean hasEntriesOnTrial() {
+  boolean hasUncommittedWrites() {
     return undoLog.mark() > 0;
   }
 
-  /** Undoes all uncommitted entries. */
+  /** Undoes all uncommitted transactions. */
   public void undoAll() {
+    phase.require(StorePhase.IDLE, "undoAll");
     undo(0);
   }
 
@@ -324,13 +340,15 @@ public final class StateStore {
    * @throws EarlyMoveException if the handler has moved data into a field that the rules leave out
    */
   public void encode(JsonGenerator out, int mark, TypeSerializer.Rules rules, boolean upgrading) throws IOException {
+    phase.require(StorePhase.OPEN, "encode");
     OwnerRewriter.rewrite(this, mark);
     WriteEncoder encoder = new WriteEncoder(this, writesSince(mark));
     // records the next id in the undo log, so that an undo also returns the ids that the encoder takes
     nextId(nextId);
     writer = encoder;
     try {
-      encodedVerbatim = encoder.encode(out, rules.in(TypeSerializer.View.EXACT), upgrading);
+      boolean isVerbatim = encoder.encode(out, rules.in(TypeSerializer.View.EXACT), upgrading);
+      phase.enter(isVerbatim ? Phase.ENCODED_VERBATIM : Phase.ENCODED);
     } finally {
       writer = NestedCollectionWriter.PLAIN;
     }
@@ -338,7 +356,16 @@ public final class StateStore {
 
   /** True if decoding the writes that were just encoded would change nothing, so that they can stay as they are. */
   public boolean isUnchangedByDecoding(int mark, int version) {
-    return mark == mark() || (encodedVerbatim && WriteDecoder.changesNothing(writesSince(mark), version));
+    phase.require(StorePhase.AFTER_ENCODING, "isUnchangedByDecoding");
+    return mark == mark()
+      || (phase.is(Phase.ENCODED_VERBATIM) && WriteDecoder.changesNothing(writesSince(mark), version));
+  }
+
+  /** Undoes the writes of the handler that began at a mark, so that {@link #apply} can repeat them from its entry. */
+  public void beginDecoding(int mark) {
+    phase.require(StorePhase.AFTER_ENCODING, "beginDecoding");
+    undo(mark);
+    phase.enter(Phase.DECODING);
   }
 
   /**
@@ -354,6 +381,7 @@ public final class StateStore {
 
   /** Runs the checks of the last handler that need its whole entry. */
   public void checkEntry(byte[] entry) {
+    phase.require(StorePhase.AFTER_ENCODING, "checkEntry");
     if (changedCopies != null) {
       changedCopies.report(entry, warnings);
     }
@@ -365,13 +393,15 @@ public final class StateStore {
     }
   }
 
-  /** The rules for reading the writes of an entry, which is committed or on trial. */
+  /** The rules for reading the writes of an entry, whether that is committed or not. */
   public TypeSerializer.Rules forWrites(TypeSerializer.Rules rules) {
-    return rules.with(committing ? unreadable : ON_TRIAL);
+    phase.require(StorePhase.READING_ENTRY, "forWrites");
+    return rules.with(phase.isCommitting() ? unreadable : UNCOMMITTED);
   }
 
   /** Applies one write of an entry. The parser is at the name of its operation. */
   public void apply(JsonParser in, String operation, TypeSerializer.Rules rules) throws IOException {
+    phase.require(StorePhase.READING_ENTRY, "apply");
     long id = in.nextLongValue(-1);
     if (removedFields.contains(id)) {
       while (in.nextToken() != JsonToken.END_ARRAY) {
@@ -388,10 +418,12 @@ public final class StateStore {
   }
 
   /**
-   * Ends the tentative entry whose writes began at a mark, and checks that a snapshot of the state can be restored.
-   * {@link #undo} can still revert the entry.
+   * Attaches the collections that the transaction since a mark has stored, and checks that a snapshot of the state can
+   * be restored. {@link #abort} can still undo the transaction.
    */
-  public StateChange endTrial(int mark) {
+  public StateChange place(int mark) {
+    phase.require(StorePhase.BEFORE_PLACING, "place");
+    phase.enter(Phase.PLACED);
     StateChange change = placer.place(mark, true);
     Set<StoredCollection> checked = new HashSet<>();
     for (CollectionChange write : change.writes) {
@@ -401,6 +433,12 @@ public final class StateStore {
       }
     }
     return change;
+  }
+
+  /** Ends a transaction, whose writes stay in the state as uncommitted writes. */
+  public void keep() {
+    phase.require(StorePhase.PLACED, "keep");
+    phase.enter(Phase.IDLE);
   }
 
   /**
@@ -423,40 +461,43 @@ public final class StateStore {
   }
 
   /**
-   * Begins to apply a committed entry. The state must contain no uncommitted entry.
+   * Begins to apply a committed entry. The state must contain no uncommitted write.
    *
    * @param withDistinctKeys false if the entry's leader may have logged keys that compare as equal. Such keys must be
    *     merged, as that leader merged them
    */
   public void beginCommit(boolean withDistinctKeys) {
-    committing = true;
-    distinctKeys = withDistinctKeys;
+    phase.require(StorePhase.IDLE, "beginCommit");
+    phase.require(!hasUncommittedWrites(), "an entry is decoded into a state without uncommitted writes");
+    phase.enter(withDistinctKeys ? Phase.COMMITTING : Phase.COMMITTING_EQUAL_KEYS);
   }
 
   /** True if a key that is being read must not compare as equal to an earlier key: see {@link NetWrites}. */
   boolean hasDistinctKeys() {
-    return distinctKeys;
+    return !phase.is(Phase.COMMITTING_EQUAL_KEYS);
   }
 
   boolean isReadingCommitted() {
-    return committing || restoring;
+    return phase.isCommitting() || phase.isRestoring();
   }
 
   boolean isCommitting() {
-    return committing;
+    return phase.isCommitting();
   }
 
   /** Ends the entry that {@link #beginCommit} began. */
   public void endCommit(int entryBytes) {
-    committing = false;
-    distinctKeys = true;
+    phase.require(StorePhase.IN_COMMIT, "endCommit");
+    phase.enter(Phase.IDLE);
     StateChange change = placer.place(0, false);
     unreadable.committed(change.writes);
     release(change, entryBytes);
   }
 
-  /** Makes the oldest uncommitted entry permanent. */
+  /** Makes the oldest uncommitted transaction permanent. */
   public void commit(StateChange oldest, int entryBytes) {
+    phase.require(StorePhase.IDLE, "commit");
+    phase.require(oldest.undoRecords <= undoLog.mark(), "the state has the writes of the transaction that it commits");
     for (int i = 0; i < oldest.writes.size(); i++) {
       size.writing(oldest.writes.get(i));
     }
@@ -478,8 +519,12 @@ public final class StateStore {
     return size;
   }
 
-  /** An estimate of the heap that the committed state retains. */
+  /**
+   * An estimate of the heap that the committed state retains. The node asks at each tick, so a broken invariant stops
+   * the node even if only a query has seen the exception.
+   */
   public long heapBytes() {
+    phase.requireIntact();
     return size.total() + indexes.bytes();
   }
 
@@ -488,7 +533,7 @@ public final class StateStore {
     return sweeper.sweep(SWEEP_PER_TASK);
   }
 
-  /** Whether the uncommitted entry that began at a mark makes the state larger: see {@link StateSize#grows}. */
+  /** Whether the transaction that began at a mark makes the state larger: see {@link StateSize#grows}. */
   public boolean grows(int mark, long otherBytes, boolean exactly) {
     return size.grows(writesSince(mark), otherBytes, exactly);
   }
@@ -512,6 +557,7 @@ public final class StateStore {
 
   /** Begins a snapshot in constant time, and aborts any snapshot in progress. */
   public SnapshotWriter beginSnapshot() {
+    phase.require(StorePhase.IDLE, "beginSnapshot");
     closeSnapshot();
     SnapshotWriter begun = new SnapshotWriter(this, ++snapshotNumber);
     snapshot = begun;
@@ -552,18 +598,17 @@ public final class StateStore {
    * @param restoredNextId the snapshot's {@link #nextId()}, or 0 if {@code Service.of} wrote the snapshot
    */
   public void restore(JsonParser in, long restoredNextId, TypeSerializer.Rules rules) throws IOException {
-    restoring = true;
+    phase.require(StorePhase.IDLE, "restore");
+    phase.enter(restoredNextId == 0 ? Phase.CONVERTING : Phase.RESTORING);
     size.reset();
-    converting = restoredNextId == 0;
     nextId = Math.max(nextId, restoredNextId);
-    root = rootOf(Json.next(in, stateSerializer(), rules.with(converting ? ValueHooks.LOSSLESS : unreadable)));
+    root = rootOf(Json.next(in, stateSerializer(), rules.with(isConverting() ? ValueHooks.LOSSLESS : unreadable)));
     unreadable.committed(List.of());
-    restoring = false;
-    converting = false;
+    phase.enter(Phase.IDLE);
   }
 
   boolean isConverting() {
-    return converting;
+    return phase.is(Phase.CONVERTING);
   }
 
   /**
@@ -571,7 +616,7 @@ public final class StateStore {
    * the nested collections immediately.
    */
   StoredCollection loaded(StoredCollection collection) {
-    if (restoring) {
+    if (phase.isRestoring()) {
       attachElements(collection);
     }
     return collection;

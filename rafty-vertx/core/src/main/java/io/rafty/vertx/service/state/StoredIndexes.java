@@ -172,7 +172,7 @@ public final class StoredIndexes {
       while (!content.isBuilt() && mayBuild.getAsBoolean()) {
         content.build(KEYS_PER_BUILD_STEP);
       }
-      if (!store.hasEntriesOnTrial()) {
+      if (!store.hasUncommittedWrites()) {
         index.forgetCleared();
       }
     }
