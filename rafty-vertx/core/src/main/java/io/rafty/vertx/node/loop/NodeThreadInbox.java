@@ -22,6 +22,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -48,6 +49,7 @@ final class NodeThreadInbox {
   private final RequestLimits limits;
   private final Instrumentation instrumentation;
   private final Supplier<NodeLoop> loop;
+  private final BooleanSupplier isInHandler;
   private final Consumer<Throwable> broken;
   private final BulkTasks tasks;
   private final UrgentInboxReserve reserve;
@@ -56,22 +58,25 @@ final class NodeThreadInbox {
   /** The task that was scheduled last, if no other call has followed it. */
   private volatile @Nullable Task last;
 
-  /** {@code loop} throws a rejection if the node is not running. */
+  /**
+   * {@code loop} throws a rejection if the node is not running. While {@code isInHandler} returns true, an operation
+   * waits for a later task, because it could append an entry or begin a batch in the middle of the current batch.
+   */
   NodeThreadInbox(Env env, RequestLimits limits, UrgentInboxReserve reserve, Instrumentation instrumentation,
-                  Supplier<NodeLoop> loop,
-        Consumer<Throwable> broken) {
+                  Supplier<NodeLoop> loop, BooleanSupplier isInHandler, Consumer<Throwable> broken) {
     this.env = env;
     this.limits = limits;
     this.reserve = reserve;
     this.instrumentation = instrumentation;
     this.loop = loop;
+    this.isInHandler = isInHandler;
     this.broken = broken;
     this.tasks = new BulkTasks(env);
   }
 
   /** Runs work on the node's thread. Its result completes on the caller's context, if there is one. */
   <T> Future<T> call(Supplier<Future<T>> work) {
-    return env.callsAtOnce() ? guarded(work) : schedule(work, env.promiseForCaller());
+    return env.callsAtOnce() && !isInHandler.getAsBoolean() ? guarded(work) : schedule(work, env.promiseForCaller());
   }
 
   /** Like {@link #call}, for a message from another server, which does not wait behind a flood of requests. */
@@ -85,7 +90,7 @@ final class NodeThreadInbox {
    */
   Future<Void> callForEnd(Supplier<Future<Void>> work) {
     Promise<Void> promise = Vertx.currentContext() == null ? Promise.promise() : env.promiseForCaller();
-    if (env.inContext()) {
+    if (env.inContext() && !isInHandler.getAsBoolean()) {
       guarded(work).onComplete(promise);
       return promise.future();
     }

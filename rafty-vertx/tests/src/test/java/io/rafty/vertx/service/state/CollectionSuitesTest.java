@@ -71,6 +71,7 @@ class CollectionSuitesTest {
 
   private boolean inHandlers(int entered, Runnable tests) {
     if (entered < stores.size()) {
+      stores.get(entered).begin();
       return stores.get(entered).handle(() -> inHandlers(entered + 1, tests));
     }
     tests.run();
