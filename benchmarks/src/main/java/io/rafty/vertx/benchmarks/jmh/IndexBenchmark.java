@@ -4,8 +4,8 @@ import io.rafty.vertx.service.Command;
 import io.rafty.vertx.service.Index;
 import io.rafty.vertx.service.Query;
 import io.rafty.vertx.service.Service;
+import io.rafty.vertx.service.loop.TransactionalMachine;
 import io.rafty.vertx.transaction.CommandHandlerOutcome;
-import io.rafty.vertx.transaction.LeaderExecutedStateMachine;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;
 import java.util.Map;
@@ -75,7 +75,7 @@ public class IndexBenchmark {
   int indexes;
 
   private final RandomGenerator random = new SplittableRandom(1);
-  private LeaderExecutedStateMachine machine = (LeaderExecutedStateMachine) SERVICE.newMachine();
+  private TransactionalMachine machine = (TransactionalMachine) SERVICE.newMachine();
   private long revision;
 
   private static String email(int id, long revision) {
@@ -89,7 +89,7 @@ public class IndexBenchmark {
     for (Index<Users, ?, Integer, User> index : INDEXES.subList(0, indexes)) {
       service = service.index(index);
     }
-    machine = (LeaderExecutedStateMachine) service.newMachine();
+    machine = (TransactionalMachine) service.newMachine();
     machine.attach();
     for (int first = 0; first < records; first += RECORDS_PER_COMMAND) {
       commit(new Save(first, RECORDS_PER_COMMAND, 0));

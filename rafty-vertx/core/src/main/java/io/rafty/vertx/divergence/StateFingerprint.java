@@ -88,7 +88,7 @@ public record StateFingerprint(ChecksumHistory checksums, RefusedCommands refuse
   }
 
   /** This fingerprint for a server with these schemas. */
-  public StateFingerprint withSchemas(String ids) {
+  public StateFingerprint withDigestFormat(String ids) {
     return new StateFingerprint(checksums, refused, label, digests, versions, ids);
   }
 

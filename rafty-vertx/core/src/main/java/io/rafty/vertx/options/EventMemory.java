@@ -77,6 +77,13 @@ public final class EventMemory {
     return Math.max(0, backlog.get() - 2 * share - Math.max(0, defaultQuota - quota));
   }
 
+  /** The first part of the advice for a full quota; empty if no backlog counts toward that quota. */
+  public String quotaRemedy(long quota) {
+    long bytes = backlogInQuota(quota);
+    return bytes == 0 ? ""
+      : "fix the consumers whose backlogs take " + StateQuotaSizes.mebibytes(bytes) + " of the quota, ";
+  }
+
   /** What each service may keep however full a share of that size is. These minimums add up to half of that share. */
   public long minimum(long ofShare) {
     long most = Math.max(MINIMUM_BYTES, ofShare / MINIMUM_DIVISOR);

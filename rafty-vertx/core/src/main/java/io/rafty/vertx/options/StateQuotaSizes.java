@@ -38,4 +38,9 @@ public final class StateQuotaSizes {
   public static long reserve(long heap, long quota) {
     return Math.min((long) (heap * RESERVE_SHARE), quota / 2);
   }
+
+  /** A size for a message. */
+  public static String mebibytes(long bytes) {
+    return bytes < 1 << 20 ? bytes + " bytes" : (bytes >> 20) + " MiB";
+  }
 }

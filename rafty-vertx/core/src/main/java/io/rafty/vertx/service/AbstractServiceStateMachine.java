@@ -14,10 +14,11 @@ import io.rafty.vertx.service.json.JsonPrefixChecksum;
 import io.rafty.vertx.service.json.StrictRequestValidator;
 import io.rafty.vertx.service.json.TypeSerializer;
 import io.rafty.vertx.service.json.UnknownJsonNameException;
+import io.rafty.vertx.service.loop.EventRetainingStateMachine;
+import io.rafty.vertx.service.loop.PendingBackgroundWork;
+import io.rafty.vertx.service.loop.ServiceMachine;
 import io.rafty.vertx.transaction.AllFieldsMarker;
-import io.rafty.vertx.transaction.EventRetainingStateMachine;
 import io.rafty.vertx.transaction.IncompatibleCodeException;
-import io.rafty.vertx.transaction.PendingBackgroundWork;
 import io.rafty.vertx.transaction.RemovedNames;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -33,7 +34,8 @@ import java.util.function.ToLongBiFunction;
  * The logic shared by {@code Service.create} and {@code Service.of}: versions, command validation, queries, alarms and
  * events.
  */
-abstract sealed class AbstractServiceStateMachine<S, E> implements StateMachine, EventRetainingStateMachine
+abstract sealed class AbstractServiceStateMachine<S, E>
+    implements StateMachine, ServiceMachine, EventRetainingStateMachine
     permits ReplayingServiceStateMachine, TransactionalServiceStateMachine {
 
   /** An empty request. As a command, it only advances the time. As a query, it returns the number of the last event. */

@@ -2,7 +2,7 @@ package io.rafty.vertx.service;
 
 import io.rafty.vertx.node.Env;
 import io.rafty.vertx.safecalls.ExceptionSafeCalls;
-import io.rafty.vertx.transaction.BlockedConsumerException;
+import io.rafty.vertx.service.loop.BlockedConsumerException;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.ArrayList;

@@ -1,9 +1,9 @@
 package io.rafty.vertx.service;
 
 import io.rafty.vertx.OverloadCause;
+import io.rafty.vertx.service.loop.HandlerLimits;
 import io.rafty.vertx.service.state.StatementLimit;
 import io.rafty.vertx.service.state.StatementLimitError;
-import io.rafty.vertx.transaction.HandlerLimits;
 import io.vertx.core.buffer.Buffer;
 import java.util.LinkedHashMap;
 import java.util.Map;

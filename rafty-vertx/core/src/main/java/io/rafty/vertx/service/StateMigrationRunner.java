@@ -1,12 +1,12 @@
 package io.rafty.vertx.service;
 
 import io.rafty.vertx.safecalls.ExceptionSafeCalls;
+import io.rafty.vertx.service.loop.PendingBackgroundWork;
 import io.rafty.vertx.service.state.CollectionTraversal;
 import io.rafty.vertx.service.state.EntryTooLargeException;
 import io.rafty.vertx.service.state.StateStore;
 import io.rafty.vertx.service.state.StatementLimitError;
 import io.rafty.vertx.service.state.UnstorableException;
-import io.rafty.vertx.transaction.PendingBackgroundWork;
 import java.util.Collection;
 import java.util.Objects;
 import java.util.Optional;

@@ -2,9 +2,9 @@ package io.rafty.vertx.service;
 
 import io.rafty.vertx.OverloadCause;
 import io.rafty.vertx.service.TimerQueue.Due;
+import io.rafty.vertx.service.loop.BacklogLimit;
+import io.rafty.vertx.service.loop.HandlerLimits;
 import io.rafty.vertx.service.state.StateStore;
-import io.rafty.vertx.transaction.BacklogLimit;
-import io.rafty.vertx.transaction.HandlerLimits;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

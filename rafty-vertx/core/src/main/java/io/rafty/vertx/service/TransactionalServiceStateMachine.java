@@ -7,18 +7,18 @@ import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.safecalls.ExceptionSafeCalls;
 import io.rafty.vertx.service.json.Schema;
 import io.rafty.vertx.service.json.TypeSerializer;
+import io.rafty.vertx.service.loop.HandlerLimits;
+import io.rafty.vertx.service.loop.IndexStatus;
+import io.rafty.vertx.service.loop.PendingBackgroundWork;
+import io.rafty.vertx.service.loop.SchemaStatus;
+import io.rafty.vertx.service.loop.TimerStatus;
+import io.rafty.vertx.service.loop.TransactionalMachine;
+import io.rafty.vertx.service.loop.UnreadableData;
 import io.rafty.vertx.service.state.BrokenKeyException;
 import io.rafty.vertx.service.state.StateStore;
 import io.rafty.vertx.service.state.UnreadableValueException;
 import io.rafty.vertx.transaction.CommandHandlerOutcome;
-import io.rafty.vertx.transaction.HandlerLimits;
 import io.rafty.vertx.transaction.IncompatibleCodeException;
-import io.rafty.vertx.transaction.IndexStatus;
-import io.rafty.vertx.transaction.LeaderExecutedStateMachine;
-import io.rafty.vertx.transaction.PendingBackgroundWork;
-import io.rafty.vertx.transaction.SchemaStatus;
-import io.rafty.vertx.transaction.TimerStatus;
-import io.rafty.vertx.transaction.UnreadableData;
 import io.rafty.vertx.transaction.WrongStateMachineKindException;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The state machine of {@link Service#create}: holds the service's state on one server. */
 final class TransactionalServiceStateMachine<S, E> extends AbstractServiceStateMachine<S, E>
-    implements LeaderExecutedStateMachine {
+    implements TransactionalMachine {
 
   private final EventConsumerTracker<E> consumers;
   private final StateMigrationRunner<S, E> migrations;
@@ -295,11 +295,16 @@ final class TransactionalServiceStateMachine<S, E> extends AbstractServiceStateM
   }
 
   @Override
-  public void schemaRecorded(JsonObject schema) {
+  public void applyUpgradeRecord(JsonObject schema) {
     if (schemaStatus.conflict().isEmpty()) {
       metadata.schema(Schema.fromJson(schema.encode()));
       schemaStatus = schemaCheck.compare(metadata.schema());
     }
+  }
+
+  @Override
+  public Optional<IncompatibleCodeException> incompatibility() {
+    return schemaStatus.conflict();
   }
 
   @Override

@@ -14,7 +14,7 @@ import java.util.function.Supplier;
  * Keeps undecodable commands out of the log. The first entry of each term lists the state machines whose commands its
  * leader validates. From that entry, every server knows whether a command that it cannot decode is garbage, or comes
  * from a newer version. Later entries of the same type record the versions that all members have reached, and
- * the schemas of their services.
+ * what their state machines record with an upgrade.
  */
 public final class CommandVersionCheck {
 
@@ -22,7 +22,7 @@ public final class CommandVersionCheck {
   static final String TRANSACTIONAL = "transactional";
   private static final String DISTINCT_KEYS = "distinctKeys";
   private static final String REACHED = "reached";
-  private static final String SCHEMAS = "schemas";
+  private static final String RECORDS = "schemas";
 
   private final Machines machines;
   private final Supplier<SessionTable> sessions;
@@ -47,13 +47,13 @@ public final class CommandVersionCheck {
     return checked.isEmpty() ? Buffer.buffer() : names.toBuffer();
   }
 
-  /** The data for an entry that records reached versions and schemas, each by name. Older releases ignore them. */
-  public Buffer upgradeData(JsonObject versions, JsonObject schemas) {
+  /** The data for an entry that has reached versions and records, each by name. Older releases ignore them. */
+  public Buffer upgradeData(JsonObject versions, JsonObject records) {
     JsonObject data = read(firstEntryData());
     if (!versions.isEmpty()) {
       data.put(REACHED, versions);
     }
-    return (schemas.isEmpty() ? data : data.put(SCHEMAS, schemas)).toBuffer();
+    return (records.isEmpty() ? data : data.put(RECORDS, records)).toBuffer();
   }
 
   /** Called when the first entry of a term, or any other entry without a command, is applied. */
@@ -65,8 +65,8 @@ public final class CommandVersionCheck {
     machines.names().forEach(name -> machines.get(name).checked(byLeader.contains(name)));
     boolean distinctKeys = Boolean.TRUE.equals(entryData.getValue(DISTINCT_KEYS));
     machines.transactional().keySet().forEach(name -> machines.get(name).distinctKeys(distinctKeys));
-    if (entryData.getValue(SCHEMAS) instanceof JsonObject schemas) {
-      machines.recordSchemas(schemas);
+    if (entryData.getValue(RECORDS) instanceof JsonObject records) {
+      machines.applyUpgradeRecords(records);
     }
     if (entryData.getValue(REACHED) instanceof JsonObject versions) {
       machines.reach(versions);

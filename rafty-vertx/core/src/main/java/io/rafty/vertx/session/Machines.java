@@ -6,7 +6,6 @@ import io.rafty.vertx.DiskStateMachine;
 import io.rafty.vertx.StateMachine;
 import io.rafty.vertx.StateMachines;
 import io.rafty.vertx.transaction.LeaderExecutedStateMachine;
-import io.rafty.vertx.transaction.SchemaStatus;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
@@ -128,21 +127,11 @@ public final class Machines {
     findOutdated();
   }
 
-  /** An entry of the log records these schemas, by name. */
-  void recordSchemas(JsonObject schemas) {
-    transactional.keySet().stream().filter(name -> schemas.getValue(name) instanceof JsonObject)
-      .forEach(name -> get(name).schemaRecorded(schemas.getJsonObject(name)));
+  /** An entry of the log has these records of an upgrade, by name. */
+  void applyUpgradeRecords(JsonObject records) {
+    transactional.keySet().stream().filter(name -> records.getValue(name) instanceof JsonObject)
+      .forEach(name -> get(name).applyUpgradeRecord(records.getJsonObject(name)));
     findOutdated();
-  }
-
-  /** How the types of a state machine of {@code Service.create} relate to its recorded schema. */
-  public SchemaStatus schema(String name) {
-    return get(name).schema();
-  }
-
-  /** One text for the schemas of this server's code; empty without {@code Service.create}. */
-  public String schemaIds() {
-    return transactional.keySet().stream().map(name -> schema(name).id()).collect(Collectors.joining(" "));
   }
 
   private void findOutdated() {

@@ -10,7 +10,6 @@ import io.rafty.vertx.input.internal.SnapshotLogCheck;
 import io.rafty.vertx.safecalls.ExceptionSafeCalls;
 import io.rafty.vertx.transaction.IncompatibleCodeException;
 import io.rafty.vertx.transaction.LeaderExecutedStateMachine;
-import io.rafty.vertx.transaction.SchemaStatus;
 import io.rafty.vertx.transaction.WrongStateMachineKindException;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -45,8 +44,6 @@ final class ManagedStateMachine {
   private boolean checked;
   /** Whether the leader of the current entries guarantees that no inserted key compares as equal to an existing key. */
   private boolean distinctKeys;
-  /** Empty unless the state machine is transactional. */
-  private Optional<SchemaStatus> schema = Optional.empty();
   /** The index of the last restored snapshot that contained a state for this state machine; 0 if there was none. */
   private long restoredAt;
   /** True if the state dates from before a repair, so that no command must be applied to it. */
@@ -64,7 +61,6 @@ final class ManagedStateMachine {
     this.entryWriter = new Envelope.Writer(TransactionEntry.PREFIX + name);
     if (machine instanceof LeaderExecutedStateMachine transactional) {
       transactional.attach();
-      schema = Optional.of(transactional.schemaStatus());
     }
     this.codec = Objects.requireNonNull(machine.commandCodec(), "commandCodec() has returned null");
     this.decode = codec.isPresent() ? codec.get()::command : unchecked -> { };
@@ -128,19 +124,14 @@ final class ManagedStateMachine {
   }
 
   /** The state machine must be transactional. */
-  SchemaStatus schema() {
-    return schema.orElseThrow();
+  void applyUpgradeRecord(JsonObject record) {
+    transactions().applyUpgradeRecord(record);
+    checkCompatibility();
   }
 
-  void schemaRecorded(JsonObject recorded) {
-    transactions().schemaRecorded(recorded);
-    refreshSchema();
-  }
-
-  private void refreshSchema() {
+  private void checkCompatibility() {
     if (isTransactional()) {
-      schema = Optional.of(transactions().schemaStatus());
-      schema().conflict().ifPresent(conflict -> objection = Optional.of(conflict));
+      transactions().incompatibility().ifPresent(conflict -> objection = Optional.of(conflict));
     }
   }
 
@@ -178,7 +169,7 @@ final class ManagedStateMachine {
         + " of "
         + describe() + ", but this server has version " + version, thrown)
       : new IllegalStateException("versionReached(" + all + ") of " + describe() + " has failed: " + thrown, thrown));
-    refreshSchema();
+    checkCompatibility();
   }
 
   /** Called before each command, so that a version failure is reported at that command. */
@@ -321,7 +312,7 @@ final class ManagedStateMachine {
     lastChange = attributes.get(SnapshotAttributes.LAST_CHANGE + name).orElse(attributes.index());
     checked = attributes.get(SnapshotAttributes.CHECKED + name).isPresent();
     distinctKeys = attributes.get(SnapshotAttributes.DISTINCT_KEYS + name).isPresent();
-    refreshSchema();
+    checkCompatibility();
     lastTransaction = attributes.get(SnapshotAttributes.LAST_TRANSACTION + name).orElse(0);
     int noted = (int) attributes.get(SnapshotAttributes.REACHED + name).orElse(0);
     if (noted > 0 || reached > 0) {

@@ -12,4 +12,9 @@ public interface MeasuredStateMachine {
   default boolean growsWith(Buffer command) {
     return false;
   }
+
+  /** Releases some of the memory of deleted data, and returns true if more is left. */
+  default boolean releaseDeleted() {
+    return false;
+  }
 }

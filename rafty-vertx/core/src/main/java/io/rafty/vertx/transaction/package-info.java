@@ -1,2 +1,2 @@
-/** The interface between a node and a service of {@code Service.create}. Not API. */
+/** The interface between a node and a state machine whose handlers run on the leader. Not API. */
 package io.rafty.vertx.transaction;

@@ -3,7 +3,7 @@ package io.rafty.vertx.service;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.rafty.vertx.options.StateQuotaSizes;
-import io.rafty.vertx.transaction.HandlerLimits;
+import io.rafty.vertx.service.loop.HandlerLimits;
 import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;

@@ -1,9 +1,9 @@
 package io.rafty.vertx.service;
 
 import io.rafty.vertx.ChunkSource;
+import io.rafty.vertx.service.loop.PendingBackgroundWork;
 import io.rafty.vertx.transaction.CommandHandlerOutcome;
 import io.rafty.vertx.transaction.EarlyRefusal;
-import io.rafty.vertx.transaction.PendingBackgroundWork;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.Optional;

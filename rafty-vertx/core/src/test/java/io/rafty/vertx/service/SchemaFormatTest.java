@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.Golden;
 import io.rafty.vertx.StateMachines;
+import io.rafty.vertx.service.loop.TransactionalMachine;
 import io.rafty.vertx.session.SessionMachine;
 import io.rafty.vertx.spi.EntryType;
 import io.rafty.vertx.spi.LogEntry;
@@ -66,7 +67,7 @@ class SchemaFormatTest {
       Buffer upgrade = golden.check("entry with a version and a schema",
         machine.commandCheck().upgradeData(JsonObject.of("", 1), JsonObject.of("", leader.machine.schema())));
       machine.commandCheck().onEntryWithoutCommand(new LogEntry(2, 1, EntryType.NO_OP, upgrade));
-      assertTrue(machine.machines().schema("").isRecorded());
+      assertTrue(((TransactionalMachine) machine.machines().named("")).schemaStatus().isRecorded());
       golden.check("id of the schema in reports", Buffer.buffer(leader.machine.schemaStatus().id()));
       Buffer whole = Buffer.buffer();
       Replica.done(machine.snapshot(2, true)).orElseThrow().forEach(whole::appendBuffer);
@@ -74,7 +75,7 @@ class SchemaFormatTest {
 
       leader.machine.useClusterId(() -> "first");
       leader.request(new Order());
-      leader.machine.schemaRecorded(leader.machine.schema());
+      leader.machine.applyUpgradeRecord(leader.machine.schema());
       leader.machine.versionReached(1);
       assertContains(golden.check("writes of a migration of parts", Buffer.buffer(leader.commitBackground(0).writes())),
         "afterPart");

@@ -1,6 +1,6 @@
 package io.rafty.vertx.service;
 
-import io.rafty.vertx.transaction.HandlerLimits;
+import io.rafty.vertx.service.loop.HandlerLimits;
 import java.util.ArrayList;
 import java.util.List;
 

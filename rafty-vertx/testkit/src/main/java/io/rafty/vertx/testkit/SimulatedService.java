@@ -1,14 +1,15 @@
 package io.rafty.vertx.testkit;
 
+import io.rafty.vertx.service.loop.HandlerLimits;
+import io.rafty.vertx.service.loop.IndexStatus;
+import io.rafty.vertx.service.loop.PendingBackgroundWork;
+import io.rafty.vertx.service.loop.SchemaStatus;
+import io.rafty.vertx.service.loop.TimerStatus;
+import io.rafty.vertx.service.loop.TransactionalMachine;
+import io.rafty.vertx.service.loop.UnreadableData;
 import io.rafty.vertx.sim.SimEnv;
 import io.rafty.vertx.transaction.CommandHandlerOutcome;
-import io.rafty.vertx.transaction.HandlerLimits;
-import io.rafty.vertx.transaction.IndexStatus;
-import io.rafty.vertx.transaction.LeaderExecutedStateMachine;
-import io.rafty.vertx.transaction.PendingBackgroundWork;
-import io.rafty.vertx.transaction.SchemaStatus;
-import io.rafty.vertx.transaction.TimerStatus;
-import io.rafty.vertx.transaction.UnreadableData;
+import io.rafty.vertx.transaction.IncompatibleCodeException;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
@@ -19,27 +20,33 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Stands in for a service of {@code Service.create}. Its handlers run once, so there are no results to compare, and
  * they need not be deterministic.
  */
-final class SimulatedService extends SimulatedStateMachine implements LeaderExecutedStateMachine {
+final class SimulatedService extends SimulatedStateMachine implements TransactionalMachine {
 
   private static final Buffer NO_COMMAND = Buffer.buffer(PendingBackgroundWork.NO_COMMAND);
 
   private final Simulation simulation;
+  /**
+   * Cached, because it is needed in each turn, and each call waits for another thread. The node calls {@link
+   * #incompatibility} whenever the status may have changed.
+   */
+  private @Nullable SchemaStatus schemaStatus;
 
   SimulatedService(Simulation simulation, SimEnv env, StateMachineUnderTest machine, RandomGenerator random) {
     super(simulation, env, machine, random);
     this.simulation = simulation;
   }
 
-  private <T> T get(String method, Function<LeaderExecutedStateMachine, T> call) {
-    return simulation.watching(() -> machine().get(method, own -> call.apply((LeaderExecutedStateMachine) own)));
+  private <T> T get(String method, Function<TransactionalMachine, T> call) {
+    return simulation.watching(() -> machine().get(method, own -> call.apply((TransactionalMachine) own)));
   }
 
-  private void run(String method, Consumer<LeaderExecutedStateMachine> call) {
+  private void run(String method, Consumer<TransactionalMachine> call) {
     get(method, own -> {
       call.accept(own);
       return true;
@@ -48,7 +55,7 @@ final class SimulatedService extends SimulatedStateMachine implements LeaderExec
 
   @Override
   public void attach() {
-    run("attach()", LeaderExecutedStateMachine::attach);
+    run("attach()", TransactionalMachine::attach);
     if (simulation.host().options().isReportLikelyMistakes()) {
       detectChangedCopies();
     }
@@ -82,22 +89,22 @@ final class SimulatedService extends SimulatedStateMachine implements LeaderExec
 
   @Override
   public void endBatch() {
-    run("the end of a batch", LeaderExecutedStateMachine::endBatch);
+    run("the end of a batch", TransactionalMachine::endBatch);
   }
 
   @Override
   public int uncommittedTransactions() {
-    return get("the uncommitted transactions", LeaderExecutedStateMachine::uncommittedTransactions);
+    return get("the uncommitted transactions", TransactionalMachine::uncommittedTransactions);
   }
 
   @Override
   public boolean hasUncommittedWrites() {
-    return get("the uncommitted writes", LeaderExecutedStateMachine::hasUncommittedWrites);
+    return get("the uncommitted writes", TransactionalMachine::hasUncommittedWrites);
   }
 
   @Override
   public void discardUncommitted() {
-    run("undoing the uncommitted writes", LeaderExecutedStateMachine::discardUncommitted);
+    run("undoing the uncommitted writes", TransactionalMachine::discardUncommitted);
   }
 
   @Override
@@ -113,12 +120,12 @@ final class SimulatedService extends SimulatedStateMachine implements LeaderExec
 
   @Override
   public long heapBytes() {
-    return get("the size of the state", LeaderExecutedStateMachine::heapBytes);
+    return get("the size of the state", TransactionalMachine::heapBytes);
   }
 
   @Override
   public boolean releaseDeleted() {
-    return get("releasing deleted data", LeaderExecutedStateMachine::releaseDeleted);
+    return get("releasing deleted data", TransactionalMachine::releaseDeleted);
   }
 
   @Override
@@ -133,17 +140,26 @@ final class SimulatedService extends SimulatedStateMachine implements LeaderExec
 
   @Override
   public JsonObject schema() {
-    return get("the schema", LeaderExecutedStateMachine::schema);
+    return get("the schema", TransactionalMachine::schema);
   }
 
   @Override
-  public void schemaRecorded(JsonObject schema) {
-    run("the comparison of schemas", own -> own.schemaRecorded(schema));
+  public void applyUpgradeRecord(JsonObject schema) {
+    run("the comparison of schemas", own -> own.applyUpgradeRecord(schema));
+  }
+
+  @Override
+  public Optional<IncompatibleCodeException> incompatibility() {
+    schemaStatus = null;
+    return schemaStatus().conflict();
   }
 
   @Override
   public SchemaStatus schemaStatus() {
-    return get("the comparison of schemas", LeaderExecutedStateMachine::schemaStatus);
+    if (schemaStatus == null) {
+      schemaStatus = get("the comparison of schemas", TransactionalMachine::schemaStatus);
+    }
+    return schemaStatus;
   }
 
   @Override
@@ -164,12 +180,12 @@ final class SimulatedService extends SimulatedStateMachine implements LeaderExec
 
   @Override
   public List<String> warnings() {
-    return get("warnings()", LeaderExecutedStateMachine::warnings);
+    return get("warnings()", TransactionalMachine::warnings);
   }
 
   @Override
   public void detectChangedCopies() {
-    run("detectChangedCopies()", LeaderExecutedStateMachine::detectChangedCopies);
+    run("detectChangedCopies()", TransactionalMachine::detectChangedCopies);
   }
 
   @Override
@@ -189,7 +205,7 @@ final class SimulatedService extends SimulatedStateMachine implements LeaderExec
 
   @Override
   public Future<?> consume(String consumer, long number, String idempotencyKey) {
-    return callConsumer(consumer, own -> ((LeaderExecutedStateMachine) own).consume(consumer, number, idempotencyKey));
+    return callConsumer(consumer, own -> ((TransactionalMachine) own).consume(consumer, number, idempotencyKey));
   }
 
   @Override
@@ -204,6 +220,6 @@ final class SimulatedService extends SimulatedStateMachine implements LeaderExec
 
   @Override
   public boolean hasConverted() {
-    return get("hasConverted()", LeaderExecutedStateMachine::hasConverted);
+    return get("hasConverted()", TransactionalMachine::hasConverted);
   }
 }

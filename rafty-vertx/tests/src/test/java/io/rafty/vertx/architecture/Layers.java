@@ -71,6 +71,7 @@ final class Layers {
     new Row(".server.*", BASE + PARTS + HEADERS + ".http.link.PeerLimits .groups.ServerHealthConditions"),
     new Row(".service.*", BASE + WEB + ".service.. .transaction.* .http.* .http.events.* .node.Env "
       + "com.fasterxml.jackson.core.*"),
+    new Row(".service.loop.*", API + VERTX + "java.util.. .node.. .protocol.. .session.* .transaction.*"),
     new Row(".service.state.*", JDK + VERTX + ".service.json.* .CommandFailedException .options.ObjectSizes "
       + "com.fasterxml.jackson.core.."),
     new Row(".service.json.*", JDK + VERTX + ".Printable .options.ObjectSizes com.fasterxml.jackson.core.."),
@@ -98,7 +99,7 @@ final class Layers {
     new Row(".sim.*", BASE + ".sim.. .node.Env .log.Disk .http.(WireCodec|MessageKind)"),
     new Row(".sim.story.*", JDK),
     new Row(".testkit.*", BASE + ".sim.. .node..(Env|LocalNode) .log.(Disk|FileLog|FileSnapshots) "
-      + ".http.(WireCodec|MessageKind) .transaction.*"));
+      + ".http.(WireCodec|MessageKind) .transaction.* .service.loop.*"));
 
   /** What single classes may use beyond the row of their package. Only these may use internals of Vert.x. */
   private static final List<Row> CLASSES = List.of(

@@ -5,7 +5,7 @@ import io.rafty.vertx.kv.KvCommand;
 import io.rafty.vertx.service.Command;
 import io.rafty.vertx.service.Service;
 import io.rafty.vertx.service.Step;
-import io.rafty.vertx.transaction.LeaderExecutedStateMachine;
+import io.rafty.vertx.service.loop.TransactionalMachine;
 import io.rafty.vertx.transaction.MeasuredStateMachine;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;
@@ -72,7 +72,7 @@ final class HeapEstimates {
 
   public static void main(String[] args) {
     for (String shape : SHAPES.keySet()) {
-      LeaderExecutedStateMachine machine = (LeaderExecutedStateMachine) SERVICE.newMachine();
+      TransactionalMachine machine = (TransactionalMachine) SERVICE.newMachine();
       machine.attach();
       measure(shape, machine, number -> {
         byte[] writes = machine.evaluate(0, Optional.of(SERVICE.commands().encode(new Fill(shape, 100))), 1 << 20,

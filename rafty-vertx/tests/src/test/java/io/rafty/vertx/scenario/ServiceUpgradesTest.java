@@ -16,11 +16,11 @@ import io.rafty.vertx.service.Command;
 import io.rafty.vertx.service.Query;
 import io.rafty.vertx.service.Service;
 import io.rafty.vertx.service.Since;
+import io.rafty.vertx.service.loop.TransactionalMachine;
 import io.rafty.vertx.sim.SimCluster;
 import io.rafty.vertx.sim.SimServer;
 import io.rafty.vertx.sim.invariant.NoAlarm;
 import io.rafty.vertx.status.ClusterStatus;
-import io.rafty.vertx.transaction.LeaderExecutedStateMachine;
 import io.vertx.core.Future;
 import java.lang.reflect.Proxy;
 import java.util.List;
@@ -303,10 +303,11 @@ class ServiceUpgradesTest {
   private static StateMachine ignoringSchemas() {
     StateMachine machine = Shops.FIRST.newMachine();
     StateMachine withSchema = Shops.FIRST.newMachine();
+    Set<String> schemaMethods = Set.of("schema", "schemaStatus", "applyUpgradeRecord", "incompatibility");
     return (StateMachine) Proxy.newProxyInstance(StateMachine.class.getClassLoader(),
-      new Class<?>[] {LeaderExecutedStateMachine.class},
+      new Class<?>[] {TransactionalMachine.class},
       (proxy, method, arguments) ->
-        method.invoke(method.getName().startsWith("schema") ? withSchema : machine, arguments));
+        method.invoke(schemaMethods.contains(method.getName()) ? withSchema : machine, arguments));
   }
 
   private void loseTheSchemaOfC() {

@@ -83,25 +83,8 @@ public final class Instrumentation {
     }
   }
 
-  /** The failure of a handler is committed. */
-  public void handlerFailed() {
-    tell(RaftMeasurements::handlerFailed);
-  }
-
-  public void writeDiscarded() {
-    tell(RaftMeasurements::writeDiscarded);
-  }
-
   public void stateSize(long nodeBytes, long processBytes, long quotaBytes) {
     tell(to -> to.stateSize(nodeBytes, processBytes, quotaBytes));
-  }
-
-  public void timersWaiting(String machine, int postponed, long lateMillis) {
-    tell(to -> to.timersWaiting(machine, postponed, lateMillis));
-  }
-
-  public void consumerLag(String machine, String consumer, long events) {
-    tell(to -> to.consumerLag(machine, consumer, events));
   }
 
   /** Begins the span of a request, on the caller's thread. */
@@ -151,7 +134,7 @@ public final class Instrumentation {
   }
 
   /** An exception in the measurements must not affect the node: it switches them off. */
-  private void tell(Consumer<RaftMeasurements> what) {
+  public void tell(Consumer<RaftMeasurements> what) {
     Optional<Throwable> thrown = ExceptionSafeCalls.pass(what, measurements);
     if (thrown.isPresent()) {
       measurements = RaftMeasurements.NONE;

@@ -6,6 +6,7 @@ import io.rafty.vertx.node.LogLines;
 import io.rafty.vertx.node.NodeContext;
 import io.rafty.vertx.node.NodeLoopParticipant;
 import io.rafty.vertx.options.HeapUsage;
+import io.rafty.vertx.options.StateQuotaSizes;
 import io.rafty.vertx.protocol.raft.Ready;
 
 /** Reports what {@link HeapUsage} knows about the real heap, which also holds data that no quota counts. */
@@ -33,7 +34,7 @@ public final class HeapWatch implements NodeLoopParticipant {
     boolean isLow = heap.isLow(now);
     if (isLow != conditions.has(HealthConditionKind.HEAP_LOW)) {
       conditions.set(HealthConditionKind.HEAP_LOW, !isLow ? "" : "more than 85% of the heap of "
-        + StateQuota.mebibytes(heap.heap()) + " is in use after garbage collections: delete data, or restart the"
+        + StateQuotaSizes.mebibytes(heap.heap()) + " is in use after garbage collections: delete data, or restart the"
         + " servers one at a time with a larger heap");
     }
     if (heap.takeRejectionToLog(now)) {

@@ -7,16 +7,17 @@ import java.util.stream.Collectors;
 
 /**
  * How much of a limit a server uses. The field {@code quota} of its report has these figures for the states, and the
- * field {@code backlog} has them for the events that consumers need.
+ * field {@code backlog} has them for the events that must be kept.
  *
  * @param nodeBytes the estimate for one node
  * @param processBytes the estimate for all nodes of its process
  * @param limitBytes the limit; 0 if there is none
- * @param reserveBytes how far timers, migrations and the commands of consumers may exceed the limit
- * @param neededCommands the class names of the commands that may use the reserve, because the consumers of other
- *     services in that process wait for them
+ * @param reserveBytes how far transactions that eventually free memory may exceed the limit
+ * @param neededCommands the class names of the commands that may use the reserve, because other state machines in
+ *     that process wait for them
  */
-record QuotaUsage(long nodeBytes, long processBytes, long limitBytes, long reserveBytes, Set<String> neededCommands) {
+public record QuotaUsage(long nodeBytes, long processBytes, long limitBytes, long reserveBytes,
+                         Set<String> neededCommands) {
 
   private static final String NEEDED = "neededCommands";
 
@@ -30,7 +31,7 @@ record QuotaUsage(long nodeBytes, long processBytes, long limitBytes, long reser
     return json.getValue(name) instanceof Number number ? number.longValue() : 0;
   }
 
-  JsonObject toJson() {
+  public JsonObject toJson() {
     JsonObject json = JsonObject.of("nodeBytes", nodeBytes, "processBytes", processBytes, "limitBytes", limitBytes,
       "reserveBytes", reserveBytes);
     return neededCommands.isEmpty() ? json : json.put(NEEDED, new JsonArray(neededCommands.stream().sorted().toList()));

@@ -1,5 +1,7 @@
 package io.rafty.vertx.node.limits;
 
+import static io.rafty.vertx.options.StateQuotaSizes.mebibytes;
+
 import io.rafty.vertx.OverloadCause;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RejectedException;
@@ -16,9 +18,6 @@ import io.rafty.vertx.options.StateQuotaSizes;
 import io.rafty.vertx.protocol.RaftCore;
 import io.rafty.vertx.protocol.raft.Ready;
 import io.rafty.vertx.session.Envelope;
-import io.rafty.vertx.transaction.BacklogLimit;
-import io.rafty.vertx.transaction.HandlerLimits;
-import io.rafty.vertx.transaction.LeaderExecutedStateMachine;
 import io.rafty.vertx.transaction.MeasuredStateMachine;
 import java.util.List;
 import java.util.Set;
@@ -48,7 +47,6 @@ public final class StateQuota implements NodeLoopParticipant {
   private final long limit;
   private final long reserve;
   private final VoterQuotas voters;
-  private final EventQuota events;
   private final BulkWork release;
   private long own;
   private boolean hasStopped;
@@ -67,7 +65,6 @@ public final class StateQuota implements NodeLoopParticipant {
       : Math.min(option, StateQuotaSizes.byDefault(heap.heap()));
     this.reserve = StateQuotaSizes.reserve(heap.heap(), limit);
     this.voters = new VoterQuotas(context, core, inspection, FIELD);
-    this.events = new EventQuota(context, core, conditions, inspection, heap.events());
     this.release = new BulkWork(context.env());
     if (!measured.isEmpty()) {
       inspection.show(report -> report.put(FIELD, usage().toJson()));
@@ -84,18 +81,8 @@ public final class StateQuota implements NodeLoopParticipant {
     }
   }
 
-  /** The limit for the backlogs of this node's services. */
-  public BacklogLimit backlog() {
-    return events;
-  }
-
-  /** Counts the states, and drops the events that no longer fit beside them. Not called during a command. */
-  public void stateChanged() {
-    count();
-    events.dropExcess();
-  }
-
-  private void count() {
+  /** Counts the states toward the quota. Not called during a command. */
+  public void count() {
     long bytes = 0;
     for (int i = 0; i < measured.size() && !hasStopped; i++) {
       bytes += measured.get(i).heapBytes();
@@ -113,11 +100,10 @@ public final class StateQuota implements NodeLoopParticipant {
   public void update(long now) {
     if (!measured.isEmpty()) {
       voters.update(now, usage());
-      events.update(now);
     }
   }
 
-  /** See {@link HandlerLimits#headroom}. */
+  /** By how many bytes the state may grow before a voter is full; 0 or less if a voter is full. */
   public long headroom(boolean withReserve) {
     return voters.headroom(withReserve ? 1 : 0);
   }
@@ -144,9 +130,7 @@ public final class StateQuota implements NodeLoopParticipant {
   }
 
   private String remedy() {
-    long backlog = heap.events().backlogInQuota(limit);
-    String consumers = "fix the consumers whose backlogs take " + mebibytes(backlog) + " of the quota, ";
-    return ": " + (backlog == 0 ? "" : consumers) + "delete data, or restart the servers one at a time with "
+    return ": " + heap.events().quotaRemedy(limit) + "delete data, or restart the servers one at a time with "
       + howToEnlarge();
   }
 
@@ -171,7 +155,6 @@ public final class StateQuota implements NodeLoopParticipant {
     if (!release.isWaiting()) {
       releaseDeleted();
     }
-    events.tick(now);
     QuotaUsage usage = usage();
     if (core.isLeader() && voters.headroom(0) <= 0) {
       // the next command must not be rejected for a voter that has room again
@@ -190,7 +173,7 @@ public final class StateQuota implements NodeLoopParticipant {
   /** A full cluster may have no entries, each of which would release a part of the deleted data. */
   private void releaseDeleted() {
     boolean releasing = false;
-    for (LeaderExecutedStateMachine machine : context.machines().transactional().values()) {
+    for (MeasuredStateMachine machine : measured) {
       releasing |= core.appliedState().failedAt() == 0 && machine.releaseDeleted();
     }
     if (releasing) {
@@ -210,14 +193,9 @@ public final class StateQuota implements NodeLoopParticipant {
     }
   }
 
-  static String mebibytes(long bytes) {
-    return bytes < 1 << 20 ? bytes + " bytes" : (bytes >> 20) + " MiB";
-  }
-
   @Override
   public void abandon(String why) {
     hasStopped = true;
     count();
-    events.close();
   }
 }

@@ -18,7 +18,7 @@ import java.util.TreeMap;
  * own data does, so it rarely has to ask them, and it asks only while it gets commands or a voter is full. A voter that
  * does not respond keeps its figures.
  */
-final class VoterQuotas {
+public final class VoterQuotas {
 
   /** No heap is too small for such a state. */
   private static final long NEGLIGIBLE_BYTES = 1 << 20;
@@ -45,14 +45,14 @@ final class VoterQuotas {
   private long reserveOfFullest;
   private Set<String> neededCommands = Set.of();
 
-  VoterQuotas(NodeContext context, RaftCore core, Inspection inspection, String field) {
+  public VoterQuotas(NodeContext context, RaftCore core, Inspection inspection, String field) {
     this.context = context;
     this.core = core;
     this.inspection = inspection;
     this.field = field;
   }
 
-  void update(long now, QuotaUsage own) {
+  public void update(long now, QuotaUsage own) {
     if (surveyedTerm != core.term()) {
       reported.clear();
     }
@@ -111,21 +111,21 @@ final class VoterQuotas {
     });
   }
 
-  long headroom(int reserves) {
+  public long headroom(int reserves) {
     return headrooms[reserves];
   }
 
   /** See {@link QuotaUsage#neededCommands}. */
-  boolean isNeeded(String command) {
+  public boolean isNeeded(String command) {
     return neededCommands.contains(command);
   }
 
-  long reserveOfFullest() {
+  public long reserveOfFullest() {
     return reserveOfFullest;
   }
 
   /** The id of the voter with the least headroom. */
-  String fullest() {
+  public String fullest() {
     return fullest;
   }
 }

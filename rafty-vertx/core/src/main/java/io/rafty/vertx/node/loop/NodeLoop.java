@@ -26,11 +26,13 @@ import io.rafty.vertx.node.limits.HeapWatch;
 import io.rafty.vertx.node.limits.StateQuota;
 import io.rafty.vertx.node.machine.AppliedIndexPersister;
 import io.rafty.vertx.node.machine.Applier;
+import io.rafty.vertx.node.machine.NodeParts;
+import io.rafty.vertx.node.machine.ParticipatingStateMachine;
+import io.rafty.vertx.node.machine.StateMachineParticipant;
 import io.rafty.vertx.node.peers.PeerCache;
 import io.rafty.vertx.node.peers.Peers;
 import io.rafty.vertx.node.reads.Reads;
 import io.rafty.vertx.node.repair.DiskDamageRepair;
-import io.rafty.vertx.node.services.Services;
 import io.rafty.vertx.node.snapshots.SnapshotCoordinator;
 import io.rafty.vertx.options.HeapUsage;
 import io.rafty.vertx.protocol.RaftCore;
@@ -105,12 +107,14 @@ final class NodeLoop {
     this.reads = new Reads(context, core, limits, commands);
     this.snapshots = new SnapshotCoordinator(context, core, replies, peers, events, beginning.snapshot());
     this.repair = new DiskDamageRepair(context, core, snapshots, reads, announcer, beginning.repair());
-    Services services =
-      new Services(context, core, commands, snapshots, quota, announcer.conditions(), instrumentation, inspection);
-    this.applier = new Applier(context, core, stopwatch, commands, reads, snapshots, events, inspection, services);
+    StateMachineParticipant machines = ParticipatingStateMachine.among(context.machines()).join(new NodeParts(context,
+      core, commands, snapshots, quota, heap, announcer.conditions(), instrumentation, inspection));
+    commands.transactions().reportTo(machines);
+    this.applier =
+      new Applier(context, core, stopwatch, commands, reads, snapshots, events, inspection, quota, machines);
     this.farewell = new Farewell(context, core, commands);
     NodeLoopParticipant store = this::store;
-    this.features = new NodeLoopParticipant[] {peers, store, snapshots, repair, replies, applier, services, marks,
+    this.features = new NodeLoopParticipant[] {peers, store, snapshots, repair, replies, applier, machines, marks,
       commands, reads, quota, new HeapWatch(context, announcer.conditions(), heap), events, farewell};
     this.forEntries = new NodeLoopParticipant[] {peers, store, replies, applier, commands, events::publishIndexes};
     inspection.show(report -> report.put("lagging", new JsonArray(core.lagging()))

@@ -13,11 +13,11 @@ import io.rafty.vertx.input.internal.SnapshotLogCheck;
 import io.rafty.vertx.node.Env;
 import io.rafty.vertx.node.NodeContext;
 import io.rafty.vertx.node.checks.ContractCheckingLog;
+import io.rafty.vertx.node.machine.ParticipatingStateMachine;
 import io.rafty.vertx.node.peers.ClusterCheck;
 import io.rafty.vertx.node.peers.PeerCache;
 import io.rafty.vertx.node.repair.ApprovedRepair;
 import io.rafty.vertx.node.repair.StartupRepair;
-import io.rafty.vertx.node.services.ServiceStartupSteps;
 import io.rafty.vertx.node.snapshots.Restore;
 import io.rafty.vertx.safecalls.ExceptionSafeCalls;
 import io.rafty.vertx.spi.AppliedMark;
@@ -48,7 +48,6 @@ final class NodeStartup {
   private final PeerCache peerCache;
   private final HealthConditions conditions;
   private final StartupRepair repair;
-  private final ServiceStartupSteps services;
   /** Whether the state machine may have been given commands or a snapshot. */
   private boolean hasState;
 
@@ -59,7 +58,6 @@ final class NodeStartup {
     this.peerCache = peerCache;
     this.conditions = conditions;
     this.repair = repair;
-    this.services = new ServiceStartupSteps(context);
   }
 
   /** The first start of a node. */
@@ -91,10 +89,8 @@ final class NodeStartup {
       .compose(recovered -> repair.intactSnapshot(recovered,
         () -> step("SnapshotStore.open()", context.store()::open)).compose(snapshot -> {
           checkTogether(recovered, snapshot);
-          services.allowConversion(recovered, snapshot);
-          return services.checkKinds(recovered).compose(sameKinds -> checkCluster(recovered, snapshot))
-            .compose(own -> restore(recovered, snapshot))
-            .compose(begin -> services.storeConverted(snapshot).map(begin));
+          return ParticipatingStateMachine.among(context.machines()).aroundRestore(context, recovered, snapshot,
+            () -> checkCluster(recovered, snapshot).compose(own -> restore(recovered, snapshot)));
         }))
       .compose(begin -> repair.markDataIntact().map(begin));
   }

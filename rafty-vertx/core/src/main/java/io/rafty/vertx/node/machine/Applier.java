@@ -12,8 +12,8 @@ import io.rafty.vertx.node.commands.ForwardedResultCache;
 import io.rafty.vertx.node.commands.Proposals;
 import io.rafty.vertx.node.events.Inspection;
 import io.rafty.vertx.node.events.NodeEventPublisher;
+import io.rafty.vertx.node.limits.StateQuota;
 import io.rafty.vertx.node.reads.Reads;
-import io.rafty.vertx.node.services.Services;
 import io.rafty.vertx.node.snapshots.SnapshotCoordinator;
 import io.rafty.vertx.protocol.RaftCore;
 import io.rafty.vertx.protocol.raft.Invariant;
@@ -61,8 +61,8 @@ public final class Applier implements NodeLoopParticipant {
   private final ReplicaDivergenceDetector check;
   private final AlarmScheduler alarms;
   private final StateMachineUpgradeDetector survey;
-  private final SchemaRecovery schemaRecovery;
-  private final Services services;
+  private final StateQuota quota;
+  private final StateMachineParticipant participant;
   private final WaitingEventReaders feed;
   private final ApplyStopwatch stopwatch;
   private final BulkWork work;
@@ -81,7 +81,8 @@ public final class Applier implements NodeLoopParticipant {
   private boolean slowWrites = true;
 
   public Applier(NodeContext context, RaftCore core, ApplyStopwatch stopwatch, CommandRouter commands, Reads reads,
-                 SnapshotCoordinator snapshots, NodeEventPublisher events, Inspection inspection, Services services) {
+                 SnapshotCoordinator snapshots, NodeEventPublisher events, Inspection inspection, StateQuota quota,
+                 StateMachineParticipant participant) {
     this.context = context;
     this.core = core;
     this.localResults = new ForwardedResultCache(context, core, commands, inspection);
@@ -94,12 +95,13 @@ public final class Applier implements NodeLoopParticipant {
     this.work = new BulkWork(context.env());
     this.failedMachine = new FailedMachine(context, core, this::machineFailed);
     this.digests = new StateDigests(context);
-    this.check = new ReplicaDivergenceDetector(context, core, digests, inspection, events, failedMachine, snapshots);
+    this.check = new ReplicaDivergenceDetector(context, core, digests, inspection, events, failedMachine, snapshots,
+      participant::digestFormat);
     this.alarms = new AlarmScheduler(context, core, commands);
-    this.survey = new StateMachineUpgradeDetector(context, core, services.schemas(), inspection);
-    this.schemaRecovery = new SchemaRecovery(context, core, inspection, survey::awaitsRecord);
+    this.survey = new StateMachineUpgradeDetector(context, core, participant, inspection);
     this.feed = new WaitingEventReaders(context, core, commands, reads);
-    this.services = services;
+    this.quota = quota;
+    this.participant = participant;
     this.appliedTo = core.lastApplied();
     this.applyOne = context.machine()::apply;
     this.batchEnds = (run, index) -> failedMachine.parts(index) || digests.dueBefore(run, index);
@@ -136,7 +138,7 @@ public final class Applier implements NodeLoopParticipant {
   @Override
   public long deadline() {
     return Math.min(Math.min(check.deadline(), feed.deadline()),
-      Math.min(alarms.deadline(), Math.min(survey.deadline(), schemaRecovery.deadline())));
+      Math.min(alarms.deadline(), Math.min(survey.deadline(), participant.deadline())));
   }
 
   @Override
@@ -144,9 +146,9 @@ public final class Applier implements NodeLoopParticipant {
     check.tick(now);
     alarms.tick(now);
     survey.tick(now);
-    schemaRecovery.tick(now);
     if (!busy) {
-      services.tickBetweenCommands(now);
+      quota.count();
+      participant.tickBetweenCommands(now);
     }
     feed.tick(now);
   }
@@ -161,9 +163,9 @@ public final class Applier implements NodeLoopParticipant {
     return feed;
   }
 
-  /** Answers the leader, which compares the replicas, or a follower that lacks a recorded schema. */
+  /** Answers the leader, which compares the replicas, or the participant of another member. */
   public JsonObject compare(JsonObject question) {
-    return schemaRecovery.answer(question).orElseGet(() -> check.answer(question));
+    return participant.answer(question).orElseGet(() -> check.answer(question));
   }
 
   /** A quiet cluster may not have a next command until all its servers are rolled back. */
@@ -211,12 +213,11 @@ public final class Applier implements NodeLoopParticipant {
 
   /** Between two batches, the state stands still for snapshots and digests. */
   private void endBatch() {
-    if (context.machines().outdated().isPresent()
-      || ((services.mayFindSchema() || schemaRecovery.expectsSchema()) && !snapshots.isNeeded())) {
+    if (context.machines().outdated().isPresent() || (participant.doubtsState() && !snapshots.isNeeded())) {
       // a snapshot would make it permanent if this code has misread the data
       return;
     }
-    if ((services.objectsToSnapshots() && !snapshots.isNeededForSkip())
+    if ((participant.objectsToSnapshots() && !snapshots.isNeededForSkip())
       || context.machines().isAheadOf(core.lastApplied()) || !pausesFor(snapshots.takeIfDue(appliedBytes))) {
       pausesFor(digests.takeIfIdle(appliedTo));
     }
@@ -272,8 +273,7 @@ public final class Applier implements NodeLoopParticipant {
       busy = false;
       feed.serve();
       failIfOutdated();
-      commands.transactions().applied();
-      services.applied();
+      stateChanged();
       advance();
     }
   }
@@ -440,13 +440,19 @@ public final class Applier implements NodeLoopParticipant {
     failIfOutdated();
     alarms.look();
     survey.look();
-    commands.transactions().applied();
-    services.applied();
+    stateChanged();
     feed.serve();
     endBatch();
     if (appliedTo < core.applicable()) {
       context.wakeForEntries();
     }
+  }
+
+  /** Called after a batch of entries was applied, or a snapshot was restored. */
+  private void stateChanged() {
+    commands.transactions().applied();
+    quota.count();
+    participant.applied();
   }
 
   private void tellApplied() {

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
@@ -45,6 +46,7 @@ final class ReplicaDivergenceDetector {
   private final NodeEventPublisher events;
   private final FailedMachine failedMachine;
   private final SnapshotCoordinator snapshots;
+  private final Supplier<String> digestFormat;
   /** The latest fingerprints of the other members, as long as any server differs. */
   private Map<String, StateFingerprint> others = new HashMap<>();
   private List<String> live = List.of();
@@ -56,7 +58,8 @@ final class ReplicaDivergenceDetector {
   private boolean told;
 
   ReplicaDivergenceDetector(NodeContext context, RaftCore core, StateDigests digests, Inspection inspection,
-                            NodeEventPublisher events, FailedMachine failedMachine, SnapshotCoordinator snapshots) {
+                            NodeEventPublisher events, FailedMachine failedMachine, SnapshotCoordinator snapshots,
+                            Supplier<String> digestFormat) {
     this.context = context;
     this.core = core;
     this.checksum = context.machine().checksum();
@@ -65,6 +68,7 @@ final class ReplicaDivergenceDetector {
     this.events = events;
     this.failedMachine = failedMachine;
     this.snapshots = snapshots;
+    this.digestFormat = digestFormat;
     inspection.show(this::describe);
   }
 
@@ -85,7 +89,7 @@ final class ReplicaDivergenceDetector {
   private Optional<StateFingerprint> own() {
     Optional<StateFingerprint> own = checksum.filter(sum -> !sum.isEmpty())
       .map(sum -> sum.fingerprint(core.lastApplied(), digests.recent(core.lastApplied()))
-        .withSchemas(context.machines().schemaIds()));
+        .withDigestFormat(digestFormat.get()));
     if (digests.wanted()) {
       context.wake();
     }

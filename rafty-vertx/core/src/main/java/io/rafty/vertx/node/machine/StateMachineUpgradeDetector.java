@@ -3,7 +3,7 @@ package io.rafty.vertx.node.machine;
 import io.rafty.vertx.Member;
 import io.rafty.vertx.node.NodeContext;
 import io.rafty.vertx.node.events.Inspection;
-import io.rafty.vertx.node.services.SchemaAgreement;
+import io.rafty.vertx.node.machine.StateMachineParticipant.SurveyNeed;
 import io.rafty.vertx.protocol.RaftCore;
 import io.rafty.vertx.safecalls.ExceptionSafeCalls;
 import io.rafty.vertx.session.Machines;
@@ -11,12 +11,14 @@ import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
 
 /**
  * Detects when all members run a new version of a state machine, and records that version in the log. The leader polls
  * the members only while its own version is above the recorded version: during an upgrade, and when a cluster is new.
- * The same survey finds out whether the schema of a service can be recorded: see {@link SchemaAgreement}.
+ * A {@link StateMachineParticipant} may ask for a survey too, and decides what is recorded.
  *
  * <p>An unresponsive member may run old code, so it blocks a new version. A cluster without commands ignores such a
  * member. Otherwise its first commands would run at version 0, and lose their new fields when the member returns.
@@ -27,7 +29,7 @@ final class StateMachineUpgradeDetector {
   private final RaftCore core;
   private final Machines machines;
   private final Inspection inspection;
-  private final SchemaAgreement schemas;
+  private final StateMachineParticipant participant;
   /** The state machines that have a version on this server. */
   private final List<String> names;
   private boolean asking;
@@ -37,12 +39,13 @@ final class StateMachineUpgradeDetector {
   private long surveyedTerm;
   private long notedAt;
 
-  StateMachineUpgradeDetector(NodeContext context, RaftCore core, SchemaAgreement schemas, Inspection inspection) {
+  StateMachineUpgradeDetector(NodeContext context, RaftCore core, StateMachineParticipant participant,
+                              Inspection inspection) {
     this.context = context;
     this.core = core;
     this.machines = context.machines();
     this.inspection = inspection;
-    this.schemas = schemas;
+    this.participant = participant;
     this.names = machines.names().stream().filter(name -> machines.version(name) > 0).toList();
   }
 
@@ -52,20 +55,19 @@ final class StateMachineUpgradeDetector {
         return true;
       }
     }
-    return schemas.isOpen();
+    return participant.surveyNeed() != SurveyNeed.NONE;
   }
 
   /** True until the entry with the result of the last survey is applied. */
-  boolean awaitsRecord() {
+  private boolean awaitsRecord() {
     return surveyedTerm == core.term() && core.lastApplied() < notedAt;
   }
 
   /**
-   * True while commands should wait for a survey. The first commands of a cluster would otherwise run at version 0, and
-   * an unversioned change would be written before its schema.
+   * True while commands should wait for a survey. The first commands of a cluster would otherwise run at version 0.
    */
   boolean isStarting() {
-    return isAhead() && core.appliedState().failedAt() == 0 && (schemas.isUnversioned()
+    return isAhead() && core.appliedState().failedAt() == 0 && (participant.surveyNeed() == SurveyNeed.BEFORE_COMMANDS
       || ((surveyedTerm != core.term() || awaitsRecord()) && !machines.haveChanged()));
   }
 
@@ -80,7 +82,7 @@ final class StateMachineUpgradeDetector {
   long deadline() {
     if (!isAhead() || asking || !core.isLeader() || awaitsRecord() || core.appliedState().failedAt() > 0
       || (!machines.transactional().isEmpty() && !context.machine().commandCheck().hasOpened(core.term()))) {
-      // an entry that is not applied yet may record a schema that refuses this code
+      // an entry that is not applied yet may show that this code does not fit the stored data
       return Long.MAX_VALUE;
     }
     return askedTerm == core.term() ? next : context.now();
@@ -109,12 +111,14 @@ final class StateMachineUpgradeDetector {
     context.wake();
     boolean ignoresSilent = !machines.haveChanged();
     List<Member> others = asked.stream().filter(member -> !member.id().equals(context.options().getNodeId())).toList();
-    List<SchemaAgreement.Response> responses = IntStream.range(0, others.size()).mapToObj(i ->
-      new SchemaAgreement.Response(others.get(i), Optional.ofNullable(reports.get(i).result()))).toList();
-    if (!core.isLeader() || core.term() != term || !asked.equals(replicas()) || ExceptionSafeCalls.run(core::admit)
-      .isPresent()
-      || (ignoresSilent && reports.stream().anyMatch(Future::failed) && core.appliedState().hasCommandsToApply())
-      || schemas.postpones(responses)) {
+    List<UpgradeSurvey.Response> responses = IntStream.range(0, others.size()).mapToObj(i ->
+      new UpgradeSurvey.Response(others.get(i), Optional.ofNullable(reports.get(i).result()))).toList();
+    boolean isUsable = core.isLeader() && core.term() == term && asked.equals(replicas())
+      && ExceptionSafeCalls.run(core::admit).isEmpty()
+      && !(ignoresSilent && reports.stream().anyMatch(Future::failed) && core.appliedState().hasCommandsToApply());
+    Optional<UpgradeSurvey.Decision> decision = !isUsable ? Optional.empty()
+      : participant.review(new UpgradeSurvey(responses, ignoresSilent, newVersions(responses, ignoresSilent)));
+    if (decision.isEmpty()) {
       // undecided, so the first commands keep waiting
       next = context.now() + context.options().getHeartbeatInterval();
       return;
@@ -122,18 +126,24 @@ final class StateMachineUpgradeDetector {
     surveyedTerm = term;
     notedAt = 0;
     JsonObject reached = new JsonObject();
+    decision.get().versions().forEach(reached::put);
+    JsonObject records = decision.get().records();
+    if (!reached.isEmpty() || !records.isEmpty()) {
+      notedAt = core.note(context.now(), context.machine().commandCheck().upgradeData(reached, records));
+    }
+  }
+
+  private SortedMap<String, Integer> newVersions(List<UpgradeSurvey.Response> responses, boolean ignoresSilent) {
+    SortedMap<String, Integer> versions = new TreeMap<>();
     for (String name : names) {
       // the first configuration lists a witness as an ordinary voter
       int lowest = responses.stream()
         .filter(each -> each.report().map(report -> !report.containsKey("witness")).orElse(!ignoresSilent))
         .mapToInt(each -> each.version(name)).reduce(machines.version(name), Math::min);
-      if (lowest > machines.reached(name) && !schemas.disputes(name, lowest, responses)) {
-        reached.put(name, lowest);
+      if (lowest > machines.reached(name)) {
+        versions.put(name, lowest);
       }
     }
-    JsonObject agreed = schemas.toRecord(responses, ignoresSilent);
-    if (!reached.isEmpty() || !agreed.isEmpty()) {
-      notedAt = core.note(context.now(), context.machine().commandCheck().upgradeData(reached, agreed));
-    }
+    return versions;
   }
 }

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.rafty.vertx.Member;
 import io.rafty.vertx.MemberRole;
-import io.rafty.vertx.node.services.SchemaAgreement;
 import io.vertx.core.json.JsonObject;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -20,6 +19,6 @@ class StateMachineUpgradeDetectorTest {
   }
 
   private static int version(JsonObject report, String name) {
-    return new SchemaAgreement.Response(new Member("b", "b:1", MemberRole.VOTER), Optional.of(report)).version(name);
+    return new UpgradeSurvey.Response(new Member("b", "b:1", MemberRole.VOTER), Optional.of(report)).version(name);
   }
 }

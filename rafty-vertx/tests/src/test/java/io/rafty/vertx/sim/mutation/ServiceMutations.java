@@ -47,7 +47,7 @@ final class ServiceMutations {
       withoutWithdrawal("A snapshot has the writes of entries in flight",
         new MutatedSources.Edit(MACHINE, "(metadata, uncommitted.committedState(),",
           "(metadata, uncommitted.anyState(),")),
-      edit("A failed call of a consumer counts as handled", "Consumers", "node/services/EventConsumerDispatcher",
+      edit("A failed call of a consumer counts as handled", "Consumers", "service/loop/EventConsumerDispatcher",
         "if (cause == null) {", "if (true) {", BackgroundRun.CONSUMED).by(BackgroundRun::run),
       edit("A command waits for the timers that timers schedule", "Timers", "service/TimerQueue",
         "first(chained, arrivedAt)", "first(chained, now)", ExhaustionRun.COMMANDS).by(EXHAUSTION),

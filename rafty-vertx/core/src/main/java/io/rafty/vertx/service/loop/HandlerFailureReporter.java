@@ -1,10 +1,11 @@
-package io.rafty.vertx.node.services;
+package io.rafty.vertx.service.loop;
 
 import io.rafty.vertx.conditions.HealthConditionKind;
 import io.rafty.vertx.conditions.HealthConditions;
 import io.rafty.vertx.node.NodeContext;
-import io.rafty.vertx.node.commands.TransactionListener;
 import io.rafty.vertx.node.events.Instrumentation;
+import io.rafty.vertx.node.machine.NodeParts;
+import io.rafty.vertx.spi.RaftMeasurements;
 import io.rafty.vertx.transaction.CommandHandlerOutcome;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -13,7 +14,7 @@ import java.util.Map;
 import java.util.Set;
 
 /** Reports the exceptions and warnings of handlers as log messages and meters, once their entries are committed. */
-final class HandlerFailureReporter implements TransactionListener {
+final class HandlerFailureReporter {
 
   /** A bug in a frequent command must not flood the log. The meter counts all failures. */
   private static final int STACK_TRACES_PER_SECOND = 10;
@@ -32,20 +33,19 @@ final class HandlerFailureReporter implements TransactionListener {
   private long secondEnds = Long.MIN_VALUE;
   private int stackTraces;
 
-  HandlerFailureReporter(NodeContext context, Instrumentation instrumentation, HealthConditions conditions) {
-    this.context = context;
-    this.instrumentation = instrumentation;
-    this.conditions = conditions;
+  HandlerFailureReporter(NodeParts node) {
+    this.context = node.context();
+    this.instrumentation = node.instrumentation();
+    this.conditions = node.conditions();
   }
 
-  @Override
-  public void committedWithProblem(String machine, CommandHandlerOutcome outcome) {
+  void report(String machine, CommandHandlerOutcome outcome) {
     outcome.bug().ifPresent(bug -> failed(machine, bug));
     warn(outcome.warnings());
   }
 
   private void commandFailed(CommandHandlerOutcome.Bug bug) {
-    instrumentation.handlerFailed();
+    instrumentation.tell(RaftMeasurements::handlerFailed);
     long now = context.now();
     if (now >= secondEnds) {
       secondEnds = now + MILLIS_PER_SECOND;
@@ -60,7 +60,7 @@ final class HandlerFailureReporter implements TransactionListener {
   private void warn(List<CommandHandlerOutcome.Warning> warnings) {
     for (int i = 0; i < warnings.size(); i++) {
       if (warnings.get(i).discarded()) {
-        instrumentation.writeDiscarded();
+        instrumentation.tell(RaftMeasurements::writeDiscarded);
       }
       if (loggedWarnings.add(warnings.get(i).message())) {
         context.lines().advise(warnings.get(i).message());

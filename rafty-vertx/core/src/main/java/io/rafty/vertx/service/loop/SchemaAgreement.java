@@ -1,18 +1,21 @@
-package io.rafty.vertx.node.services;
+package io.rafty.vertx.service.loop;
 
-import io.rafty.vertx.Member;
 import io.rafty.vertx.MemberRole;
 import io.rafty.vertx.message.CommandRequest;
 import io.rafty.vertx.node.NodeContext;
 import io.rafty.vertx.node.commands.CommandRouter;
-import io.rafty.vertx.node.events.Inspection;
+import io.rafty.vertx.node.machine.NodeParts;
+import io.rafty.vertx.node.machine.UpgradeSurvey;
+import io.rafty.vertx.node.machine.UpgradeSurvey.Response;
 import io.rafty.vertx.protocol.RaftCore;
-import io.rafty.vertx.transaction.SchemaStatus;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -20,7 +23,7 @@ import java.util.stream.Stream;
  * have the same schema. If its code can write what the recorded code cannot read, it must not serve before that. It
  * then hands leadership to a healthy voter with the recorded code or, if there is none, records its schema anyway.
  */
-public final class SchemaAgreement {
+final class SchemaAgreement {
 
   private static final String FIELD = "schemas";
   private static final String ID = "id";
@@ -28,40 +31,36 @@ public final class SchemaAgreement {
   /** After this many surveys in one term without a handover, the leader assumes that no other voter can take over. */
   private static final int MAX_POSTPONEMENTS = 20;
 
-  /** A member, and its report unless it did not respond. */
-  public record Response(Member member, Optional<JsonObject> report) {
-
-    /**
-     * The version of a state machine on this member. It counts as 0 if the member's release does not report reached
-     * versions, because that release would ignore the recorded version, and omit it from its snapshots.
-     */
-    public int version(String name) {
-      return report.filter(given -> given.containsKey("reachedVersions"))
-        .map(given -> given.getValue("machineVersions") instanceof JsonObject all
-          && all.getValue(name) instanceof Integer version ? version : 0).orElse(0);
-    }
-  }
-
   private final NodeContext context;
   private final RaftCore core;
+  private final SortedMap<String, TransactionalMachine> machines;
   private final CommandRouter commands;
   private final List<String> names;
   private long term;
   private int postponements;
   private long advisedTerm;
+  /** The term of the last entry in which this leader has recorded a schema, and the index before that entry. */
+  private long recordedTerm;
+  private long recordedAfter;
 
-  SchemaAgreement(NodeContext context, RaftCore core, CommandRouter commands, Inspection inspection) {
-    this.context = context;
-    this.core = core;
-    this.commands = commands;
-    this.names = List.copyOf(context.machines().transactional().keySet());
+  SchemaAgreement(NodeParts node, SortedMap<String, TransactionalMachine> machines) {
+    this.context = node.context();
+    this.core = node.core();
+    this.machines = machines;
+    this.commands = node.commands();
+    this.names = List.copyOf(machines.keySet());
     if (!names.isEmpty()) {
-      inspection.show(this::describe);
+      node.inspection().show(this::describe);
     }
   }
 
   private SchemaStatus own(String name) {
-    return context.machines().schema(name);
+    return Objects.requireNonNull(machines.get(name)).schemaStatus();
+  }
+
+  /** One text for the schemas of this server's code; empty without {@code Service.create}. */
+  String ownIds() {
+    return names.stream().map(name -> own(name).id()).collect(Collectors.joining(" "));
   }
 
   private void describe(JsonObject report) {
@@ -72,7 +71,7 @@ public final class SchemaAgreement {
   }
 
   /** True if the schema of some service is not recorded. Called for each command, so it allocates nothing. */
-  public boolean isOpen() {
+  boolean isOpen() {
     for (int i = 0; i < names.size(); i++) {
       if (!own(names.get(i)).isRecorded()) {
         return true;
@@ -82,7 +81,7 @@ public final class SchemaAgreement {
   }
 
   /** True if this code can write what the recorded code cannot read. */
-  public boolean isUnversioned() {
+  boolean isUnversioned() {
     for (int i = 0; i < names.size(); i++) {
       if (own(names.get(i)).unversioned().isPresent()) {
         return true;
@@ -91,23 +90,43 @@ public final class SchemaAgreement {
     return false;
   }
 
+  /** Decides which versions count as reached, and which schemas are recorded with them. */
+  Optional<UpgradeSurvey.Decision> review(UpgradeSurvey survey) {
+    if (postpones(survey.responses())) {
+      return Optional.empty();
+    }
+    SortedMap<String, Integer> versions = new TreeMap<>(survey.versions());
+    versions.entrySet().removeIf(each -> disputes(each.getKey(), each.getValue(), survey.responses()));
+    JsonObject schemas = toRecord(survey.responses(), survey.ignoresSilent());
+    if (!schemas.isEmpty()) {
+      recordedTerm = core.term();
+      recordedAfter = core.lastIndex();
+    }
+    return Optional.of(new UpgradeSurvey.Decision(versions, schemas));
+  }
+
+  /** True while an entry of this leader that replaces a schema is not applied yet. */
+  boolean isRecording() {
+    return recordedTerm == core.term() && core.lastApplied() <= recordedAfter;
+  }
+
   /** Returns true if this leader must not record anything now. It may then have begun a handover. */
-  public boolean postpones(List<Response> responses) {
+  private boolean postpones(List<Response> responses) {
     postponements = term == core.term() ? postponements : 0;
     term = core.term();
     if (!isUnversioned() || postponements == MAX_POSTPONEMENTS) {
       return false;
     }
     List<Response> voters = responses.stream()
-      .filter(each -> each.member.role() == MemberRole.VOTER && !each.member.readReplica()).toList();
-    List<String> successors = voters.stream().filter(each -> each.report.filter(this::canTakeOver).isPresent())
-      .map(each -> each.member.id()).toList();
+      .filter(each -> each.member().role() == MemberRole.VOTER && !each.member().readReplica()).toList();
+    List<String> successors = voters.stream().filter(each -> each.report().filter(this::canTakeOver).isPresent())
+      .map(each -> each.member().id()).toList();
     if (!successors.isEmpty()) {
       // a failed handover is tried again after the next survey
       commands.perform(context.now(), CommandRequest.Kind.TRANSFER,
         Buffer.buffer(successors.get(postponements % successors.size())), (leader, failure) -> { });
-    } else if (voters.stream().noneMatch(each -> each.report.isEmpty()
-      && core.liveFollowers().contains(each.member.id()))) {
+    } else if (voters.stream().noneMatch(each -> each.report().isEmpty()
+      && core.liveFollowers().contains(each.member().id()))) {
       return false;
     }
     postponements++;
@@ -125,13 +144,13 @@ public final class SchemaAgreement {
   }
 
   /** The schemas to record, by name. */
-  public JsonObject toRecord(List<Response> responses, boolean ignoresSilent) {
+  private JsonObject toRecord(List<Response> responses, boolean ignoresSilent) {
     JsonObject schemas = new JsonObject();
     for (String name : names) {
-      boolean agreed = responses.stream().allMatch(each -> each.report
+      boolean agreed = responses.stream().allMatch(each -> each.report()
         .map(report -> report.containsKey("witness") || hasOwnSchema(report, name)).orElse(ignoresSilent));
       if (!own(name).isRecorded() && (agreed || own(name).unversioned().isPresent())) {
-        schemas.put(name, Objects.requireNonNull(context.machines().transactional().get(name)).schema());
+        schemas.put(name, Objects.requireNonNull(machines.get(name)).schema());
       }
     }
     return schemas;
@@ -141,12 +160,12 @@ public final class SchemaAgreement {
    * True if the members with that version of a service do not have the same types. The recorded schema lacks what is
    * new in the version, so nothing would stop one of them from misreading it once the version is reached.
    */
-  public boolean disputes(String name, int version, List<Response> responses) {
+  private boolean disputes(String name, int version, List<Response> responses) {
     if (!names.contains(name) || own(name).recordedId().isEmpty()) {
       return false;
     }
     Stream<Object> others = responses.stream().filter(each -> each.version(name) == version)
-      .flatMap(each -> each.report.stream()).filter(report -> !report.containsKey("witness"))
+      .flatMap(each -> each.report().stream()).filter(report -> !report.containsKey("witness"))
       .map(report -> schemaIn(report, name).getValue(ID)).filter(Objects::nonNull);
     boolean disputed = Stream.concat(others, Stream.of(own(name).id())
       .filter(any -> context.machines().version(name) == version)).distinct().count() > 1;

@@ -1,13 +1,13 @@
-package io.rafty.vertx.node.limits;
+package io.rafty.vertx.service.loop;
 
 import io.rafty.vertx.conditions.HealthConditionKind;
 import io.rafty.vertx.conditions.HealthConditions;
 import io.rafty.vertx.node.NodeContext;
-import io.rafty.vertx.node.events.Inspection;
+import io.rafty.vertx.node.limits.QuotaUsage;
+import io.rafty.vertx.node.limits.VoterQuotas;
+import io.rafty.vertx.node.machine.NodeParts;
 import io.rafty.vertx.options.EventMemory;
 import io.rafty.vertx.protocol.RaftCore;
-import io.rafty.vertx.transaction.BacklogLimit;
-import io.rafty.vertx.transaction.EventRetainingStateMachine;
 import java.util.List;
 import java.util.Set;
 
@@ -34,19 +34,18 @@ final class EventQuota implements BacklogLimit {
   private long backlog;
   private boolean hasStopped;
 
-  EventQuota(NodeContext context, RaftCore core, HealthConditions conditions, Inspection inspection,
-             EventMemory memory) {
-    this.context = context;
-    this.core = core;
-    this.conditions = conditions;
-    this.memory = memory;
+  EventQuota(NodeParts node) {
+    this.context = node.context();
+    this.core = node.core();
+    this.conditions = node.conditions();
+    this.memory = node.heap().events();
     this.services = context.machines().names().stream().map(context.machines()::named)
       .filter(EventRetainingStateMachine.class::isInstance)
       .map(machine -> new Counted((EventRetainingStateMachine) machine, memory.join())).toList();
     this.parts = services.stream().map(Counted::part).toList();
-    this.voters = new VoterQuotas(context, core, inspection, FIELD);
+    this.voters = new VoterQuotas(context, core, node.inspection(), FIELD);
     if (!context.machines().transactional().isEmpty()) {
-      inspection.show(report -> report.put(FIELD, usage().toJson()));
+      node.inspection().show(report -> report.put(FIELD, usage().toJson()));
     }
   }
 

@@ -1,13 +1,9 @@
-package io.rafty.vertx.node.services;
+package io.rafty.vertx.service.loop;
 
 import io.rafty.vertx.node.BulkWork;
 import io.rafty.vertx.node.Env;
 import io.rafty.vertx.node.NodeContext;
 import io.rafty.vertx.safecalls.ExceptionSafeCalls;
-import io.rafty.vertx.transaction.BlockedConsumerException;
-import io.rafty.vertx.transaction.LeaderExecutedStateMachine;
-import io.rafty.vertx.transaction.PendingBackgroundWork;
-import io.rafty.vertx.transaction.UnreadableEventException;
 import io.vertx.core.Promise;
 import java.util.Optional;
 import java.util.concurrent.TimeoutException;
@@ -36,7 +32,7 @@ final class EventConsumerDispatcher {
   }
 
   private final NodeContext context;
-  private final LeaderExecutedStateMachine machine;
+  private final TransactionalMachine machine;
   private final String name;
   private final LongFunction<String> idempotencyKey;
   private final BooleanSupplier leads;
@@ -57,7 +53,7 @@ final class EventConsumerDispatcher {
   private long retryDelay = FIRST_RETRY_DELAY_MILLIS;
   private Optional<Throwable> failure = Optional.empty();
 
-  EventConsumerDispatcher(NodeContext context, LeaderExecutedStateMachine machine, String name,
+  EventConsumerDispatcher(NodeContext context, TransactionalMachine machine, String name,
                           LongFunction<String> idempotencyKey, BooleanSupplier leads, Runnable ended) {
     this.context = context;
     this.machine = machine;

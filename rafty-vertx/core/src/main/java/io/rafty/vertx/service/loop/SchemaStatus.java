@@ -1,5 +1,6 @@
-package io.rafty.vertx.transaction;
+package io.rafty.vertx.service.loop;
 
+import io.rafty.vertx.transaction.IncompatibleCodeException;
 import io.vertx.core.json.JsonObject;
 import java.util.Optional;
 import java.util.function.Supplier;

@@ -1,4 +1,4 @@
-package io.rafty.vertx.transaction;
+package io.rafty.vertx.service.loop;
 
 /** A consumer was not called, because too many earlier calls still block their threads. */
 public final class BlockedConsumerException extends IllegalStateException {

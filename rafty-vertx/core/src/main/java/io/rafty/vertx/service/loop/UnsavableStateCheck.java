@@ -1,4 +1,4 @@
-package io.rafty.vertx.node.services;
+package io.rafty.vertx.service.loop;
 
 import io.rafty.vertx.node.NodeContext;
 import io.rafty.vertx.node.snapshots.SnapshotCoordinator;

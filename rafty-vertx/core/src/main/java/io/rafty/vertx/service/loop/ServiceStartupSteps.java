@@ -1,4 +1,4 @@
-package io.rafty.vertx.node.services;
+package io.rafty.vertx.service.loop;
 
 import io.rafty.vertx.ChunkSource;
 import io.rafty.vertx.ServerId;
@@ -8,27 +8,35 @@ import io.rafty.vertx.spi.RecoveredLog;
 import io.rafty.vertx.spi.SnapshotMeta;
 import io.rafty.vertx.spi.SnapshotStore;
 import io.rafty.vertx.spi.TermRun;
-import io.rafty.vertx.transaction.LeaderExecutedStateMachine;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /** The startup steps that keep {@code Service.of} and {@code Service.create} from reading each other's data. */
-public final class ServiceStartupSteps {
+final class ServiceStartupSteps {
 
   /** How many recent terms are searched. A service that occurs in none of them is checked at its first entry. */
   private static final int MAX_TERMS = 100;
 
   private final NodeContext context;
+  private final Collection<TransactionalMachine> machines;
 
-  public ServiceStartupSteps(NodeContext context) {
+  ServiceStartupSteps(NodeContext context) {
     this.context = context;
+    this.machines = TransactionalMachine.among(context.machines()).values();
+  }
+
+  <T> Future<T> around(RecoveredLog log, Optional<SnapshotMeta> snapshot, Supplier<Future<T>> restore) {
+    allowConversion(log, snapshot);
+    return checkKinds(log).compose(sameKinds -> restore.get())
+      .compose(restored -> storeConverted(snapshot).map(restored));
   }
 
   /** Fails if the last leader that ran a service ran the other kind of service. A snapshot records its own kind. */
-  public Future<Void> checkKinds(RecoveredLog log) {
+  private Future<Void> checkKinds(RecoveredLog log) {
     List<TermRun> runs = log.termRuns();
     return checkKinds(context.machine().kinds().services(), runs.subList(Math.max(0, runs.size() - MAX_TERMS),
       runs.size()));
@@ -47,19 +55,18 @@ public final class ServiceStartupSteps {
   /**
    * Only a restored server that has never led may convert: no other server has, or will write, data of the old kind.
    */
-  public void allowConversion(RecoveredLog log, Optional<SnapshotMeta> snapshot) {
+  private void allowConversion(RecoveredLog log, Optional<SnapshotMeta> snapshot) {
     HardState state = log.hardState();
     boolean allowed = state.clusterId().contains(HardState.successorSuffix(""))
       && state.votedFor().equals(ServerId.NONE) && snapshot.filter(meta -> log.lastIndex() <= meta.lastIncludedIndex()
         && meta.configuration().everybody().size() == 1).isPresent();
-    context.machines().transactional().values().forEach(machine -> machine.allowConversion(allowed));
+    machines.forEach(machine -> machine.allowConversion(allowed));
   }
 
   /** Replaces a converted snapshot before the node runs, so that no member and no later start gets the old one. */
-  public Future<Void> storeConverted(Optional<SnapshotMeta> snapshot) {
-    Collection<LeaderExecutedStateMachine> machines = context.machines().transactional().values();
+  private Future<Void> storeConverted(Optional<SnapshotMeta> snapshot) {
     machines.forEach(machine -> machine.allowConversion(false));
-    if (snapshot.isEmpty() || machines.stream().noneMatch(LeaderExecutedStateMachine::hasConverted)) {
+    if (snapshot.isEmpty() || machines.stream().noneMatch(TransactionalMachine::hasConverted)) {
       return Future.succeededFuture();
     }
     SnapshotMeta meta = snapshot.get();

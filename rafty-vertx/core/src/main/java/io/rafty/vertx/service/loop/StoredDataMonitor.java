@@ -1,23 +1,24 @@
-package io.rafty.vertx.node.services;
+package io.rafty.vertx.service.loop;
 
 import io.rafty.vertx.conditions.HealthConditionKind;
 import io.rafty.vertx.conditions.HealthConditions;
 import io.rafty.vertx.node.BulkWork;
 import io.rafty.vertx.node.NodeContext;
+import io.rafty.vertx.node.machine.NodeParts;
 import io.rafty.vertx.protocol.RaftCore;
-import io.rafty.vertx.transaction.SchemaStatus;
-import io.rafty.vertx.transaction.UnreadableData;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.SortedMap;
 
 /** Reports where the code of this server's services does not match their stored data, but can still serve requests. */
 final class StoredDataMonitor {
 
   private final NodeContext context;
   private final RaftCore core;
+  private final SortedMap<String, TransactionalMachine> machines;
   private final HealthConditions conditions;
   private final List<String> names;
   private final long recoveredIndex;
@@ -27,14 +28,19 @@ final class StoredDataMonitor {
   private final Map<String, SchemaStatus> reported = new HashMap<>();
   private boolean replayed;
 
-  StoredDataMonitor(NodeContext context, RaftCore core, HealthConditions conditions) {
-    this.context = context;
-    this.core = core;
-    this.conditions = conditions;
-    this.names = List.copyOf(context.machines().transactional().keySet());
+  StoredDataMonitor(NodeParts node, SortedMap<String, TransactionalMachine> machines) {
+    this.context = node.context();
+    this.core = node.core();
+    this.machines = machines;
+    this.conditions = node.conditions();
+    this.names = List.copyOf(machines.keySet());
     this.recoveredIndex = core.lastIndex();
     this.searching = new BulkWork(context.env());
-    context.machines().transactional().values().forEach(each -> each.warnings().forEach(context.lines()::advise));
+    machines.values().forEach(each -> each.warnings().forEach(context.lines()::advise));
+  }
+
+  private SchemaStatus own(String name) {
+    return Objects.requireNonNull(machines.get(name)).schemaStatus();
   }
 
   /** True once the log that this server has found at its start is applied. Until then, its data is outdated. */
@@ -49,13 +55,13 @@ final class StoredDataMonitor {
    */
   boolean mayFindSchema() {
     return !names.isEmpty() && !hasReplayed()
-      && names.stream().anyMatch(name -> context.machines().schema(name).recordedId().isEmpty());
+      && names.stream().anyMatch(name -> own(name).recordedId().isEmpty());
   }
 
   /** The difference because of which a snapshot of this server would prevent its rollback, if there is one. */
   Optional<String> objectionToSnapshots() {
     for (int i = 0; i < names.size(); i++) {
-      SchemaStatus status = context.machines().schema(names.get(i));
+      SchemaStatus status = own(names.get(i));
       if (status.changesSnapshots()) {
         return status.unversioned();
       }
@@ -72,7 +78,7 @@ final class StoredDataMonitor {
   @SuppressWarnings("ReferenceEquality") // a change creates a new status
   void applied() {
     for (int i = 0; i < names.size() && hasReplayed(); i++) {
-      SchemaStatus status = context.machines().schema(names.get(i));
+      SchemaStatus status = own(names.get(i));
       if (reported.put(names.get(i), status) != status) {
         report(HealthConditionKind.SCHEMA_CHANGED, names.get(i), describe(status));
         core.appliedState().handsOverLeadership(conditions.has(HealthConditionKind.SCHEMA_CHANGED));
@@ -104,7 +110,7 @@ final class StoredDataMonitor {
     searching.begin(context.now());
     boolean complete = true;
     for (String name : names) {
-      UnreadableData data = Objects.requireNonNull(context.machines().transactional().get(name))
+      UnreadableData data = Objects.requireNonNull(machines.get(name))
         .findUnreadable(this::maySearch);
       String detail = data.found().map(Throwable::getMessage).orElse("");
       if ((data.complete() || data.found().isPresent()) && report(HealthConditionKind.DATA_UNREADABLE, name, detail)) {

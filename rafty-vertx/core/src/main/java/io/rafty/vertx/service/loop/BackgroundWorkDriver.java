@@ -1,17 +1,15 @@
-package io.rafty.vertx.node.services;
+package io.rafty.vertx.service.loop;
 
 import io.rafty.vertx.conditions.HealthConditionKind;
 import io.rafty.vertx.conditions.HealthConditions;
 import io.rafty.vertx.node.NodeContext;
 import io.rafty.vertx.node.commands.CommandRouter;
 import io.rafty.vertx.node.events.Instrumentation;
+import io.rafty.vertx.node.machine.NodeParts;
 import io.rafty.vertx.protocol.RaftCore;
 import io.rafty.vertx.session.Envelope;
-import io.rafty.vertx.transaction.LeaderExecutedStateMachine;
-import io.rafty.vertx.transaction.PendingBackgroundWork;
 import io.vertx.core.buffer.Buffer;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 
@@ -34,7 +32,7 @@ final class BackgroundWorkDriver {
   private final HealthConditions conditions;
   private final Instrumentation instrumentation;
   private final String name;
-  private final LeaderExecutedStateMachine machine;
+  private final TransactionalMachine machine;
   private final Map<String, EventConsumerDispatcher> consumers = new TreeMap<>();
   private PendingBackgroundWork reported = PendingBackgroundWork.NONE;
   private boolean entryUnderway;
@@ -44,15 +42,14 @@ final class BackgroundWorkDriver {
   private long progressAt;
 
   /** Creates the tasks of the state machine with that name. */
-  BackgroundWorkDriver(NodeContext context, RaftCore core, CommandRouter commands,
-                             HealthConditions conditions, Instrumentation instrumentation, String name) {
-    this.context = context;
-    this.core = core;
-    this.commands = commands;
-    this.conditions = conditions;
-    this.instrumentation = instrumentation;
+  BackgroundWorkDriver(NodeParts node, String name, TransactionalMachine machine) {
+    this.context = node.context();
+    this.core = node.core();
+    this.commands = node.commands();
+    this.conditions = node.conditions();
+    this.instrumentation = node.instrumentation();
     this.name = name;
-    this.machine = Objects.requireNonNull(context.machines().transactional().get(name));
+    this.machine = machine;
     machine.useClusterId(core::clusterId);
   }
 
@@ -70,7 +67,7 @@ final class BackgroundWorkDriver {
     boolean leads = leads();
     for (PendingBackgroundWork.ConsumerState removed : reported.consumers()) {
       if (work.consumers().stream().noneMatch(each -> each.name().equals(removed.name()))) {
-        instrumentation.consumerLag(name, removed.name(), 0);
+        instrumentation.tell(to -> to.consumerLag(name, removed.name(), 0));
         report(HealthConditionKind.CONSUMER_BEHIND, subject(removed), "");
       }
     }
@@ -78,7 +75,7 @@ final class BackgroundWorkDriver {
     for (PendingBackgroundWork.ConsumerState consumer : work.consumers()) {
       EventConsumerDispatcher calls = consumers.computeIfAbsent(consumer.name(), this::newDispatcher);
       calls.look(leads, consumer);
-      instrumentation.consumerLag(name, consumer.name(), consumer.lag());
+      instrumentation.tell(to -> to.consumerLag(name, consumer.name(), consumer.lag()));
       report(HealthConditionKind.CONSUMER_BEHIND, subject(consumer), leads ? calls.trouble(consumer) : "");
     }
     report(work.migration().filter(any -> leads));

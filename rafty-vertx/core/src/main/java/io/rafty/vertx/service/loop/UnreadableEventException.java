@@ -1,4 +1,4 @@
-package io.rafty.vertx.transaction;
+package io.rafty.vertx.service.loop;
 
 /** This server's code cannot read a stored event completely. The message contains no event data. */
 public final class UnreadableEventException extends RuntimeException {

@@ -1,14 +1,17 @@
-package io.rafty.vertx.node.machine;
+package io.rafty.vertx.service.loop;
 
 import io.rafty.vertx.Member;
 import io.rafty.vertx.node.NodeContext;
 import io.rafty.vertx.node.events.Inspection;
+import io.rafty.vertx.node.machine.NodeParts;
 import io.rafty.vertx.protocol.RaftCore;
 import io.rafty.vertx.safecalls.ExceptionSafeCalls;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -26,6 +29,7 @@ final class SchemaRecovery {
 
   private final NodeContext context;
   private final RaftCore core;
+  private final SortedMap<String, TransactionalMachine> machines;
   private final Inspection inspection;
   private final BooleanSupplier recordsNewSchema;
   private final List<String> names;
@@ -38,16 +42,21 @@ final class SchemaRecovery {
   private long repeatedIndex;
 
   /** {@code recordsNewSchema} is true while an entry of this leader that may replace a schema is not applied yet. */
-  SchemaRecovery(NodeContext context, RaftCore core, Inspection inspection, BooleanSupplier recordsNewSchema) {
-    this.context = context;
-    this.core = core;
-    this.inspection = inspection;
+  SchemaRecovery(NodeParts node, SortedMap<String, TransactionalMachine> machines, BooleanSupplier recordsNewSchema) {
+    this.context = node.context();
+    this.core = node.core();
+    this.machines = machines;
+    this.inspection = node.inspection();
     this.recordsNewSchema = recordsNewSchema;
-    this.names = List.copyOf(context.machines().transactional().keySet());
+    this.names = List.copyOf(machines.keySet());
+  }
+
+  private SchemaStatus own(String name) {
+    return Objects.requireNonNull(machines.get(name)).schemaStatus();
   }
 
   private boolean isMissing(String name) {
-    return context.machines().schema(name).recorded().isEmpty();
+    return own(name).recorded().isEmpty();
   }
 
   /** Called in each turn, so it allocates nothing while all schemas are recorded. A new cluster needs no request. */
@@ -97,7 +106,7 @@ final class SchemaRecovery {
     }
     JsonObject schemas = new JsonObject();
     names.stream().filter(missing::contains).forEach(name ->
-      context.machines().schema(name).recorded().ifPresent(schema -> schemas.put(name, schema.get())));
+      own(name).recorded().ifPresent(schema -> schemas.put(name, schema.get())));
     boolean isUnderway = repeatedTerm == core.term() && applied.longValue() < repeatedIndex;
     if (!schemas.isEmpty() && !isUnderway && mayRepeat()) {
       repeatedTerm = core.term();

@@ -1,4 +1,4 @@
-package io.rafty.vertx.node.services;
+package io.rafty.vertx.service.loop;
 
 import io.rafty.vertx.conditions.HealthConditionKind;
 import io.rafty.vertx.conditions.HealthConditions;
@@ -6,13 +6,12 @@ import io.rafty.vertx.node.Env;
 import io.rafty.vertx.node.NodeContext;
 import io.rafty.vertx.node.events.Instrumentation;
 import io.rafty.vertx.node.limits.StateQuota;
+import io.rafty.vertx.node.machine.NodeParts;
 import io.rafty.vertx.options.StateQuotaSizes;
 import io.rafty.vertx.protocol.RaftCore;
-import io.rafty.vertx.transaction.BacklogLimit;
-import io.rafty.vertx.transaction.HandlerLimits;
-import io.rafty.vertx.transaction.TimerStatus;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.SortedMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
@@ -36,9 +35,11 @@ final class HandlerMonitor implements HandlerLimits {
 
   private final NodeContext context;
   private final RaftCore core;
+  private final SortedMap<String, TransactionalMachine> machines;
   private final HealthConditions conditions;
   private final Instrumentation instrumentation;
   private final StateQuota quota;
+  private final BacklogLimit backlog;
   private final LongSupplier clusterTime;
   private final long slowMillis;
   private final long heap;
@@ -52,18 +53,19 @@ final class HandlerMonitor implements HandlerLimits {
   private final Map<String, Long> lateSince = new HashMap<>();
   private long handlers;
 
-  HandlerMonitor(NodeContext context, RaftCore core, HealthConditions conditions,
-                 Instrumentation instrumentation, StateQuota quota, LongSupplier clusterTime) {
-    this.context = context;
-    this.core = core;
-    this.conditions = conditions;
-    this.instrumentation = instrumentation;
-    this.quota = quota;
-    this.clusterTime = clusterTime;
+  HandlerMonitor(NodeParts node, SortedMap<String, TransactionalMachine> machines, BacklogLimit backlog) {
+    this.context = node.context();
+    this.core = node.core();
+    this.machines = machines;
+    this.conditions = node.conditions();
+    this.instrumentation = node.instrumentation();
+    this.quota = node.quota();
+    this.backlog = backlog;
+    this.clusterTime = node.commands()::timeForQueries;
     this.slowMillis = Math.max(MIN_SLOW_MILLIS, context.options().getHeartbeatInterval());
     this.heap = context.env().heap();
-    this.watch = context.machines().transactional().isEmpty() ? () -> { } : context.env().watch(this::reportIfStuck);
-    context.machines().transactional().values().forEach(machine -> machine.useLimits(this));
+    this.watch = machines.isEmpty() ? () -> { } : context.env().watch(this::reportIfStuck);
+    machines.values().forEach(machine -> machine.useLimits(this));
   }
 
   @Override
@@ -88,7 +90,7 @@ final class HandlerMonitor implements HandlerLimits {
 
   @Override
   public BacklogLimit backlog() {
-    return quota.backlog();
+    return backlog;
   }
 
   @Override
@@ -134,13 +136,13 @@ final class HandlerMonitor implements HandlerLimits {
   }
 
   void tick(long now) {
-    context.machines().transactional().forEach((name, machine) -> report(now, name,
+    machines.forEach((name, machine) -> report(now, name,
       core.isLeader() && core.appliedState().failedAt() == 0 && context.machine().commandCheck().hasOpened(core.term())
         ? machine.timerStatus(clusterTime.getAsLong()) : new TimerStatus(0, 0, "")));
   }
 
   private void report(long now, String machine, TimerStatus timers) {
-    instrumentation.timersWaiting(machine, timers.postponed(), timers.lateMillis());
+    instrumentation.tell(to -> to.timersWaiting(machine, timers.postponed(), timers.lateMillis()));
     long maxLateMillis = context.options().getRequestTimeout() / 2;
     if (timers.lateMillis() <= maxLateMillis) {
       lateSince.remove(machine);

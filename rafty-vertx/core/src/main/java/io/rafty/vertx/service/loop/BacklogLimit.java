@@ -1,4 +1,4 @@
-package io.rafty.vertx.transaction;
+package io.rafty.vertx.service.loop;
 
 /** The limit that the heaps of the voters put on the backlogs of all their services. Called on the node's thread. */
 public interface BacklogLimit {

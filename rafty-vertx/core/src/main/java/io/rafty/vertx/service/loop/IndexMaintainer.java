@@ -1,14 +1,12 @@
-package io.rafty.vertx.node.services;
+package io.rafty.vertx.service.loop;
 
 import io.rafty.vertx.conditions.HealthConditionKind;
 import io.rafty.vertx.conditions.HealthConditions;
 import io.rafty.vertx.node.BulkWork;
 import io.rafty.vertx.node.NodeContext;
 import io.rafty.vertx.node.limits.StateQuota;
+import io.rafty.vertx.node.machine.NodeParts;
 import io.rafty.vertx.protocol.RaftCore;
-import io.rafty.vertx.transaction.IndexStatus;
-import io.rafty.vertx.transaction.LeaderExecutedStateMachine;
-import java.util.Objects;
 import java.util.function.BooleanSupplier;
 
 /** Builds the indexes of a service in slices, keeps them up to date, and reports on them. */
@@ -22,21 +20,21 @@ final class IndexMaintainer {
   private final HealthConditions conditions;
   private final StateQuota quota;
   private final String name;
-  private final LeaderExecutedStateMachine machine;
+  private final TransactionalMachine machine;
   private final BulkWork work;
   private final BooleanSupplier mayBuild = this::mayBuild;
   private IndexStatus reported = IndexStatus.READY;
   private boolean mayBegin;
   private boolean inSlice;
 
-  IndexMaintainer(NodeContext context, RaftCore core, HealthConditions conditions, StateQuota quota, String name) {
-    this.context = context;
-    this.core = core;
-    this.conditions = conditions;
-    this.quota = quota;
+  IndexMaintainer(NodeParts node, String name, TransactionalMachine machine) {
+    this.context = node.context();
+    this.core = node.core();
+    this.conditions = node.conditions();
+    this.quota = node.quota();
     this.name = name;
     this.work = new BulkWork(context.env());
-    this.machine = Objects.requireNonNull(context.machines().transactional().get(name));
+    this.machine = machine;
   }
 
   /** Called after entries were applied, and at each tick. */

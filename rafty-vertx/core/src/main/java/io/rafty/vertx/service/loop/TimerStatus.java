@@ -1,4 +1,4 @@
-package io.rafty.vertx.transaction;
+package io.rafty.vertx.service.loop;
 
 /**
  * The timers of a service that should have run on this leader.

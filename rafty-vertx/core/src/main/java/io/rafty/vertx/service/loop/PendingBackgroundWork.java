@@ -1,4 +1,4 @@
-package io.rafty.vertx.transaction;
+package io.rafty.vertx.service.loop;
 
 import java.util.List;
 import java.util.Optional;

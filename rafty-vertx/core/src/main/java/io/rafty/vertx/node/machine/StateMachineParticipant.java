@@ -1,0 +1,59 @@
+package io.rafty.vertx.node.machine;
+
+import io.rafty.vertx.node.NodeLoopParticipant;
+import io.rafty.vertx.node.commands.TransactionListener;
+import io.vertx.core.json.JsonObject;
+import java.util.Optional;
+
+/** The work of state machines beyond their commands, as one feature of the node. Called on the node's thread. */
+public interface StateMachineParticipant extends NodeLoopParticipant, TransactionListener {
+
+  /** Whether a leader must survey the members, although the versions of its state machines are reached. */
+  enum SurveyNeed {
+    NONE,
+    IN_BACKGROUND,
+    /** The leader must accept no command until the result is applied. */
+    BEFORE_COMMANDS
+  }
+
+  /** Called after a batch of entries was applied, or a snapshot was restored. */
+  default void applied() {
+  }
+
+  /** Called at each tick at which no command is being applied. */
+  default void tickBetweenCommands(long now) {
+  }
+
+  /**
+   * True while a later entry may show that this code has misread the stored data. The node then takes no digest, and
+   * only a snapshot that it cannot do without.
+   */
+  default boolean doubtsState() {
+    return false;
+  }
+
+  /** True if the node should take a snapshot only to skip an entry. */
+  default boolean objectsToSnapshots() {
+    return false;
+  }
+
+  /** Identifies how this code computes digests. The digests of two servers are compared only if it is the same. */
+  default String digestFormat() {
+    return "";
+  }
+
+  /** Called for each command, so it must allocate nothing. */
+  default SurveyNeed surveyNeed() {
+    return SurveyNeed.NONE;
+  }
+
+  /** Decides what the leader records after a survey. Returns empty if the survey must be repeated soon. */
+  default Optional<UpgradeSurvey.Decision> review(UpgradeSurvey survey) {
+    return Optional.of(new UpgradeSurvey.Decision(survey.versions(), new JsonObject()));
+  }
+
+  /** Responds to a question from the participant of another member. Returns empty for any other question. */
+  default Optional<JsonObject> answer(JsonObject question) {
+    return Optional.empty();
+  }
+}

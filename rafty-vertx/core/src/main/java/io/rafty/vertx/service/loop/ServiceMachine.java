@@ -1,0 +1,26 @@
+package io.rafty.vertx.service.loop;
+
+import io.rafty.vertx.node.NodeContext;
+import io.rafty.vertx.node.machine.NodeParts;
+import io.rafty.vertx.node.machine.ParticipatingStateMachine;
+import io.rafty.vertx.node.machine.StateMachineParticipant;
+import io.rafty.vertx.spi.RecoveredLog;
+import io.rafty.vertx.spi.SnapshotMeta;
+import io.vertx.core.Future;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/** The state machine of either kind of service. It brings the participant of all services into its node. */
+public interface ServiceMachine extends ParticipatingStateMachine {
+
+  @Override
+  default <T> Future<T> aroundRestore(NodeContext context, RecoveredLog log, Optional<SnapshotMeta> snapshot,
+                                      Supplier<Future<T>> restore) {
+    return new ServiceStartupSteps(context).around(log, snapshot, restore);
+  }
+
+  @Override
+  default StateMachineParticipant join(NodeParts node) {
+    return new ServiceParticipant(node);
+  }
+}

@@ -1,0 +1,135 @@
+package io.rafty.vertx.service.loop;
+
+import io.rafty.vertx.node.machine.NodeParts;
+import io.rafty.vertx.node.machine.StateMachineParticipant;
+import io.rafty.vertx.node.machine.UpgradeSurvey;
+import io.rafty.vertx.node.snapshots.SnapshotCoordinator;
+import io.rafty.vertx.protocol.raft.Ready;
+import io.rafty.vertx.transaction.CommandHandlerOutcome;
+import io.vertx.core.json.JsonObject;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+
+/** Everything that the services of a node do besides their commands and queries, as one participant of its loop. */
+final class ServiceParticipant implements StateMachineParticipant {
+
+  private final EventQuota events;
+  private final HandlerFailureReporter failures;
+  private final HandlerMonitor handlers;
+  private final List<BackgroundWorkDriver> tasks;
+  private final List<IndexMaintainer> indexes;
+  private final StoredDataMonitor storedData;
+  private final SchemaAgreement schemas;
+  private final SchemaRecovery schemaRecovery;
+  private final UnsavableStateCheck saveCheck;
+  private final SnapshotCoordinator snapshots;
+
+  ServiceParticipant(NodeParts node) {
+    SortedMap<String, TransactionalMachine> machines = TransactionalMachine.among(node.context().machines());
+    this.events = new EventQuota(node);
+    this.failures = new HandlerFailureReporter(node);
+    this.handlers = new HandlerMonitor(node, machines, events);
+    this.tasks = machines.entrySet().stream()
+      .map(each -> new BackgroundWorkDriver(node, each.getKey(), each.getValue())).toList();
+    this.indexes = machines.entrySet().stream()
+      .map(each -> new IndexMaintainer(node, each.getKey(), each.getValue())).toList();
+    this.storedData = new StoredDataMonitor(node, machines);
+    this.schemas = new SchemaAgreement(node, machines);
+    this.schemaRecovery = new SchemaRecovery(node, machines, schemas::isRecording);
+    this.saveCheck = new UnsavableStateCheck(node.context(), node.snapshots());
+    this.snapshots = node.snapshots();
+  }
+
+  @Override
+  public void beforeBatch(long now) {
+    events.update(now);
+  }
+
+  @Override
+  public void committedWithProblem(String machine, CommandHandlerOutcome outcome) {
+    failures.report(machine, outcome);
+  }
+
+  @Override
+  public void applied() {
+    events.dropExcess();
+    storedData.applied();
+    indexes.forEach(IndexMaintainer::look);
+    tasks.forEach(BackgroundWorkDriver::look);
+  }
+
+  @Override
+  public void tickBetweenCommands(long now) {
+    events.dropExcess();
+    saveCheck.tick(now);
+  }
+
+  @Override
+  public boolean doubtsState() {
+    return storedData.mayFindSchema() || schemaRecovery.expectsSchema();
+  }
+
+  /** True if a snapshot would prevent the rollback of this server. If that will last, requests for it are refused. */
+  @Override
+  public boolean objectsToSnapshots() {
+    Optional<String> objection = storedData.objectionToSnapshots();
+    if (objection.isPresent() && storedData.isSettled()) {
+      snapshots.refuseRequests(objection.get() + ", so the previous code could not read a snapshot of this server: ask"
+        + " another server, or retry when the deployment is finished or rolled back");
+    }
+    return objection.isPresent();
+  }
+
+  /** The digest of a state depends on the types that it is written with. */
+  @Override
+  public String digestFormat() {
+    return schemas.ownIds();
+  }
+
+  @Override
+  public SurveyNeed surveyNeed() {
+    return !schemas.isOpen() ? SurveyNeed.NONE
+      : schemas.isUnversioned() ? SurveyNeed.BEFORE_COMMANDS : SurveyNeed.IN_BACKGROUND;
+  }
+
+  @Override
+  public Optional<UpgradeSurvey.Decision> review(UpgradeSurvey survey) {
+    return schemas.review(survey);
+  }
+
+  @Override
+  public Optional<JsonObject> answer(JsonObject question) {
+    return schemaRecovery.answer(question);
+  }
+
+  @Override
+  public void turn(Ready ready) {
+  }
+
+  @Override
+  public long deadline() {
+    return schemaRecovery.deadline();
+  }
+
+  @Override
+  public void tick(long now) {
+    if (tasks.isEmpty()) {
+      return;
+    }
+    schemaRecovery.tick(now);
+    tasks.forEach(BackgroundWorkDriver::look);
+    storedData.tick();
+    indexes.forEach(IndexMaintainer::look);
+    failures.tick(now);
+    handlers.tick(now);
+    events.tick(now);
+  }
+
+  @Override
+  public void abandon(String why) {
+    events.close();
+    handlers.close();
+    tasks.forEach(BackgroundWorkDriver::close);
+  }
+}

@@ -1,0 +1,85 @@
+package io.rafty.vertx.service.loop;
+
+import io.rafty.vertx.session.Machines;
+import io.rafty.vertx.transaction.LeaderExecutedStateMachine;
+import io.rafty.vertx.transaction.MeasuredStateMachine;
+import io.vertx.core.Future;
+import io.vertx.core.json.JsonObject;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+
+/**
+ * The state machine of {@code Service.create}, as the {@link ServiceParticipant} uses it. It is an interface because
+ * the test kit puts a proxy between the two. All methods are called on the node's thread, and not during a batch.
+ */
+public interface TransactionalMachine extends LeaderExecutedStateMachine, MeasuredStateMachine, ServiceMachine {
+
+  /** Those of a node, by name. */
+  static SortedMap<String, TransactionalMachine> among(Machines machines) {
+    SortedMap<String, TransactionalMachine> all = new TreeMap<>();
+    machines.transactional().forEach((name, machine) -> all.put(name, (TransactionalMachine) machine));
+    return all;
+  }
+
+  /** Sets the limits for handlers and queries. */
+  void useLimits(HandlerLimits limits);
+
+  /** The warnings about the service's definition. */
+  List<String> warnings();
+
+  /**
+   * Makes transactions warn about a mutable value that a handler changes without putting it back. This check is slow.
+   */
+  void detectChangedCopies();
+
+  /** Returns the status of the overdue and postponed timers. */
+  TimerStatus timerStatus(long clusterMillis);
+
+  /** The types of this server's code, for the entry that records them. */
+  JsonObject schema();
+
+  /**
+   * Returns how this code relates to the recorded schema. The status changes only in {@link #applyUpgradeRecord} and
+   * {@link #restore}. A restore succeeds even if there is a conflict. This method may also be called during a batch.
+   */
+  SchemaStatus schemaStatus();
+
+  /** Continues the search for data that this code cannot read. */
+  UnreadableData findUnreadable(BooleanSupplier hasTime);
+
+  /** Updates the indexes, and continues to build them while {@code mayBuild} returns true. */
+  IndexStatus maintainIndexes(BooleanSupplier mayBuild);
+
+  /** Sets the source of the current cluster id, which snapshots store with the events that consumers still need. */
+  void useClusterId(Supplier<String> clusterId);
+
+  /** The id of the cluster that has emitted an event. It is not the current id if the event was in a backup. */
+  String clusterOfEvent(long number);
+
+  /** The state of its consumers and migrations. */
+  PendingBackgroundWork backgroundWork(long clusterMillis);
+
+  /**
+   * Passes an event to a consumer. The Future may complete on any thread. It fails with a
+   * {@link BlockedConsumerException} if the consumer cannot get another thread.
+   */
+  Future<?> consume(String consumer, long number, String idempotencyKey);
+
+  /**
+   * Gives up the calls of that consumer that have not returned their Futures yet. Their threads are interrupted, and a
+   * call that still waits for a thread is never made.
+   */
+  void interruptConsumer(String consumer);
+
+  /** Records that the consumer has handled that event. A later entry replicates its position. */
+  void consumed(String consumer, long number);
+
+  /** Sets whether {@link #restore} converts a snapshot of {@code Service.of}, instead of rejecting it. */
+  void allowConversion(boolean allowed);
+
+  /** Whether the last {@link #restore} has converted a snapshot. */
+  boolean hasConverted();
+}
