@@ -11,6 +11,7 @@ import io.rafty.vertx.safecalls.ExceptionSafeCalls;
 import io.rafty.vertx.service.json.InvalidInputException;
 import io.rafty.vertx.service.json.Json;
 import io.rafty.vertx.service.json.JsonPrefixChecksum;
+import io.rafty.vertx.service.json.SnapshotLayout;
 import io.rafty.vertx.service.json.StrictRequestValidator;
 import io.rafty.vertx.service.json.TypeSerializer;
 import io.rafty.vertx.service.json.UnknownJsonNameException;
@@ -223,11 +224,9 @@ abstract sealed class AbstractServiceStateMachine<S, E>
   ServiceMetadata readMetadata(JsonParser in) throws IOException {
     ServiceMetadata read = (ServiceMetadata) Objects.requireNonNull(
       Json.next(in, ServiceMetadata.SERIALIZER, TypeSerializer.Rules.LENIENT));
-    if (read.format() < ServiceMetadata.REPLAYING_FORMAT
-        || read.format() > ServiceMetadata.NEWEST_FORMAT) {
+    if (SnapshotLayout.of(read.format()).isEmpty()) {
       throw new IllegalStateException("the snapshot of '" + service.name() + "' has format " + read.format()
-        + ", but this release reads " + ServiceMetadata.REPLAYING_FORMAT + " to "
-        + ServiceMetadata.NEWEST_FORMAT
+        + ", but this release reads " + SnapshotLayout.REPLAYING.format() + " to " + SnapshotLayout.NEWEST.format()
         + ": upgrade rafty-vertx on this server");
     }
     requireVersion(read.version());

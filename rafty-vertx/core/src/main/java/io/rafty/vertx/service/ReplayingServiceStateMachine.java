@@ -7,6 +7,7 @@ import io.rafty.vertx.safecalls.ExceptionSafeCalls;
 import io.rafty.vertx.safecalls.ScheduledTaskFailure;
 import io.rafty.vertx.service.json.Json;
 import io.rafty.vertx.service.json.RoundTripCopy;
+import io.rafty.vertx.service.json.SnapshotLayout;
 import io.rafty.vertx.service.json.TypeSerializer;
 import io.rafty.vertx.transaction.HandlerReplayingStateMachine;
 import io.rafty.vertx.transaction.WrongStateMachineKindException;
@@ -201,7 +202,7 @@ final class ReplayingServiceStateMachine<S, E> extends AbstractServiceStateMachi
 
   private Image image(JsonParser in) throws IOException {
     ServiceMetadata read = readMetadata(in);
-    if (read.format() != ServiceMetadata.REPLAYING_FORMAT) {
+    if (read.format() != SnapshotLayout.REPLAYING.format()) {
       throw new WrongStateMachineKindException(service.name(), false);
     }
     return new Image(read.restored(), Objects.requireNonNull(Json.next(in, service.stateSerializer(), rules(read))));

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import io.rafty.vertx.ChangePage;
 import io.rafty.vertx.options.ObjectSizes;
 import io.rafty.vertx.service.json.Schema;
+import io.rafty.vertx.service.json.SnapshotLayout;
 import io.rafty.vertx.service.json.TypeSerializer;
 import io.rafty.vertx.service.state.FrozenMapReader;
 import io.vertx.core.buffer.Buffer;
@@ -25,12 +26,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class ServiceMetadata {
 
-  static final int REPLAYING_FORMAT = 1;
-  /** The first format of {@link Service#create}, in which the timers and events follow the metadata. */
-  static final int FORMAT_WITHOUT_POSITIONS = 2;
-  /** The format that adds {@link BackgroundProgress} after the events. */
-  static final int NEWEST_FORMAT = 3;
-
   static final TypeSerializer SERIALIZER = ServiceTypeMetadata.ofLibrary(ServiceMetadata.class);
 
   /** The approximate heap that an event takes besides its text. */
@@ -51,7 +46,7 @@ final class ServiceMetadata {
   record Origin(String cluster, long lastEvent) {
   }
 
-  private int format = REPLAYING_FORMAT;
+  private int format = SnapshotLayout.REPLAYING.format();
   private int version;
   private long time;
   private long lastId;
@@ -64,7 +59,7 @@ final class ServiceMetadata {
   // not final, because a restore sets them by reflection
   private NavigableMap<String, Timer> timers = new TreeMap<>();
   /**
-   * The events in a snapshot of {@link #REPLAYING_FORMAT}. The map is empty except while such a snapshot is written or
+   * The events in a snapshot of {@code Service.of}. The map is empty except while such a snapshot is written or
    * read.
    */
   private NavigableMap<Long, String> changes = new TreeMap<>();
@@ -107,7 +102,7 @@ final class ServiceMetadata {
    */
   Frozen freeze(String cluster) {
     ServiceMetadata numbers = new ServiceMetadata();
-    numbers.format = NEWEST_FORMAT;
+    numbers.format = SnapshotLayout.NEWEST.format();
     numbers.version = version;
     numbers.time = time;
     numbers.lastId = lastId;
@@ -127,7 +122,7 @@ final class ServiceMetadata {
     frozen = frozen.filter(current -> !current.equals(ended));
   }
 
-  /** Puts the events into the copy of this metadata for a snapshot of {@link #REPLAYING_FORMAT}. */
+  /** Puts the events into the copy of this metadata for a snapshot of {@code Service.of}. */
   void copyEventsTo(ServiceMetadata copy) {
     for (int i = 0; i < events.size(); i++) {
       copy.changes.put(firstKept() + i, events.get(i));

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.core.JsonToken;
 import io.rafty.vertx.ChunkSource;
 import io.rafty.vertx.safecalls.ExceptionSafeCalls;
 import io.rafty.vertx.service.json.Json;
+import io.rafty.vertx.service.json.SnapshotLayout;
 import io.rafty.vertx.service.json.TypeSerializer;
 import io.rafty.vertx.service.state.SnapshotWriter;
 import io.rafty.vertx.service.state.StateStore;
@@ -16,11 +17,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 
-/**
- * The snapshot of a {@link Service#create} service. It consists of six JSON values: the counters of the
- * {@link ServiceMetadata}, the id of the next collection, the timers, the events, the
- * {@link BackgroundProgress}, and the state. The arrays of timers and events begin with 0.
- */
+/** Writes and reads the snapshot of a {@link Service#create} service, in its {@link SnapshotLayout}. */
 final class ServiceStateSnapshot implements ChunkSource {
 
   private final ServiceMetadata metadata;
@@ -38,11 +35,15 @@ final class ServiceStateSnapshot implements ChunkSource {
     ServiceStateSnapshot snapshot = new ServiceStateSnapshot(metadata, store, cluster);
     snapshot.writer.begin(out -> {
       snapshot.frozen.numbers().write(out);
-      out.writeNumber(store.nextId());
-      snapshot.writeArray(out, snapshot::writeTimer);
-      snapshot.writeArray(out, snapshot::writeEvent);
       BackgroundProgress positions = snapshot.frozen.numbers().positions();
-      BackgroundProgress.SERIALIZER.write(out, positions, positions.rules());
+      for (SnapshotLayout.Part part : SnapshotLayout.NEWEST.parts()) {
+        switch (part) {
+          case NEXT_COLLECTION -> out.writeNumber(store.nextId());
+          case TIMERS -> snapshot.writeArray(out, snapshot::writeTimer);
+          case EVENTS -> snapshot.writeArray(out, snapshot::writeEvent);
+          case POSITIONS -> BackgroundProgress.SERIALIZER.write(out, positions, positions.rules());
+        }
+      }
       store.writeState(out, AbstractServiceStateMachine.rules(metadata));
     });
     return snapshot;
@@ -88,25 +89,35 @@ final class ServiceStateSnapshot implements ChunkSource {
 
   /** Reads the values that follow the metadata, in any snapshot format. */
   static void read(JsonParser in, ServiceMetadata metadata, StateStore store) throws IOException {
-    long nextCollection = 0;
-    if (metadata.format() == ServiceMetadata.REPLAYING_FORMAT) {
+    SnapshotLayout layout = SnapshotLayout.of(metadata.format()).orElseThrow();
+    if (layout == SnapshotLayout.REPLAYING) {
       metadata.restored();
-    } else {
-      nextCollection = in.nextLongValue(0);
-      beginArray(in);
-      while (in.nextToken() != JsonToken.END_ARRAY) {
-        metadata.schedule(in.getText(), in.nextLongValue(0), in.nextTextValue());
-      }
-      beginArray(in);
-      while (in.nextToken() != JsonToken.END_ARRAY) {
-        metadata.load(in.nextTextValue());
-      }
     }
-    if (metadata.format() > ServiceMetadata.FORMAT_WITHOUT_POSITIONS) {
-      metadata.positions((BackgroundProgress) Objects.requireNonNull(Json.next(in,
-        BackgroundProgress.SERIALIZER, TypeSerializer.Rules.LENIENT)), Long.MAX_VALUE);
+    long nextCollection = 0;
+    for (SnapshotLayout.Part part : layout.parts()) {
+      switch (part) {
+        case NEXT_COLLECTION -> nextCollection = in.nextLongValue(0);
+        case TIMERS -> readTimers(in, metadata);
+        case EVENTS -> readEvents(in, metadata);
+        case POSITIONS -> metadata.positions((BackgroundProgress) Objects.requireNonNull(Json.next(in,
+          BackgroundProgress.SERIALIZER, TypeSerializer.Rules.LENIENT)), Long.MAX_VALUE);
+      }
     }
     store.restore(in, nextCollection, AbstractServiceStateMachine.rules(metadata));
+  }
+
+  private static void readTimers(JsonParser in, ServiceMetadata metadata) throws IOException {
+    beginArray(in);
+    while (in.nextToken() != JsonToken.END_ARRAY) {
+      metadata.schedule(in.getText(), in.nextLongValue(0), in.nextTextValue());
+    }
+  }
+
+  private static void readEvents(JsonParser in, ServiceMetadata metadata) throws IOException {
+    beginArray(in);
+    while (in.nextToken() != JsonToken.END_ARRAY) {
+      metadata.load(in.nextTextValue());
+    }
   }
 
   private static void beginArray(JsonParser in) throws IOException {

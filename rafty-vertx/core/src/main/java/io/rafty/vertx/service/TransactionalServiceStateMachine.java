@@ -6,6 +6,7 @@ import io.rafty.vertx.OverloadCause;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.safecalls.ExceptionSafeCalls;
 import io.rafty.vertx.service.json.Schema;
+import io.rafty.vertx.service.json.SnapshotLayout;
 import io.rafty.vertx.service.json.TypeSerializer;
 import io.rafty.vertx.service.loop.HandlerLimits;
 import io.rafty.vertx.service.loop.IndexStatus;
@@ -393,7 +394,7 @@ final class TransactionalServiceStateMachine<S, E> extends AbstractServiceStateM
     boolean mayConvert = conversionAllowed;
     return StreamingSnapshotParser.read(chunks, in -> {
       ServiceMetadata read = readMetadata(in);
-      if (read.format() == ServiceMetadata.REPLAYING_FORMAT && !mayConvert) {
+      if (read.format() == SnapshotLayout.REPLAYING.format() && !mayConvert) {
         throw new WrongStateMachineKindException(service.name(), true);
       }
       schemaCheck.compare(read.schema()).conflict().ifPresent(conflict -> {
@@ -403,7 +404,7 @@ final class TransactionalServiceStateMachine<S, E> extends AbstractServiceStateM
       return read;
     }).map(read -> {
       replaceState(next, (ServiceMetadata) read);
-      converted = metadata.format() == ServiceMetadata.REPLAYING_FORMAT;
+      converted = metadata.format() == SnapshotLayout.REPLAYING.format();
       schemaStatus = schemaCheck.compare(metadata.schema());
       restoring = false;
       return true;

@@ -75,7 +75,8 @@ final class Layers {
     new Row(".service.state.*", JDK + VERTX + ".service.json.* .CommandFailedException .options.ObjectSizes "
       + "com.fasterxml.jackson.core.."),
     new Row(".service.json.*", JDK + VERTX + ".Printable .options.ObjectSizes com.fasterxml.jackson.core.."),
-    new Row(".service.dump.*", JDK + ".Printable .service.json.(Schema|CommandJson) com.fasterxml.jackson.core.."),
+    new Row(".service.dump.*", JDK + ".Printable .service.json.(Schema|CommandJson|SnapshotLayout) "
+      + "com.fasterxml.jackson.core.."),
     new Row(".groups.*", BASE + ".node.(Env|LogLines) .node.loop.LocalNode .log.* .http.GroupName "
       + ".protocol.raft.DerivedProtocolTimeout"),
     new Row(".kv.*", BASE + WEB + HEADERS + ".http.* .transaction.MeasuredStateMachine"),

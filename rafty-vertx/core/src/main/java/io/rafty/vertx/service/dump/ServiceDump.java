@@ -4,31 +4,26 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import io.rafty.vertx.service.json.Schema;
+import io.rafty.vertx.service.json.SnapshotLayout;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.io.Writer;
 import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
 /**
  * Prints the state in the snapshot of a service as JSON lines. It reads the snapshot once, and needs memory only for
- * the schema, the largest single string or key, and the depth of nesting. {@code ServiceStateSnapshot} defines the
- * layout.
+ * the schema, the largest single string or key, and the depth of nesting.
  */
 public final class ServiceDump {
-
-  /** How many JSON values lie between the metadata and the state, by the format of the snapshot. */
-  private static final Map<Integer, Integer> VALUES_BEFORE_STATE = Map.of(1, 0, 2, 3, 3, 4);
-  private static final int REPLAYING_FORMAT = 1;
 
   /** Every release has written these fields in the metadata. */
   private static final Set<String> SIGNATURE = Set.of("format", "lastId", "lastChange", "changeHash");
 
-  private record Metadata(int format, Optional<Schema> schema) {
+  private record Metadata(SnapshotLayout layout, Optional<Schema> schema) {
   }
 
   private final JsonParser in;
@@ -51,9 +46,6 @@ public final class ServiceDump {
       metadata = readMetadata(in);
     } catch (JsonProcessingException e) {
       throw notAService();
-    }
-    if (!VALUES_BEFORE_STATE.containsKey(metadata.format)) {
-      throw unreadable("it has format " + metadata.format);
     }
     return new ServiceDump(in, metadata);
   }
@@ -78,8 +70,11 @@ public final class ServiceDump {
     if (!missing.isEmpty()) {
       throw notAService();
     }
-    return new Metadata(format, VALUES_BEFORE_STATE.containsKey(format) ? schema.map(Schema::fromJson)
-      : Optional.empty());
+    Optional<SnapshotLayout> layout = SnapshotLayout.of(format);
+    if (layout.isEmpty()) {
+      throw unreadable("it has format " + format);
+    }
+    return new Metadata(layout.get(), schema.map(Schema::fromJson));
   }
 
   private static DumpException notAService() {
@@ -94,7 +89,7 @@ public final class ServiceDump {
 
   /** True if collections are printed as they are stored, because the snapshot has no schema to explain them. */
   public boolean isRaw() {
-    return metadata.schema.isEmpty() && metadata.format != REPLAYING_FORMAT;
+    return metadata.schema.isEmpty() && metadata.layout != SnapshotLayout.REPLAYING;
   }
 
   /**
@@ -104,10 +99,10 @@ public final class ServiceDump {
    * @throws DumpException if the state has nothing at the path; nothing has been printed then
    */
   public boolean print(StatePath path, Writer out) throws IOException {
-    StoredType state = metadata.format == REPLAYING_FORMAT ? StoredType.Unknown.PLAIN : metadata.schema
+    StoredType state = metadata.layout == SnapshotLayout.REPLAYING ? StoredType.Unknown.PLAIN : metadata.schema
       .map(schema -> StoredType.Declared.of(schema, schema.state())).orElse(StoredType.Unknown.WITH_IDS);
     try (JsonLines lines = new JsonLines(out)) {
-      for (int left = VALUES_BEFORE_STATE.getOrDefault(metadata.format, 0); left > 0; left--) {
+      for (int left = metadata.layout.parts().size(); left > 0; left--) {
         in.nextToken();
         in.skipChildren();
       }

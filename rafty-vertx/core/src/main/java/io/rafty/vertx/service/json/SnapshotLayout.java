@@ -1,0 +1,55 @@
+package io.rafty.vertx.service.json;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * The formats of a service's snapshot. A snapshot is a sequence of JSON values: the metadata, which has the number of
+ * the format, then the parts of that format, and then the state.
+ */
+public enum SnapshotLayout {
+
+  /** The format of {@code Service.of}, whose metadata contains the timers and events. */
+  REPLAYING(1),
+  /** The first format of {@code Service.create}. */
+  WITHOUT_POSITIONS(2, Part.NEXT_COLLECTION, Part.TIMERS, Part.EVENTS),
+  WITH_POSITIONS(3, Part.NEXT_COLLECTION, Part.TIMERS, Part.EVENTS, Part.POSITIONS);
+
+  /** The format that {@code Service.create} writes. */
+  public static final SnapshotLayout NEWEST = WITH_POSITIONS;
+
+  /** A JSON value between the metadata and the state. */
+  public enum Part {
+    /** The id of the next collection. */
+    NEXT_COLLECTION,
+    /** An array that begins with 0, and has the key, the time and the command of each timer. */
+    TIMERS,
+    /** An array that begins with 0, and has the number and the text of each event. */
+    EVENTS,
+    /** The positions of the consumers and migrations. */
+    POSITIONS
+  }
+
+  private final int format;
+  @SuppressWarnings("ImmutableEnumChecker") // List.of returns an immutable list
+  private final List<Part> parts;
+
+  SnapshotLayout(int format, Part... parts) {
+    this.format = format;
+    this.parts = List.of(parts);
+  }
+
+  /** Empty for a format that this release does not know. */
+  public static Optional<SnapshotLayout> of(int format) {
+    return Stream.of(values()).filter(layout -> layout.format == format).findFirst();
+  }
+
+  public int format() {
+    return format;
+  }
+
+  public List<Part> parts() {
+    return parts;
+  }
+}
