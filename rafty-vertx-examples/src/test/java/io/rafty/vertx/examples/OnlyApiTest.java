@@ -37,7 +37,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("full")
 class OnlyApiTest {
 
-  private static final List<String> PAGES_FOR_CONTRIBUTORS = List.of("contributing.adoc", "internals.adoc");
+  private static final List<String> PAGES_FOR_CONTRIBUTORS =
+    List.of("architecture.adoc", "contributing.adoc", "internals.adoc");
 
   private static final Pattern CODE = Pattern.compile("(?s)\\[source,java[^]]*]\\R----\\R.*?\\R----|`[^`]+`");
   /** A single word, such as the header {@code Host}, counts as a type only if it is used like one. */
