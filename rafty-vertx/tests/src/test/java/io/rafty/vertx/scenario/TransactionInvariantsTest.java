@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.Simulated;
 import io.rafty.vertx.StateMachine;
+import io.rafty.vertx.protocol.raft.Invariant;
 import io.rafty.vertx.service.Command;
 import io.rafty.vertx.service.Service;
 import io.rafty.vertx.sim.SimCluster;
@@ -18,6 +19,7 @@ import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Test;
@@ -34,6 +36,18 @@ class TransactionInvariantsTest {
   record CallNode() implements Command<Void> {
   }
 
+  record CallInConstructor() implements Command<Void> {
+    CallInConstructor {
+      Runnable call = IN_CONSTRUCTOR.get();
+      IN_CONSTRUCTOR.remove();
+      if (call != null) {
+        call.run();
+      }
+    }
+  }
+
+  /** What the next constructor does. A simulation runs on the thread of its test. */
+  private static final ThreadLocal<Runnable> IN_CONSTRUCTOR = new ThreadLocal<>();
   private static final Service<Notes, Void> NOTES = Service.create("notes", Notes.class)
     .query(Shops.Items.class, (notes, query, now) -> List.copyOf(notes.all))
     .command(Shops.Add.class, (notes, add, step) -> {
@@ -86,16 +100,56 @@ class TransactionInvariantsTest {
       cluster.await(service.on(cluster.server("b").node()).read(new Shops.Items())));
   }
 
-  @Test
-  void aNodeStopsIfItsStateMachineHoldsATransactionThatTheNodeHasForgotten() {
-    boolean[] holdsOneMore = {false};
+  @ParameterizedTest
+  @MethodSource("calls")
+  void aCommandWhoseConstructorCallsTheNodeBreaksNothing(Function<RaftNode, Future<?>> call) {
+    Service<Notes, Void> service = NOTES.command(CallInConstructor.class, (notes, command, step) -> {
+      notes.all.add("once");
+      return null;
+    });
+    cluster.machines(service::newMachine);
+    RaftNode leader = startWithLeaderA().node();
+    List<Future<?>> calls = new ArrayList<>();
+
+    service.on(leader).request(new CallInConstructor());
+    IN_CONSTRUCTOR.set(() -> calls.add(call.apply(leader)));
+    cluster.run(10_000);
+
+    assertEquals(1, calls.size());
+    assertEquals(List.of("once"), cluster.await(service.on(cluster.server("b").node()).read(new Shops.Items())));
+  }
+
+  /** Once the flag is set, that method of each state machine is replaced. */
+  private void sabotage(boolean[] flag, String methodName, Supplier<Object> replacement) {
     cluster.machines(() -> {
       StateMachine machine = NOTES.newMachine();
       return (StateMachine) Proxy.newProxyInstance(StateMachine.class.getClassLoader(),
         machine.getClass().getInterfaces(), (proxy, method, arguments) ->
-          holdsOneMore[0] && method.getName().equals("uncommittedTransactions") ? 1
-            : method.invoke(machine, arguments));
+          flag[0] && method.getName().equals(methodName) ? replacement.get() : method.invoke(machine, arguments));
     });
+  }
+
+  @Test
+  void anInvariantThatBreaksDuringACommitStopsTheNodeBeforeItLogsAFailure() {
+    boolean[] isBroken = {false};
+    sabotage(isBroken, "applyWrites", () -> {
+      throw Invariant.broken("a test");
+    });
+    SimServer leader = startWithLeaderA();
+    long lastIndex = leader.state().lastIndex();
+    isBroken[0] = true;
+
+    NOTES.on(leader.node()).request(new Shops.Add("first"));
+    Violation stopped = assertThrows(Violation.class, () -> cluster.run(1_000));
+
+    assertTrue(stopped.getMessage().contains("broken invariant: a test"), stopped::getMessage);
+    assertEquals(lastIndex + 1, leader.durableIndex());
+  }
+
+  @Test
+  void aNodeStopsIfItsStateMachineHoldsATransactionThatTheNodeHasForgotten() {
+    boolean[] holdsOneMore = {false};
+    sabotage(holdsOneMore, "uncommittedTransactions", () -> 1);
     RaftNode leader = startWithLeaderA().node();
     holdsOneMore[0] = true;
 

@@ -36,6 +36,7 @@ public final class LeaderAppendBatch {
   private long time;
   private long index;
   private long waiting;
+  private boolean isOpen;
 
   LeaderAppendBatch(NodeContext context, RaftCore core, RequestLimits limits, LogBacklog logBacklog,
                     Proposals proposals, StateQuota quota) {
@@ -54,6 +55,7 @@ public final class LeaderAppendBatch {
 
   /** Begins a batch whose entries get that cluster time. */
   void begin(long beganAt, long clusterTime, int expectedSize) {
+    isOpen = true;
     now = beganAt;
     time = clusterTime;
     work.begin(beganAt);
@@ -62,6 +64,11 @@ public final class LeaderAppendBatch {
     admitted = new ArrayList<>(expectedSize);
     rejections = new ArrayList<>();
     quota.update(beganAt);
+  }
+
+  /** True while a codec or a handler of the application may be running, which can call the node on its own thread. */
+  boolean isOpen() {
+    return isOpen;
   }
 
   /** The cluster time of its entries. */
@@ -153,6 +160,7 @@ public final class LeaderAppendBatch {
       long last = core.propose(now, admitted) + admitted.size() - 1;
       Invariant.check(last == index, "callers wait for the entries of their commands", index, last);
     }
+    isOpen = false;
     List<Runnable> rejected = rejections;
     admitted = List.of();
     rejections = List.of();

@@ -114,11 +114,6 @@ public final class UncommittedTransactions {
     return !machines.isEmpty();
   }
 
-  /** True while a handler may be running, which can call the node on its own thread. */
-  public boolean isInBatch() {
-    return batchWork != null;
-  }
-
   private boolean hasOpenedTerm() {
     return context.machine().commandCheck().hasOpened(core.term());
   }

@@ -49,7 +49,7 @@ final class NodeThreadInbox {
   private final RequestLimits limits;
   private final Instrumentation instrumentation;
   private final Supplier<NodeLoop> loop;
-  private final BooleanSupplier isInHandler;
+  private final BooleanSupplier isInBatch;
   private final Consumer<Throwable> broken;
   private final BulkTasks tasks;
   private final UrgentInboxReserve reserve;
@@ -58,25 +58,30 @@ final class NodeThreadInbox {
   /** The task that was scheduled last, if no other call has followed it. */
   private volatile @Nullable Task last;
 
-  /**
-   * {@code loop} throws a rejection if the node is not running. While {@code isInHandler} returns true, an operation
-   * waits for a later task, because it could append an entry or begin a batch in the middle of the current batch.
-   */
+  /** {@code loop} throws a rejection if the node is not running. */
   NodeThreadInbox(Env env, RequestLimits limits, UrgentInboxReserve reserve, Instrumentation instrumentation,
-                  Supplier<NodeLoop> loop, BooleanSupplier isInHandler, Consumer<Throwable> broken) {
+                  Supplier<NodeLoop> loop, BooleanSupplier isInBatch, Consumer<Throwable> broken) {
     this.env = env;
     this.limits = limits;
     this.reserve = reserve;
     this.instrumentation = instrumentation;
     this.loop = loop;
-    this.isInHandler = isInHandler;
+    this.isInBatch = isInBatch;
     this.broken = broken;
     this.tasks = new BulkTasks(env);
   }
 
   /** Runs work on the node's thread. Its result completes on the caller's context, if there is one. */
   <T> Future<T> call(Supplier<Future<T>> work) {
-    return env.callsAtOnce() && !isInHandler.getAsBoolean() ? guarded(work) : schedule(work, env.promiseForCaller());
+    return env.callsAtOnce() ? guarded(work) : schedule(work, env.promiseForCaller());
+  }
+
+  /**
+   * Like {@link #call}, for work that may append an entry or begin a batch. If a codec or a handler asks for it in the
+   * middle of the leader's batch, it waits for a later task.
+   */
+  <T> Future<T> callOutsideBatch(Supplier<Future<T>> work) {
+    return env.callsAtOnce() && isInBatch.getAsBoolean() ? schedule(work, env.promiseForCaller()) : call(work);
   }
 
   /** Like {@link #call}, for a message from another server, which does not wait behind a flood of requests. */
@@ -90,7 +95,7 @@ final class NodeThreadInbox {
    */
   Future<Void> callForEnd(Supplier<Future<Void>> work) {
     Promise<Void> promise = Vertx.currentContext() == null ? Promise.promise() : env.promiseForCaller();
-    if (env.inContext() && !isInHandler.getAsBoolean()) {
+    if (env.inContext() && !isInBatch.getAsBoolean()) {
       guarded(work).onComplete(promise);
       return promise.future();
     }

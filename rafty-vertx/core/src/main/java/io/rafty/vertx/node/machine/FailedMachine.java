@@ -6,6 +6,7 @@ import io.rafty.vertx.node.machine.StateMachineFailureRecords.Failure;
 import io.rafty.vertx.protocol.RaftCore;
 import io.rafty.vertx.protocol.raft.AppliedState;
 import io.rafty.vertx.protocol.raft.AppliedState.Cure;
+import io.rafty.vertx.protocol.raft.Invariant;
 import io.rafty.vertx.protocol.raft.SkippedEntryTracker;
 import io.rafty.vertx.safecalls.ScheduledTaskFailure;
 import io.rafty.vertx.session.OutdatedServerException;
@@ -112,7 +113,7 @@ final class FailedMachine {
    * to blame: the node stops, so that a new process can try again, but only once for each command.
    */
   void begin(long first, long last, Throwable cause) {
-    if (cause instanceof WrongStateMachineKindException) {
+    if (cause instanceof WrongStateMachineKindException || cause instanceof Invariant.BrokenException) {
       throw new NodeFailedException(String.valueOf(cause.getMessage()), cause);
     }
     if (cause instanceof IncompatibleCodeException) {

@@ -3,6 +3,13 @@ package io.rafty.vertx.protocol.raft;
 /** Assertions that stay on in production: a node that finds a broken invariant stops before it can do harm. */
 public final class Invariant {
 
+  /** A bug of the library, which must never be treated as a failure of the application. */
+  public static final class BrokenException extends IllegalStateException {
+    private BrokenException(String message) {
+      super(message);
+    }
+  }
+
   private Invariant() {
   }
 
@@ -14,6 +21,6 @@ public final class Invariant {
 
   /** The exception for an invariant that does not hold. */
   public static IllegalStateException broken(String invariant) {
-    return new IllegalStateException("broken invariant: " + invariant);
+    return new BrokenException("broken invariant: " + invariant);
   }
 }
