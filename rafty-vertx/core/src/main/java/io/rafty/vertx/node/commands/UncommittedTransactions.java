@@ -58,8 +58,8 @@ public final class UncommittedTransactions {
   private static final class Machine {
     private final LeaderExecutedStateMachine state;
     private final TransactionEntries entries;
-    /** True if a handler has run since the last discard. */
-    private boolean isInUse;
+    /** True if a handler has run since the last discard. Before a repair, an earlier run of the node may have. */
+    private boolean isInUse = true;
     private int uncommitted;
     /** The index of its newest uncommitted transaction. */
     private long newest;

@@ -137,6 +137,7 @@ public final class Applier implements NodeLoopParticipant {
 
   @Override
   public long deadline() {
+    // with the participant's deadline, since a turn that only handles entries does not ask the participant
     return Math.min(Math.min(check.deadline(), feed.deadline()),
       Math.min(alarms.deadline(), Math.min(survey.deadline(), participant.deadline())));
   }

@@ -20,7 +20,11 @@ public interface TransactionalMachine extends LeaderExecutedStateMachine, Measur
   /** Those of a node, by name. */
   static SortedMap<String, TransactionalMachine> among(Machines machines) {
     SortedMap<String, TransactionalMachine> all = new TreeMap<>();
-    machines.transactional().forEach((name, machine) -> all.put(name, (TransactionalMachine) machine));
+    machines.transactional().forEach((name, machine) -> {
+      if (machine instanceof TransactionalMachine service) {
+        all.put(name, service);
+      }
+    });
     return all;
   }
 

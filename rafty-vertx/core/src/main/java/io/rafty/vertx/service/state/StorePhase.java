@@ -82,7 +82,8 @@ final class StorePhase {
   /** Fails unless the method {@code call} is called in one of these phases. */
   void require(Set<Phase> allowed, String call) {
     if (broken == null && !allowed.contains(current)) {
-      broken = Invariant.broken("StateStore." + call + " is called in " + allowed + ", and not in " + current);
+      broken = Invariant.broken("StateStore." + call + " must be called in " + allowed + ", but was called in "
+        + current);
     }
     requireIntact();
   }
