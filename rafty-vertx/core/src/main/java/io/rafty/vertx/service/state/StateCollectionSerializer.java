@@ -105,10 +105,6 @@ final class StateCollectionSerializer implements TypeSerializer {
     return element;
   }
 
-  TypeSerializer plain() {
-    return plain;
-  }
-
   /** The order of a map or set. */
   KeyOrder order() {
     return Objects.requireNonNull(order);
