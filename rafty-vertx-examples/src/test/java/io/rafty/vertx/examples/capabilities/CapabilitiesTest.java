@@ -181,9 +181,9 @@ class CapabilitiesTest {
   void aCommandWithAKeyIsAppliedOnce() {
     RaftVerticle raft = deployed(RaftVerticle.create(server(), new GuestBook()));
     final long since = raft.node().state().lastApplied();
-    assertEquals("1", KeysInUse.pay(raft.node(), ANN).await().toString());
-    assertEquals("1", KeysInUse.pay(raft.node(), ANN).await().toString());
-    assertEquals("1", KeysInUse.payAgain(raft.node(), since, ANN).await().toString());
+    assertEquals("1", raft.node().request("order-17", ANN).await().toString());
+    assertEquals("1", raft.node().request("order-17", ANN).await().toString());
+    assertEquals("1", raft.node().request("order-17", since, ANN).await().toString());
   }
 
   @Test
