@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.rafty.vertx.FreePorts;
 import io.rafty.vertx.SecurityOptions;
 import io.rafty.vertx.cluster.RaftClusterOptions;
 import io.vertx.core.json.JsonObject;

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.rafty.vertx.FreePorts;
 import io.rafty.vertx.NodeState;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RaftyVersion;

@@ -3,6 +3,7 @@ package io.rafty.vertx.examples;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.rafty.vertx.FreePorts;
 import io.rafty.vertx.NodeState;
 import io.rafty.vertx.RaftOptions;
 import io.vertx.core.Future;

@@ -2,6 +2,7 @@ package io.rafty.vertx.examples;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.rafty.vertx.FreePorts;
 import io.rafty.vertx.examples.Typist.Step;
 import java.io.File;
 import java.io.IOException;

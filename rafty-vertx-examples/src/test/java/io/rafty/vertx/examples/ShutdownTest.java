@@ -3,6 +3,7 @@ package io.rafty.vertx.examples;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.rafty.vertx.FreePorts;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.file.Path;

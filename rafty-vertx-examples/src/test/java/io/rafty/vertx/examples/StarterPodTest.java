@@ -1,5 +1,6 @@
 package io.rafty.vertx.examples;
 
+import io.rafty.vertx.FreePorts;
 import io.rafty.vertx.examples.Typist.Step;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.rafty.vertx.FreePorts;
 import io.rafty.vertx.RaftOptions;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -3,6 +3,7 @@ package io.rafty.vertx.examples;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.rafty.vertx.FreePorts;
 import io.rafty.vertx.examples.Typist.Step;
 import java.io.File;
 import java.io.IOException;

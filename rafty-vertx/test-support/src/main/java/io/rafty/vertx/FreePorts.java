@@ -42,6 +42,16 @@ public final class FreePorts {
     return List.copyOf(ports);
   }
 
+  /** All but the last digit of {@code count} free ports that end in 1, 2 and so on. */
+  public static String prefix(int count) throws IOException {
+    List<Integer> ports = new ArrayList<>(take(count));
+    while (ports.get(0) % 10 != 1 || ports.get(count - 1) != ports.get(0) + count - 1) {
+      ports.remove(0);
+      ports.addAll(take(1));
+    }
+    return String.valueOf(ports.get(0) / 10);
+  }
+
   private static ServerSocket guard() {
     for (int block = 0; block < BLOCKS; block++) {
       try {

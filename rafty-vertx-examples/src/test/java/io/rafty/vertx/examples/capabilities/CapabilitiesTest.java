@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.ExpectSevere;
+import io.rafty.vertx.FreePorts;
 import io.rafty.vertx.RaftGroups;
 import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.RaftOptions;
@@ -12,7 +13,6 @@ import io.rafty.vertx.RaftVerticle;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.client.RaftClient;
 import io.rafty.vertx.client.TypedClient;
-import io.rafty.vertx.examples.FreePorts;
 import io.rafty.vertx.kv.KvCommand;
 import io.rafty.vertx.kv.KvResult;
 import io.vertx.core.Future;

@@ -3,10 +3,10 @@ package io.rafty.vertx.examples.capabilities;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.rafty.vertx.CommandFailedException;
+import io.rafty.vertx.FreePorts;
 import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RaftVerticle;
-import io.rafty.vertx.examples.FreePorts;
 import io.rafty.vertx.http.IdempotencyKey;
 import io.rafty.vertx.service.Command;
 import io.rafty.vertx.service.Index;

@@ -1,8 +1,8 @@
 package io.rafty.vertx.examples.release;
 
+import io.rafty.vertx.FreePorts;
 import io.rafty.vertx.cluster.RaftClusterManager;
 import io.rafty.vertx.cluster.RaftClusterOptions;
-import io.rafty.vertx.examples.FreePorts;
 import io.vertx.core.Vertx;
 import java.io.IOException;
 

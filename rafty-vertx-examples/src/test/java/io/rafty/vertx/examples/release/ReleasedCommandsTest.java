@@ -1,6 +1,6 @@
 package io.rafty.vertx.examples.release;
 
-import io.rafty.vertx.examples.FreePorts;
+import io.rafty.vertx.FreePorts;
 import io.rafty.vertx.examples.Programs;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;

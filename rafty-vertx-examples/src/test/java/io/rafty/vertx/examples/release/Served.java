@@ -1,8 +1,8 @@
 package io.rafty.vertx.examples.release;
 
+import io.rafty.vertx.FreePorts;
 import io.rafty.vertx.RaftGroups;
 import io.rafty.vertx.RaftOptions;
-import io.rafty.vertx.examples.FreePorts;
 import io.rafty.vertx.examples.Programs;
 import io.rafty.vertx.kv.KeyValueStateMachine;
 import io.rafty.vertx.kv.KvCommand;

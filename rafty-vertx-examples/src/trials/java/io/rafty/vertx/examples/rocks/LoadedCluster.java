@@ -1,11 +1,11 @@
 package io.rafty.vertx.examples.rocks;
 
 import com.sun.management.OperatingSystemMXBean;
+import io.rafty.vertx.FreePorts;
 import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RaftVerticle;
 import io.rafty.vertx.StateMachine;
-import io.rafty.vertx.examples.FreePorts;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
