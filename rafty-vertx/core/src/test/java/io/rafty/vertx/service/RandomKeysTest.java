@@ -3,7 +3,6 @@ package io.rafty.vertx.service;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.rafty.vertx.ChunkSource;
 import io.rafty.vertx.Depth;
 import io.rafty.vertx.transaction.CommandHandlerOutcome;
 import io.vertx.core.buffer.Buffer;
@@ -241,13 +240,9 @@ class RandomKeysTest {
       // vary the padding, so that the first chunk ends at different places in the collections
       follower.apply(leader.commit(new Pad(60 + random.nextInt(8))));
       Buffer expected = follower.snapshot();
-      ChunkSource chunks = leader.beginSnapshot();
-      Buffer snapshot = Buffer.buffer();
       List<CommandHandlerOutcome> since = new ArrayList<>();
-      do {
-        IntStream.range(0, 1 + random.nextInt(4)).forEach(each -> since.addAll(batch()));
-      } while (Replica.done(chunks.next()).map(snapshot::appendBuffer).isPresent());
-      chunks.close();
+      Buffer snapshot = leader.snapshotDuring(() ->
+        IntStream.range(0, 1 + random.nextInt(4)).forEach(each -> since.addAll(batch())));
       assertEquals(expected.toString(), snapshot.toString(), "the snapshot has the state of its beginning");
 
       Replica<State> restored = new Replica<>(SERVICE).restore(snapshot);

@@ -99,6 +99,17 @@ final class Replica<S> {
     return all;
   }
 
+  /** Takes a snapshot, and runs the task before each of its chunks. */
+  Buffer snapshotDuring(Runnable task) {
+    ChunkSource chunks = beginSnapshot();
+    Buffer all = Buffer.buffer();
+    do {
+      task.run();
+    } while (done(chunks.next()).map(all::appendBuffer).isPresent());
+    chunks.close();
+    return all;
+  }
+
   Replica<S> restore(Buffer snapshot) {
     done(machine.restore(1, ChunkSource.of(snapshot)));
     return this;
