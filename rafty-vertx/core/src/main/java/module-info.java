@@ -44,6 +44,7 @@ module io.rafty.vertx {
   exports io.rafty.vertx.options to io.rafty.vertx.client, io.rafty.vertx.shared, io.rafty.vertx.cluster,
     io.rafty.vertx.ops, io.rafty.vertx.testkit;
   exports io.rafty.vertx.quorum to io.rafty.vertx.cluster, io.rafty.vertx.ops, io.rafty.vertx.testkit;
+  exports io.rafty.vertx.report to io.rafty.vertx.ops;
   exports io.rafty.vertx.server to io.rafty.vertx.cluster;
   exports io.rafty.vertx.service.dump to io.rafty.vertx.ops;
   exports io.rafty.vertx.service.loop to io.rafty.vertx.testkit;

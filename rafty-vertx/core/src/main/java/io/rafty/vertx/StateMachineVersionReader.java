@@ -1,6 +1,7 @@
 package io.rafty.vertx;
 
 import io.rafty.vertx.RejectedException.Reason;
+import io.rafty.vertx.report.MemberReport;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
@@ -16,7 +17,7 @@ final class StateMachineVersionReader {
     return node.state().leaderId().map(node::inspect)
       .orElseGet(() -> Future.failedFuture(new RejectedException(Reason.NO_LEADER,
         "no leader is known at the moment: retry a little later")))
-      .map(report -> Configuration.fromBuffer(report.getJsonObject("state").toBuffer()))
+      .map(report -> MemberReport.read(report).state().configuration().orElseThrow())
       .compose(configuration -> {
         List<Future<Integer>> versions = configuration.everybody().stream()
           .filter(member -> !member.role().witnesses())
@@ -27,6 +28,6 @@ final class StateMachineVersionReader {
   }
 
   private static int version(JsonObject report, String machine) {
-    return report.getJsonObject("machineVersions", new JsonObject()).getInteger(machine, 0);
+    return MemberReport.read(report).versions().ofMachine(machine);
   }
 }

@@ -2,7 +2,6 @@ package io.rafty.vertx.conditions;
 
 import io.rafty.vertx.NodeCondition;
 import io.rafty.vertx.RaftEvent;
-import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -134,13 +133,6 @@ public enum HealthConditionKind {
   public static Impact impactOf(String stableName) {
     return Stream.of(values()).filter(kind -> kind.stableName.equals(stableName)).findFirst()
       .map(HealthConditionKind::impact).orElse(Impact.NONE);
-  }
-
-  /**
-   * A condition as JSON for a report. It includes the impact, so that an older release can evaluate an unknown kind.
-   */
-  public static JsonObject toReport(NodeCondition condition) {
-    return condition.toJson().put("impact", impactOf(condition.kind()).name());
   }
 
   public Log log() {

@@ -21,9 +21,6 @@ import java.util.stream.LongStream;
 public record StateFingerprint(ChecksumHistory checksums, RefusedCommands refused, DivergedStateMarker label,
                                Map<DigestKey, Long> digests, long versions, String schemas) {
 
-  /** The field of a report that has the fingerprint. */
-  public static final String FIELD = "fingerprint";
-
   private static final String VERSIONS = "versions";
   private static final String SCHEMAS = "schemas";
 
@@ -37,11 +34,6 @@ public record StateFingerprint(ChecksumHistory checksums, RefusedCommands refuse
    * @param unreadable some of the commands that it could not decode, which may precede that entry
    */
   public record RefusedCommands(long after, List<Long> entries, List<Long> unreadable) {
-  }
-
-  /** The fingerprint in a server's report; empty if there is none, as in that of an earlier release or a witness. */
-  public static Optional<StateFingerprint> in(JsonObject report) {
-    return report.getValue(FIELD) instanceof JsonObject json ? read(json) : Optional.empty();
   }
 
   /** Reads what {@link #toJson} has written; empty for anything else, which a faulty server may send. */

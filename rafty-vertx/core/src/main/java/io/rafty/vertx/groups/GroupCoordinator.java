@@ -12,6 +12,7 @@ import io.rafty.vertx.http.GroupName;
 import io.rafty.vertx.log.Journal;
 import io.rafty.vertx.node.Env;
 import io.rafty.vertx.options.Addresses;
+import io.rafty.vertx.report.MemberReport;
 import io.rafty.vertx.spi.PeersProvider;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -19,7 +20,6 @@ import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.WorkerExecutor;
 import io.vertx.core.buffer.Buffer;
-import io.vertx.core.json.JsonObject;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -272,7 +272,7 @@ public final class GroupCoordinator {
     if (timeoutFactor > 1) {
       group.node().stretch(timeoutFactor);
     }
-    group.node().amongGroups(() -> new JsonObject().put("led", leads).put("all", groups));
+    group.node().amongGroups(() -> new MemberReport.GroupCounts(leads, groups));
     group.node().whenStarted().onComplete(end -> context.runOnContext(hop -> started.tryComplete()));
   }
 

@@ -1,6 +1,7 @@
 package io.rafty.vertx.status;
 
 import io.rafty.vertx.conditions.HealthConditionKind;
+import io.rafty.vertx.report.MemberReport;
 import io.rafty.vertx.status.ClusterStatus.Health;
 import java.util.List;
 
@@ -130,7 +131,7 @@ final class ClusterStatusText {
     return survey.report(named.get(0)).orElseThrow();
   }
 
-  private Report.Rival rival() {
+  private MemberReport.Rival rival() {
     return survey.rival().orElseThrow();
   }
 

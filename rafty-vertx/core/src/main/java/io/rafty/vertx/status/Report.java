@@ -1,138 +1,135 @@
 package io.rafty.vertx.status;
 
 import io.rafty.vertx.Configuration;
-import io.vertx.core.json.JsonArray;
+import io.rafty.vertx.NodeVitals.Follower;
+import io.rafty.vertx.report.MemberReport;
+import io.rafty.vertx.report.MemberReport.DiskSpace;
+import io.rafty.vertx.report.MemberReport.Rival;
+import io.rafty.vertx.report.MemberState;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
  * The parts of a member's report that a verdict depends on.
  *
+ * @param json   the report as the member has sent it
  * @param leader empty if the member knows none
  * @param hears  the members that a leader hears from
  */
-record Report(JsonObject json, String id, boolean running, boolean leads, long term, String leader, String note,
-              Configuration configuration, boolean caughtUp, boolean diskStalled, boolean diskLow, long failedAt,
-              String snapshotTrouble, List<String> hears, List<Sighting> sightings) {
-
-  /** What another member last told this one, {@code ago} milliseconds ago. */
-  record Sighting(String id, long ago, boolean diskLow) {
-  }
-
-  /** Another cluster that was meant to be one with this. */
-  record Rival(String address, String clusterId, boolean led) {
-  }
+record Report(JsonObject json, MemberReport member, String id, boolean running, boolean leads, long term, String leader,
+              String note, Configuration configuration, boolean caughtUp, boolean diskStalled, boolean diskLow,
+              long failedAt, String snapshotTrouble, List<String> hears) {
 
   private static final long LITTLE_BYTES = 64L << 20;
   private static final long PLENTY_BYTES = 4L << 30;
 
   /** Empty if the report cannot be read: one broken server must not hide the others. */
   static Optional<Report> read(JsonObject json) {
-    try {
-      JsonObject state = json.getJsonObject("state");
-      return Optional.of(new Report(json, state.getString("id"), state.getBoolean("running"),
-        state.getString("role").equals("LEADER"), state.getLong("term"), text(state, "leader"), text(state, "note"),
-        Configuration.fromBuffer(state.toBuffer()), json.getBoolean("caughtUp", true), json.getBoolean("diskStalled"),
-        nearlyFull(json.getJsonObject("disk", new JsonObject())), json.getLong("failedAt", 0L),
-        text(json, "snapshotTrouble"), json.getJsonArray("followers").stream().map(JsonObject.class::cast)
-          .filter(follower -> follower.getBoolean("alive")).map(follower -> text(follower, "id")).toList(),
-        sightings(json.getJsonObject("lastSeen", new JsonObject()))));
-    } catch (RuntimeException e) {
+    MemberReport member = MemberReport.read(json);
+    MemberState state = member.state();
+    MemberReport.Vitals vitals = member.vitals();
+    if (vitals.healthMalformed() || Stream.of(state.id(), state.running(), state.role(), state.term(),
+      vitals.diskStalled(), vitals.followers()).anyMatch(Optional::isEmpty)) {
       return Optional.empty();
     }
+    DiskSpace disk = member.storage().disk().orElse(DiskSpace.UNKNOWN);
+    return state.configuration().map(configuration -> new Report(json, member, state.id().get(), state.running().get(),
+      state.isLeader(), state.term().get(), state.leader().orElse(""), state.note().orElse(""), configuration,
+      vitals.caughtUp().orElse(true), vitals.diskStalled().get(),
+      nearlyFull(disk.freeBytes().orElse(Long.MAX_VALUE), disk.totalBytes().orElse(0L)), vitals.failedAt().orElse(0L),
+      vitals.snapshotTrouble().orElse(""),
+      vitals.followers().get().stream().filter(Follower::alive).map(Follower::id).toList()));
   }
 
   /** The conditions that the member reports, the most urgent first. */
   Stream<ServerHealthFinding> conditions() {
-    return json.getValue("conditions") instanceof JsonArray conditions
-      ? conditions.stream().flatMap(each -> ServerHealthFinding.read(each).stream())
-      : LegacyReportParser.findings(note);
+    return member.conditions().map(all -> all.stream().map(ServerHealthFinding::of))
+      .orElseGet(() -> LegacyReportParser.findings(note));
   }
 
   /** Whether the state machine has failed at a batch, of which any command may be the cause. */
   boolean failedAtBatch() {
-    return json.getValue("failedUpTo") instanceof Number last && last.longValue() > failedAt;
+    return protocol().failedUpTo().orElse(0L) > failedAt;
   }
 
   /** Names the entry at which the state machine has failed, or those of the batch. */
   String failed() {
-    return failedAtBatch() ? "one of the entries " + failedAt + " to " + json.getValue("failedUpTo")
+    return failedAtBatch() ? "one of the entries " + failedAt + " to " + protocol().failedUpTo().get()
       : "entry " + failedAt;
   }
 
   /** Whether the state machine has stopped at a command of a newer version. */
   boolean needsUpgrade() {
-    return "UPGRADE".equals(json.getValue("cure"));
+    return machine().needsUpgrade();
   }
 
   /** Whether the state machine has stopped because its code would lose or misread stored data. */
   boolean hasIncompatibleCode() {
-    return Boolean.TRUE.equals(json.getValue("incompatibleCode"));
+    return machine().incompatibleCode();
   }
 
   /** Whether the state machine has failed at a scheduled command, which cannot be skipped. */
   boolean failedAtTimer() {
-    return Boolean.TRUE.equals(json.getValue("failedAtTimer"));
+    return machine().failedAtTimer();
   }
 
   /** Whether the state contains an entry that the others skip. */
   boolean needsNewDisk() {
-    return "REPLACE".equals(json.getValue("cure"));
+    return machine().needsNewDisk();
   }
 
   /** Whether this leader has committed nothing yet. */
   boolean isNewLeader() {
-    return Boolean.TRUE.equals(json.getValue("newLeader"));
+    return protocol().newLeader().orElse(false);
   }
 
   /** The option maxVoters; 0 if it is not set. */
   int maxVoters() {
-    return json.getValue("maxVoters") instanceof Number limit ? limit.intValue() : 0;
+    return member.vitals().maxVoters().orElse(0);
   }
 
   /** Whether a snapshot is on its way. */
   boolean sendsSnapshot() {
-    return json.getValue("transfers") instanceof JsonArray transfers && !transfers.isEmpty();
+    return !member.vitals().transfers().orElse(List.of()).isEmpty();
   }
 
   /** Whether the data folder was deleted or moved under the running server. */
   boolean folderLost() {
-    return json.getValue("disk") instanceof JsonObject disk && disk.containsKey("lost");
+    return member.storage().disk().filter(DiskSpace::lost).isPresent();
   }
 
   /** Whether this leader has waited for over an election timeout for that member to store committed entries. */
   boolean seesLagging(String member) {
-    return json.getValue("lagging") instanceof JsonArray lagging && lagging.contains(member);
+    return protocol().lagging().orElse(List.of()).contains(member);
   }
 
   /** Whether that member lacks entries that it had acknowledged to this leader. */
   boolean seesSetBack(String member) {
-    return json.getValue("setBack") instanceof JsonArray setBack && setBack.contains(member);
+    return protocol().setBack().orElse(List.of()).contains(member);
   }
 
   /** The other clusters that this member has met. */
   Stream<Rival> rivals() {
-    return json.getValue("otherClusters") instanceof JsonArray others ? others.stream().flatMap(each ->
-      each instanceof JsonObject other && other.getValue("address") instanceof String address
-        && other.getValue("clusterId") instanceof String cluster
-        ? Stream.of(new Rival(address, cluster, Boolean.TRUE.equals(other.getValue("led")))) : Stream.empty())
-      : Stream.empty();
+    return protocol().otherClusters().orElse(List.of()).stream();
   }
 
-  private static List<Sighting> sightings(JsonObject seen) {
-    return seen.fieldNames().stream()
-      .map(id -> new Sighting(id, seen.getJsonObject(id).getLong("ago"), nearlyFull(seen.getJsonObject(id)))).toList();
+  /** What another member last told this member about its disk. */
+  Optional<MemberReport.Sighting> sightingOf(String other) {
+    return member.storage().lastSeen().map(all -> all.get(other));
   }
 
-  private static String text(JsonObject json, String field) {
-    return Objects.requireNonNullElse(json.getString(field), "");
+  MemberReport.Machine machine() {
+    return member.features().machine();
   }
 
-  private static boolean nearlyFull(JsonObject disk) {
-    long twentieth = disk.getLong("totalBytes", 0L) / 20;
-    return disk.getLong("freeBytes", Long.MAX_VALUE) < Math.max(LITTLE_BYTES, Math.min(PLENTY_BYTES, twentieth));
+  private MemberReport.Protocol protocol() {
+    return member.features().protocol();
+  }
+
+  /** The size of the disk is 0 if it is unknown. */
+  static boolean nearlyFull(long freeBytes, long totalBytes) {
+    return freeBytes < Math.max(LITTLE_BYTES, Math.min(PLENTY_BYTES, totalBytes / 20));
   }
 }

@@ -1,9 +1,9 @@
 package io.rafty.vertx.status;
 
+import io.rafty.vertx.NodeCondition;
 import io.rafty.vertx.conditions.HealthConditionKind;
+import io.rafty.vertx.report.MemberReport;
 import io.vertx.core.json.JsonObject;
-import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * A condition of one server, with what it means for the cluster.
@@ -16,17 +16,9 @@ record ServerHealthFinding(String kind, String subject, String detail, HealthCon
     return new ServerHealthFinding(kind.stableName(), subject, detail, kind.impact());
   }
 
-  /** Reads a condition of a report. Releases up to fdcaaf62 do not state its impact. */
-  static Optional<ServerHealthFinding> read(Object json) {
-    if (json instanceof JsonObject condition && condition.getValue("kind") instanceof String kind
-      && condition.getValue("detail") instanceof String detail) {
-      return Optional.of(new ServerHealthFinding(kind, condition.getValue("subject") instanceof String about
-        ? about : "",
-        detail,
-        Stream.of(HealthConditionKind.Impact.values()).filter(each -> each.name().equals(condition.getValue("impact")))
-          .findFirst().orElseGet(() -> HealthConditionKind.impactOf(kind))));
-    }
-    return Optional.empty();
+  static ServerHealthFinding of(MemberReport.Condition reported) {
+    NodeCondition condition = reported.condition();
+    return new ServerHealthFinding(condition.kind(), condition.subject(), condition.detail(), reported.impact());
   }
 
   boolean is(HealthConditionKind other) {

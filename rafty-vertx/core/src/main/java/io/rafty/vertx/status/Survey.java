@@ -9,6 +9,8 @@ import io.rafty.vertx.conditions.MissingReportCause;
 import io.rafty.vertx.divergence.ReplicaComparison;
 import io.rafty.vertx.divergence.StateFingerprint;
 import io.rafty.vertx.quorum.Quorum;
+import io.rafty.vertx.report.MemberReport.Rival;
+import io.rafty.vertx.report.MemberReport.Sighting;
 import io.rafty.vertx.status.ServerStatus.Condition;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.json.JsonObject;
@@ -54,7 +56,7 @@ final class Survey {
       .max(Comparator.comparingLong(Report::term));
     this.configuration = leader.map(Report::configuration).orElse(own.configuration());
     Map<String, StateFingerprint> fingerprints = new TreeMap<>();
-    reports.forEach((id, report) -> StateFingerprint.in(report.json()).ifPresent(found -> fingerprints.put(id, found)));
+    reports.forEach((id, report) -> report.machine().fingerprint().ifPresent(found -> fingerprints.put(id, found)));
     this.comparison = ReplicaComparison.of(fingerprints, configuration);
     this.diverged = comparison.diverged();
     members().forEach(member -> findings.put(member.id(), find(member.id())));
@@ -215,8 +217,8 @@ final class Survey {
   }
 
   /** Another cluster that a member has met, if possible one with a leader. */
-  Optional<Report.Rival> rival() {
-    return reports.values().stream().flatMap(Report::rivals).max(Comparator.comparing(Report.Rival::led));
+  Optional<Rival> rival() {
+    return reports.values().stream().flatMap(Report::rivals).max(Comparator.comparing(Rival::led));
   }
 
   String detail(String id) {
@@ -258,8 +260,8 @@ final class Survey {
   }
 
   private boolean lastSeenLow(String id) {
-    return reports.values().stream().flatMap(report -> report.sightings().stream()).filter(seen -> seen.id().equals(id))
-      .min(Comparator.comparingLong(Report.Sighting::ago)).filter(Report.Sighting::diskLow).isPresent();
+    return reports.values().stream().flatMap(report -> report.sightingOf(id).stream())
+      .min(Comparator.comparingLong(Sighting::ago)).filter(seen -> Report.nearlyFull(seen.freeBytes(), 0)).isPresent();
   }
 
   boolean outOfSpace(String id) {

@@ -63,7 +63,7 @@ class ReplicaComparisonTest {
 
   @Test
   void whatIsNoFingerprintIsIgnored() {
-    assertEquals(Optional.empty(), StateFingerprint.in(new JsonObject().put("fingerprint", 1)));
+    assertEquals(Optional.empty(), StateFingerprint.read(new JsonObject()));
     assertEquals(Optional.empty(), StateFingerprint.read(server(0, 5, 0).toJson().put("sums", "AAAA")));
   }
 }

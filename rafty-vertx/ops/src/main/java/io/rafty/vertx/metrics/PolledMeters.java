@@ -5,13 +5,15 @@ import io.rafty.vertx.Configuration;
 import io.rafty.vertx.NodeCondition;
 import io.rafty.vertx.NodeVitals;
 import io.rafty.vertx.RaftNode;
+import io.rafty.vertx.report.MemberReport;
+import io.rafty.vertx.report.MemberReport.DiskSpace;
 import io.rafty.vertx.status.ClusterStatus;
 import io.rafty.vertx.status.Diagnosis;
-import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 
 /**
  * The meters for which a node must ask the other members or its disk: a follower hears only from its leader, and
@@ -36,20 +38,16 @@ final class PolledMeters {
     }
   }
 
-  private record Values(double margin, double attention, JsonObject report) {
+  private record Values(double margin, double attention, MemberReport report) {
 
-    static final Values UNKNOWN = new Values(Double.NaN, Double.NaN, new JsonObject());
+    static final Values UNKNOWN = new Values(Double.NaN, Double.NaN, MemberReport.NONE);
 
     static Values of(Diagnosis diagnosis) {
       ClusterStatus status = diagnosis.status();
-      JsonObject report = status.servers().stream().filter(server -> server.member().id().equals(status.server()))
-        .flatMap(own -> own.report().stream()).findFirst().orElse(UNKNOWN.report);
+      MemberReport report = status.servers().stream().filter(server -> server.member().id().equals(status.server()))
+        .flatMap(own -> own.report().stream()).findFirst().map(MemberReport::read).orElse(MemberReport.NONE);
       return new Values(status.margin().isPresent() ? status.margin().getAsInt() : Double.NaN,
         NodeMeters.bit(diagnosis.needsAttention()), report);
-    }
-
-    JsonObject disk() {
-      return report.getJsonObject("disk", UNKNOWN.report);
     }
   }
 
@@ -81,13 +79,14 @@ final class PolledMeters {
     meters.gauge("rafty.attention", "",
       "1 if the cluster is not known to work, or a server is missing or has a condition that needs attention",
       () -> values().attention());
-    ofDisk(meters, "rafty.log.size", "Size of the files of the log", "logBytes");
-    ofDisk(meters, "rafty.snapshot.size", "Size of all snapshot files of the node", "snapshotBytes");
-    ofDisk(meters, "rafty.disk.free", "Free space on the disk of the log", "freeBytes");
+    ofDisk(meters, "rafty.log.size", "Size of the files of the log", DiskSpace::logBytes);
+    ofDisk(meters, "rafty.snapshot.size", "Size of all snapshot files of the node", DiskSpace::snapshotBytes);
+    ofDisk(meters, "rafty.disk.free", "Free space on the disk of the log", DiskSpace::freeBytes);
   }
 
-  private void ofDisk(MeterSet meters, String name, String description, String field) {
-    meters.gauge(name, "bytes", description, () -> values().disk().getDouble(field, Double.NaN));
+  private void ofDisk(MeterSet meters, String name, String description, Function<DiskSpace, Optional<Long>> field) {
+    meters.gauge(name, "bytes", description,
+      () -> values().report().storage().disk().flatMap(field).map(Long::doubleValue).orElse(Double.NaN));
   }
 
   void turned(NodeVitals vitals) {
@@ -117,9 +116,9 @@ final class PolledMeters {
 
   /** A server without TLS has no such time series. */
   private void noteCertificate(Values values) {
-    if (values.report().getValue("certificateExpiry") instanceof Number expiry) {
+    if (values.report().certificateExpiry().isPresent()) {
       boolean first = Double.isNaN(certificateExpiry);
-      certificateExpiry = expiry.doubleValue();
+      certificateExpiry = values.report().certificateExpiry().get();
       if (first) {
         meters.gauge("rafty.certificate.expiry", "seconds",
           "Unix time at which the server's certificate, or one of its CA certificates, expires; only with TLS",

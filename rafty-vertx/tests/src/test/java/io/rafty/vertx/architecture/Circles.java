@@ -40,6 +40,8 @@ final class Circles extends ArchCondition<JavaClass> {
     new Forced(".cluster.RaftClusterManager", ".cluster.internal.."),
     // The default method backup() makes a Backup, which the released BackupStream.of returns
     new Forced(".RaftNode", ".log.BackupStream"),
+    // The default method ReplicatedMachine.lowestVersion() reads the reports of the members
+    new Forced(".StateMachineVersionReader", ".report.*"),
     // The released record has a List<LogEntry> that it must copy, unless that is made of runs
     new Forced(".message.AppendEntries", ".entries.EncodedEntryList"));
 

@@ -50,7 +50,8 @@ final class Layers {
     new Row(".folders.*", JDK + VERTX + ".safecalls.*"),
     new Row(".spi.*", BASE),
     new Row(".message.*", API + VERTX + "java.util.."),
-    new Row(".status.*", API + VERTX + "java.util.. .divergence.*"),
+    new Row(".status.*", API + VERTX + "java.util.. .divergence.* .report.*"),
+    new Row(".report.*", API + VERTX + "java.util.. .divergence.StateFingerprint .protocol.raft.AppliedState"),
     new Row(".input..", BASE + "com.fasterxml.jackson.core.."),
     new Row(".options.*", "java.(util|math|io|nio).. io.vertx.core.json.. io.vertx.core.(Vertx|VerticleBase)"),
     new Row(".entries.*", ".spi.(LogEntry|EntryType) java.util.* io.vertx.core.buffer.Buffer"),
@@ -62,7 +63,7 @@ final class Layers {
     new Row(".quorum.*", ".(Configuration|Member|MemberRole) java.util.."),
     new Row(".protocol..", API + "java.util.. io.vertx.core.buffer.Buffer"),
     new Row(".node..", API + VERTX + "java.util.. .protocol.. .session.* .divergence.* .eventloop.* "
-      + ".transaction.*"),
+      + ".transaction.* .report.*"),
     new Row(".session.*", BASE + ".divergence.* .transaction.*"),
     new Row(".transaction.*", BASE),
     new Row(".divergence.*", BASE),
@@ -71,7 +72,7 @@ final class Layers {
     new Row(".server.*", BASE + PARTS + HEADERS + ".http.link.PeerLimits .groups.ServerHealthConditions"),
     new Row(".service.*", BASE + WEB + ".service.. .transaction.* .http.* .http.events.* .node.Env "
       + "com.fasterxml.jackson.core.*"),
-    new Row(".service.loop.*", API + VERTX + "java.util.. .node.. .protocol.. .session.* .transaction.*"),
+    new Row(".service.loop.*", API + VERTX + "java.util.. .node.. .protocol.. .session.* .transaction.* .report.*"),
     new Row(".service.state.*", JDK + VERTX + ".service.json.* .CommandFailedException .options.ObjectSizes "
       + "com.fasterxml.jackson.core.."),
     new Row(".service.json.*", JDK + VERTX + ".Printable .options.ObjectSizes com.fasterxml.jackson.core.."),
@@ -110,6 +111,8 @@ final class Layers {
     new Row(".health.RaftMonitoring", WEB + ".http.Routes .metrics.RaftMeters(Options)? io.micrometer.."),
     // they report on the keys of a node, and wait for its next heartbeat
     new Row(".http.KeyReloader .status.Diagnosis", ".node.loop.LocalNode .node.(Env|LogLines)"),
+    // they read a report, or contribute to it
+    new Row("..(StateMachineVersionReader|GroupCoordinator|PolledMeters|Overview|LegacyStatusAdapter)", ".report.*"),
     // they log what an application or its operator must correct
     new Row(".http.MissedBody .http.events.SlowReaders .http.exchange.MemoryLimit", ".node.Env"),
     // an answer needs memory until it is in its frame

@@ -95,7 +95,8 @@ class ConditionsAgreeTest {
   private Future<JsonObject> report(String id) {
     return nodes.get(0).inspect(id).map(JsonObject::copy).map(report -> {
       raised.filter(kind -> id.equals("c")).ifPresent(kind -> report.getJsonArray("conditions")
-        .add(HealthConditionKind.toReport(new NodeCondition(kind.stableName(), "c", "something is wrong"))));
+        .add(new NodeCondition(kind.stableName(), "c", "something is wrong").toJson()
+          .put("impact", kind.impact().name())));
       return garbled ? garble(report) : report;
     });
   }

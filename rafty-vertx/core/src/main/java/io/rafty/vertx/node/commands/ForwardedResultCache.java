@@ -1,14 +1,12 @@
 package io.rafty.vertx.node.commands;
 
 import io.rafty.vertx.Member;
-import io.rafty.vertx.Role;
 import io.rafty.vertx.entries.EncodedEntryRange;
 import io.rafty.vertx.node.NodeContext;
 import io.rafty.vertx.node.events.Inspection;
 import io.rafty.vertx.protocol.RaftCore;
 import io.rafty.vertx.session.Answer;
 import io.rafty.vertx.session.Envelope;
-import io.vertx.core.json.JsonObject;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
@@ -94,10 +92,8 @@ public final class ForwardedResultCache {
       then.run();
     } else {
       context.back(inspection.of(leader.get(), core.clusterId()), (report, silent) -> {
-        if (silent == null && report.getValue("state") instanceof JsonObject state
-          && Role.LEADER.name().equals(state.getValue("role"))
-          && state.getValue("lastApplied") instanceof Number last) {
-          appliedByLeader = Math.max(appliedByLeader, last.longValue());
+        if (silent == null && report.state().isLeader()) {
+          appliedByLeader = Math.max(appliedByLeader, report.state().lastApplied().orElse(0L));
         }
         context.after(silent == null ? 1 : context.options().getHeartbeatInterval(), () -> confirm(deadline, then));
       });

@@ -9,12 +9,23 @@ import io.rafty.vertx.RaftEvent;
 import io.rafty.vertx.RaftyVersion;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.RejectedException.Reason;
-import io.rafty.vertx.conditions.HealthConditionKind;
 import io.rafty.vertx.conditions.MissingReportCause;
 import io.rafty.vertx.message.CommandRequest;
 import io.rafty.vertx.message.CommandResponse;
 import io.rafty.vertx.node.Env;
 import io.rafty.vertx.node.NodeContext;
+import io.rafty.vertx.report.MemberReport;
+import io.rafty.vertx.report.MemberReport.Condition;
+import io.rafty.vertx.report.MemberReport.DiskSpace;
+import io.rafty.vertx.report.MemberReport.Event;
+import io.rafty.vertx.report.MemberReport.Features;
+import io.rafty.vertx.report.MemberReport.GroupCounts;
+import io.rafty.vertx.report.MemberReport.Sighting;
+import io.rafty.vertx.report.MemberReport.Storage;
+import io.rafty.vertx.report.MemberReport.TailEntry;
+import io.rafty.vertx.report.MemberReport.Versions;
+import io.rafty.vertx.report.MemberReport.Vitals;
+import io.rafty.vertx.report.MemberState;
 import io.rafty.vertx.safecalls.ExceptionSafeCalls;
 import io.rafty.vertx.spi.DiskUsage;
 import io.rafty.vertx.spi.LogEntry;
@@ -22,17 +33,16 @@ import io.rafty.vertx.spi.Peer;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
-import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.net.ConnectException;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -57,9 +67,9 @@ public final class Inspection {
   private final Map<String, FreeSpace> freeSpace = new TreeMap<>();
   private final Traffic traffic;
   private final Announcer announcer;
-  private Consumer<JsonObject> additions = report -> { };
+  private Supplier<Features> features = MemberReport.NONE::features;
   private Optional<Long> certificateExpiry = Optional.empty();
-  private Optional<Supplier<JsonObject>> groups = Optional.empty();
+  private Optional<Supplier<GroupCounts>> groups = Optional.empty();
   private long told;
   private long underwaySince;
   private Future<Optional<DiskUsage>> snapshots = Future.succeededFuture(Optional.empty());
@@ -84,7 +94,7 @@ public final class Inspection {
   }
 
   /** Sets what the report says about all groups of the server. */
-  public void amongGroups(Supplier<JsonObject> counts) {
+  public void amongGroups(Supplier<GroupCounts> counts) {
     groups = Optional.of(counts);
   }
 
@@ -94,67 +104,47 @@ public final class Inspection {
 
   /** The report without the last entries of the log. */
   public JsonObject report(NodeVitals vitals) {
-    JsonArray followers = new JsonArray();
-    vitals.followers().forEach(each -> followers.add(new JsonObject().put("id", each.id())
-      .put("matchIndex", each.matchIndex()).put("alive", each.alive())));
-    JsonArray transfers = new JsonArray();
-    vitals.transfers().forEach(each -> transfers.add(new JsonObject().put("peer", each.peer())
-      .put("index", each.index()).put("bytes", each.bytes()).put("ofBytes", each.ofBytes())));
-    JsonArray past = new JsonArray();
-    events.forEach(each -> past.add(each.event().toJson().put("number", each.number())
-      .put("ago", env.now() - each.at())));
-    JsonObject report = new JsonObject();
-    groups.ifPresent(counts -> report.put("groups", counts.get()));
-    certificateExpiry.ifPresent(expiry -> report.put("certificateExpiry", expiry));
-    if (context.options().isWitness()) {
-      report.put("witness", true);
-    }
-    reachedVersions().ifPresent(reached -> report.put("reachedVersions", reached));
-    if (vitals.state().running()) {
-      additions.accept(report);
-    }
-    return report.put("state", vitals.state().toJson())
-      .put("version", RaftyVersion.current())
-      .put("machineVersions", machineVersions())
-      .put("traffic", traffic.toJson(env.now()))
-      .put("disk", new JsonObject())
-      .put("failedAt", vitals.failedAt())
-      .put("maxVoters", vitals.maxVoters())
-      .put("caughtUp", vitals.caughtUp())
-      .put("leaderCommit", vitals.leaderCommit())
-      .put("diskStalled", vitals.diskStalled())
-      .put("snapshotTrouble", vitals.snapshotTrouble())
-      .put("openRequests", vitals.openRequests())
-      .put("conditions", new JsonArray(announcer.latestConditions().stream().map(HealthConditionKind::toReport)
-        .toList()))
-      .put("followers", followers)
-      .put("transfers", transfers)
-      .put("events", past)
-      .put("tail", new JsonArray());
+    return describe(vitals, vitals.diskStalled(), machineVersions()).toJson();
   }
 
-  private JsonObject machineVersions() {
-    JsonObject versions = new JsonObject();
+  /** The report of a stopped node that may restart with other versions of its state machines. */
+  public JsonObject reportWithoutVersions(NodeVitals vitals) {
+    return describe(vitals, vitals.diskStalled(), Map.of()).toJson();
+  }
+
+  private MemberReport describe(NodeVitals vitals, boolean diskStalled, Map<String, Integer> machineVersions) {
+    List<Event> past = events.stream()
+      .map(each -> new Event(each.event().toJson(), each.number(), env.now() - each.at())).toList();
+    return new MemberReport(groups.map(Supplier::get), certificateExpiry, context.options().isWitness(),
+      new Versions(Optional.of(RaftyVersion.current()), Optional.of(machineVersions), reachedVersions()),
+      vitals.state().running() ? features.get() : MemberReport.NONE.features(), MemberState.of(vitals.state()),
+      Vitals.of(vitals, diskStalled), Optional.of(announcer.latestConditions().stream().map(Condition::of).toList()),
+      Optional.of(traffic.toJson(env.now())), Optional.of(past),
+      new Storage(Optional.of(DiskSpace.UNKNOWN), Optional.of(List.of()), Optional.empty()));
+  }
+
+  private Map<String, Integer> machineVersions() {
+    Map<String, Integer> versions = new LinkedHashMap<>();
     context.machines().names().forEach(name -> versions.put(name, context.machines().named(name).machineVersion()));
     return versions;
   }
 
   /** Empty unless a state machine has a version. */
-  private Optional<JsonObject> reachedVersions() {
-    JsonObject versions = new JsonObject();
+  private Optional<Map<String, Integer>> reachedVersions() {
+    Map<String, Integer> versions = new LinkedHashMap<>();
     context.machines().names().stream().filter(name -> context.machines().version(name) > 0)
       .forEach(name -> versions.put(name, context.machines().reached(name)));
     return versions.isEmpty() ? Optional.empty() : Optional.of(versions);
   }
 
-  /** The node runs, and adds what it knows about its state to each report. */
-  public void show(Consumer<JsonObject> aboutState) {
-    additions = additions.andThen(aboutState);
+  /** Sets the source of the parts that only a running node reports. */
+  public void reportFeatures(Supplier<Features> source) {
+    features = source;
   }
 
-  /** The life that has made these additions is over. */
+  /** Drops that source when the node has stopped. */
   public void forget() {
-    additions = report -> { };
+    features = MemberReport.NONE::features;
   }
 
   /** The report of a running node; without log entries if the disk is stalled. Concurrent callers share one. */
@@ -167,15 +157,16 @@ public final class Inspection {
       underway = Optional.of(askDisk(vitals));
     } else if (underway.get().isComplete()) {
       // The disk still owes an answer. An idle node writes nothing, so only this shows that its disk has stalled.
-      return Future.succeededFuture(report(vitals)
-        .put("diskStalled", env.now() - underwaySince > vitals.maxElectionTimeout()));
+      boolean stalled = env.now() - underwaySince > vitals.maxElectionTimeout();
+      return Future.succeededFuture(describe(vitals, stalled, machineVersions()).toJson());
     }
     return underway.get();
   }
 
   /** Adds what the disk tells in time: a slow disk must not make the server look dead. */
   private Future<JsonObject> askDisk(NodeVitals vitals) {
-    JsonObject report = report(vitals).put("lastSeen", lastSeen(vitals.state().configuration()));
+    MemberReport report = describe(vitals, vitals.diskStalled(), machineVersions());
+    Map<String, Sighting> lastSeen = lastSeen(vitals.state().configuration());
     Promise<JsonObject> promise = env.promise();
     boolean measuring = snapshots.isComplete();
     if (measuring) {
@@ -183,10 +174,11 @@ public final class Inspection {
         .otherwise(Optional.empty());
     }
     Future<Optional<DiskUsage>> log = ExceptionSafeCalls.call(context.log()::usage).map(Objects::requireNonNull);
-    Future<JsonArray> tail = tail(vitals.state().durableIndex());
+    Future<List<TailEntry>> tail = tail(vitals.state().durableIndex());
     Runnable answer = () -> {
       if (!promise.future().isComplete()) {
-        promise.complete(report.put("disk", disk(log)).put("tail", tail.succeeded() ? tail.result() : new JsonArray()));
+        promise.complete(report.with(new Storage(Optional.of(disk(log)),
+          Optional.of(tail.succeeded() ? tail.result() : List.of()), Optional.of(lastSeen))).toJson());
       }
     };
     boolean unmeasured = log.failed() || (log.succeeded() && log.result().isEmpty());
@@ -205,32 +197,24 @@ public final class Inspection {
     return promise.future();
   }
 
-  private JsonObject lastSeen(Configuration configuration) {
+  private Map<String, Sighting> lastSeen(Configuration configuration) {
     freeSpace.keySet().removeIf(id -> configuration.member(id).isEmpty());
-    JsonObject json = new JsonObject();
-    freeSpace.forEach((id, free) ->
-      json.put(id, new JsonObject().put("freeBytes", free.bytes()).put("ago", env.now() - free.at())));
-    return json;
+    Map<String, Sighting> seen = new TreeMap<>();
+    freeSpace.forEach((id, free) -> seen.put(id, new Sighting(free.bytes(), env.now() - free.at())));
+    return seen;
   }
 
-  private JsonObject disk(Future<Optional<DiskUsage>> log) {
-    JsonObject json = new JsonObject();
-    if (log.succeeded()) {
-      log.result().ifPresent(usage -> json.put("logBytes", usage.bytes()).put("freeBytes", usage.freeBytes())
-        .put("totalBytes", usage.totalBytes()));
-    } else if (log.cause() instanceof LogUnavailableException) {
-      json.put("lost", true);
-    }
-    if (snapshots.succeeded()) {
-      snapshots.result().ifPresent(usage -> json.put("snapshotBytes", usage.bytes()));
-    }
-    return json;
+  private DiskSpace disk(Future<Optional<DiskUsage>> log) {
+    Optional<DiskUsage> usage = log.succeeded() ? log.result() : Optional.empty();
+    return new DiskSpace(usage.map(DiskUsage::bytes), usage.map(DiskUsage::freeBytes), usage.map(DiskUsage::totalBytes),
+      log.cause() instanceof LogUnavailableException,
+      snapshots.succeeded() ? snapshots.result().map(DiskUsage::bytes) : Optional.empty());
   }
 
   /** Describes the last entries, without their data: fewer if they are large, but always the last one. */
-  private Future<JsonArray> tail(long last) {
+  private Future<List<TailEntry>> tail(long last) {
     if (last == 0) {
-      return Future.succeededFuture(new JsonArray());
+      return Future.succeededFuture(List.of());
     }
     return last(last, MAX_ENTRIES).map(Inspection::heads);
   }
@@ -242,15 +226,18 @@ public final class Inspection {
         ? Future.succeededFuture(entries) : last(last, count / 2));
   }
 
-  private static JsonArray heads(List<LogEntry> entries) {
-    JsonArray heads = new JsonArray();
-    entries.forEach(entry -> heads.add(new JsonObject().put("index", entry.index()).put("term", entry.term())
-      .put("type", entry.type().name()).put("bytes", entry.data().length())));
-    return heads;
+  private static List<TailEntry> heads(List<LogEntry> entries) {
+    return entries.stream()
+      .map(entry -> new TailEntry(entry.index(), entry.term(), entry.type().name(), entry.data().length())).toList();
   }
 
   /** The report of another member, requested over the connections between servers. */
-  public Future<JsonObject> of(Member member, String clusterId) {
+  public Future<MemberReport> of(Member member, String clusterId) {
+    return jsonOf(member, clusterId).map(MemberReport::read);
+  }
+
+  /** The same as the member has sent it, including the fields of later releases. */
+  public Future<JsonObject> jsonOf(Member member, String clusterId) {
     return ask(member, clusterId, Buffer.buffer());
   }
 
@@ -262,10 +249,8 @@ public final class Inspection {
     promise.future().onComplete(end -> patience.cancel());
     send(member, clusterId, question).map(JsonObject::new).onComplete(answer -> env.execute(() -> {
       if (answer.succeeded()) {
-        if (answer.result().getValue("disk") instanceof JsonObject disk
-          && disk.getValue("freeBytes") instanceof Number free) {
-          freeSpace.put(member.id(), new FreeSpace(free.longValue(), env.now()));
-        }
+        MemberReport.readDisk(answer.result()).flatMap(DiskSpace::freeBytes)
+          .ifPresent(free -> freeSpace.put(member.id(), new FreeSpace(free, env.now())));
         promise.tryComplete(answer.result());
       } else {
         causeOf(answer.cause(), member, clusterId, question).onSuccess(cause ->
@@ -312,15 +297,13 @@ public final class Inspection {
   public Future<Void> nobodyHasApplied(long index, Configuration configuration) {
     List<Future<Void>> answers = configuration.members().stream()
       .filter(member -> !member.role().witnesses() && !member.id().equals(context.options().getNodeId()))
-      .map(member -> of(member, configuration.clusterId()).otherwise(new JsonObject())
-        .map(report -> refuseIfApplied(index, member, report.getJsonObject("state", new JsonObject())))).toList();
+      .map(member -> of(member, configuration.clusterId()).otherwise(MemberReport.NONE)
+        .map(report -> refuseIfApplied(index, member, report.state()))).toList();
     return Future.all(answers).mapEmpty();
   }
 
-  private static Void refuseIfApplied(long index, Member member, JsonObject state) {
-    boolean skipped = state.getJsonArray("skipped", new JsonArray()).stream()
-      .anyMatch(each -> each instanceof Number number && number.longValue() == index);
-    if (state.getLong("lastApplied", 0L) >= index && !skipped) {
+  private static Void refuseIfApplied(long index, Member member, MemberState state) {
+    if (state.hasApplied(index)) {
       throw new RejectedException(Reason.INVALID_CHANGE, "server '" + member.id() + "' has applied entry " + index
         + ", so the command can be applied: check the index. If other servers have failed at this entry, make sure that"
         + " the server that applied it can become the leader");

@@ -17,9 +17,11 @@ import io.rafty.vertx.options.HeapUsage;
 import io.rafty.vertx.options.StateQuotaSizes;
 import io.rafty.vertx.protocol.RaftCore;
 import io.rafty.vertx.protocol.raft.Ready;
+import io.rafty.vertx.report.QuotaUsage;
 import io.rafty.vertx.session.Envelope;
 import io.rafty.vertx.transaction.MeasuredStateMachine;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 
@@ -29,7 +31,6 @@ import java.util.function.Supplier;
  */
 public final class StateQuota implements NodeLoopParticipant {
 
-  private static final String FIELD = "quota";
   private static final double NEARLY_FULL = 0.8;
   /** A condition ends only this far below its threshold, so that it does not begin and end with each command. */
   private static final double HYSTERESIS = 0.98;
@@ -64,10 +65,9 @@ public final class StateQuota implements NodeLoopParticipant {
     this.limit = option != RaftOptions.DEFAULT_MAX_STATE_BYTES ? option
       : Math.min(option, StateQuotaSizes.byDefault(heap.heap()));
     this.reserve = StateQuotaSizes.reserve(heap.heap(), limit);
-    this.voters = new VoterQuotas(context, core, inspection, FIELD);
+    this.voters = new VoterQuotas(context, core, inspection, report -> report.features().quota());
     this.release = new BulkWork(context.env());
     if (!measured.isEmpty()) {
-      inspection.show(report -> report.put(FIELD, usage().toJson()));
       warnIfBeyondHeap();
     }
   }
@@ -94,6 +94,11 @@ public final class StateQuota implements NodeLoopParticipant {
   private QuotaUsage usage() {
     count();
     return new QuotaUsage(own, heap.stateBytes() + heap.events().backlogInQuota(limit), limit, reserve, Set.of());
+  }
+
+  /** Empty if this node measures no state. */
+  public Optional<QuotaUsage> reportPart() {
+    return measured.isEmpty() ? Optional.empty() : Optional.of(usage());
   }
 
   /** Called on a leader before a batch of commands. */

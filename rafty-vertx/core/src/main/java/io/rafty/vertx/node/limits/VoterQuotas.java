@@ -5,13 +5,16 @@ import io.rafty.vertx.MemberRole;
 import io.rafty.vertx.node.NodeContext;
 import io.rafty.vertx.node.events.Inspection;
 import io.rafty.vertx.protocol.RaftCore;
-import io.vertx.core.json.JsonObject;
+import io.rafty.vertx.report.MemberReport;
+import io.rafty.vertx.report.QuotaUsage;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
 
 /**
  * What a leader knows about one limit of all voters: their quota, or their share for backlogs. Their data grows as its
@@ -32,7 +35,7 @@ public final class VoterQuotas {
   private final NodeContext context;
   private final RaftCore core;
   private final Inspection inspection;
-  private final String field;
+  private final Function<MemberReport, Optional<QuotaUsage>> field;
   private final Map<String, QuotaUsage> reported = new TreeMap<>();
   private final Set<String> asked = new HashSet<>();
   private List<Member> surveyed = List.of();
@@ -45,7 +48,8 @@ public final class VoterQuotas {
   private long reserveOfFullest;
   private Set<String> neededCommands = Set.of();
 
-  public VoterQuotas(NodeContext context, RaftCore core, Inspection inspection, String field) {
+  public VoterQuotas(NodeContext context, RaftCore core, Inspection inspection,
+                     Function<MemberReport, Optional<QuotaUsage>> field) {
     this.context = context;
     this.core = core;
     this.inspection = inspection;
@@ -104,9 +108,7 @@ public final class VoterQuotas {
     context.back(inspection.of(voter, core.clusterId()), (report, failure) -> {
       asked.remove(voter.id());
       if (failure == null && surveyed.contains(voter)) {
-        // a report of an earlier release lacks the field, which means no limit
-        reported.put(voter.id(), QuotaUsage.of(report.getValue(field) instanceof JsonObject usage ? usage
-          : new JsonObject()));
+        reported.put(voter.id(), field.apply(report).orElse(QuotaUsage.UNLIMITED));
       }
     });
   }

@@ -36,6 +36,7 @@ import io.rafty.vertx.node.repair.RepairRequestSender;
 import io.rafty.vertx.node.repair.StartupRepair;
 import io.rafty.vertx.protocol.members.MemberManager;
 import io.rafty.vertx.protocol.raft.Beat;
+import io.rafty.vertx.report.MemberReport;
 import io.rafty.vertx.safecalls.ExceptionSafeCalls;
 import io.rafty.vertx.spi.Log;
 import io.rafty.vertx.spi.PeersProvider;
@@ -370,7 +371,7 @@ public final class LocalNode implements RaftNode, RejectionBeforeEncoding {
   }
 
   /** Sets what the report says about all groups of the server. This and the next four: from any thread. */
-  public void amongGroups(Supplier<JsonObject> counts) {
+  public void amongGroups(Supplier<MemberReport.GroupCounts> counts) {
     env.execute(() -> inspection.amongGroups(counts));
   }
 
@@ -537,7 +538,7 @@ public final class LocalNode implements RaftNode, RejectionBeforeEncoding {
       }
       Configuration configuration = announcer.latest().configuration();
       Optional<Member> member = configuration.member(memberId).filter(known -> running);
-      return member.map(other -> inspection.of(other, configuration.clusterId()))
+      return member.map(other -> inspection.jsonOf(other, configuration.clusterId()))
         .orElseGet(() -> Future.failedFuture(new RejectedException(Reason.NOT_CONFIRMED, "node '" + options.getNodeId()
           + "' " + (running ? "knows no member '" + memberId + "'" : "is not running"))));
     });

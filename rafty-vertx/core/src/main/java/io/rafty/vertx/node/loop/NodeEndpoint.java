@@ -46,8 +46,7 @@ record NodeEndpoint(LocalNode node, NodeThreadInbox inbox, Inspection inspection
         && node.conditions().stream().anyMatch(HealthConditionKind.DISK_FULL::is)) {
         // Send a report, because a rejection could describe the full disk only as text. The report lists no versions of
         // state machines, because the server may restart with other versions.
-        return Future.succeededFuture(inspection.report(NodeVitals.notRunning(node.state()))
-          .put("machineVersions", new JsonObject()).toBuffer());
+        return Future.succeededFuture(inspection.reportWithoutVersions(NodeVitals.notRunning(node.state())).toBuffer());
       }
       NodeLoop loop = node.loop();
       loop.refuseForeign(request.clusterId());

@@ -37,13 +37,14 @@ import io.rafty.vertx.node.snapshots.SnapshotCoordinator;
 import io.rafty.vertx.options.HeapUsage;
 import io.rafty.vertx.protocol.RaftCore;
 import io.rafty.vertx.protocol.raft.Ready;
+import io.rafty.vertx.report.MemberReport;
 import io.rafty.vertx.safecalls.ExceptionSafeCalls;
 import io.rafty.vertx.spi.Log;
 import io.rafty.vertx.spi.SnapshotStore;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
-import io.vertx.core.json.JsonArray;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
@@ -117,9 +118,10 @@ final class NodeLoop {
     this.features = new NodeLoopParticipant[] {peers, store, snapshots, repair, replies, applier, machines, marks,
       commands, reads, quota, new HeapWatch(context, announcer.conditions(), heap), events, farewell};
     this.forEntries = new NodeLoopParticipant[] {peers, store, replies, applier, commands, events::publishIndexes};
-    inspection.show(report -> report.put("lagging", new JsonArray(core.lagging()))
-      .put("setBack", new JsonArray(core.setBack())).put("newLeader", core.isNewLeader())
-      .put("failedUpTo", core.appliedState().failedUpTo()).put("otherClusters", peers.otherClusters()));
+    inspection.reportFeatures(() -> new MemberReport.Features(quota.reportPart(), machines.reportPart(),
+      applier.reportPart(), new MemberReport.Protocol(Optional.of(core.lagging()), Optional.of(core.setBack()),
+      Optional.of(core.isNewLeader()), Optional.of(core.appliedState().failedUpTo()),
+      Optional.of(peers.otherClusters()))));
     context.onWake(this::turn);
   }
 

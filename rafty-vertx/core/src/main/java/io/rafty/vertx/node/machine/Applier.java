@@ -18,6 +18,7 @@ import io.rafty.vertx.node.snapshots.SnapshotCoordinator;
 import io.rafty.vertx.protocol.RaftCore;
 import io.rafty.vertx.protocol.raft.Invariant;
 import io.rafty.vertx.protocol.raft.Ready;
+import io.rafty.vertx.report.MemberReport;
 import io.rafty.vertx.safecalls.ExceptionSafeCalls;
 import io.rafty.vertx.session.Answer;
 import io.rafty.vertx.session.SessionMachine;
@@ -167,6 +168,10 @@ public final class Applier implements NodeLoopParticipant {
   /** Answers the leader, which compares the replicas, or the participant of another member. */
   public JsonObject compare(JsonObject question) {
     return participant.answer(question).orElseGet(() -> check.answer(question));
+  }
+
+  public MemberReport.Machine reportPart() {
+    return check.reportPart();
   }
 
   /** A quiet cluster may not have a next command until all its servers are rolled back. */

@@ -10,6 +10,7 @@ import io.rafty.vertx.node.events.NodeEventPublisher;
 import io.rafty.vertx.node.snapshots.SnapshotCoordinator;
 import io.rafty.vertx.protocol.RaftCore;
 import io.rafty.vertx.protocol.raft.Beat;
+import io.rafty.vertx.report.MemberReport;
 import io.rafty.vertx.spi.SnapshotStore;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -34,6 +35,7 @@ import java.util.stream.Collectors;
 final class ReplicaDivergenceDetector {
 
   private static final String OTHERS = "compare";
+  private static final String OWN = "fingerprint";
   private static final String SETTLED = "settled";
   /** Groups that agree are compared less often, since a server may have thousands. */
   private static final int GROUP_INTERVAL_TIMEOUTS = 5;
@@ -69,20 +71,12 @@ final class ReplicaDivergenceDetector {
     this.failedMachine = failedMachine;
     this.snapshots = snapshots;
     this.digestFormat = digestFormat;
-    inspection.show(this::describe);
   }
 
-  private void describe(JsonObject report) {
-    own().ifPresent(mine -> report.put(StateFingerprint.FIELD, mine.toJson()));
-    if (core.appliedState().failedAt() > 0) {
-      report.put("cure", core.appliedState().cure().name());
-      if (failedMachine.hasFailedAtTimer()) {
-        report.put("failedAtTimer", true);
-      }
-      if (failedMachine.hasIncompatibleCode()) {
-        report.put("incompatibleCode", true);
-      }
-    }
+  MemberReport.Machine reportPart() {
+    boolean failed = core.appliedState().failedAt() > 0;
+    return new MemberReport.Machine(own(), failed ? Optional.of(core.appliedState().cure()) : Optional.empty(),
+      failed && failedMachine.hasFailedAtTimer(), failed && failedMachine.hasIncompatibleCode());
   }
 
   /** This server's fingerprint; empty if it compares nothing. */
@@ -102,7 +96,7 @@ final class ReplicaDivergenceDetector {
     Optional<StateFingerprint> mine = own();
     conclude(mine);
     JsonObject answer = new JsonObject().put(SETTLED, digests.isSettled(core.lastApplied()));
-    mine.ifPresent(present -> answer.put(StateFingerprint.FIELD, present.toJson()));
+    mine.ifPresent(present -> answer.put(OWN, present.toJson()));
     return answer;
   }
 
@@ -196,7 +190,8 @@ final class ReplicaDivergenceDetector {
         continue;
       }
       JsonObject answer = each.getValue().result();
-      Optional<StateFingerprint> theirs = StateFingerprint.in(answer);
+      Optional<StateFingerprint> theirs =
+        answer.getValue(OWN) instanceof JsonObject json ? StateFingerprint.read(json) : Optional.empty();
       others.compute(each.getKey(), (id, before) -> theirs.orElse(null));
       complete &= !Boolean.FALSE.equals(answer.getValue(SETTLED))
         && theirs.map(StateFingerprint::index).orElse(index) == index;

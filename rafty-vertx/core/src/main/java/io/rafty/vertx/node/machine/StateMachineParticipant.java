@@ -2,6 +2,7 @@ package io.rafty.vertx.node.machine;
 
 import io.rafty.vertx.node.NodeLoopParticipant;
 import io.rafty.vertx.node.commands.TransactionListener;
+import io.rafty.vertx.report.MemberReport;
 import io.vertx.core.json.JsonObject;
 import java.util.Optional;
 
@@ -40,6 +41,11 @@ public interface StateMachineParticipant extends NodeLoopParticipant, Transactio
   /** Identifies how this code computes digests. The digests of two servers are compared only if it is the same. */
   default String digestFormat() {
     return "";
+  }
+
+  /** The part of this node's report that the participants of other members read. */
+  default MemberReport.Services reportPart() {
+    return MemberReport.NONE.features().services();
   }
 
   /** Called for each command, so it must allocate nothing. */

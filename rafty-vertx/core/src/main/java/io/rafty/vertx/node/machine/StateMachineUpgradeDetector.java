@@ -5,6 +5,7 @@ import io.rafty.vertx.node.NodeContext;
 import io.rafty.vertx.node.events.Inspection;
 import io.rafty.vertx.node.machine.StateMachineParticipant.SurveyNeed;
 import io.rafty.vertx.protocol.RaftCore;
+import io.rafty.vertx.report.MemberReport;
 import io.rafty.vertx.safecalls.ExceptionSafeCalls;
 import io.rafty.vertx.session.Machines;
 import io.vertx.core.Future;
@@ -91,7 +92,7 @@ final class StateMachineUpgradeDetector {
   void tick(long now) {
     if (deadline() <= context.now()) {
       List<Member> members = replicas();
-      List<Future<JsonObject>> reports = members.stream()
+      List<Future<MemberReport>> reports = members.stream()
         .filter(member -> !member.id().equals(context.options().getNodeId()))
         .map(member -> inspection.of(member, core.clusterId())).toList();
       long term = core.term();
@@ -106,7 +107,7 @@ final class StateMachineUpgradeDetector {
     return core.state().configuration().everybody().stream().filter(member -> !member.role().witnesses()).toList();
   }
 
-  private void onReports(long term, List<Member> asked, List<Future<JsonObject>> reports) {
+  private void onReports(long term, List<Member> asked, List<Future<MemberReport>> reports) {
     asking = false;
     context.wake();
     boolean ignoresSilent = !machines.haveChanged();
@@ -138,7 +139,7 @@ final class StateMachineUpgradeDetector {
     for (String name : names) {
       // the first configuration lists a witness as an ordinary voter
       int lowest = responses.stream()
-        .filter(each -> each.report().map(report -> !report.containsKey("witness")).orElse(!ignoresSilent))
+        .filter(each -> each.report().map(report -> !report.witness()).orElse(!ignoresSilent))
         .mapToInt(each -> each.version(name)).reduce(machines.version(name), Math::min);
       if (lowest > machines.reached(name)) {
         versions.put(name, lowest);

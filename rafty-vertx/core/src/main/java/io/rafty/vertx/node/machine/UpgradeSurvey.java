@@ -1,6 +1,7 @@
 package io.rafty.vertx.node.machine;
 
 import io.rafty.vertx.Member;
+import io.rafty.vertx.report.MemberReport;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.Optional;
@@ -15,16 +16,15 @@ import java.util.SortedMap;
 public record UpgradeSurvey(List<Response> responses, boolean ignoresSilent, SortedMap<String, Integer> versions) {
 
   /** A member, and its report unless it did not respond. */
-  public record Response(Member member, Optional<JsonObject> report) {
+  public record Response(Member member, Optional<MemberReport> report) {
 
     /**
      * The version of a state machine on this member. It counts as 0 if the member's release does not report reached
      * versions, because that release would ignore the recorded version, and omit it from its snapshots.
      */
     public int version(String name) {
-      return report.filter(given -> given.containsKey("reachedVersions"))
-        .map(given -> given.getValue("machineVersions") instanceof JsonObject all
-          && all.getValue(name) instanceof Integer version ? version : 0).orElse(0);
+      return report.map(MemberReport::versions).filter(versions -> versions.reached().isPresent())
+        .map(versions -> versions.ofMachine(name)).orElse(0);
     }
   }
 

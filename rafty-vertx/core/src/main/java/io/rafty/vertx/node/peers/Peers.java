@@ -23,12 +23,12 @@ import io.rafty.vertx.node.events.Instrumentation;
 import io.rafty.vertx.protocol.RaftCore;
 import io.rafty.vertx.protocol.members.MemberManager;
 import io.rafty.vertx.protocol.raft.Ready;
+import io.rafty.vertx.report.MemberReport;
 import io.rafty.vertx.safecalls.ExceptionSafeCalls;
 import io.rafty.vertx.transaction.WrongStateMachineKindException;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
-import io.vertx.core.json.JsonArray;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
@@ -127,8 +127,8 @@ public final class Peers implements NodeLoopParticipant {
   }
 
   /** The rival clusters that should be the same cluster as this server's (split brain), for its report. */
-  public JsonArray otherClusters() {
-    return watch.toJson();
+  public List<MemberReport.Rival> otherClusters() {
+    return watch.rivals();
   }
 
   /**

@@ -14,9 +14,8 @@ import io.rafty.vertx.node.NodeContext;
 import io.rafty.vertx.protocol.RaftCore;
 import io.rafty.vertx.protocol.members.MemberManager;
 import io.rafty.vertx.protocol.raft.Beat;
+import io.rafty.vertx.report.MemberReport.Rival;
 import io.rafty.vertx.spi.EntryType;
-import io.vertx.core.json.JsonArray;
-import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -38,9 +37,6 @@ final class RivalClusterDetector {
    * entries with each start.
    */
   private static final int MAX_UNUSED_LOG_ENTRIES = 256;
-
-  private record Rival(String clusterId, boolean led) {
-  }
 
   private final NodeContext context;
   private final RaftOptions options;
@@ -208,7 +204,7 @@ final class RivalClusterDetector {
     if (gaveWay || !(related ? named || naming : named && naming)) {
       silent(address);
     } else if (rivals.size() < MAX_RIVALS || rivals.containsKey(address)) {
-      rivals.put(address, new Rival(theirs.clusterId(), !answer.leaderAddress().isEmpty()));
+      rivals.put(address, new Rival(address, theirs.clusterId(), !answer.leaderAddress().isEmpty()));
       conditions.set(HealthConditionKind.OTHER_CLUSTER, address, "this server belongs to cluster " + core.clusterId()
         + ", but " + address + " to cluster " + theirs.clusterId()
         + " (possible split brain): keep all data folders, and run 'rafty status' against each of the two servers");
@@ -228,10 +224,7 @@ final class RivalClusterDetector {
   }
 
   /** The other clusters, for the report of this server. */
-  JsonArray toJson() {
-    JsonArray json = new JsonArray();
-    rivals.forEach((address, rival) -> json.add(new JsonObject().put("address", address)
-      .put("clusterId", rival.clusterId()).put("led", rival.led())));
-    return json;
+  List<Rival> rivals() {
+    return List.copyOf(rivals.values());
   }
 }

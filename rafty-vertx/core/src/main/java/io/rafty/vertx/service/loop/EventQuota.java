@@ -3,11 +3,11 @@ package io.rafty.vertx.service.loop;
 import io.rafty.vertx.conditions.HealthConditionKind;
 import io.rafty.vertx.conditions.HealthConditions;
 import io.rafty.vertx.node.NodeContext;
-import io.rafty.vertx.node.limits.QuotaUsage;
 import io.rafty.vertx.node.limits.VoterQuotas;
 import io.rafty.vertx.node.machine.NodeParts;
 import io.rafty.vertx.options.EventMemory;
 import io.rafty.vertx.protocol.RaftCore;
+import io.rafty.vertx.report.QuotaUsage;
 import java.util.List;
 import java.util.Set;
 
@@ -17,7 +17,6 @@ import java.util.Set;
  */
 final class EventQuota implements BacklogLimit {
 
-  private static final String FIELD = "backlog";
   /** The condition ends only this far below the limit, so that it does not begin and end with each event. */
   private static final double HYSTERESIS = 0.9;
 
@@ -43,10 +42,7 @@ final class EventQuota implements BacklogLimit {
       .filter(EventRetainingStateMachine.class::isInstance)
       .map(machine -> new Counted((EventRetainingStateMachine) machine, memory.join())).toList();
     this.parts = services.stream().map(Counted::part).toList();
-    this.voters = new VoterQuotas(context, core, node.inspection(), FIELD);
-    if (!context.machines().transactional().isEmpty()) {
-      node.inspection().show(report -> report.put(FIELD, usage().toJson()));
-    }
+    this.voters = new VoterQuotas(context, core, node.inspection(), report -> report.features().services().backlog());
   }
 
   /** Called after entries were applied or a snapshot was restored, and at each tick between commands. */
@@ -66,7 +62,7 @@ final class EventQuota implements BacklogLimit {
   }
 
   /** Timers may exceed the limit by half of the share, which is its reserve. */
-  private QuotaUsage usage() {
+  QuotaUsage usage() {
     long all = memory.backlogBytes();
     return new QuotaUsage(backlog, all, memory.limit(all - backlog), memory.share() / 2,
       memory.neededCommands(parts));

@@ -8,9 +8,12 @@ import io.rafty.vertx.node.machine.NodeParts;
 import io.rafty.vertx.node.machine.UpgradeSurvey;
 import io.rafty.vertx.node.machine.UpgradeSurvey.Response;
 import io.rafty.vertx.protocol.RaftCore;
+import io.rafty.vertx.report.MemberReport;
+import io.rafty.vertx.report.MemberReport.Schema;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -25,9 +28,6 @@ import java.util.stream.Stream;
  */
 final class SchemaAgreement {
 
-  private static final String FIELD = "schemas";
-  private static final String ID = "id";
-  private static final String UNVERSIONED = "unversioned";
   /** After this many surveys in one term without a handover, the leader assumes that no other voter can take over. */
   private static final int MAX_POSTPONEMENTS = 20;
 
@@ -49,9 +49,6 @@ final class SchemaAgreement {
     this.machines = machines;
     this.commands = node.commands();
     this.names = List.copyOf(machines.keySet());
-    if (!names.isEmpty()) {
-      node.inspection().show(this::describe);
-    }
   }
 
   private SchemaStatus own(String name) {
@@ -63,11 +60,12 @@ final class SchemaAgreement {
     return names.stream().map(name -> own(name).id()).collect(Collectors.joining(" "));
   }
 
-  private void describe(JsonObject report) {
-    JsonObject schemas = new JsonObject();
+  /** The schemas of this server's code, for its report. */
+  Map<String, Schema> ownSchemas() {
+    Map<String, Schema> schemas = new TreeMap<>();
     names.forEach(name ->
-      schemas.put(name, JsonObject.of(ID, own(name).id(), UNVERSIONED, own(name).unversioned().isPresent())));
-    report.put(FIELD, schemas);
+      schemas.put(name, new Schema(Optional.of(own(name).id()), own(name).unversioned().isPresent())));
+    return schemas;
   }
 
   /** True if the schema of some service is not recorded. Called for each command, so it allocates nothing. */
@@ -133,13 +131,12 @@ final class SchemaAgreement {
     return true;
   }
 
-  private boolean canTakeOver(JsonObject report) {
-    boolean healthy = !report.containsKey("witness") && report.getValue("state") instanceof JsonObject state
-      && Boolean.TRUE.equals(state.getValue("running")) && !Boolean.TRUE.equals(report.getValue("diskStalled"))
-      && report.getValue("failedAt") instanceof Number failedAt && failedAt.longValue() == 0;
+  private boolean canTakeOver(MemberReport report) {
+    boolean healthy = !report.witness() && report.state().running().orElse(false)
+      && !report.vitals().diskStalled().orElse(false) && report.vitals().failedAt().equals(Optional.of(0L));
     // Also compare with this leader's schema, because a member that is still replaying its log does not know yet that
     // its code differs from the recorded code.
-    return healthy && names.stream().noneMatch(name -> Boolean.TRUE.equals(schemaIn(report, name).getValue(UNVERSIONED))
+    return healthy && names.stream().noneMatch(name -> schemaIn(report, name).unversioned()
       || (own(name).unversioned().isPresent() && hasOwnSchema(report, name)));
   }
 
@@ -148,7 +145,7 @@ final class SchemaAgreement {
     JsonObject schemas = new JsonObject();
     for (String name : names) {
       boolean agreed = responses.stream().allMatch(each -> each.report()
-        .map(report -> report.containsKey("witness") || hasOwnSchema(report, name)).orElse(ignoresSilent));
+        .map(report -> report.witness() || hasOwnSchema(report, name)).orElse(ignoresSilent));
       if (!own(name).isRecorded() && (agreed || own(name).unversioned().isPresent())) {
         schemas.put(name, Objects.requireNonNull(machines.get(name)).schema());
       }
@@ -164,9 +161,9 @@ final class SchemaAgreement {
     if (!names.contains(name) || own(name).recordedId().isEmpty()) {
       return false;
     }
-    Stream<Object> others = responses.stream().filter(each -> each.version(name) == version)
-      .flatMap(each -> each.report().stream()).filter(report -> !report.containsKey("witness"))
-      .map(report -> schemaIn(report, name).getValue(ID)).filter(Objects::nonNull);
+    Stream<String> others = responses.stream().filter(each -> each.version(name) == version)
+      .flatMap(each -> each.report().stream()).filter(report -> !report.witness())
+      .flatMap(report -> schemaIn(report, name).id().stream());
     boolean disputed = Stream.concat(others, Stream.of(own(name).id())
       .filter(any -> context.machines().version(name) == version)).distinct().count() > 1;
     if (disputed && advisedTerm != core.term()) {
@@ -177,13 +174,12 @@ final class SchemaAgreement {
     return disputed;
   }
 
-  private boolean hasOwnSchema(JsonObject report, String name) {
-    return own(name).id().equals(schemaIn(report, name).getValue(ID));
+  private boolean hasOwnSchema(MemberReport report, String name) {
+    return schemaIn(report, name).id().equals(Optional.of(own(name).id()));
   }
 
-  /** Empty in the report of a release without schemas. */
-  private static JsonObject schemaIn(JsonObject report, String name) {
-    return report.getValue(FIELD) instanceof JsonObject all && all.getValue(name) instanceof JsonObject schema ? schema
-      : new JsonObject();
+  /** The result has no id for a release without schemas. */
+  private static Schema schemaIn(MemberReport report, String name) {
+    return report.features().services().schemas().map(all -> all.get(name)).orElse(new Schema(Optional.empty(), false));
   }
 }

@@ -5,6 +5,7 @@ import io.rafty.vertx.node.machine.StateMachineParticipant;
 import io.rafty.vertx.node.machine.UpgradeSurvey;
 import io.rafty.vertx.node.snapshots.SnapshotCoordinator;
 import io.rafty.vertx.protocol.raft.Ready;
+import io.rafty.vertx.report.MemberReport;
 import io.rafty.vertx.transaction.CommandHandlerOutcome;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
@@ -85,6 +86,12 @@ final class ServiceParticipant implements StateMachineParticipant {
   @Override
   public String digestFormat() {
     return schemas.ownIds();
+  }
+
+  @Override
+  public MemberReport.Services reportPart() {
+    return tasks.isEmpty() ? StateMachineParticipant.super.reportPart()
+      : new MemberReport.Services(Optional.of(events.usage()), Optional.of(schemas.ownSchemas()));
   }
 
   @Override

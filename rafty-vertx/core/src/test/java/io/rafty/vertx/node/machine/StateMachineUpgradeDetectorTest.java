@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.rafty.vertx.Member;
 import io.rafty.vertx.MemberRole;
+import io.rafty.vertx.report.MemberReport;
 import io.vertx.core.json.JsonObject;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -19,6 +20,7 @@ class StateMachineUpgradeDetectorTest {
   }
 
   private static int version(JsonObject report, String name) {
-    return new UpgradeSurvey.Response(new Member("b", "b:1", MemberRole.VOTER), Optional.of(report)).version(name);
+    return new UpgradeSurvey.Response(new Member("b", "b:1", MemberRole.VOTER),
+      Optional.of(MemberReport.read(report))).version(name);
   }
 }

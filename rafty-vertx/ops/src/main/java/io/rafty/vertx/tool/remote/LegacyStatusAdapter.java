@@ -3,7 +3,6 @@ package io.rafty.vertx.tool.remote;
 import io.rafty.vertx.Configuration;
 import io.rafty.vertx.conditions.HealthConditionKind;
 import io.rafty.vertx.status.ServerStatus;
-import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.stream.Stream;
@@ -43,15 +42,14 @@ final class LegacyStatusAdapter {
   }
 
   private static Stream<String> conditionKinds(JsonObject server) {
-    return Overview.part(server, "report").getJsonArray("conditions", new JsonArray()).stream()
-      .map(condition -> ((JsonObject) condition).getString("kind"));
+    return Overview.report(server).conditions().orElse(List.of()).stream().map(each -> each.condition().kind());
   }
 
   private static boolean isSettled(List<JsonObject> servers) {
-    Configuration members = Cluster.configuration(servers.stream().filter(server -> server.getBoolean("leads"))
-      .findFirst().map(leader -> Overview.part(Overview.part(leader, "report"), "state")).orElseThrow());
+    Configuration members = servers.stream().filter(server -> server.getBoolean("leads")).findFirst()
+      .flatMap(leader -> Overview.report(leader).state().configuration()).orElseThrow();
     return !members.joint() && servers.stream().allMatch(server -> Overview.is(server, ServerStatus.Condition.WELL)
       || (Overview.is(server, ServerStatus.Condition.STANDBY) && (server.getBoolean("readReplica", false)
-        || members.enoughVoters(Overview.part(server, "report").getInteger("maxVoters", 0)))));
+        || members.enoughVoters(Overview.report(server).vitals().maxVoters().orElse(0)))));
   }
 }

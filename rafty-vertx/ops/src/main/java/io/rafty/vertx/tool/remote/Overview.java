@@ -2,6 +2,9 @@ package io.rafty.vertx.tool.remote;
 
 import io.rafty.vertx.MemberRole;
 import io.rafty.vertx.Role;
+import io.rafty.vertx.report.MemberReport;
+import io.rafty.vertx.report.MemberReport.DiskSpace;
+import io.rafty.vertx.report.MemberState;
 import io.rafty.vertx.status.ClusterStatus;
 import io.rafty.vertx.status.ServerStatus;
 import io.rafty.vertx.tool.terminal.ExitCode;
@@ -32,8 +35,8 @@ record Overview(ExitCode code, String headline, String next, Table table, JsonOb
   static Overview of(JsonObject response) {
     JsonObject json = LegacyStatusAdapter.completed(response);
     List<JsonObject> servers = servers(json);
-    Optional<JsonObject> leader = servers.stream().filter(server -> server.getBoolean("leads")).findFirst()
-      .map(server -> part(part(server, "report"), "state"));
+    Optional<MemberState> leader = servers.stream().filter(server -> server.getBoolean("leads")).findFirst()
+      .map(server -> report(server).state());
     Table table = new Table("SERVER", "ADDRESS", "ROLE", "TERM", "LAG", "DISK", "FREE", "VERSION", "NOTE");
     servers.forEach(server -> addRow(table, server, leader));
     ExitCode code = switch (json.getString("health")) {
@@ -98,20 +101,20 @@ record Overview(ExitCode code, String headline, String next, Table table, JsonOb
     return condition.name().equals(server.getString("condition"));
   }
 
-  private static void addRow(Table table, JsonObject server, Optional<JsonObject> leader) {
-    JsonObject report = part(server, "report");
-    JsonObject state = part(report, "state");
-    JsonObject disk = part(report, "disk");
-    boolean runs = state.getBoolean("running", false) && !is(server, ServerStatus.Condition.REMOVED);
-    String lag = leader.filter(known -> runs).map(known -> known.getLong("commitIndex") - state.getLong("lastApplied"))
-      .map(entries -> Long.toString(Math.max(0, entries))).orElse(Table.UNKNOWN);
-    String used = disk.containsKey("logBytes")
-      ? Table.size(disk.getLong("logBytes") + disk.getLong("snapshotBytes", 0L)) : Table.UNKNOWN;
-    String note = note(server, state.getString("note", ""));
+  private static void addRow(Table table, JsonObject server, Optional<MemberState> leader) {
+    MemberReport report = report(server);
+    MemberState state = report.state();
+    DiskSpace disk = report.storage().disk().orElse(DiskSpace.UNKNOWN);
+    boolean runs = state.running().orElse(false) && !is(server, ServerStatus.Condition.REMOVED);
+    String lag = leader.filter(known -> runs).flatMap(MemberState::commitIndex)
+      .flatMap(committed -> state.lastApplied().map(applied -> Long.toString(Math.max(0, committed - applied))))
+      .orElse(Table.UNKNOWN);
+    String used = disk.logBytes().map(log -> Table.size(log + disk.snapshotBytes().orElse(0L))).orElse(Table.UNKNOWN);
+    String note = note(server, state.note().orElse(""));
     table.add(server.getString("id"), server.getString("address"), runs ? role(server, state) : Table.UNKNOWN,
-      state.getValue("term", Table.UNKNOWN), lag, used,
-      disk.containsKey("freeBytes") ? Table.size(disk.getLong("freeBytes")) : Table.UNKNOWN,
-      version(report), is(server, ServerStatus.Condition.WELL) ? note
+      state.term().map(Object::toString).orElse(Table.UNKNOWN), lag, used,
+      disk.freeBytes().map(Table::size).orElse(Table.UNKNOWN),
+      version(report.versions()), is(server, ServerStatus.Condition.WELL) ? note
         : server.getString("summary") + (note.isEmpty() ? "" : ": " + note));
   }
 
@@ -125,9 +128,9 @@ record Overview(ExitCode code, String headline, String next, Table table, JsonOb
   }
 
   /** The version of the library, and those of the state machines that name one. */
-  private static String version(JsonObject report) {
-    return report.getString("version", Table.UNKNOWN) + part(report, "machineVersions").stream()
-      .filter(machine -> machine.getValue() instanceof Number version && version.intValue() != 0)
+  private static String version(MemberReport.Versions versions) {
+    return versions.library().orElse(Table.UNKNOWN) + versions.machines().orElse(Map.of()).entrySet().stream()
+      .filter(machine -> machine.getValue() != 0)
       .map(machine -> ", " + (machine.getKey().isEmpty() ? "machine" : machine.getKey()) + " " + machine.getValue())
       .collect(Collectors.joining());
   }
@@ -138,18 +141,19 @@ record Overview(ExitCode code, String headline, String next, Table table, JsonOb
       && servers(json).stream().anyMatch(server -> is(server, ServerStatus.Condition.DIVERGED));
   }
 
-  private static String role(JsonObject server, JsonObject state) {
+  private static String role(JsonObject server, MemberState state) {
     if (server.getBoolean("leads")) {
       return "leader";
     } else if (isReadReplica(server)) {
       return "replica";
     }
-    String role = (server.getString("role").equals(MemberRole.VOTER.name()) ? state : server).getString("role");
+    String role = server.getString("role").equals(MemberRole.VOTER.name())
+      ? state.role().map(Role::name).orElse(Table.UNKNOWN) : server.getString("role");
     return role.equals(Role.LEADER.name()) ? "deposed" : role.toLowerCase(Locale.ROOT);
   }
 
-  static JsonObject part(JsonObject json, String name) {
-    return json.getJsonObject(name, new JsonObject());
+  static MemberReport report(JsonObject server) {
+    return MemberReport.read(server.getJsonObject("report", new JsonObject()));
   }
 
   /** A group that could not be asked. */

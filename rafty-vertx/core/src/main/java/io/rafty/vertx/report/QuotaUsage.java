@@ -1,4 +1,4 @@
-package io.rafty.vertx.node.limits;
+package io.rafty.vertx.report;
 
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -19,6 +19,9 @@ import java.util.stream.Collectors;
 public record QuotaUsage(long nodeBytes, long processBytes, long limitBytes, long reserveBytes,
                          Set<String> neededCommands) {
 
+  /** For a report without the field, as from an earlier release. */
+  public static final QuotaUsage UNLIMITED = new QuotaUsage(0, 0, 0, 0, Set.of());
+
   private static final String NEEDED = "neededCommands";
 
   static QuotaUsage of(JsonObject json) {
@@ -28,17 +31,17 @@ public record QuotaUsage(long nodeBytes, long processBytes, long limitBytes, lon
   }
 
   private static long number(JsonObject json, String name) {
-    return json.getValue(name) instanceof Number number ? number.longValue() : 0;
+    return Fields.number(json, name).orElse(0L);
   }
 
-  public JsonObject toJson() {
+  JsonObject toJson() {
     JsonObject json = JsonObject.of("nodeBytes", nodeBytes, "processBytes", processBytes, "limitBytes", limitBytes,
       "reserveBytes", reserveBytes);
     return neededCommands.isEmpty() ? json : json.put(NEEDED, new JsonArray(neededCommands.stream().sorted().toList()));
   }
 
   /** What will be left on that server once its node has the leader's state, which takes so many bytes. */
-  long headroom(long leaderBytes, int reserves) {
+  public long headroom(long leaderBytes, int reserves) {
     return limitBytes == 0 ? Long.MAX_VALUE
       : limitBytes + reserves * reserveBytes - (processBytes - nodeBytes + leaderBytes);
   }
