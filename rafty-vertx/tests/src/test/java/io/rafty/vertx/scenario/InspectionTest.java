@@ -11,6 +11,9 @@ import io.rafty.vertx.Simulated;
 import io.rafty.vertx.SnapshotOptions;
 import io.rafty.vertx.kv.KeyValueStateMachine;
 import io.rafty.vertx.kv.KvCommand;
+import io.rafty.vertx.message.CommandRequest;
+import io.rafty.vertx.message.CommandResponse;
+import io.rafty.vertx.sim.Plant;
 import io.rafty.vertx.sim.SimCluster;
 import io.rafty.vertx.sim.SimServer;
 import io.rafty.vertx.spi.RaftMeasurements;
@@ -60,6 +63,20 @@ class InspectionTest {
       assertEquals(2, report.getJsonArray("followers").size());
       assertFalse(report.getBoolean("diskStalled"));
     }
+  }
+
+  @Test
+  void theFieldsOfALaterReleaseArePassedOn() {
+    cluster.plant(new Plant() {
+      @Override
+      @SuppressWarnings("unchecked") // a response is replaced by a response of the same type
+      public <T> T response(String from, String to, Object request, T message) {
+        return request instanceof CommandRequest asked && asked.kind() == CommandRequest.Kind.INSPECT
+          ? (T) CommandResponse.result(((CommandResponse) message).result().toJsonObject().put("later", 1).toBuffer())
+          : message;
+      }
+    });
+    assertEquals(1, inspect(leader, follower.id()).getInteger("later"));
   }
 
   @Test
