@@ -27,7 +27,7 @@ record Report(JsonObject json, MemberReport member, String id, boolean running, 
 
   /** Empty if the report cannot be read: one broken server must not hide the others. */
   static Optional<Report> read(JsonObject json) {
-    MemberReport member = MemberReport.read(json);
+    MemberReport member = json == null ? MemberReport.NONE : MemberReport.read(json);
     MemberState state = member.state();
     MemberReport.Vitals vitals = member.vitals();
     if (vitals.healthMalformed() || Stream.of(state.id(), state.running(), state.role(), state.term(),
