@@ -74,11 +74,16 @@ class MemberReportTest {
   @MethodSource("goldenFiles")
   void aGoldenReportIsReadAndWrittenAgainWithTheSameBytes(String name) throws IOException {
     MemberReport report = MemberReport.read(golden(name));
-    assertEquals(Files.readString(GOLDEN.resolve(name)), report.toJson().encode());
+    // Only af37554 has the field "level", which no later release reads.
+    String expected = Files.readString(GOLDEN.resolve(name)).replaceFirst("\"level\":\\w+,", "");
+    String written = report.toJson().encode();
+    // The reader adds the impact of a condition, which fdcaaf62 does not state.
+    assertEquals(expected, name.startsWith("fdcaaf62") ? written.replaceAll(",\"impact\":\"\\w+\"", "") : written);
     assertEquals(name.contains("leader"), report.state().isLeader());
     assertEquals(Optional.of(!name.contains("stopped")), report.state().running());
     assertEquals(3, report.state().configuration().orElseThrow().members().size());
-    assertEquals(1, report.versions().ofMachine(""));
+    boolean ranAService = name.startsWith("4a9f3a35") || name.startsWith("080440d2");
+    assertEquals(ranAService ? 1 : 0, report.versions().ofMachine(""));
   }
 
   @Test
