@@ -2,6 +2,7 @@ package io.rafty.vertx;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.rafty.vertx.service.json.SnapshotLayout;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
@@ -31,7 +32,7 @@ class UpgradesPageTest {
     Map.entry("the journal of groups", List.of("log/journal/JournalRecord")),
     Map.entry("`*.snapshot`, backups", List.of("log/snapshots/SnapshotFile")),
     Map.entry("sessions in a snapshot", List.of("session/TableSnapshot")),
-    Map.entry("the snapshot of a `Service`", List.of("service/ServiceMetadata")),
+    Map.entry("the snapshot of a `Service`", List.of("service/json/SnapshotLayout")),
     Map.entry("an entry of `Service.create`", List.of("session/TransactionEntry")),
     Map.entry("a folder in a snapshot", List.of("folders/FolderSnapshotFormat")),
     Map.entry("commands, results and snapshots of the key-value machine and of shared data",
@@ -53,6 +54,7 @@ class UpgradesPageTest {
         inSources.put(name, upTo(newest.group(1)));
       }
     }
+    inSources.put("service/json/SnapshotLayout", upTo(String.valueOf(SnapshotLayout.values().length)));
     String page = Files.readString(SourceFile.root().resolve("src-docs/internals.adoc")).replace("\r", "");
     Map<String, String> onPage = new TreeMap<>();
     String table = page.substring(page.indexOf("== Format versions")).split("\\|===\n")[1];

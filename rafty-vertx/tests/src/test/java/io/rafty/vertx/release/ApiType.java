@@ -38,10 +38,10 @@ final class ApiType {
   private static final Pattern INTERNAL = Pattern.compile(
     "io\\.rafty\\.vertx\\.(?!node\\.Env(?![\\w.]))"
       + "(protocol|node|conditions|session|divergence|entries|folders|guard|server|options|quorum|sim|groups"
-      + "|round|eventloop|safecalls|transaction"
+      + "|round|eventloop|safecalls|transaction|report"
       + "|log\\.(files|segments|snapshots|journal)|shared\\.(format|state|access|maps|locks|services|jobs)"
       + "|http\\.(names|dns|wire|exchange|link|events)|tool\\.(terminal|remote|folder|backup|recovery|migration)"
-      + "|service\\.(json|state|dump)|cluster\\.provider|(\\w+\\.)*internal)\\.");
+      + "|service\\.(json|state|dump|loop)|cluster\\.provider|(\\w+\\.)*internal)\\.");
 
   /** Only the name of this type is promised. */
   private static final String ENV = ROOT + "node.Env";

@@ -31,22 +31,24 @@ class ReportKeysTest {
   /** Names of options, folders, tags and fields of other messages. */
   private static final Set<String> COMMON_WORDS = Set.of("backlog", "disk", "events", "groups", "leaderCommit",
     "maxVoters", "quota", "schemas", "version", "witness");
-  private static final Map<String, Set<String>> OTHER_FORMATS = Map.of(
+  private static final Map<String, Set<String>> OTHER_FORMATS = Map.ofEntries(
     // the response in a comparison of replicas
-    "ReplicaDivergenceDetector", Set.of("fingerprint"),
+    Map.entry("ReplicaDivergenceDetector", Set.of("fingerprint")),
     // the request for a recorded schema
-    "SchemaRecovery", Set.of("lastApplied"),
+    Map.entry("SchemaRecovery", Set.of("lastApplied")),
+    // the cluster manager's description of a data folder
+    Map.entry("FolderReport", Set.of("followers")),
     // the requests of operators
-    "RaftRouter", Set.of("address", "id", "index"),
+    Map.entry("RaftRouter", Set.of("address", "id", "index")),
     // the unit of a meter
-    "PolledMeters", Set.of("bytes"),
+    Map.entry("PolledMeters", Set.of("bytes")),
     // the status of a cluster, which surrounds the reports
-    "ServerHealthFinding", Set.of("detail", "kind", "subject"),
-    "ServerStatus", Set.of("address", "detail", "id", "role"),
-    "ClusterPoller", Set.of("ago"),
-    "RepairCommand", Set.of("id"),
-    "LegacyStatusAdapter", Set.of("id"),
-    "Overview", Set.of("address", "detail", "groups", "id", "kind", "leader", "note", "role"));
+    Map.entry("ServerHealthFinding", Set.of("detail", "kind", "subject")),
+    Map.entry("ServerStatus", Set.of("address", "detail", "id", "role")),
+    Map.entry("ClusterPoller", Set.of("ago")),
+    Map.entry("RepairCommand", Set.of("id")),
+    Map.entry("LegacyStatusAdapter", Set.of("id")),
+    Map.entry("Overview", Set.of("address", "detail", "groups", "id", "kind", "leader", "note", "role")));
 
   private final Set<String> allKeys = new TreeSet<>();
   private final List<Path> otherClasses = new ArrayList<>();
@@ -92,7 +94,10 @@ class ReportKeysTest {
     boolean obtainsReport = OBTAINS_REPORT.matcher(source).find();
     Set<String> keys = literals(source);
     keys.retainAll(obtainsReport ? allKeys : topLevel);
-    keys.removeAll(obtainsReport ? OTHER_FORMATS.getOrDefault(name, Set.of()) : COMMON_WORDS);
+    keys.removeAll(OTHER_FORMATS.getOrDefault(name, Set.of()));
+    if (!obtainsReport) {
+      keys.removeAll(COMMON_WORDS);
+    }
     return keys;
   }
 
