@@ -38,6 +38,7 @@ public final class NodeContext {
   private boolean turnPending;
   private boolean eventful;
   private boolean closed;
+  private boolean inBatch;
 
   /**
    * Creates the context of one node.
@@ -129,8 +130,18 @@ public final class NodeContext {
   /** The node begins a new life: no task of the previous one runs any more. */
   public void renew() {
     life++;
+    inBatch = false;
     turn = () -> { };
     turnPending = false;
+  }
+
+  /** True while the leader is building a batch, in which a codec or a handler may call the node on its own thread. */
+  public boolean isInBatch() {
+    return inBatch;
+  }
+
+  public void setInBatch(boolean inBatch) {
+    this.inBatch = inBatch;
   }
 
   /** Replaces log and store, which are not open. */
@@ -252,7 +263,8 @@ public final class NodeContext {
     public void complete(@Nullable T value, @Nullable Throwable cause) {
       result = value;
       failure = cause;
-      if (env.inContext()) {
+      // A handler that completes a Future must not resume the node in the middle of its own transaction.
+      if (env.inContext() && !inBatch) {
         run();
       } else {
         env.pass(this);

@@ -269,11 +269,6 @@ public final class CommandRouter implements NodeLoopParticipant, RequestTable.Pe
     return clusterTime.estimate(context.now() + context.env().skipped(), machine.commands(), machine.time());
   }
 
-  /** See {@link LeaderAppendBatch#isOpen}. */
-  public boolean isInBatch() {
-    return batch.isOpen();
-  }
-
   public UncommittedTransactions transactions() {
     return transactions;
   }

@@ -21,6 +21,7 @@ import java.util.function.BooleanSupplier;
 /** The commands that a leader puts into its log in one turn. Each is admitted or rejected behind those before it. */
 public final class LeaderAppendBatch {
 
+  private final NodeContext context;
   private final SessionMachine machine;
   private final RaftCore core;
   private final RequestLimits limits;
@@ -36,10 +37,10 @@ public final class LeaderAppendBatch {
   private long time;
   private long index;
   private long waiting;
-  private boolean isOpen;
 
   LeaderAppendBatch(NodeContext context, RaftCore core, RequestLimits limits, LogBacklog logBacklog,
                     Proposals proposals, StateQuota quota) {
+    this.context = context;
     this.machine = context.machine();
     this.core = core;
     this.limits = limits;
@@ -55,7 +56,7 @@ public final class LeaderAppendBatch {
 
   /** Begins a batch whose entries get that cluster time. */
   void begin(long beganAt, long clusterTime, int expectedSize) {
-    isOpen = true;
+    context.setInBatch(true);
     now = beganAt;
     time = clusterTime;
     work.begin(beganAt);
@@ -64,11 +65,6 @@ public final class LeaderAppendBatch {
     admitted = new ArrayList<>(expectedSize);
     rejections = new ArrayList<>();
     quota.update(beganAt);
-  }
-
-  /** True while a codec or a handler of the application may be running, which can call the node on its own thread. */
-  boolean isOpen() {
-    return isOpen;
   }
 
   /** The cluster time of its entries. */
@@ -160,7 +156,7 @@ public final class LeaderAppendBatch {
       long last = core.propose(now, admitted) + admitted.size() - 1;
       Invariant.check(last == index, "callers wait for the entries of their commands", index, last);
     }
-    isOpen = false;
+    context.setInBatch(false);
     List<Runnable> rejected = rejections;
     admitted = List.of();
     rejections = List.of();

@@ -134,7 +134,7 @@ public final class LocalNode implements RaftNode, RejectionBeforeEncoding {
     this.limits = new RequestLimits(context, hosting.memory(), () -> state().leaderId().orElse(Member.NO_ID),
       () -> loop.isPresent() ? loop.get().lingering() : 0);
     this.inbox = new NodeThreadInbox(env, limits, new UrgentInboxReserve(context.machines()), instrumentation,
-      this::loop, () -> loop.isPresent() && loop.get().commands().isInBatch(), this::fail);
+      this::loop, context::isInBatch, this::fail);
     this.requests = machine(StateMachines.UNNAMED);
     this.endpoint = new NodeEndpoint(this, inbox, inspection);
     onEvent(inspection::told);
