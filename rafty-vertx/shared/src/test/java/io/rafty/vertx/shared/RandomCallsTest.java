@@ -154,7 +154,10 @@ class RandomCallsTest {
         holdForEver(name);
       }
 
-      /** This keeps the lease alive, whose end would otherwise release a forgotten lock. */
+      /**
+       * Holds a lock to keep the lease alive. Otherwise the end of the lease would release a forgotten lock, and hide
+       * the bug.
+       */
       private void holdForEver(String name) {
         data.getLockWithTimeout(name, LEASE_MILLIS).onFailure(failure -> holdForEver(name)).onSuccess(lock -> {
           granted.put(lock, name);

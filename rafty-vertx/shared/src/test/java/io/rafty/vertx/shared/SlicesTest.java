@@ -25,7 +25,10 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Work that grows with the data is done in slices, with the same results; other work does not grow at all. */
+/**
+ * Work that grows with the data is done in slices, and gives the same results as without pauses. All other work is
+ * independent of the size of the data.
+ */
 class SlicesTest {
 
   private static final int MANY = 3 * 4_096;

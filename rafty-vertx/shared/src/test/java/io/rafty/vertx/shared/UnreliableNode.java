@@ -40,7 +40,7 @@ final class UnreliableNode {
     this.env = env;
     this.random = random;
     this.maxDelay = maxDelay;
-    // The node may run on another event loop than its callers. That keeps the order of the queries.
+    // The node may run on another event loop than its callers. That delays all queries equally, so they stay in order.
     this.queryDelay = random.nextBoolean() ? 0 : random.nextInt(maxDelay / 5);
     this.apply = apply;
     this.query = query;

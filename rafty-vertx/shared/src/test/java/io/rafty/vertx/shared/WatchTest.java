@@ -105,7 +105,7 @@ class WatchTest {
     IntStream.rangeClosed(0, Limits.CHANGES).forEach(key -> solo.ended(carts.put("k" + key, "")).await());
   }
 
-  /** More than the history keeps. */
+  /** Makes more changes than the history keeps. */
   private void burst(RaftMap<String, String> map, String prefix) {
     solo.ended(Future.all(IntStream.range(0, 50).mapToObj(key -> map.put(prefix + key, LARGE)).toList())).await();
   }

@@ -23,15 +23,15 @@ final class CapacityPolicy {
 
   static final long NOTICE_MILLIS = 60_000;
 
-  /** A server publishes a notice when the state takes this fraction of its heap share. */
+  /** A server publishes a notice when the state exceeds its heap share divided by this number. */
   private static final int NOTICE_DIVISOR = 4;
 
-  /** The reserve is this fraction of the limits, but at least the two minimums below. */
+  /** The reserve is the limits divided by this number, but at least the two minimums below. */
   private static final int RESERVE_DIVISOR = 8;
   private static final int MIN_RESERVED_ITEMS = 128;
   private static final long MIN_RESERVED_BYTES = 64 << 10;
 
-  /** Even with outdated usage figures, this fraction of the heap share remains available. */
+  /** Even with outdated usage figures, the heap share divided by this number remains available. */
   private static final int MIN_SHARE_DIVISOR = 16;
 
   private final SharedDataOptions options;

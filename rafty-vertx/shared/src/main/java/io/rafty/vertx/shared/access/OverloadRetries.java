@@ -23,8 +23,9 @@ import org.jspecify.annotations.Nullable;
  * other cluster managers does not expect that failure. A write whose outcome is unknown is never sent again.
  *
  * <p>Writes are sent at once, until a write is rejected. New writes then wait. When all sent writes have ended, the
- * rejected and the waiting writes are sent in their order. {@link RetryOrderCheck} decides about a rejected
- * write whose key has been written meanwhile. Used on the context of the shared data.
+ * rejected and the waiting writes are sent in their order. If the key of a rejected write has been written meanwhile,
+ * {@link RetryOrderCheck} decides whether that write may be retried. This class is used on the context of the shared
+ * data.
  */
 final class OverloadRetries {
   /** A call fails if it is still rejected after this time. */
@@ -38,7 +39,7 @@ final class OverloadRetries {
   private final Env env;
   private final Function<Command, Future<SharedReply>> sender;
   private final long maxWaitingBytes;
-  /** In the order of the calls. A write that has ended stays until all earlier writes have ended. */
+  /** The writes in the order of their calls. A write that has ended stays here until all earlier writes have ended. */
   private final Deque<Write> writes = new ArrayDeque<>();
   private final Set<Promise<Void>> waitingReads = new LinkedHashSet<>();
   private long waitingBytes;
@@ -65,7 +66,7 @@ final class OverloadRetries {
     return fits;
   }
 
-  /** Makes a read of so many bytes. Reads change nothing, so they have no order. */
+  /** Runs a read whose request has the given size. Reads change nothing, so their retries need not keep any order. */
   Future<SharedReply> read(int bytes, Supplier<Future<SharedReply>> read) {
     return read((long) CALL_OVERHEAD_BYTES + bytes, read, env.now() + TIMEOUT_MILLIS);
   }
@@ -152,7 +153,10 @@ final class OverloadRetries {
     write.result.complete(reply, failure);
   }
 
-  /** No write is on its way now. Callers may make new writes meanwhile, which wait behind the others. */
+  /**
+   * Sends the waiting writes again. Called when no write is in flight. New writes that callers make during the retry
+   * wait behind the earlier writes.
+   */
   private void retry() {
     endUnrepeatable(Objects.requireNonNull(overload));
     rejectedSinceRetry = false;

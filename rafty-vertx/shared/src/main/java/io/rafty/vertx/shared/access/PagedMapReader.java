@@ -158,7 +158,7 @@ final class PagedMapReader {
     all.forEach(listing -> listing.done.tryFail(failure));
   }
 
-  /** Fails all listings, whose pauses may never end. */
+  /** Fails all listings, since a listing that is paused might otherwise never complete. */
   void close() {
     failWaiting(StateAccess.closedFailure());
     for (Listing listing : List.copyOf(begun)) {

@@ -10,7 +10,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** The writes that have taken effect, or may have, after a rejected write. A retry must not overtake them. */
+/**
+ * Collects the writes that were called after a rejected write, and that have or may have taken effect. A retry of the
+ * rejected write would be applied after them, so it is allowed only if that order makes no difference.
+ */
 final class RetryOrderCheck {
   /** The key of a map, or a counter with an empty key. Maps and counters have different prefixes in their names. */
   private record Target(String name, String key) {
@@ -22,7 +25,7 @@ final class RetryOrderCheck {
 
   private static final Buffer NO_VALUE = Buffer.buffer();
 
-  /** The earliest of the later writes to each target. */
+  /** For each target, the earliest write that was called after the rejected write. */
   private final Map<Target, Outcome> earliest = new HashMap<>();
   private final Set<String> writtenMaps = new HashSet<>();
   private final Set<String> clearedMaps = new HashSet<>();
@@ -63,7 +66,10 @@ final class RetryOrderCheck {
     }
   }
 
-  /** True if a retry now would leave another state than the order of the calls. Additions give the same sum. */
+  /**
+   * True if retrying the rejected write now could leave a different state than the original order of the calls.
+   * Additions to a counter do not conflict with each other, since their sum is the same in any order.
+   */
   boolean conflictWith(Command rejected) {
     if (rejected instanceof Command.Clear clear) {
       return writtenMaps.contains(clear.map());
@@ -74,7 +80,10 @@ final class RetryOrderCheck {
     return earliest.containsKey(target) || clearedMaps.contains(target.name());
   }
 
-  /** If the next write to the key has replaced whatever a plain put would have stored, the put needs no retry. */
+  /**
+   * Returns the reply of the next write to the same key, if both writes are unconditional puts without a lease and the
+   * next write has succeeded. The rejected put then needs no retry, since its value would have been overwritten.
+   */
   Optional<SharedReply> replyThatOverwrites(Command rejected) {
     Outcome next = isPlainPut(rejected) ? earliest.get(targetOf(rejected)) : null;
     return next == null || !isPlainPut(next.command()) ? Optional.empty()

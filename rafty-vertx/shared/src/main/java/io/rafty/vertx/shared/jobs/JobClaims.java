@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * What one job keeps in the shared state: a lock, which keeps its runs from overlapping, and a <em>claim</em>, which
  * keeps them a period apart. The claim is a map entry that lives for one period. Only the holder of the lock writes it,
- * and only if it is absent. A watch of the entry tells when that is worth trying, so a waiting job sends no commands.
+ * and only if it is absent. Each server watches the entry to learn when it has expired, so a waiting job sends no
+ * commands.
  */
 final class JobClaims {
 
@@ -42,7 +43,7 @@ final class JobClaims {
   private Promise<Void> waiting = Promise.promise();
   private boolean waitingUntilDue;
   private @Nullable Candidacy request;
-  /** The revision of the latest claim that is known. The leader may have named it before the watch reports it. */
+  /** The revision of the latest known claim. It may come from the reply to a command, before the watch reports it. */
   private long claimedAt;
   /** The latest revision at which there was no claim. */
   private long unclaimedAt = -1;

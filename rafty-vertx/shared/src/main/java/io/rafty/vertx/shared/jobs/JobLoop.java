@@ -24,12 +24,16 @@ final class JobLoop implements PeriodicJob {
   private static final long RETRY_MILLIS = 1_000;
 
   /**
-   * The server whose last run has succeeded goes first. The others wait for up to half a period, but no longer than
-   * this, and normally see its claim meanwhile. So a period costs the same few commands in a cluster of any size.
+   * The server whose last run has succeeded tries first to claim the next period. The other servers wait for up to half
+   * a period, but no longer than this limit, and normally see the new claim meanwhile. A period therefore costs the
+   * same few commands in a cluster of any size.
    */
   private static final long MAX_STANDBY_MILLIS = 1_000;
 
-  /** A run that takes longer than its period and than this is reported, since it may hang, and holds up all servers. */
+  /**
+   * A run is logged if it takes longer than both its period and this limit, since it may be hanging, and it keeps all
+   * servers from running the job.
+   */
   private static final long LONG_RUN_MILLIS = 60_000;
 
   private final Env env;
@@ -58,7 +62,7 @@ final class JobLoop implements PeriodicJob {
     return closed.future();
   }
 
-  /** Plays rounds until the job is closed. */
+  /** Starts the next round. Each round schedules its successor, until the job is closed. */
   void nextRound() {
     if (closing) {
       return;
@@ -123,7 +127,7 @@ final class JobLoop implements PeriodicJob {
       + longMillis + " ms, and delays its next run. Check that the job returns, and that its Future completes"));
     Promise<Void> ended = Promise.promise();
     run.start(job).onComplete(outcome -> {
-      // This is not the context of the jobs, which may have ended by now.
+      // This handler may run on any thread. The context of the jobs may have ended by now.
       run.signal();
       if (outcome.failed()) {
         failures.incrementAndGet();
@@ -169,7 +173,7 @@ final class JobLoop implements PeriodicJob {
 
   @Override
   public Future<Void> close() {
-    // The context may have ended together with the job.
+    // A job that is already closed does not call its context, which may have ended too.
     return closed.future().isComplete() ? Future.succeededFuture()
       : env.call(() -> closeWithin(closeMillis)).otherwiseEmpty();
   }

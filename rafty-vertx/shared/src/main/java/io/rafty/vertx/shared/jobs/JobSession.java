@@ -49,7 +49,9 @@ public final class JobSession {
     return new JobClaims(this, connection.access(), connection.locks(), lease, job);
   }
 
-  /** Runs in progress lose their locks, which the cluster keeps until their leases expire. */
+  /**
+   * Closes the session. Runs in progress lose their locks, which stay taken in the cluster until their leases expire.
+   */
   public void close() {
     closed = true;
     if (connection != null) {

@@ -32,7 +32,10 @@ public final class PagedMapQueries {
   private final Map<Long, Cursor> cursors = new LinkedHashMap<>();
   private long lastCursor;
 
-  /** The first page. If there are more, its status is {@code WAITING}, and its value the number of a cursor. */
+  /**
+   * Returns the first page. If more pages follow, the reply has the status {@code WAITING}, and its value is the number
+   * of a cursor.
+   */
   public SharedReply first(State state, String map, String prefix, boolean values) {
     return page(new Cursor(map, prefix, values, state.common().revision(),
       state.maps().all().from(entry -> entry.compareTo(map, prefix) < 0)));

@@ -15,7 +15,7 @@ import java.util.function.Supplier;
  */
 public final class WorkSlicer {
 
-  /** Less work is not worth a report. */
+  /** Work is reported to the budget only once this many units have accumulated. */
   private static final int UNITS_PER_REPORT = 512;
 
   private static final int BYTES_PER_UNIT = 256;
@@ -49,7 +49,7 @@ public final class WorkSlicer {
     return env.get().map(thread -> BulkWork.report(thread, items, 0)).orElse(Future.succeededFuture());
   }
 
-  /** Lets so many more units of work pass without a pause. */
+  /** Allows this many additional units of work before the next pause. */
   public void extendSlice(long units) {
     spent -= units;
   }
@@ -59,7 +59,9 @@ public final class WorkSlicer {
     return new WorkSlicer(env);
   }
 
-  /** Repeats a step until it returns 0 instead of the units of its work. */
+  /**
+   * Repeats a step, with pauses, until it returns 0. Any other result is the number of units that the step has spent.
+   */
   public Future<Void> repeat(IntSupplier step) {
     Promise<Void> done = Promise.promise();
     repeat(step, done);
