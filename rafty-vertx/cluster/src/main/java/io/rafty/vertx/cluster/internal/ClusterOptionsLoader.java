@@ -111,8 +111,8 @@ public final class ClusterOptionsLoader {
 
   /**
    * Rejects a variable or property that would set this option, except that its prefix is misspelt. A prefix with a
-   * digit is assumed to belong to the application. So may a prefix without the word 'cluster', which is therefore
-   * rejected only if the setting would have secured an unprotected port.
+   * digit is assumed to belong to the application. The prefix 'rafty' without the word 'cluster' may belong to the
+   * application too, so it is rejected only if the setting would have secured an unprotected port.
    */
   private void rejectMisspelt(String option, boolean open) {
     String end = normalize(option);
@@ -142,7 +142,10 @@ public final class ClusterOptionsLoader {
     }
   }
 
-  /** Converts text to the type of the default. Other text is kept: it is a duration or a size, or fails validation. */
+  /**
+   * Converts text to the type of the option's default value. Text that does not fit that type is returned unchanged: it
+   * is either a duration or a size, or validation rejects it later.
+   */
   private static Object typed(String text, @Nullable Object defaultValue) {
     if (defaultValue instanceof JsonArray) {
       return new JsonArray(Settings.list(text));

@@ -40,7 +40,10 @@ public final class ProcessExitWatcher {
     }
   }
 
-  /** The node may die before the first long poll returns. Only its folder then identifies a successor elsewhere. */
+  /**
+   * Asks a node for the id of its data folder, because the node may die before the first long poll returns. Only that
+   * id then identifies a successor that opens the same folder at another address.
+   */
   private void learnFolder(String nodeId) {
     view.directory().node(nodeId).filter(node -> self.durable()).map(node -> node.enrolled().address())
       .ifPresent(address -> host.ask(address).onSuccess(remote -> {

@@ -111,7 +111,8 @@ public final class SplitBrainGuard {
     Set<LastCertainCluster> standings = EnumSet.of(lastCertainCluster());
     alike.stream().filter(remote -> !remote.nodeId().equals(self.id()))
       .forEach(remote -> standings.add(remote.lastCertain()));
-    // Former voters that joined this cluster no longer vote in the old one. If they are a majority, it has no quorum.
+    // Former voters that have joined this cluster no longer vote in the old cluster. If they are a majority of its
+    // voters, the old cluster has no quorum.
     boolean outvoted = standings.contains(LastCertainCluster.MAJORITY)
       && !standings.contains(LastCertainCluster.ACCOUNTED);
     Set<String> silent = self.fates().addressesToAwait(roll, false);

@@ -18,7 +18,7 @@ public record ApplicationIdentity(String clusterName, String dns, String program
 
   private static final Pattern TEST_RUNNER =
     Pattern.compile("(?i)surefire|GradleWorkerMain|junit|testng|plexus\\.classworlds");
-  /** Marks a program that runs tests, and is followed by its process id. */
+  /** Marks the name of a program that runs tests. The process id follows this mark. */
   private static final String TESTS = "-";
   private static final long PID = ProcessHandle.current().pid();
   private static final AtomicInteger OPEN_NODES = new AtomicInteger();
@@ -88,7 +88,7 @@ public record ApplicationIdentity(String clusterName, String dns, String program
     return WrittenText.visible(clusterName).equals(WrittenText.visible(other.clusterName));
   }
 
-  /** DNS search domains may expand a short name to the longer one. */
+  /** True if the first name is empty, equals the longer name, or may be expanded to it by a DNS search domain. */
   private static boolean mayBeShortFor(String name, String longer) {
     return name.isEmpty() || (longer + ".").regionMatches(true, 0, name + ".", 0, name.length() + 1);
   }

@@ -53,7 +53,7 @@ final class CheckedPeer implements Peer, BuiltInMarker {
   private <T> Future<T> send(Supplier<Future<T>> request) {
     long now = host.env().now();
     if (now < trustedUntil && held.isEmpty()) {
-      // The time of the request counts, since a response may have waited for the end of a partition.
+      // Trust counts from the time of the request, since the response may have been delayed by a partition.
       return request.get().onSuccess(response -> trustedUntil = Math.max(trustedUntil, now + timing.answer()));
     }
     Promise<Void> released = Promise.promise();
@@ -65,12 +65,18 @@ final class CheckedPeer implements Peer, BuiltInMarker {
     return response;
   }
 
-  /** A replica asks questions before it runs. It cannot be compared yet, so the responses must not create trust. */
+  /**
+   * Sends a request that a replica may make before it is running. Such a replica cannot be compared yet, so its request
+   * skips the check, and the response does not make the peer trusted.
+   */
   private <T> Future<T> ask(Supplier<Future<T>> request) {
     return running.getAsBoolean() ? send(request) : request.get();
   }
 
-  /** A slow check also counts for later requests, or a busy node would never get any. */
+  /**
+   * Compares the replicas, and then sends or fails the held requests. A check that succeeds too late for those requests
+   * still counts for later requests. Otherwise a busy node would never receive any request.
+   */
   private void check() {
     long begin = host.env().now();
     Future<?> checked = check.get().onSuccess(passed -> {
@@ -108,7 +114,10 @@ final class CheckedPeer implements Peer, BuiltInMarker {
     return ask(() -> peer.join(request));
   }
 
-  /** Only inspections go to any member. Other commands go to a leader from which this replica has just heard. */
+  /**
+   * Checks the peer only for inspections, which may go to any member. Other commands need no check, because they go to
+   * a leader from which this replica has just heard.
+   */
   @Override
   public Future<CommandResponse> command(CommandRequest request) {
     return request.kind() == CommandRequest.Kind.INSPECT ? ask(() -> peer.command(request)) : peer.command(request);

@@ -7,7 +7,7 @@ import java.util.stream.Stream;
 /**
  * The wall clocks of this node and others at one moment, in milliseconds since 1970.
  *
- * @param others by address
+ * @param others the clocks of the other nodes, by address
  */
 record ClockComparison(long own, Map<String, Long> others) {
 
@@ -22,12 +22,12 @@ record ClockComparison(long own, Map<String, Long> others) {
     return sorted().get(0);
   }
 
-  /** Of an even number of clocks, the earlier of the two in the middle. */
+  /** The median of all clocks. If their number is even, this is the earlier of the two middle clocks. */
   long lowerMedian() {
     return sorted().get(others.size() / 2);
   }
 
-  /** Of an even number of clocks, the later of the two in the middle. */
+  /** The median of all clocks. If their number is even, this is the later of the two middle clocks. */
   long upperMedian() {
     return sorted().get((others.size() + 1) / 2);
   }

@@ -6,7 +6,7 @@ import java.util.Optional;
 /**
  * The times that a node reports to others, in milliseconds since 1970.
  *
- * @param tokenTime see {@link TokenFloor}; empty until the node knows of a floor
+ * @param tokenTime see {@link TokenFloor}; empty until the node has chosen or heard of a token floor
  */
 public record ClockReport(long wallClock, Optional<Long> tokenTime) {
 

@@ -14,7 +14,7 @@ public final class ClockWarning {
 
   private static final int MAX_NAMED_NODES = 5;
 
-  /** A clock at the edge of the tolerance must not flood the log. */
+  /** The minimum time between two log lines, so that a clock at the edge of the tolerance cannot flood the log. */
   private static final long LOG_INTERVAL_MILLIS = 60_000;
 
   private static final String ADVICE = ". Check the clocks, and synchronize them, for example with NTP. If fencing"
@@ -68,7 +68,7 @@ public final class ClockWarning {
       .collect(Collectors.joining("; ")) + (unnamed > 0 ? "; and " + unnamed + " more" : "") + ADVICE);
   }
 
-  /** By address: how far each clock that disagrees with the median is ahead of it. */
+  /** Returns the clocks that disagree with the median, by address, each with the milliseconds by which it is ahead. */
   private Map<String, Long> deviations(ClockComparison clocks) {
     long median = clocks.lowerMedian();
     Map<String, Long> deviations = byAddress(clocks);

@@ -116,7 +116,7 @@ public final class DeadNodeDetector {
     return List.copyOf(declaredDead);
   }
 
-  /** A declaration applies on every node that can reach the node where it was made. */
+  /** True if an operator has declared the address dead, on this node or on any node that responded to the roll call. */
   private boolean isDeclaredDead(String address, RollCall roll) {
     return declaredDead.contains(address)
       || roll.answers().values().stream().anyMatch(there -> there.declaredDead().contains(address));
@@ -202,7 +202,10 @@ public final class DeadNodeDetector {
     return all;
   }
 
-  /** A member has no address if a leader has found a different server at its address. */
+  /**
+   * True if the member is known to be dead. That includes a member without an address: a leader clears the address when
+   * it finds a different server there.
+   */
   boolean isGone(Member member, RollCall roll) {
     return member.address().isEmpty() || isGone(Replica.nodeId(member.id()), Replica.nodeAddress(member), roll);
   }

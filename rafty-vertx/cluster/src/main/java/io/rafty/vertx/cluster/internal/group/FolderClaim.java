@@ -60,7 +60,7 @@ final class FolderClaim {
     return claiming;
   }
 
-  /** What the claim is waiting for; may be empty. */
+  /** Describes what the claim is waiting for. The text may be empty. */
   String obstacle() {
     return obstacle;
   }
@@ -70,7 +70,7 @@ final class FolderClaim {
       candidates.get().otherwise(List.of()).compose(listed -> {
         Set<String> addresses = new TreeSet<>(listed);
         addresses.addAll(self.fates().discoveredAddresses());
-        // This node asks itself too, since it may be the leader of the directory, which names the members.
+        // This node asks itself too, since it may lead the directory, and only that leader reports the members.
         addresses.add(self.address());
         return RollCall.take(self, addresses, endsTheWait(listed));
       }).onSuccess(this::judge);
@@ -78,9 +78,13 @@ final class FolderClaim {
   }
 
   /**
-   * A moved folder must not wait for the timeout of its old address. So slow addresses do not matter once all members
-   * of the directory have responded. A folder that cannot elect itself has two more shortcuts. The leader of the data
-   * admits a folder at only one address, and Raft asks at the folder's logged address before the replica votes.
+   * Returns the condition that ends the roll call early, so that a moved folder does not wait for its old address to
+   * time out. The roll call ends once all members of the directory have responded.
+   *
+   * <p>If the folder's configuration has other voters, two more cases end it. The first is a response from the leader
+   * of the shared data, which admits a folder at only one address. The second is a response from all candidates except
+   * the address that the configuration has for this folder, since Raft asks that address itself before the replica
+   * votes.
    */
   private BiPredicate<String, RollCallResponse> endsTheWait(List<String> listed) {
     boolean needsOthers = logged.voters().stream().anyMatch(voter -> !voter.equals(own.memberId()));
@@ -128,7 +132,11 @@ final class FolderClaim {
     self.host().env().schedule(self.timing().tick(), this::ask);
   }
 
-  /** The newer log may be the losing side of a fork. A quorum has all acknowledged writes, and can judge the rival. */
+  /**
+   * True if a rival may win just by having a newer log. It may not if there is a fork, since the newer log may belong
+   * to the losing side. Nor may it if a quorum serves the data, since that quorum has all acknowledged writes and can
+   * judge the rival.
+   */
   private static boolean logsDecide(RollCall roll) {
     List<MarkerHistory> histories = roll.answers().values().stream()
       .flatMap(there -> folderOf(there).history().stream()).toList();
@@ -147,12 +155,18 @@ final class FolderClaim {
     return rival.folder().orElse(FolderReport.UNREAD);
   }
 
-  /** A node of release 080440d2 or before keeps running if its disk fails, or if Raft finds it to be a copy. */
+  /**
+   * True during the first node timeout of the claim, in which it waits for nodes of release 080440d2 or before. The
+   * wait is limited because such a node keeps running even if its disk fails, or if Raft finds it to be a copy.
+   */
   private boolean waitsForOlderRelease() {
     return self.host().env().now() - begin < self.timing().nodeTimeout();
   }
 
-  /** A member of release 080440d2 or before names its folder only when it has opened the folder. */
+  /**
+   * True if the node runs release 080440d2 or before, is a member of the directory, and has not reported the id of its
+   * folder yet. Such a node reports that id only after it has opened the folder.
+   */
   private static boolean hidesFolderId(RollCallResponse there) {
     return there.durable() && there.founds() && there.folder().isEmpty()
       && directoryOf(there).anyMatch(ReplicaInfo::hasLeader)

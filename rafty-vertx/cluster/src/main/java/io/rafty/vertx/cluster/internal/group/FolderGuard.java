@@ -46,7 +46,9 @@ public final class FolderGuard {
   private Optional<User> user = Optional.empty();
   private Optional<String> rival = Optional.empty();
   private Optional<String> refusal = Optional.empty();
-  /** By address: the process and the stage of each node that has stopped serving the other side of a fork. */
+  /**
+   * The nodes that have stopped serving the other side of a fork. Maps an address to the node's id and folder stage.
+   */
   private final Map<String, String> losers = new HashMap<>();
   private int losersSeen;
   private boolean closed;
@@ -56,7 +58,10 @@ public final class FolderGuard {
     this.host = self.host();
   }
 
-  /** Reads whose folder this is. Fails with a {@link ClusterException} if the folder is retired. */
+  /**
+   * Reads the hard state, which identifies the folder's server and cluster. Fails with a {@link ClusterException} if
+   * the folder is retired.
+   */
   public Future<HardState> read() {
     return readLog().map(RecoveredLog::hardState);
   }
@@ -89,19 +94,22 @@ public final class FolderGuard {
     return refusal;
   }
 
-  /** Increases when a node is found that may have granted locks on the other side of a fork, and no longer does. */
+  /**
+   * A counter that increases whenever this node finds a node that has stopped serving the other side of a fork. Such a
+   * node may have granted locks there.
+   */
   public int losersSeen() {
     return losersSeen;
   }
 
-  /** What keeps the folder from serving for now, if another folder is the reason. */
+  /** Returns why this folder cannot serve yet, if the reason is the folder of another node. */
   Optional<String> obstacle() {
     return claim.map(FolderClaim::obstacle).filter(why -> !why.isEmpty())
       .or(() -> user.flatMap(open -> open.forks().forkAt()).map(address -> "the shared data has forked, and the node"
         + " at " + address + " has a different history than this node. Keep all data folders"));
   }
 
-  /** For roll calls; empty without a data folder. */
+  /** Returns the state of the folder for a roll call response; empty if this node has no data folder. */
   public Optional<FolderReport> report() {
     if (!self.durable()) {
       return Optional.empty();
@@ -110,7 +118,10 @@ public final class FolderGuard {
       .or(() -> Optional.of(claim.filter(FolderClaim::isClaiming).isPresent() ? folder.in(Stage.CLAIMING) : folder));
   }
 
-  /** Each leader writes a marker, so the markers tell the term of the last entry without a read from the disk. */
+  /**
+   * Reports on an open folder. Each leader writes a marker, so the term of the last entry is taken from the markers,
+   * without a read from the disk.
+   */
   private FolderReport reportOf(User open) {
     Replica<?> own = open.replica();
     MarkerHistory history = own.history();
@@ -141,7 +152,8 @@ public final class FolderGuard {
     }).compose(winner -> {
       claim = Optional.empty();
       if (winner.isPresent()) {
-        // The rival may be using this very folder. Its lock then makes the read fail, or it has changed the log.
+        // The rival may be using this same folder, and not a copy. In that case, reading the folder again either fails
+        // on the rival's lock, or shows a changed log.
         FolderReport claimed = folder;
         return readLog().compose(again -> folder.equals(claimed) ? loseClaim(winner.get()) : claim(candidates));
       }
@@ -153,11 +165,14 @@ public final class FolderGuard {
   private Future<Optional<String>> loseClaim(String winner) {
     rival = Optional.of(winner);
     folder = folder.in(Stage.RETIRED);
-    // The start fails as soon as there is a refusal, and the process may then exit.
+    // Mark the folder first: the start fails as soon as the refusal is set, and the process may then exit.
     return markRetired(copyReason()).andThen(marked -> refuse(copyReason())).map(Optional.<String>empty());
   }
 
-  /** Called with a replica that is about to start. {@code stop} must end it, and await the Future that it gets. */
+  /**
+   * Called with a replica that is about to start. If the folder is retired later, {@code stop} must end the replica,
+   * and wait for the Future that it receives, which completes when the folder has been marked.
+   */
   void open(Replica<?> replica, Consumer<Future<Void>> stop) {
     folder = folder.in(Stage.OPEN);
     user = Optional.of(new User(replica, new ForkDetector(self, replica, address -> retire("the shared data has"
@@ -222,7 +237,10 @@ public final class FolderGuard {
     }).orElse(false) && comparable && refusal.isEmpty();
   }
 
-  /** A node may retire before this node has compared their markers. It then reports its folder as it was read. */
+  /**
+   * True if the other folder may belong to the other side of a fork. Every retired folder counts, because a node may
+   * retire before this node has compared their markers, and then reports no markers.
+   */
   private static boolean mayBeOfOtherSide(Replica<?> own, FolderReport theirs) {
     return theirs.stage() == Stage.RETIRED || (theirs.cluster().equals(own.cluster().text())
       && theirs.history().flatMap(own.history()::forkFrom).isPresent());

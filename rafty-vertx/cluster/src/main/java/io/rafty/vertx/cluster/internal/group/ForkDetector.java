@@ -26,16 +26,22 @@ final class ForkDetector {
   private final Self self;
   private final Replica<?> own;
   private final Consumer<String> giveWay;
-  /** Since when other leaders have been seen, by address, during {@link #term} and with an unbroken quorum. */
+  /**
+   * The time at which each other leader was first seen, by address. It is cleared when the term changes, or when this
+   * replica loses its quorum.
+   */
   private final Map<String, Long> otherLeaders = new HashMap<>();
-  /** By node id: since when this leader has known of a fork with a follower that names this leader's address. */
+  /**
+   * For each follower that names this leader's address but has a different history: the time at which this leader first
+   * noticed the difference. Keyed by node id.
+   */
   private final Map<String, Long> differingSince = new HashMap<>();
   private List<String> followers = List.of();
   private long term;
   private long termBegin;
   /** When a folder was last seen at another address than the configuration has for it. */
   private Optional<Long> movedAt = Optional.empty();
-  /** The marker that this replica has yet to commit as the leader of {@link #term}. */
+  /** The cause of the marker that this replica has yet to commit as the leader of {@link #term}. */
   private Optional<Cause> due = Optional.empty();
   private boolean leads;
   private Future<?> marking = Future.succeededFuture();
@@ -108,12 +114,15 @@ final class ForkDetector {
   }
 
   /**
-   * A silent voter may be forming the other side of a fork, while this side has no election. Without a marker, that
-   * side could overwrite the writes of this side on a replica that has restarted. The wait of a node timeout spares a
-   * busy cluster the snapshots, and lets a leader that is cut off step down first.
+   * Schedules a marker when a voter has been silent for a node timeout. That voter may be forming the other side of a
+   * fork, while this side holds no election and so writes no marker. Without a marker, the other side could overwrite
+   * this side's writes on a replica that has restarted.
+   *
+   * <p>Each marker costs a snapshot. Waiting for a node timeout avoids those snapshots in a cluster that is merely
+   * busy, and gives a leader that is cut off the time to step down first.
    */
   private void markSilences(List<NodeVitals.Follower> members) {
-    // The marker of the election covers a follower that has not responded since.
+    // A follower that has not responded since the election needs no marker beyond the marker of that election.
     List<String> silent = members.stream().filter(follower -> !follower.alive() && follower.matchIndex() > 0)
       .map(NodeVitals.Follower::id).filter(id -> silences.containsKey(id) || own.configuration().isVoter(id)).toList();
     silences.keySet().retainAll(silent);
@@ -164,7 +173,8 @@ final class ForkDetector {
     if (twoLeaders && seat.leads() && fork.isEmpty()) {
       resolveWithoutMarkers(seat.leader(), theirs.isPresent(), askedAt);
     }
-    // A leader has all committed entries. If a side has been idle, its log is a prefix until it writes a marker.
+    // A leader has all committed entries, so a leader with a shorter log suggests a fork. The markers may not show it
+    // yet: the log of an idle side looks like a prefix of the other log until that side writes a marker.
     NodeState state = own.node().state();
     boolean suspect = twoLeaders || (seat.leads() && seat.hasLeader() && seat.lastIndex() < ours.upTo())
       || (state.isLeader() && theirs.filter(history -> history.upTo() > state.lastIndex()).isPresent());
@@ -184,7 +194,7 @@ final class ForkDetector {
   private void resolve(String address, RollCallResponse there, ReplicaInfo seat, Optional<Marker> ours,
                        Optional<Marker> theirs) {
     forkAt = Optional.of(address);
-    // One address does not prove that there is one leader, since a copy may have the name of its original.
+    // The same leader address does not prove that there is only one leader: a copy may use its original's name.
     if (own.leaderAddress().filter(seat.leader()::equals).isPresent()) {
       if (seat.leads() && there.folder().filter(leader -> leader.followers().contains(own.id())).isPresent()) {
         // There is no other side: this replica has mixed both logs, because it crashed before it had saved its marker.
@@ -207,8 +217,9 @@ final class ForkDetector {
   }
 
   /**
-   * Only the leader can tell a follower with mixed logs from the follower of another leader at its address. A follower
-   * with mixed logs accepts this leader's entries, or soon loses its quorum.
+   * True if a follower with a different history may just have mixed the logs of both sides, and not follow another
+   * leader at the same address. Only the leader can tell these cases apart: a follower with mixed logs either accepts
+   * this leader's entries, or soon loses its quorum.
    */
   private boolean mayHaveMixedLogs(String nodeId, ReplicaInfo follower) {
     return !leads || followers.contains(follower.memberId())
@@ -216,8 +227,9 @@ final class ForkDetector {
   }
 
   /**
-   * For histories that do not overlap, and for nodes of release 080440d2 or before. If this replica has had a quorum in
-   * one term for longer than any leader takes to notice that it was deposed, then a second leader proves a fork.
+   * Resolves a fork that markers cannot show, because the histories do not overlap, or because the other node runs
+   * release 080440d2 or before. A second leader proves a fork if this replica has kept its quorum in one term for
+   * longer than any leader takes to notice that it was deposed.
    */
   private void resolveWithoutMarkers(String leader, boolean canGiveWay, long askedAt) {
     long since = otherLeaders.computeIfAbsent(leader, first -> now());

@@ -17,7 +17,10 @@ import java.util.stream.Stream;
  */
 public record MarkerHistory(long after, long upTo, long term, List<Marker> markers) {
 
-  /** Why a leader has written a marker. After a fork, the side whose first marker has the earlier cause serves. */
+  /**
+   * Why a leader has written a marker. After a fork, each side's first marker is compared, and the side whose cause
+   * comes first in this enum stays in service.
+   */
   public enum Cause {
     /** The leader has been leading for a while, and a replica is silent or may belong to a fork. */
     SUSPICION,
@@ -30,7 +33,8 @@ public record MarkerHistory(long after, long upTo, long term, List<Marker> marke
   /**
    * One committed marker.
    *
-   * @param cause the name of a {@link Cause}. A name of a later release is kept, since markers must stay equal
+   * @param cause the name of a {@link Cause}. An unknown name from a later release is kept, since markers must be equal
+   *     on all replicas
    * @param term the leader's term
    * @param termBegin the index of one of the first entries of that term
    * @param time the leader's wall clock
@@ -77,7 +81,8 @@ public record MarkerHistory(long after, long upTo, long term, List<Marker> marke
 
   /**
    * The indexes at which a leader of this history has put its own entry, although the other replica has applied an
-   * entry of an earlier term there. This finds a fork whose other side has stopped short of the first marker.
+   * entry of an earlier term there. This detects a fork even if the other replica has not reached the index of the
+   * first marker after the fork.
    */
   private Stream<Long> overwritten(MarkerHistory other) {
     return markers.stream().filter(marker -> marker.term() > other.term && marker.termBegin() <= other.upTo)

@@ -22,10 +22,13 @@ final class MarkerStateMachine implements StateMachine {
 
   static final String NAME = "barrier";
 
-  /** Starts a command with a marker, and a snapshot with markers. Version 1 of both has no content. */
+  /** The prefix of a command or snapshot that contains markers. In version 1, neither had any content. */
   private static final String VERSION_2 = "barrier 2\n";
 
-  /** Every roll call carries the markers. So many cover a partition during which one side has 63 failures. */
+  /**
+   * The number of markers is limited because every roll call response carries them. This limit covers a partition
+   * during which one side has 63 failures.
+   */
   private static final int MAX_MARKERS = 64;
 
   private final List<Marker> markers = new ArrayList<>();

@@ -45,7 +45,7 @@ public final class PeerClocks {
     report.tokenTime().ifPresent(self.tokenFloor()::advanceTo);
     // After a pause of this process, the response is old, and would look like a clock that is behind.
     if (isCurrent(sent, now, ClockComparison.TOLERANCE_MILLIS / 2)) {
-      // A node may respond at several addresses, and must have only one vote.
+      // A node may respond at several addresses, but its clock must count only once.
       readings.values().removeIf(earlier -> earlier.nodeId.equals(nodeId));
       readings.values().removeIf(earlier -> !isCurrent(earlier.received, now, maxAge()));
       readings.put(address, new Reading(nodeId, report.wallClock(), now));
@@ -57,7 +57,7 @@ public final class PeerClocks {
     return compare(maxAge());
   }
 
-  /** As {@link #compare()}, but a node that is left alone still compares with the nodes that it heard last. */
+  /** Like {@link #compare()}, but if no node has responded lately, uses the last readings regardless of their age. */
   ClockComparison compareWithLastHeard() {
     ClockComparison current = compare();
     return current.others().isEmpty() ? compare(Long.MAX_VALUE) : current;
@@ -79,7 +79,7 @@ public final class PeerClocks {
     return new ClockComparison(now.wall, others);
   }
 
-  /** A node responds to about four long polls in this time. */
+  /** The age up to which a reading counts as current. A node responds to about four long polls in this time. */
   private long maxAge() {
     return 2 * self.timing().nodeTimeout();
   }

@@ -33,7 +33,7 @@ public record RollCallResponse(ApplicationIdentity application, String nodeId, S
     MAJORITY,
     /** Each of its members responds, or is known to be gone. */
     ACCOUNTED,
-    /** It may still be running. */
+    /** That cluster may still be running. */
     MINORITY
   }
 
@@ -105,7 +105,7 @@ public record RollCallResponse(ApplicationIdentity application, String nodeId, S
       return !leader.isEmpty();
     }
 
-    /** True if this replica takes itself for the leader. */
+    /** True if this replica believes that it is the leader. */
     boolean leads() {
       return !members.isEmpty();
     }

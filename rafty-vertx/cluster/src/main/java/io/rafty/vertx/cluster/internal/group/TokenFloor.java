@@ -4,11 +4,11 @@ import java.util.Optional;
 
 /**
  * Chooses the time to which this node raises the fencing tokens. A time that is too early can make tokens decrease now.
- * One that is too late makes them decrease after the next full outage.
+ * A time that is too late makes them decrease after the next full outage.
  *
  * <p>The <i>token time</i> is the latest floor that this node has chosen or heard of, plus most of the time that has
- * elapsed since. It outruns the tokens but no correct clock, so it matters only where clocks are wrong. It lasts as
- * long as any node does, also where the log loses entries.
+ * elapsed since. It advances faster than the tokens, but more slowly than a correct clock, so it matters only if clocks
+ * are wrong. It survives as long as any node is running, even if the log loses entries.
  *
  * <p>A node that has lost contact with all others uses the clocks that it heard last. It uses its own clock if it has
  * not heard any other node since it started, or since its clock last jumped.
@@ -38,8 +38,8 @@ public final class TokenFloor {
 
   /**
    * Chooses this node's clock if it agrees with the median of all clocks, and otherwise the median; but never less than
-   * the token time. If the clocks are split in half, the earlier half is enough where there is a token time. Without
-   * one, only the later half is sure to exceed the tokens of earlier clusters.
+   * the token time. With an even number of clocks, the lower median is enough if there is a token time. Without a token
+   * time, the upper median is used, since only that is sure to exceed the tokens of earlier clusters.
    */
   public Choice choose() {
     ClockComparison clocks = self.clocks().compareWithLastHeard();
@@ -58,7 +58,7 @@ public final class TokenFloor {
     return new ClockReport(self.host().wallClock(), tokenTime());
   }
 
-  /** Returns the token time, which is now at least the given time. */
+  /** Advances the token time to at least the given time, and returns the token time. */
   long advanceTo(long time) {
     return tokenTime().filter(current -> current >= time).orElseGet(() -> {
       anchor = Optional.of(new Anchor(time, self.host().env().now()));

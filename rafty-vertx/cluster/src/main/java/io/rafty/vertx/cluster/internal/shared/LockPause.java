@@ -6,7 +6,7 @@ import java.util.Optional;
 
 /**
  * The time after a gap in the log during which this node grants no lock, because the lost entries may have granted or
- * renewed it. A needless pause costs one lease period, but a missing pause gives a lock two holders.
+ * renewed the same lock. A needless pause costs one lease period, but a missing pause gives a lock two holders.
  */
 final class LockPause {
 
@@ -30,8 +30,9 @@ final class LockPause {
   }
 
   /**
-   * A node that has used the data before the gap needs no clock. Any other node takes the earliest clock that it knows,
-   * because that may be the clock which has dated the gap.
+   * Returns how long the pause after a gap lasts. A node that used the data before the gap pauses for a whole lease,
+   * without reading a clock. Any other node computes the gap's age from the earliest clock that it knows, because the
+   * gap's timestamp may have come from that clock.
    */
   private long millisAfter(long gap) {
     long lease = self.options().getSharedData().getLeaseMillis();

@@ -80,7 +80,10 @@ final class SharedDataHandover {
     }
   }
 
-  /** A node that the group has removed is dead or leaving, unless it responds: then it may be about to rejoin. */
+  /**
+   * True if some node still needs a copy. A node that the group has removed is assumed to be dead or leaving, and needs
+   * no copy. If that node responds, it does count, since it may be about to rejoin.
+   */
   private boolean lacksCopies() {
     List<String> listed = directory.get().map(Replica::nodesWithAddress).orElse(List.of());
     return group.replica().filter(own -> own.counts() && own.inContact())

@@ -15,7 +15,10 @@ import io.vertx.core.Future;
  */
 final class SharedDataSession {
 
-  /** More than a cluster can use, but few enough that fencing tokens stay exact as JavaScript numbers. */
+  /**
+   * The fencing tokens per millisecond of the clock. This is more than a cluster can use, but few enough that tokens
+   * stay exact as JavaScript numbers.
+   */
   private static final long TOKENS_PER_MILLI = 1000;
 
   private final Self self;
@@ -27,7 +30,10 @@ final class SharedDataSession {
   private Future<Void> tokensRaised;
   /** True while the tokens may be far below this node's clock, because other clocks have disagreed with it. */
   private boolean belowOwnClock;
-  /** The other side of a fork may have granted larger tokens, if one of its nodes has started later. */
+  /**
+   * The value of {@code FolderGuard.losersSeen()} when the tokens were last raised. If that value changes, they are
+   * raised again, because a node that started later on the other side of a fork may have granted larger tokens.
+   */
   private int losersAtRaise;
   private Future<Void> lateRaise = Future.succeededFuture();
 
@@ -87,7 +93,8 @@ final class SharedDataSession {
 
   void tick() {
     tokensRaised = tokensRaised.failed() ? open() : tokensRaised;
-    // The other clocks may have been the wrong ones. The data stays usable meanwhile.
+    // Raise the tokens again if, for example, this node's clock has turned out to be right and the other clocks wrong.
+    // The data stays usable meanwhile.
     boolean due = lateRaise.failed() || (belowOwnClock && self.tokenFloor().isOwnClockConfirmed())
       || losersAtRaise != self.folder().losersSeen();
     if (due && tokensRaised.succeeded() && lateRaise.isComplete()) {

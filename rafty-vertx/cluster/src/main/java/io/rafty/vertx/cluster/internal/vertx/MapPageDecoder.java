@@ -9,8 +9,8 @@ import java.util.function.Consumer;
  * Passes the pages of a map from the Raft thread to the caller's context, where they are decoded one by one. The bytes
  * of a large map are thus never copied all at once, and the next large map is read only after this map is decoded.
  *
- * <p>The relay stays one page behind, and the last page is delivered with the result, so that reading a small map never
- * waits for a busy caller.
+ * <p>This class stays one page behind, and the last page is delivered with the result, so that reading a small map
+ * never waits for a busy caller.
  */
 final class MapPageDecoder<T> {
 

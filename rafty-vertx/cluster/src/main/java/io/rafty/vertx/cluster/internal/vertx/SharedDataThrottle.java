@@ -49,11 +49,11 @@ final class SharedDataThrottle {
 
   /** How a call is treated. */
   enum Kind {
-    /** Waits while too many of its kind are open. */
+    /** A call on a map or a counter. It waits while too many such calls are open. */
     DATA,
-    /** Never delays later calls, because it may stay open until one of them releases a lock. */
+    /** A call on a lock. It never delays later calls, because it may stay open until a later call releases the lock. */
     LOCK,
-    /** Like {@link #LOCK}, and never rejected. */
+    /** The release of a lock. It is treated like {@link #LOCK}, but is never rejected as overloaded. */
     RELEASE
   }
 

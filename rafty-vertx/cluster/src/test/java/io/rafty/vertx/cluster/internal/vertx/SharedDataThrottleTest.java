@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** A burst of calls waits beside Raft's thread, not on it. */
+/** A burst of calls waits in the throttle's queue, and not in the task queue of the Raft thread. */
 class SharedDataThrottleTest {
 
   private static final int ROOM_FOR_CALLS = 10_000;
