@@ -63,7 +63,7 @@ public final class RaftEnvironment {
   /** The cluster manager checks the variables with this prefix itself. */
   private static final String OF_THE_CLUSTER_MANAGER = "RAFTY_CLUSTER_";
 
-  /** Names that people may expect instead. */
+  /** For each variable, the wrong names that people are likely to use for it. */
   private static final Map<String, List<String>> MISTAKES = Map.of(
     ID, List.of("RAFTY_NODE_ID"),
     DATA, List.of("RAFTY_DATA_FOLDER", "RAFTY_DATA_DIR", "RAFTY_DATADIR", "RAFTY_DATA_PATH"),
@@ -117,7 +117,10 @@ public final class RaftEnvironment {
     return new RaftEnvironment(values, Stream.concat(empty, unknown(settings)).toList());
   }
 
-  /** These are only warnings, because an application may have variables of its own. Their values may be secrets. */
+  /**
+   * Returns a warning for each unknown variable. Unknown variables are not errors, because an application may have its
+   * own. The warnings omit the values, which may be secrets.
+   */
   private static Stream<String> unknown(Settings settings) {
     List<String> ofTheClusterManager = settings.allNames(OF_THE_CLUSTER_MANAGER);
     return settings.allNames(PREFIX).stream()

@@ -5,7 +5,10 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** A write has failed, and the disk has no space left. The message of the operating system depends on its language. */
+/**
+ * A write has failed because the disk has no space left. This type identifies that case, since the message of the
+ * operating system depends on its language.
+ */
 public final class DiskFullException extends IOException {
 
   private static final int MAX_CAUSES = 16;

@@ -27,7 +27,7 @@ public final class MissingReportCause extends RuntimeException {
     this.known = known;
   }
 
-  /** What the failure of a request for a report proves. */
+  /** Returns what a failed request for a report proves about the member. */
   public static Cause causeOf(Throwable failure) {
     return Stream.iterate(failure, Objects::nonNull, Throwable::getCause).limit(MAX_CAUSES)
       .flatMap(each -> each instanceof MissingReportCause missing ? Stream.of(missing.known) : Stream.empty())

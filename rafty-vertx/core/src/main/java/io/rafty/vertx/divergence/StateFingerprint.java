@@ -79,7 +79,7 @@ public record StateFingerprint(ChecksumHistory checksums, RefusedCommands refuse
       .put("branchIndex", label.index()).put("branch", Long.toHexString(label.id())).put("digests", recent);
   }
 
-  /** This fingerprint for a server with these schemas. */
+  /** Returns a copy of this fingerprint with the given identifier of the format of its digests. */
   public StateFingerprint withDigestFormat(String ids) {
     return new StateFingerprint(checksums, refused, label, digests, versions, ids);
   }

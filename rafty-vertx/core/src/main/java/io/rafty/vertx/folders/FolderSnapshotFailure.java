@@ -3,7 +3,10 @@ package io.rafty.vertx.folders;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 
-/** Becomes a {@code FolderSnapshotException}, which only the API's package can create, before a caller sees it. */
+/**
+ * An internal failure that is converted to a {@code FolderSnapshotException} before a caller sees it. Only the API's
+ * package can create that exception.
+ */
 public final class FolderSnapshotFailure extends RuntimeException {
 
   FolderSnapshotFailure(String message) {

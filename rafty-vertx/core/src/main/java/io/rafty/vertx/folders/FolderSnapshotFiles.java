@@ -47,7 +47,10 @@ public class FolderSnapshotFiles {
     Files.deleteIfExists(path);
   }
 
-  /** False if that cannot be determined; renaming a mount point then fails later. */
+  /**
+   * True if the folder is a mount point. Returns false if that cannot be determined; renaming a mount point then fails
+   * later.
+   */
   boolean isMountPoint(Path folder) {
     try {
       return folder.getParent() == null || !Files.getFileStore(folder).equals(Files.getFileStore(folder.getParent()));

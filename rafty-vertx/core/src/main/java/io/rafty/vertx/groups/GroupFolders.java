@@ -145,7 +145,10 @@ record GroupFolders(Path data) {
     return target;
   }
 
-  /** The journal may be on another volume than the folder, and the file may have the only copy of its entries. */
+  /**
+   * Copies a file into a folder, and syncs the copy. A rename would not do, since the journal may be on another volume.
+   * The sync is needed because the file may hold the only copy of its entries.
+   */
   private static void copyDurably(Path file, Path folder) throws IOException {
     Path copy = Files.copy(file, folder.resolve(nameOf(file)), StandardCopyOption.COPY_ATTRIBUTES);
     try (FileChannel channel = FileChannel.open(copy, StandardOpenOption.WRITE)) {

@@ -105,7 +105,10 @@ public record KeyFile(String name, Buffer content) {
       : " with the password in '" + password.name + "'") + " (" + why + ")", "check the file and its password");
   }
 
-  /** Java also trusts the certificate that belongs to a key. */
+  /**
+   * True if the store has a certificate; with {@code key}, only the certificate of a private key counts. Without
+   * {@code key}, such a certificate counts too, because Java also trusts it.
+   */
   private static boolean has(KeyStore store, boolean key) throws GeneralSecurityException {
     for (String alias : Collections.list(store.aliases())) {
       if (store.getCertificate(alias) != null && (!key || store.isKeyEntry(alias))) {

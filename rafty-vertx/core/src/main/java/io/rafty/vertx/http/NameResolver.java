@@ -76,7 +76,10 @@ public final class NameResolver {
     return settings.getProxyOptions() == null ? new Following(client, this) : client;
   }
 
-  /** Connections are pooled by address, so none is stale. */
+  /**
+   * A client that resolves the host name for each request. Connections are pooled by IP address, so a request never
+   * reuses a connection to a host's former address.
+   */
   private record Following(HttpClient client, NameResolver names) implements HttpClient {
 
     @Override
@@ -101,7 +104,7 @@ public final class NameResolver {
     }
     // time out before the caller's own timeout expires, because that timeout would hide the cause
     return ask(request.getHost(), host -> host.address(request.getConnectTimeout() / 4 * 3))
-      .map(address -> address.contains(":") ? "[" + address + "]" : address) // Vert.x also reads it as a URI's host
+      .map(address -> address.contains(":") ? "[" + address + "]" : address) // IPv6 needs brackets, as in a URI
       .map(host -> new RequestOptions(request).setServer(SocketAddress.inetSocketAddress(request.getPort(), host)));
   }
 

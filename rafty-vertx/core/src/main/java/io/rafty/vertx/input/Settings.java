@@ -33,7 +33,7 @@ public final class Settings {
   private Settings(Iterable<String> names, UnaryOperator<String> values) {
     for (String name : names) {
       String value = values.apply(name);
-      // a list of variables that are all missing leaves its commas
+      // commas alone count as empty: they remain when a list is built from variables that are all unset
       if (unquoted(value).matches("[\\s,]*")) {
         empty.add(WrittenText.visible(name));
       } else if (!SERVICE_LINK.matcher(name + "=" + value).matches()) {

@@ -45,7 +45,7 @@ public final class BulkTasks {
     return deferred.isEmpty();
   }
 
-  /** The time, for the running task. */
+  /** The current time for the running task, as of the last reading of the clock. */
   public long now() {
     return ended ? env.now() : work.now();
   }

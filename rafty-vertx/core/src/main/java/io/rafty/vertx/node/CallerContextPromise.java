@@ -41,7 +41,7 @@ public class CallerContextPromise<T> implements Completable<T> {
     end(result, failure);
   }
 
-  /** The context for whose task a result must wait; null if it is given at once. */
+  /** The context on which the result must be delivered, in a separate task; null if it is delivered at once. */
   protected final @Nullable Context caller() {
     return caller;
   }

@@ -18,9 +18,7 @@ final class LoopBudget {
    * messages of other servers.
    */
   static final long PASS_MILLIS = 10;
-  /**
-   * Work is noticeable, and starts the measuring of time, once it reaches the bytes of a pass divided by this value.
-   */
+  /** The time of a pass starts to be measured once its work reaches the byte budget of a pass divided by this value. */
   private static final int NOTICEABLE_DIVISOR = 8;
   private static final long NO_END = Long.MAX_VALUE;
 

@@ -20,7 +20,10 @@ public final class EventMemory {
 
   /** Enough for a few batches of commands, so that consumers and readers that keep up never notice a full share. */
   private static final long MINIMUM_BYTES = 256 << 10;
-  /** A few services on a large heap get this fraction of the share instead, so that their bursts still fit. */
+  /**
+   * With few services on a large heap, each service's minimum is the share divided by this value, so that bursts still
+   * fit.
+   */
   private static final int MINIMUM_DIVISOR = 16;
   /** Sizes are squared in this unit, so that their sum cannot overflow. */
   private static final int UNIT_BYTES = 1024;
@@ -63,7 +66,10 @@ public final class EventMemory {
     return backlog.get();
   }
 
-  /** The limit for all events or all backlogs, as seen by a service beside which the others have so many bytes. */
+  /**
+   * The limit for all events or all backlogs, as seen by one service. {@code otherBytes} is what the other services
+   * hold.
+   */
   public long limit(long otherBytes) {
     return otherBytes >= share || isHeapLow.getAsBoolean() ? share
       : share + Math.max(0, defaultQuota - stateBytes.getAsLong());
@@ -84,7 +90,10 @@ public final class EventMemory {
       : "fix the consumers whose backlogs take " + StateQuotaSizes.mebibytes(bytes) + " of the quota, ";
   }
 
-  /** What each service may keep however full a share of that size is. These minimums add up to half of that share. */
+  /**
+   * The bytes that each service may keep even if a share of this size is full. The minimums of all services add up to
+   * at most half of that share.
+   */
   public long minimum(long ofShare) {
     long most = Math.max(MINIMUM_BYTES, ofShare / MINIMUM_DIVISOR);
     return Math.max(1, Math.min(most, ofShare / 2 / Math.max(1, services.get())));
@@ -139,7 +148,7 @@ public final class EventMemory {
 
     /**
      * The bytes to which the service should reduce its events. Beyond the limit, the services with the most droppable
-     * events go first, so that a service that has become idle does not keep the share from the others.
+     * events drop events first, so that a service that has become idle does not keep the share from the others.
      */
     public long bytesToKeep() {
       long own = ownBacklog + ownDroppable;
@@ -149,7 +158,7 @@ public final class EventMemory {
         return own;
       }
       double allDroppable = (double) Math.max(1, droppable.get());
-      // the mean size of the services, in which each byte has the same weight: the largest service is never below it
+      // the mean size of the services, weighted by their sizes; the largest service is never below this level
       double level = (double) UNIT_BYTES * UNIT_BYTES * droppableSquares.get() / allDroppable;
       long fair = (long) (level * Math.max(0, 1 - excess / allDroppable));
       return Math.max(minimum(share), ownBacklog + Math.max(fair, ownDroppable - excess));

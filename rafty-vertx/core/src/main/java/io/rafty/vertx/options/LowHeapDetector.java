@@ -25,7 +25,10 @@ final class LowHeapDetector {
   private static final long CYCLE_COLLECTIONS = 4;
   private static final Verdict ENOUGH = new Verdict(false, 0, 0, false);
 
-  /** If {@code isAbove}, each check since that time and that collection has found the heap above the threshold. */
+  /**
+   * If {@code isAbove} is true, every check since the time {@code since} and the garbage collection
+   * {@code sinceCollection} has found the heap above the threshold.
+   */
   private record Verdict(boolean isAbove, long since, long sinceCollection, boolean isLow) {
   }
 

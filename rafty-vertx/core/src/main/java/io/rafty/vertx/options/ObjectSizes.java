@@ -3,7 +3,7 @@ package io.rafty.vertx.options;
 /** Estimates how many bytes of the heap objects take on a 64-bit JVM. */
 public final class ObjectSizes {
 
-  /** The bytes of a reference. HotSpot sets that property if references are compressed. */
+  /** The size of a reference in bytes. HotSpot sets the system property only if references are compressed. */
   public static final int REFERENCE = System.getProperty("java.vm.compressedOopsMode") == null ? 8 : 4;
 
   private static final int HEADER = 12;

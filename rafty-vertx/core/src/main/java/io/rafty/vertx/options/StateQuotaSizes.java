@@ -39,7 +39,7 @@ public final class StateQuotaSizes {
     return Math.min((long) (heap * RESERVE_SHARE), quota / 2);
   }
 
-  /** A size for a message. */
+  /** Formats a size for use in a message. */
   public static String mebibytes(long bytes) {
     return bytes < 1 << 20 ? bytes + " bytes" : (bytes >> 20) + " MiB";
   }

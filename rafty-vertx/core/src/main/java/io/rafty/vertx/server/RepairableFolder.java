@@ -158,7 +158,7 @@ public final class RepairableFolder implements DataFolderRepairOperations {
       .filter(Matcher::matches).mapToInt(found -> Integer.parseInt(found.group(1))).max().orElse(0));
   }
 
-  /** Where the snapshots go, relative to their folder. */
+  /** The quarantine folder for the snapshots, as a path relative to the snapshot folder. */
   private static String snapshotsAside(String aside, boolean up) {
     return up ? "../" + aside + "/" + SNAPSHOTS : aside;
   }

@@ -16,7 +16,7 @@ public interface LeaderExecutedStateMachine extends StateMachine {
   void attach();
 
   /**
-   * Whether a transaction of its own must run at that time, before the next command.
+   * True if the state machine must run a transaction of its own at that time, before the next command.
    *
    * @param arrivedAt the cluster time at which that command has arrived, so that new work cannot delay it forever
    */

@@ -31,7 +31,7 @@ public final class CachedHost {
   private final AtomicReference<String> origin = new AtomicReference<>("");
   private final List<NameLookup> open = new ArrayList<>();
   private final Set<Promise<String>> waiting = new LinkedHashSet<>();
-  /** The first address is in use. */
+  /** The known addresses of the host. New connections go to the first address. */
   private final List<String> addresses = new ArrayList<>();
   private Optional<Throwable> failure = Optional.empty();
   private long asked;

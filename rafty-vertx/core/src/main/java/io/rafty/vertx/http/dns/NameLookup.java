@@ -171,7 +171,7 @@ public final class NameLookup {
     List<String> more = List.of(options.isOptResourceEnabled() ? "edns0" : "",
       options.getSearchDomains() == null ? "" : "ndots:" + options.getNdots());
     boolean ownTimeout = ownServers || options.getQueryTimeout() != AddressResolverOptions.DEFAULT_QUERY_TIMEOUT;
-    // Netty would resolve the name of a server on the event loop
+    // unresolved name servers are dropped, because Netty would resolve their names on the event loop
     return new ResolvConf(ownServers ? options.getServers().stream().map(NameLookup::server)
       .filter(server -> !server.isUnresolved()).toList() : system.servers(),
       Objects.requireNonNullElse(options.getSearchDomains(), system.search()),
@@ -269,7 +269,8 @@ public final class NameLookup {
   }
 
   /**
-   * An error response is more useful than none. A non-authoritative NXDOMAIN is not final while another server fails.
+   * Chooses the more useful of two replies. An error response is more useful than no response. A non-authoritative
+   * NXDOMAIN is not final while another server fails.
    */
   private Reply better(Reply last, Reply next) {
     if (!next.addresses().isEmpty()) {

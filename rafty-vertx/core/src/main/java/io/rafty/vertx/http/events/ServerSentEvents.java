@@ -80,7 +80,10 @@ public final class ServerSentEvents {
     return !ending && !over.future().isComplete();
   }
 
-  /** Sets where further messages come from. It is asked whenever all others are sent, until it has none. */
+  /**
+   * Sets the source of further messages. Whenever all other messages are sent, the source is asked for the next
+   * message, until it has no more.
+   */
   public void pullFrom(Supplier<Optional<SharedMessage>> messages) {
     source = messages;
   }

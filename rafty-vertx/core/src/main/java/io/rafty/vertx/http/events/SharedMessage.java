@@ -22,7 +22,7 @@ public final class SharedMessage {
       + (name.isEmpty() ? "" : "event: " + name + "\n") + "data: ").appendBuffer(data).appendString("\n\n"));
   }
 
-  /** Sets the id after which the browser continues, without an event. */
+  /** A message without an event, which only sets the id after which the browser resumes when it reconnects. */
   public static SharedMessage position(String id) {
     return new SharedMessage(Buffer.buffer("id: " + id + "\n\n"));
   }

@@ -29,7 +29,7 @@ final class StreamMemory {
    * once.
    */
   private static final int PIECES = 1024;
-  /** The objects around a message, including its entry in {@link RecentEvents}. */
+  /** The heap that a message takes in addition to its bytes, including its entry in {@link RecentEvents}. */
   private static final int MESSAGE_OVERHEAD_BYTES = 160;
 
   private record Write(Reader reader, int bytes) {

@@ -55,7 +55,10 @@ final class ReconnectingStream implements ClientExchange.Owner {
     WRONG,
     /** It is a member of some group. Rejections for other groups must not cost that group its connection. */
     MEMBER,
-    /** Its name now resolves to another address. A member that was reached under another's name responds as itself. */
+    /**
+     * The server's name now resolves to another address. Responses cannot reveal that, because a member that was
+     * reached under another server's name responds like any member.
+     */
     MOVED
   }
 
@@ -204,7 +207,7 @@ final class ReconnectingStream implements ClientExchange.Owner {
     }
   }
 
-  /** An unused exchange needs no tick before its end. */
+  /** Returns the milliseconds until the next tick. An unused exchange needs no tick until it is due to be closed. */
   private long untilNextTick() {
     if (current != null && watched.size() == 1 && pause == 0 && current.isUnused() && current.silence() > 0) {
       return limits.unusedTimeout() - current.silence();
@@ -298,7 +301,7 @@ final class ReconnectingStream implements ClientExchange.Owner {
     } else if (isOfAMember(answer.result())) {
       learn(Server.MEMBER);
     }
-    // any server responds to a join request, so only its name can show that it is the wrong server
+    // any server responds to a join request, so only a new lookup of the name can show that this is the wrong server
     if (misrouted || answer.result() instanceof JoinResponse) {
       exchangeFactory.hasMoved(exchange)
         .onSuccess(moved -> learn(moved && exchange == current ? Server.MOVED : Server.UNKNOWN));

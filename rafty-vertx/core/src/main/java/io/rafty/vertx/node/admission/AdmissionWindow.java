@@ -143,7 +143,8 @@ final class AdmissionWindow {
     count(-1, bytes);
     if (end == End.COMPLETED) {
       completedCost += REQUEST_COST + bytes;
-      // a shorter latency would not change the window, so the clock need not be read
+      // once the lowest latency is this short, a still shorter latency would not change the window, so the clock is not
+      // read
       if (unqueuedMillis > shortQueue / 2) {
         unqueuedMillis = Math.min(unqueuedMillis, env.now() - Math.max(measuredSince, deadline - timeout));
       }
@@ -228,8 +229,8 @@ final class AdmissionWindow {
   }
 
   /**
-   * The time whose work an overloaded node admits. It must be longer than the latency of a request that meets no queue,
-   * or the window would shrink with each period.
+   * An overloaded node admits as much work as it can complete in this time. The time must be longer than the latency of
+   * a request that meets no queue, or the window would shrink with each period.
    */
   private long targetMillis() {
     return unqueuedMillis == UNKNOWN ? shortQueue

@@ -25,7 +25,7 @@ public final class SharedHeapBudgets {
   private final AtomicLong requests = new AtomicLong();
   private final AtomicLong entries = new AtomicLong();
 
-  /** Begins without groups. */
+  /** Creates the budgets of a server that has no groups yet. */
   public SharedHeapBudgets() {
   }
 

@@ -9,7 +9,7 @@ import java.util.TreeMap;
 /** The indexes and terms that a log must contain after the calls that were made so far. */
 final class ExpectedLogContents {
 
-  /** The term of the entries from an index on. */
+  /** Maps the index of an entry to the term that applies from that entry on. */
   private final TreeMap<Long, Long> terms = new TreeMap<>();
   private long baseIndex;
   private long lastIndex;

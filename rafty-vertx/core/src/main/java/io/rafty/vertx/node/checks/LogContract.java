@@ -94,7 +94,10 @@ final class LogContract {
     }
   }
 
-  /** A configuration may name an earlier incarnation. But a server never gives itself the incarnation 0. */
+  /**
+   * Checks that the log has kept the server's incarnation. Only a missing incarnation can be detected: a configuration
+   * may name an earlier incarnation, but a server never gives itself the incarnation 0.
+   */
   private static void checkIncarnation(ServerId self, Configuration configuration) {
     long listed = configuration.member(self.name()).map(Member::incarnation).orElse(0L);
     if (self.incarnation() == 0 && listed != 0) {

@@ -111,7 +111,7 @@ final class AdmissionQueue {
       : oldest().command.deadline() - Deadlines.marginMillis(context.options());
   }
 
-  /** Adds the commands to the batch that can go on now. */
+  /** Moves the commands that can proceed now from the queue to the batch. */
   private void release(long now) {
     if (size() == 0) {
       return;

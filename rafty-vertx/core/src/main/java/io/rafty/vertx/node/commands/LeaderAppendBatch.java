@@ -18,7 +18,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
-/** The commands that a leader puts into its log in one turn. Each is admitted or rejected behind those before it. */
+/**
+ * The commands that a leader appends to its log in one turn. Whether a command is admitted depends on the commands that
+ * precede it in the batch.
+ */
 public final class LeaderAppendBatch {
 
   private final NodeContext context;
@@ -31,7 +34,10 @@ public final class LeaderAppendBatch {
   private final StateQuota quota;
   private BooleanSupplier postponed = () -> false;
   private List<Envelope> admitted = List.of();
-  /** Callers may act on a rejection at once, so they get it when the log is in order again. */
+  /**
+   * The rejections, which are delivered only after the batch has ended, because a caller may react to a rejection at
+   * once.
+   */
   private List<Runnable> rejections = List.of();
   private long now;
   private long time;
@@ -87,7 +93,7 @@ public final class LeaderAppendBatch {
     return logBacklog.estimatedMillis(backlog());
   }
 
-  /** Checking and evaluating the commands. */
+  /** The time budget for checking and evaluating the commands. */
   public BulkWork work() {
     return work;
   }
@@ -126,7 +132,10 @@ public final class LeaderAppendBatch {
     rejections.add(() -> command.handler().fail(why));
   }
 
-  /** An earlier leader with a newer version may have accepted the same command, unless all its entries are applied. */
+  /**
+   * Returns the refusal of an invalid command. A refusal is final only once all entries of earlier leaders are applied,
+   * because an earlier leader with a newer version may have accepted the same command.
+   */
   private Optional<Answer> refusal(Envelope envelope) {
     if (postponed.getAsBoolean()) {
       throw new RejectedException(Reason.NO_LEADER, "the leader is still asking the members for their versions: retry"
@@ -150,7 +159,7 @@ public final class LeaderAppendBatch {
     waiting += LogEntry.OVERHEAD + envelope.length();
   }
 
-  /** Ends the batch. A caller may begin the next batch while it is rejected. */
+  /** Ends the batch, and then delivers the rejections. The handler of a rejection may already begin the next batch. */
   void propose() {
     if (!admitted.isEmpty()) {
       long last = core.propose(now, admitted) + admitted.size() - 1;

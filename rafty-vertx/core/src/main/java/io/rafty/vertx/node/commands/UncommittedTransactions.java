@@ -58,7 +58,10 @@ public final class UncommittedTransactions {
   private static final class Machine {
     private final LeaderExecutedStateMachine state;
     private final TransactionEntries entries;
-    /** True if a handler has run since the last discard. Before a repair, an earlier run of the node may have. */
+    /**
+     * True if a handler has run since the last discard. It starts as true, because a handler may have run before a
+     * repair restarted the node.
+     */
     private boolean isInUse = true;
     private int uncommitted;
     /** The index of its newest uncommitted transaction. */
@@ -87,7 +90,7 @@ public final class UncommittedTransactions {
   private @Nullable BulkWork batchWork;
   private long batchBegan;
   private int batchRejections;
-  /** When the last batch began that had no time for a command after the state machine's own work. */
+  /** The start time of the last batch in which the state machine's own work left no time for a command. */
   private long ownWorkLeftAt = Long.MIN_VALUE;
   private boolean lastWasOwnWork;
 

@@ -23,13 +23,16 @@ import java.util.function.Function;
  */
 public final class VoterQuotas {
 
-  /** No heap is too small for such a state. */
+  /** A state up to this size fits into any heap. */
   private static final long NEGLIGIBLE_BYTES = 1 << 20;
   /** Older figures are requested again, because a voter's usage or limit can change without this leader's commands. */
   private static final long MAX_AGE_MILLIS = 60_000;
   /** A full voter may have been restarted with a larger heap. */
   private static final long MAX_AGE_IF_FULL_MILLIS = 1000;
-  /** The other groups of a process grow too, so the voters are asked again when a part of the headroom is used. */
+  /**
+   * The voters are asked again each time that the headroom divided by this value has been used, because the other
+   * groups of their processes grow too.
+   */
   private static final int SURVEYS_PER_HEADROOM = 4;
 
   private final NodeContext context;
@@ -42,7 +45,7 @@ public final class VoterQuotas {
   private long surveyedTerm;
   private long surveyedAt;
   private long bytesAtSurvey;
-  /** The least headroom of any voter, with no, one and two reserves. */
+  /** The smallest headroom of any voter: without a reserve, with one reserve, and with two reserves. */
   private final long[] headrooms = {Long.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE};
   private String fullest = "";
   private long reserveOfFullest;

@@ -57,7 +57,10 @@ public record HostSettings(AtomicInteger busyLeaders, Optional<BooleanSupplier> 
     return new HostSettings(busyLeaders, idleLeaders, quiet, memory, folder, clusters);
   }
 
-  /** No cluster outside this process can know a node whose peers are all within it. */
+  /**
+   * Adapts these settings to the node's peers. If all peers are in this process, no cluster outside the process can
+   * know the node, so the node need not listen for such a cluster.
+   */
   HostSettings reaching(PeersProvider peers) {
     return peers instanceof InProcessPeers
       ? new HostSettings(busyLeaders, Optional.empty(), quiet, memory, folder, registeredClusters) : this;

@@ -161,7 +161,8 @@ final class NodeThreadInbox {
     instrumentation.span(kind).end(Map.of(), Optional.of(refusal));
     Context context = Vertx.currentContext();
     if (context == null) {
-      // not a promise of the node's context, whose handlers would be tasks for its event loop
+      // a promise of the node's context is not used, because each of its handlers would be a task for the node's event
+      // loop
       return Future.failedFuture(refusal);
     }
     // fail in a separate task, because a handler that submits the next request would overflow the stack

@@ -88,7 +88,10 @@ record StateMachineRequests(String name, LocalNode node, NodeThreadInbox inbox, 
     }), name, after, events);
   }
 
-  /** The most frequent request. A lambda would cost a call into the JVM until it is fully compiled. */
+  /**
+   * The most frequent request. It is a record, because creating a lambda costs a call into the JVM until the code is
+   * fully compiled.
+   */
   private record Command(String name, Buffer command) implements NodeThreadInbox.Work {
 
     @Override

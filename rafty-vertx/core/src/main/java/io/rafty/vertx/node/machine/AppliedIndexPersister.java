@@ -33,7 +33,10 @@ public final class AppliedIndexPersister implements NodeLoopParticipant {
     });
   }
 
-  /** Records the duration of a log write. On a slow disk, no mark is written while there are entries to write. */
+  /**
+   * Records the duration of a log write. After a slow write, storing the applied index is postponed, so that it does
+   * not delay the writes of entries.
+   */
   public void logWritten(long now, long millis) {
     if (millis > context.options().getHeartbeatInterval()) {
       nextWriteAt = now + context.callTimeout();

@@ -48,7 +48,10 @@ final class StateDigests {
     this.names = new ArrayList<>(machine.checksum().isPresent() ? machines.names() : List.of());
   }
 
-  /** Whether the state must be digested before this entry is applied. A replay of the log leaves most seconds out. */
+  /**
+   * True if the state must be digested before this entry is applied. While the log is being replayed, most of the
+   * periodic digests are skipped.
+   */
   boolean dueBefore(EncodedEntryRange run, long index) {
     return !names.isEmpty() && run.type() == EntryType.COMMAND
       && machine.timeOf(run, index) / period > machine.time() / period && possibleAt(index - 1)

@@ -38,7 +38,7 @@ public final class StateMachineLifecycle {
     try {
       env.execute(task);
     } catch (RejectedExecutionException closed) {
-      // Vert.x is closed, but a database must be closed, too
+      // Vert.x is closed, but the task must still run, so that a database gets closed
       task.run();
     }
   }

@@ -27,13 +27,13 @@ public interface StateMachineParticipant extends NodeLoopParticipant, Transactio
 
   /**
    * True while a later entry may show that this code has misread the stored data. The node then takes no digest, and
-   * only a snapshot that it cannot do without.
+   * takes a snapshot only if it is indispensable.
    */
   default boolean doubtsState() {
     return false;
   }
 
-  /** True if the node should take a snapshot only to skip an entry. */
+  /** True if the node should take no snapshot, unless it needs a snapshot to skip an entry. */
   default boolean objectsToSnapshots() {
     return false;
   }

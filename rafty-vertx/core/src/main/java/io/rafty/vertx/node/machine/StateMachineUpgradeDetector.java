@@ -137,7 +137,7 @@ final class StateMachineUpgradeDetector {
   private SortedMap<String, Integer> newVersions(List<UpgradeSurvey.Response> responses, boolean ignoresSilent) {
     SortedMap<String, Integer> versions = new TreeMap<>();
     for (String name : names) {
-      // the first configuration lists a witness as an ordinary voter
+      // witnesses are recognized by their reports, because the first configuration lists a witness as an ordinary voter
       int lowest = responses.stream()
         .filter(each -> each.report().map(report -> !report.witness()).orElse(!ignoresSilent))
         .mapToInt(each -> each.version(name)).reduce(machines.version(name), Math::min);

@@ -64,7 +64,7 @@ final class PeerFailureReporter {
     }
   }
 
-  /** The method works, or is no longer used. */
+  /** Clears the failures of a method, because it works again or is no longer used. */
   void ended(String method) {
     if (failing.remove(method) != null && failing.isEmpty()) {
       logged.clear();

@@ -167,7 +167,9 @@ public final class Peers implements NodeLoopParticipant {
     }
   }
 
-  /** A vote has no timeout of its own: it counts as long as its campaign lasts. */
+  /**
+   * Sends a vote request. It has no timeout of its own, because the response counts for as long as the campaign lasts.
+   */
   private void requestVote(Ready.SendVote vote) {
     context.ask(() -> peerCache.at(vote.address(), env.now()).requestVote(vote.message()), response -> {
       core.answered(env.now(), vote, response);
@@ -314,14 +316,20 @@ public final class Peers implements NodeLoopParticipant {
     return promise.future();
   }
 
-  /** A new server at the address of a dead leader is not the caller's mistake: an election will follow. */
+  /**
+   * Converts the failure of a forwarded request for its caller. If a server of another cluster has taken the address of
+   * a dead leader, the caller gets NO_LEADER, since that is not the caller's mistake and an election will follow.
+   */
   private static Throwable forCaller(String address, Throwable failure) {
     return failure instanceof RejectedException rejected && rejected.reason() == Reason.FOREIGN_CLUSTER
       ? new RejectedException(Reason.NO_LEADER, "the leader is no longer at " + address + ": retry a little later")
       : failure;
   }
 
-  /** A failed forward is an early sign that the leader is gone: followers of an idle leader notice that late. */
+  /**
+   * Tells the protocol that the leader may be gone. A failed forward is an early sign of that, whereas the timeout of
+   * an idle leader's followers expires late.
+   */
   public void suspectLeader() {
     if (core.suspect(env.now())) {
       context.wake();

@@ -58,7 +58,10 @@ record RestoreConflictCheck(String clusterId, String address, Stage stage, boole
       : Optional.empty();
   }
 
-  /** Only the cluster that the data came from is known to have all of it. Any other may come from an older backup. */
+  /**
+   * True if this server loses no data by giving way to the other cluster. Only the cluster that the data came from is
+   * known to have all of it. Any other cluster may come from an older backup.
+   */
   boolean losesNothingTo(String other) {
     return untouched && ClusterLineage.of(other, clusterId) == ClusterLineage.PREDECESSOR;
   }

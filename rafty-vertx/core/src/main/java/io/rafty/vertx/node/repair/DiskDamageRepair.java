@@ -44,7 +44,10 @@ public final class DiskDamageRepair implements NodeLoopParticipant {
   private Stage stage;
   /** The log is intact again when it is compacted up to this entry; 0 if it is intact. */
   private long damagedUpTo;
-  /** When the next snapshot is requested; never while the disk is intact, or while one is being taken. */
+  /**
+   * The time of the next snapshot request; {@code Long.MAX_VALUE} while the disk is intact, or a snapshot is being
+   * taken.
+   */
   private long nextAttempt = Long.MAX_VALUE;
   private boolean repairing;
   private boolean asking;

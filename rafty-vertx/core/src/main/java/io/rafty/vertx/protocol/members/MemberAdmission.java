@@ -100,7 +100,8 @@ final class MemberAdmission {
   }
 
   Ready.JoinReply reply(long call, Standing standing, List<String> peers) {
-    // After a recovery, the log may still list the members of the cluster from which this one was recovered.
+    // The configuration is sent with this server's cluster id, because after a recovery the log may still have the
+    // configuration of the old cluster.
     return new Ready.JoinReply(call, new JoinResponse(replica.self(), standing,
       standing == Standing.FRESH ? founding.offer() : replica.configuration().of(replica.clusterId()), replica.term(),
       replica.leaderAddress(), peers));

@@ -174,7 +174,7 @@ final class SingleNodeBootstrap {
       return false;
     }
     Configuration own = replica.configuration();
-    // an operator who recovers or restores a cluster has chosen it over the old one
+    // a recovered or restored cluster has no rivals, because its operator has chosen it over the old cluster
     return replica.fresh() ? seeds().stream().allMatch(seed -> Addresses.same(seed, options.getAddress()))
       : own.everybody().size() == 1 && own.removed().isEmpty() && replica.member(replica.self()).isPresent()
         && !replica.clusterId().contains(HardState.successorSuffix(""));

@@ -49,7 +49,7 @@ final class ZoneAwareVoters {
     return members.stream().filter(member -> !member.role().witnesses()).count();
   }
 
-  /** The first member is the leader, and stays first. */
+  /** Moves the witnesses to the end of the list. The first member is the leader, and stays first. */
   private static List<Member> witnessesLast(List<Member> bestFirst) {
     return Stream.concat(bestFirst.stream().limit(1),
       bestFirst.stream().skip(1).sorted(Comparator.comparing(member -> member.role().witnesses()))).toList();

@@ -44,7 +44,7 @@ public final class StaleDiskGuard {
     return request.term() != ledTerm && mayLead(request.lastLogIndex(), request.lastLogTerm());
   }
 
-  /** False if a log that ends like this lacks committed entries, which this server may have acknowledged. */
+  /** False if a log with this last index and term lacks committed entries, which this server may have acknowledged. */
   boolean mayLead(long lastIndex, long lastTerm) {
     return caughtUp || (lastIndex >= committedIndex && lastTerm >= committedTerm);
   }

@@ -164,7 +164,7 @@ class RandomRequestsTest implements Env {
     });
   }
 
-  /** Often nothing or all, as during a partition. */
+  /** Returns a random share. It is often 0 or 1, as during a partition. */
   private double share() {
     return List.of(0.0, 0.0, 0.1, 0.5, 1.0).get(random.nextInt(5));
   }

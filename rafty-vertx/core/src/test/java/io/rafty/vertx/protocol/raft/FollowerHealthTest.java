@@ -26,7 +26,7 @@ class FollowerHealthTest {
   private final HealthConditions conditions = new HealthConditions((kind, subject, detail, figure) ->
     events.add(kind + " " + subject + (detail.isEmpty() ? " ends" : figure > 0 ? " by " + figure : "")));
 
-  /** A command arrives every 100 ms. 'c' answers each message, but has stored only so much. */
+  /** Proposes a command every 100 ms. 'c' responds to each message, but stores entries only up to {@code index}. */
   private void cStoresUpTo(long index, long millis) {
     for (long passed = 0; passed < millis; passed += 100) {
       leader.propose(Buffer.buffer("x"));

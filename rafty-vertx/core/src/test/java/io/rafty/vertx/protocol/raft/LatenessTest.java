@@ -10,7 +10,10 @@ import io.vertx.core.buffer.Buffer;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Which waits a server's own lateness prolongs, and by how much. The timeouts are 500 to 1,000 ms. */
+/**
+ * Tests which waits are prolonged when a server's own thread is late, and by how much. The timeouts are 500 to 1,000
+ * ms.
+ */
 class LatenessTest {
 
   private static final List<String> VOTERS = List.of("a", "b", "c");

@@ -52,7 +52,7 @@ class LeadershipHandoverTest {
     done(call, "b");
   }
 
-  /** Only after an election timeout: until then, the target may still take over. */
+  /** The transfer fails only after an election timeout, because until then the target may still take over. */
   @Test
   void aTransferFailsIfThisServerRemainsTheLeader() {
     long call = handOver("b");
