@@ -70,7 +70,7 @@ public final class Depth {
     };
   }
 
-  /** The number in this system property, or else that of {@link #of(int, int)}. */
+  /** Returns the value of the system property, or the result of {@link #of(int, int)} if the property is not set. */
   public static int of(String property, int full, int inLongSearch) {
     return Integer.getInteger(property, of(full, inLongSearch));
   }

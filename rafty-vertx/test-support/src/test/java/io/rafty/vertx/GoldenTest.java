@@ -12,7 +12,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Recording creates golden files, and cannot change one. */
+/** Recording creates missing golden files, but never changes an existing file. */
 class GoldenTest {
 
   private static void check(Path file, boolean mayRecord, String bytes) throws IOException {
