@@ -20,7 +20,7 @@ public final class ClusteredStore {
 
     private String text;
 
-    /** For reading. */
+    /** The constructor for deserialization. */
     public Note() {
       this("");
     }

@@ -23,16 +23,28 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** No package leads back to itself. ArchUnit's slices can exempt a class, but not its one method {@code create}. */
+/**
+ * Forbids dependency cycles between packages. ArchUnit's slices are not used, because they can exempt only a whole
+ * class, and not just its method {@code create}.
+ */
 final class Circles extends ArchCondition<JavaClass> {
 
-  /** Released signatures name each other across these: RaftNode takes a Log, whose HardState has a Configuration. */
+  /**
+   * The API packages, whose released signatures refer to each other. For example, RaftNode takes a Log, whose HardState
+   * has a Configuration.
+   */
   private static final Predicate<String> API = names(".* .spi.* .message.*");
 
-  /** A released type cannot move into a child of its package, so they count as one. {@link Layers} orders them. */
+  /**
+   * Each of these packages counts as one package together with its subpackages, because a released type cannot move
+   * into a subpackage. {@link Layers} checks the order within them.
+   */
   private static final Pattern FAMILY = Pattern.compile("io\\.rafty\\.vertx\\.(http|log|shared|tool)(?=\\.)");
 
-  /** The uses that releases force. A released class cannot leave its package, nor can a default method go. */
+  /**
+   * The dependencies that compatibility makes unavoidable: a released class cannot leave its package, and a default
+   * method cannot be removed.
+   */
   private static final List<Forced> FORCED = List.of(
     // Classes, not interfaces, that assemble a server from parts which take the options and types beside them
     new Forced(".(RaftVerticle|RaftGroups)", ".(node|log|http|server|input|groups).."),

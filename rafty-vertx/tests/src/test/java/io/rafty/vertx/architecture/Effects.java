@@ -53,7 +53,7 @@ final class Effects {
     .should().accessTargetWhere(member(".*\\.afterNetwork\\(.*"))
     .as("only the budget of an event loop decides when work waits for the network");
 
-  /** The two exceptions only react to such a rejection. */
+  /** {@code Peers} and {@code RequestTable} are exempt, because they only react to a rejection for overload. */
   static final ArchRule OVERLOAD = noClasses()
     .that(named(".node..").and(not(named(".node.admission.* ..(Peers|RequestTable)"))))
     .should().accessTargetWhere(member(".*\\$Reason\\.OVERLOADED|.*\\.OverloadCause\\.LOAD"))

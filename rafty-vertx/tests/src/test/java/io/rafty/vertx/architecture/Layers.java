@@ -103,7 +103,10 @@ final class Layers {
     new Row(".testkit.*", BASE + ".sim.. .node..(Env|LocalNode) .log.(Disk|FileLog|FileSnapshots) "
       + ".http.(WireCodec|MessageKind) .transaction.* .service.loop.*"));
 
-  /** What single classes may use beyond the row of their package. Only these may use internals of Vert.x. */
+  /**
+   * The additional dependencies that individual classes may have beyond the row of their package. Only classes that are
+   * listed here may use internals of Vert.x.
+   */
   private static final List<Row> CLASSES = List.of(
     // they put the parts together
     new Row(".(RaftNode|RaftVerticle|RaftGroups) .cluster.internal.HttpHost", PARTS),

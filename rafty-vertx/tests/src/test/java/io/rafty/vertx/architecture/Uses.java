@@ -19,12 +19,12 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The words in which the rules say who uses what. */
+/** Predicates and conditions with which the architecture rules say which classes may use which. */
 final class Uses {
 
   static final String ROOT = "io.rafty.vertx";
 
-  /** Leaves out what the compiler names by itself for lambdas and records. */
+  /** Matches class names in a class file, except those that the compiler adds for lambdas and records. */
   private static final Pattern NAME_IN_FILE = Pattern.compile(
     "(?!java/lang/(invoke|runtime)/)(javax?|io|org|com|net|jdk|sun|picocli)/([a-z]\\w*/)*[A-Z][\\w$]*");
 
@@ -32,8 +32,8 @@ final class Uses {
   }
 
   /**
-   * Matches names of classes, and of those nested in them. Blanks separate the patterns. One that begins with a dot
-   * is below {@link #ROOT}; {@code ..} is any number of packages, and {@code *} any part of a name.
+   * Matches names of classes, and of those nested in them. Blanks separate the patterns. A pattern that begins with a
+   * dot is below {@link #ROOT}; {@code ..} is any number of packages, and {@code *} any part of a name.
    */
   static Predicate<String> names(String patterns) {
     return Pattern.compile(Stream.of(patterns.split(" "))
@@ -73,7 +73,7 @@ final class Uses {
     };
   }
 
-  /** The name of each class that this one uses, and where it does. */
+  /** Maps the name of each class that {@code user} uses to a description of that use. */
   private static Map<String, String> of(JavaClass user) {
     Map<String, String> used = new TreeMap<>();
     hidden(user).forEach(name -> used.put(name, "Class <" + user.getName() + "> names <" + name + ">"));

@@ -5,15 +5,16 @@ import static io.rafty.vertx.cluster.Fleet.NODE_TIMEOUT;
 import java.util.List;
 
 /**
- * A node is cut off, and reaches the others for some milliseconds now and then. Each proof of its majority puts its
- * isolation off, so it must also end the lookups that began before it.
+ * A node is cut off, and reaches the other nodes for a few milliseconds now and then. Each confirmation of its quorum
+ * postpones the moment at which it counts as isolated. So each confirmation must also complete the lookups that began
+ * before it.
  */
 public final class BriefMajority {
 
   private BriefMajority() {
   }
 
-  /** Throws the violation of a guarantee, if there is one. */
+  /** Runs a seed, and throws if a guarantee is violated. */
   public static void play(long seed) {
     Fleet fleet = new Fleet(seed);
     fleet.data.unusedUntil(Long.MAX_VALUE);

@@ -265,7 +265,7 @@ class DeclareDeadTest {
     List<SimNode> three = clusterOf(3);
     long counted = count(three.get(0));
 
-    // the second time, the folders are older than the processes that have died
+    // in the second round, the folders were created by earlier processes than those that are killed
     for (int round = 0; round < 2; round++) {
       List<SimNode> moved = fleet.nodes().subList(1, 3);
       moved.forEach(fleet::kill);

@@ -9,12 +9,12 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Shared data that goes on twice, because an operator declares running nodes dead. It has a judge of its own:
- * {@link LocksAndCounters} would rightly object that data goes on without a majority.
+ * A fork of the shared data, caused by an operator who declares running nodes dead. This class has its own checks,
+ * since {@link LocksAndCounters} would rightly object that the data is served without a majority.
  */
 final class Fork {
 
-  /** The nodes that are cut off, and take the others for gone. */
+  /** The nodes that are cut off, and wrongly believe that the other nodes are dead. */
   final List<SimNode> mistaken = new ArrayList<>();
   final List<SimNode> others = new ArrayList<>();
 

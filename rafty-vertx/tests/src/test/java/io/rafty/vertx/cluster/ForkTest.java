@@ -11,7 +11,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** An operator declares running nodes dead, so the data goes on twice. No side may lose what it has acknowledged. */
+/** An operator declares running nodes dead, so the shared data forks. Neither side may lose an acknowledged write. */
 @Simulated
 class ForkTest {
 

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** When simulated nodes that find no cluster found one. */
+/** Tests when simulated nodes that find no cluster bootstrap a new cluster. */
 @Simulated
 class FoundingTest {
 

@@ -222,7 +222,7 @@ public final class InProcessManagers implements AutoCloseable {
 
     @Override
     public void registrationsChanged(String address, List<RegistrationInfo> all) {
-      // none are wanted
+      // the tests need no updates of registrations
     }
   }
 }

@@ -7,16 +7,17 @@ import io.vertx.core.Future;
 import java.util.List;
 
 /**
- * A node stands still twice, and must keep its cluster. After the first time it lacks a proof of its majority, so it
- * begins a roll call. It has the proof again when it answers itself, and so names a leader. A silent address keeps the
- * roll call open until after the second time, when the proof is too old again, and that answer is the only one.
+ * A node is paused twice, and must keep its cluster. After the first pause, its quorum is unconfirmed, so it begins a
+ * roll call. By the time it responds to its own roll call, the quorum is confirmed again, so the response names a
+ * leader. A silent address keeps the roll call open until after the second pause. The confirmation is then outdated
+ * again, and the node's own response is the only response.
  */
 public final class InterruptedRollCall {
 
   private InterruptedRollCall() {
   }
 
-  /** Throws the violation of a guarantee, if there is one. */
+  /** Runs a seed, and throws if a guarantee is violated. */
   public static void play(long seed) {
     Fleet fleet = new Fleet(seed);
     SimNode node = fleet.start(1).get(0);

@@ -7,7 +7,10 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 
-/** Declares nodes dead. It acts by itself only after a death that allows the cluster to wait for an operator. */
+/**
+ * A simulated operator, who declares nodes dead. The operator acts unprompted only after a node's death that allows the
+ * cluster to wait for an operator.
+ */
 final class Operator {
 
   private static final long REACTION_MILLIS = 4 * Fleet.NODE_TIMEOUT;
@@ -22,12 +25,15 @@ final class Operator {
     this.fleet = fleet;
   }
 
-  /** Lasts until the cluster is healthy again. */
+  /** Puts the operator on call until the cluster is healthy again. */
   void mayBeNeeded() {
     onCall = true;
   }
 
-  /** The same, but only for {@link Voters#lackConfirmedQuorum}, which a death can cause together with a partition. */
+  /**
+   * Like {@link #mayBeNeeded}, but the operator acts only if {@link Voters#lackConfirmedQuorum} holds. A node's death
+   * together with a partition can cause that.
+   */
   void mayBeNeededWithoutQuorum() {
     onCallWithoutQuorum = true;
   }

@@ -73,12 +73,15 @@ final class Partitions {
     }
   }
 
-  /** The cut comes while these nodes are closing. They may still admit new nodes behind it. */
+  /**
+   * Closes all nodes of one side, and starts the partition while they are closing. They may still admit new nodes on
+   * their side.
+   */
   private void closeOneSide() {
     boolean side = fleet.random.nextBoolean();
     List<SimNode> closing = side(side);
     closing.forEach(node -> ended = Ordeal.mayDie(fleet, node));
-    // one at a time, they would leave a majority
+    // mayDie judges each node alone, so it misses that closing all of them may lose the majority
     fleet.data.mayLoseLastWrites(closing.get(0));
     fleet.operator.mayBeNeeded();
     closing.forEach(SimNode::leave);
@@ -140,7 +143,7 @@ final class Partitions {
     }
   }
 
-  /** Behind a cut, closing may be dying. */
+  /** Closes or kills a node, if that is allowed. During a partition, closing can have the same effect as dying. */
   private boolean end(SimNode node, boolean closes) {
     if (!mayGo(node) || fleet.staying().stream().noneMatch(other -> other != node && other.joined())) {
       return false;

@@ -43,7 +43,7 @@ final class RestartsInTurn {
     fleet.isolate(side);
     for (SimNode old : restarted) {
       fleet.run(Ordeal.moment(fleet, 20_000));
-      // Behind a cut, closing may be dying.
+      // During a partition, closing a node can have the same effect as killing it.
       Ordeal.mayDie(fleet, old);
       SimNode next = restart(old);
       fleet.runUntil(fleet.random.nextInt(40_000), next::ready);

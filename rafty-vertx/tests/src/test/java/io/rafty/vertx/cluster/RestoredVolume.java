@@ -37,7 +37,9 @@ final class RestoredVolume {
   private Optional<JobAcrossFork> job = Optional.empty();
   private int writes;
 
-  /** Returns when both sides serve. The side with the copy lacks exactly that one vote. */
+  /**
+   * Creates the fork, and returns when both sides serve. The side with the copy has a quorum only with the copy's vote.
+   */
   RestoredVolume(Fleet fleet, int size) {
     this(fleet, size, () -> fleet.some(size / 2));
   }
@@ -102,7 +104,8 @@ final class RestoredVolume {
         boolean spare = volume.canSpareOriginal();
         fleet.kill(volume.original);
         volume.restartSome(volume.withOriginal);
-        // Until its leader has stepped down, that side wins, and then waits for its node as any cluster would.
+        // The side of the original wins as long as its leader has not stepped down. It then waits for the killed node,
+        // as any cluster would.
         fleet.run(NODE_TIMEOUT);
         boolean led = Voters.states(DataGroup.NAME, volume.withOriginal.nodes.stream().filter(SimNode::alive).toList())
           .stream().anyMatch(NodeState::isLeader);
@@ -200,7 +203,10 @@ final class RestoredVolume {
     return winner;
   }
 
-  /** Each write was in the folders of a majority, which is every folder of such a small side. */
+  /**
+   * Checks that every folder of the losing side still has that side's writes. Each write was stored by a majority, and
+   * such a small side needs all of its folders for a majority.
+   */
   private void checkKept(Side loser) {
     loser.nodes.forEach(node -> loser.keys.forEach(key -> fleet.check(
       FolderCopy.contains(fleet.folder(node.address), key), Guarantee.ONE_FOLDER,

@@ -285,7 +285,8 @@ class WrongClockTest {
           start(victim);
         }
         default -> {
-          // A clock that jumps as its node is cut off cannot be told from a suspended machine's, which is right.
+          // Wait before the partition: if a node's clock jumps just as the node is cut off, that looks like a suspended
+          // machine, whose clock is right.
           fleet.run(NODE_TIMEOUT);
           fleet.isolate(List.of(node(victim)));
           fleet.run(fleet.random.nextLong(4 * NODE_TIMEOUT));

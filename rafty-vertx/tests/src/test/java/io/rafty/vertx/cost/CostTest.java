@@ -14,7 +14,10 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Holds the counted costs against their table. {@code -Drafty.cost.lower=true} writes the lower ones into it. */
+/**
+ * Compares the counted costs with their table. {@code -Drafty.cost.lower=true} writes costs that have fallen into the
+ * table.
+ */
 class CostTest {
 
   private static final Path TABLE = SourceFile.root().resolve("rafty-vertx/tests/src/test/resources/costs.md");
@@ -61,8 +64,8 @@ class CostTest {
   }
 
   /**
-   * In a JVM of its own, whose flags decide what is allocated: the second compiler would remove some objects, at a time
-   * that differs from run to run.
+   * Counts the costs in a separate JVM, because JVM flags affect what is allocated. The C2 compiler is off, since it
+   * would eliminate some allocations, starting at a time that differs from run to run.
    */
   private static List<Cost> count() throws IOException, InterruptedException {
     Process program = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-Xmx1g",

@@ -14,7 +14,10 @@ import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 
-/** Servers with the same groups, on even links and disks, without faults or judges. They lead the groups in turn. */
+/**
+ * Servers that host the same groups, with constant link and disk latencies, and without faults or invariant checks. The
+ * leaders of the groups are spread evenly over the servers.
+ */
 final class CountedCluster {
 
   private static final long LINK_MICROS = 100;
@@ -60,7 +63,10 @@ final class CountedCluster {
     }
   }
 
-  /** The cost of a command, while callers keep so many in flight. Half as many go before, to fill all caches. */
+  /**
+   * Returns the cost of one command, measured over {@code count} commands with {@code inFlight} of them in flight. A
+   * warm-up of half that count fills all caches first.
+   */
   Cost commands(String what, int inFlight, int count) {
     long began = answered;
     sending = true;

@@ -21,7 +21,10 @@ final class ReadGuarantees {
   private final Life life;
   /** For each read, the highest index that any server had applied when the read arrived. */
   private final List<Long> appliedBefore = new ArrayList<>();
-  /** For each server, the last read after whose arrival it has accepted a message of this process as the leader. */
+  /**
+   * For each server, the latest read for which it has confirmed this process as the leader. A server confirms a read by
+   * accepting a message from this leader after the read has arrived.
+   */
   private final Map<ServerId, Integer> confirmed = new TreeMap<>(Comparator.comparing(ServerId::toString));
 
   ReadGuarantees(Life life) {

@@ -51,7 +51,7 @@ final class GroupLives {
     random = cluster.world().split("lives");
     ids = IntStream.rangeClosed(1, servers).mapToObj(Integer::toString).toList();
     for (String id : ids) {
-      // the invariants of the paper speak of one log
+      // the invariants of the Raft paper assume a single log, but this group may be created several times
       cluster.add(id, ids.stream().map(each -> each + PATH).toList()).changedCluster();
       registers.put(id, new GroupRegistry());
       cluster.server(id).registry(() -> registers.get(id).living(GROUP));
@@ -174,7 +174,7 @@ final class GroupLives {
     }
   }
 
-  /** Waits until the leader has so many voters, and so many servers have applied its log. */
+  /** Waits until the leader has {@code voters} voters, and {@code running} servers have applied its whole log. */
   void awaitVoters(int voters, int running) {
     runUntil(() -> cluster.leader().map(SimServer::state).filter(leader -> leader.commitIndex() == leader.lastIndex()
       && leader.configuration().voters().size() == voters && cluster.servers().stream().filter(each -> each.running()

@@ -6,7 +6,7 @@ import io.rafty.vertx.http.link.PendingRequestOrdering;
 import io.rafty.vertx.http.wire.Frames;
 import io.vertx.core.Future;
 
-/** Lets a simulated peer decide by the rule of real ones which requests take the bypass. */
+/** Lets a simulated peer decide which requests overtake others, by the same rule as a real peer. */
 public final class Overtaking {
 
   private final PendingRequestOrdering backlog = new PendingRequestOrdering();

@@ -39,8 +39,9 @@ import jdk.jfr.consumer.RecordedEvent;
 import jdk.jfr.consumer.RecordingFile;
 
 /**
- * Judges the stores on a real file system, by the calls that the JDK's flight recorder sees. Whenever a store reports
- * something durable, each file that it wrote must have been synced since, and each folder in which it made a name.
+ * Checks the stores on a real file system, using the calls that the JDK's flight recorder sees. Whenever a store
+ * reports something as durable, it must have synced each file that it wrote, and each folder in which it created or
+ * renamed a file.
  */
 public final class SyncedFolders implements Consumer<Path> {
 
@@ -123,7 +124,10 @@ public final class SyncedFolders implements Consumer<Path> {
     durable("a restored folder", ChunkSource.ofFolder(vertx, source).toFolder(vertx, data.resolve("restored/db")));
   }
 
-  /** The sync of the marker puts this moment among the recorded calls. */
+  /**
+   * Waits until the store reports something as durable. Then syncs a marker file, so that this moment appears among the
+   * recorded calls.
+   */
   private void durable(String what, Future<?> promise) throws IOException {
     await(promise);
     try (FileChannel file = FileChannel.open(marker); Stream<Path> names = Files.walk(data)) {

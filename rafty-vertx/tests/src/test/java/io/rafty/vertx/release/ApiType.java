@@ -34,7 +34,9 @@ final class ApiType {
 
   private static final String ROOT = "io.rafty.vertx.";
 
-  /** Names a type of an internal package. Of these, {@code Env} is a parameter of {@code RaftSharedData.create}. */
+  /**
+   * Matches the types of internal packages, except {@code Env}, which is a parameter of {@code RaftSharedData.create}.
+   */
   private static final Pattern INTERNAL = Pattern.compile(
     "io\\.rafty\\.vertx\\.(?!node\\.Env(?![\\w.]))"
       + "(protocol|node|conditions|session|divergence|entries|folders|guard|server|options|quorum|sim|groups"
@@ -118,7 +120,7 @@ final class ApiType {
       .collect(Collectors.joining(", ", "(", ")")));
   }
 
-  /** With their ordinals, which go to the wire and the disk. */
+  /** Adds the constants of an enum with their ordinals, since ordinals are sent over the network and stored on disk. */
   private void addConstants(TypeElement type) {
     List<? extends Element> constants = type.getEnclosedElements().stream()
       .filter(member -> member.getKind() == ElementKind.ENUM_CONSTANT).toList();
@@ -132,7 +134,9 @@ final class ApiType {
     return has(type, Modifier.SEALED) && type.getKind() != ElementKind.ENUM;
   }
 
-  /** Hidden subtypes count too, and those below them: a {@code switch} must cover them all. */
+  /**
+   * Returns the permitted subtypes recursively, including hidden subtypes, since a {@code switch} must cover them all.
+   */
   private static Stream<TypeElement> subtypes(Types types, TypeElement type) {
     return type.getPermittedSubclasses().stream().map(each -> (TypeElement) types.asElement(each))
       .flatMap(each -> Stream.concat(Stream.of(each), isSealed(each) ? subtypes(types, each) : Stream.empty()));
@@ -176,7 +180,7 @@ final class ApiType {
       .collect(Collectors.joining(", ", "<", ">"));
   }
 
-  /** All that a program can name, except those that every record or enum has. */
+  /** Returns all supertypes that a program can name, except {@code Object}, {@code Record} and {@code Enum}. */
   private static Stream<TypeMirror> supertypes(Types types, TypeMirror type) {
     return types.directSupertypes(type).stream()
       .filter(each -> !each.toString().matches("java\\.lang\\.(Object|Record|Enum<.*)"))

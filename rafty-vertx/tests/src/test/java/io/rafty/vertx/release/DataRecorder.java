@@ -25,10 +25,10 @@ import java.util.stream.Stream;
  */
 record DataRecorder(String release, Path scratch) {
 
-  /** Only names: nothing listens there. */
+  /** The ports serve only as names of the servers. Nothing listens on them. */
   private static final List<Integer> PORTS = List.of(1, 2, 3);
 
-  /** Writes those that the release does not have yet. */
+  /** Records the fixtures that the release does not have yet. */
   void recordMissing() throws IOException {
     List<String> present = Fixtures.of(release);
     if (!present.contains("kv")) {

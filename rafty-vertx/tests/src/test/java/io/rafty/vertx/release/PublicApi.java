@@ -53,7 +53,7 @@ record PublicApi(SortedMap<String, ApiType> types) {
       Stream.of(System.getProperty("java.class.path"))).collect(Collectors.joining(File.pathSeparator));
     JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
     try (StandardJavaFileManager files = compiler.getStandardFileManager(null, null, null)) {
-      // With a release, the supertypes in the JDK are the same on every version of Java.
+      // With --release, the supertypes from the JDK are the same on every version of Java.
       JavacTask task = (JavacTask) compiler.getTask(null, files, null,
         List.of("--release", "17", "-proc:none", "-classpath", classPath), null, null);
       PublicApi api = new PublicApi(new TreeMap<>());

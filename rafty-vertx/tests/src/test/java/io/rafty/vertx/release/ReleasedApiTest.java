@@ -34,8 +34,8 @@ class ReleasedApiTest {
   private static final String LISTING = "api.txt";
 
   /**
-   * Their types are closed by the listing of 590f2758, which has all of them. So the cases that 590f2758 has added are
-   * the only exceptions.
+   * The releases whose enums and sealed types are not checked for new cases. The listing of 590f2758 has all of their
+   * types, and is checked, so the only new cases allowed are those that 590f2758 has added.
    */
   private static final List<String> BEFORE_TYPES_WERE_CLOSED = List.of("af37554", "2da5714d");
 
@@ -46,7 +46,7 @@ class ReleasedApiTest {
     now = PublicApi.of(artifacts());
   }
 
-  /** The first ones are named, so that a missing listing fails. */
+  /** Returns all releases. The known releases are named here, so that the test fails if a listing is missing. */
   static Stream<String> releases() throws IOException {
     return Stream.concat(Stream.of("af37554", "2da5714d", "590f2758", "fdcaaf62", "4a9f3a35", "080440d2"),
       foldersWith(RELEASES, LISTING).stream().map(folder -> folder.getFileName().toString())).distinct();

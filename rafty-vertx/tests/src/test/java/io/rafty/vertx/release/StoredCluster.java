@@ -85,7 +85,7 @@ final class StoredCluster implements AutoCloseable {
   /** Servers of groups tell each other of deletions only over HTTP, so that fixture needs real ports as well. */
   private final List<Integer> realPorts;
 
-  /** No server runs yet. Theirs are the folders 1, 2 and so on in that folder. */
+  /** Creates the cluster without starting a server. The servers use the subfolders 1, 2 and so on of {@code folder}. */
   StoredCluster(String fixture, Path folder, JsonArray ports) throws IOException {
     this.fixture = fixture;
     this.folder = folder;
@@ -93,7 +93,7 @@ final class StoredCluster implements AutoCloseable {
     this.realPorts = fixture.equals("deleted-group") ? FreePorts.take(ports.size()) : List.of();
   }
 
-  /** The same for a deployment of the fixture "warehouse". */
+  /** Creates the cluster for a deployment of the fixture "warehouse", without starting a server. */
   StoredCluster(Warehouse deployment, Path folder, JsonArray ports) throws IOException {
     this("warehouse", folder, ports);
     this.application = deployment::verticle;
@@ -114,7 +114,7 @@ final class StoredCluster implements AutoCloseable {
 
   void startNextServer() {
     String id = String.valueOf(size() + 1);
-    // Short times, because every start waits for an election; what a slow machine then rejects is asked again.
+    // Timeouts are short because every start waits for an election. Requests that a slow machine rejects are retried.
     RaftOptions options = new RaftOptions().setNodeId(id).setHost(HOST).setPort(0)
       .setAddress(addresses.get(size())).setDataFolder(folder.resolve(id).toString())
       .setZone(WITH_ZONES.contains(fixture) ? "zone-" + id : "").setReadReplica(size() >= VOTERS)
@@ -301,7 +301,7 @@ final class StoredCluster implements AutoCloseable {
     }
   }
 
-  /** Sends a request until it is not rejected for the moment. */
+  /** Sends a request, and retries it while it is rejected temporarily. */
   HttpResponse<Buffer> ask(int server, HttpMethod method, String path, Buffer body, Map<String, String> headers) {
     HttpRequest<Buffer> request = web.request(method, port(server), HOST, path);
     headers.forEach(request::putHeader);

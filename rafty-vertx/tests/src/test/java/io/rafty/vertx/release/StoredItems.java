@@ -22,7 +22,7 @@ final class StoredItems {
   private final List<RaftSharedData> servers;
   private final JsonObject contents;
 
-  /** The contents are as a fixture has them; each write through this object changes them. */
+  /** {@code contents} is the expected data, in the format of a fixture. Each write through this object updates it. */
   StoredItems(StoredCluster cluster, JsonObject contents) {
     this.servers = IntStream.range(0, cluster.size()).mapToObj(cluster::sharedData).toList();
     this.contents = contents;

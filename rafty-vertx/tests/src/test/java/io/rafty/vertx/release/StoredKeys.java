@@ -19,7 +19,7 @@ import java.util.Map;
  * A key-value store, with what it has acknowledged: keys with their etags, deletions, and idempotency keys.
  *
  * @param prefix   the path of its routes
- * @param contents as a fixture has them; each write through this object changes them
+ * @param contents the expected data, in the format of a fixture. Each write through this object updates it
  */
 record StoredKeys(StoredCluster cluster, String prefix, JsonObject contents) {
 

@@ -26,11 +26,14 @@ import java.util.concurrent.CopyOnWriteArrayList;
  * The service {@link Lending}, with what it has acknowledged: its state, its events, the answers to commands with an
  * idempotency key, and the loans whose timers are about to fire.
  *
- * @param contents as a fixture has them; each write through this object changes them
+ * @param contents the expected data, in the format of a fixture. Each write through this object updates it
  */
 record StoredLoans(StoredCluster cluster, JsonObject contents) {
 
-  /** Long enough to record a fixture. Every test that opens the fixture waits for the rest of it. */
+  /**
+   * The delay of a timer that must not fire while a fixture is recorded. Every test that opens the fixture waits for
+   * the rest of this delay.
+   */
   private static final Duration SOON = Duration.ofSeconds(3);
   private static final Duration NEVER = Duration.ofDays(36_500);
   private static final Lending.All ALL = new Lending.All();
@@ -41,7 +44,7 @@ record StoredLoans(StoredCluster cluster, JsonObject contents) {
     return loans;
   }
 
-  /** Adds books, a loan that stays, a refused one, one whose timer is cancelled, and one that expires soon. */
+  /** Adds books and four loans: one stays, one is refused, one has its timer cancelled, and one expires soon. */
   void fill(String part) {
     UUID tag = new UUID(1, 2);
     Instant seen = Instant.parse("1969-12-31T23:59:59.000000001Z");

@@ -56,7 +56,9 @@ public record StoredObjects(InProcessManagers.Node node) {
     await(node.counter("both").addAndGet(21));
   }
 
-  /** Lets the log grow, and the state only once. */
+  /**
+   * Overwrites one key with a large value, so that each call grows the log, but only the first call grows the state.
+   */
   void writeBulk() {
     await(node.map("bulk").put("zeros", new byte[250_000]));
   }

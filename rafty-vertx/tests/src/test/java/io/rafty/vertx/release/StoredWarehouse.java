@@ -29,14 +29,17 @@ import java.util.stream.LongStream;
  * A deployment of {@link Warehouse}, with what the service has acknowledged: its state, its events, its last id, the
  * responses to requests with an idempotency key, and the holds whose timers are about to fire.
  *
- * @param contents as a fixture has them; each write through this object changes them
+ * @param contents the expected data, in the format of a fixture. Each write through this object updates it
  */
 record StoredWarehouse(StoredCluster cluster, Warehouse deployment, JsonObject contents) {
 
   /** The consumer's position in a fixture: it has handled the two events of the first call of {@link #fill}. */
   static final int RECORDED_POSITION = 2;
 
-  /** Long enough to record a fixture. Every test that opens the fixture waits for the rest of it. */
+  /**
+   * The delay of a timer that must not fire while a fixture is recorded. Every test that opens the fixture waits for
+   * the rest of this delay.
+   */
   private static final String SOON = "PT10S";
   private static final String NEVER = "P3650D";
   private static final String ITEM = """

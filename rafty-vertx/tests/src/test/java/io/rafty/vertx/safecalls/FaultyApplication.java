@@ -27,7 +27,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** All code that an application gives to the node of one server. One method of it misbehaves while this is armed. */
+/**
+ * All code that an application gives to the node of one server. While this object is armed, one method of that code
+ * misbehaves.
+ */
 final class FaultyApplication implements Plant, Nodes {
 
   static final String SERVER = "1";
@@ -92,7 +95,10 @@ final class FaultyApplication implements Plant, Nodes {
     }
   }
 
-  /** Only a state machine with a version is told that all have reached it. */
+  /**
+   * Gives the machine a version if {@code versionReached} is under test, since a node calls that method only on a state
+   * machine with a version.
+   */
   private StateMachine versioned(StateMachine machine) {
     if (!method.equals("versionReached")) {
       return machine;

@@ -38,7 +38,10 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("full")
 class FaultyApplicationTest {
 
-  /** A node calls these only through another method, or only for an application or a service that causes it. */
+  /**
+   * The methods that are not tested. A node calls them only through another method, or only for applications and
+   * services that use the corresponding feature.
+   */
   private static final Set<String> UNCALLED = Set.of("DiskStateMachine.open", "ChunkSource.forEach",
     "ChunkSource.forEachWhile", "ChunkSource.toFolder", "Codec.encode", "Codec.decode",
     "RaftMeasurements.handlerFailed", "RaftMeasurements.writeDiscarded", "RaftMeasurements.consumerLag",
@@ -137,7 +140,7 @@ class FaultyApplicationTest {
     }
     cluster.run(12_000);
     if (!started.isComplete()) {
-      // a start looks for overdue calls every ten seconds
+      // a starting node checks for overdue calls only every ten seconds
       cluster.run(10_000);
     }
     assertTrue(waitsRightly || started.isComplete(), "the start does not end");

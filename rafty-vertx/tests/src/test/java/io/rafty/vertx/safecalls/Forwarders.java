@@ -12,7 +12,7 @@ import org.objectweb.asm.Opcodes;
 import org.objectweb.asm.Type;
 import org.objectweb.asm.commons.GeneratorAdapter;
 
-/** Proxies that let every exception pass, as Kotlin does. Those of the JDK would wrap a checked one. */
+/** Proxies that let every exception pass, as Kotlin code does. The JDK's proxies would wrap a checked exception. */
 final class Forwarders {
 
   /** The base of the generated classes. */

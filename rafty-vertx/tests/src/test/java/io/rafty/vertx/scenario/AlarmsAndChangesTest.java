@@ -33,7 +33,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The leader brings the time when a state machine needs it, and every server streams the events. */
+/** The leader advances the cluster time when a state machine's alarm is due, and every server streams the events. */
 @Simulated
 @SuppressWarnings("deprecation") // Service.of is released
 class AlarmsAndChangesTest {

@@ -81,7 +81,7 @@ class BatchResultsTest {
 
   @Test
   void resultsWithoutRoomAreWithheldAndTheReplicasStillAgree() {
-    // its batches are smaller, so it keeps results that the others drop
+    // a restarted server applies smaller batches, so it keeps results that the other servers drop
     String other = cluster.leader().orElseThrow().id().equals("1") ? "2" : "1";
     burst(500, 10);
     cluster.server(other).kill();

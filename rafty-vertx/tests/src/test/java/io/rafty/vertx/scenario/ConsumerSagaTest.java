@@ -17,7 +17,10 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The consumers of two groups send each other commands that emit events. A full share must not deadlock them. */
+/**
+ * The consumers of two groups send each other commands that emit events. They must not deadlock when the events fill
+ * their share of the heap.
+ */
 @Simulated
 @Tag("full")
 class ConsumerSagaTest {
@@ -60,7 +63,7 @@ class ConsumerSagaTest {
   private final Set<Long> paid = new TreeSet<>();
   private boolean isDown;
 
-  /** Each group has another leader, so that a leader learns only from reports what the other group needs. */
+  /** Each group has a different leader, so that a leader learns only from reports what the other group needs. */
   private void start(boolean withStuckGroup) {
     List<String> servers = List.of("a", "b", "c");
     servers.forEach(id -> heaps.reset(id, 32 << 20));

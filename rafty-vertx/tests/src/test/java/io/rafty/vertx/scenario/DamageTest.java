@@ -150,7 +150,10 @@ class DamageTest extends Story {
     assertEquals(second.size(), cluster.await(second.read(0, 1 << 20)).length());
   }
 
-  /** A negative place counts from the end: of the files, or of the file. A byte of "gone" removes the file. */
+  /**
+   * {@code file} and {@code where} choose a file and an offset in it, and count from the end if they are negative. The
+   * offset "gone" deletes the file.
+   */
   @ParameterizedTest
   @CsvSource({".log, 0, 5", ".log, 1, 900", ".log, -1, 10", ".log, -1, 60", ".log, 1, gone", ".log, -1, gone",
     "hard-state, 0, 20", "hard-state, 0, gone", "-copy, 0, 8200", "-copy, 0, gone",

@@ -16,7 +16,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A state machine on disk gets batches, is synced to shorten the log, and is copied only for somebody who needs it. */
+/**
+ * A state machine on disk receives batches, and is synced so that the log can be shortened. Its database is copied only
+ * when a copy is needed.
+ */
 @Simulated
 class DatabaseTest {
 

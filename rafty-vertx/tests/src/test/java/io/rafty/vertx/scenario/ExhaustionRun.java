@@ -36,7 +36,7 @@ public final class ExhaustionRun {
   public static final String BOUNDS = "memory is bounded";
 
   private static final int QUOTA = 2 << 20;
-  /** More than one batch of a leader has room for. */
+  /** More devices than fit into one batch of a leader. */
   private static final int DEVICES = 4500;
   /** Each event counts as a little more than 100 bytes, so the second limit of the backlog is below 16 events. */
   private static final int KEPT_BYTES = 100;

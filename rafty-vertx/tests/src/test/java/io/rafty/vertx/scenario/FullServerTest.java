@@ -14,7 +14,7 @@ import io.vertx.core.buffer.Buffer;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A server that has no room for another command still has room for its operator, and for the reads of the others. */
+/** A server that is too full for another command still accepts its operator's requests, and other servers' reads. */
 @Simulated
 class FullServerTest {
 

@@ -14,7 +14,10 @@ import java.util.function.Predicate;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The decision to skip a command is many messages behind that command in the log. No server applies it on the way. */
+/**
+ * The entry that skips a command is so far behind that command in the log that many messages lie between the two. No
+ * server may apply the command before it has received the skip.
+ */
 @Simulated
 class LateSkipTest {
 

@@ -56,7 +56,7 @@ class LocalResultsTest {
     }
   }
 
-  /** An operator could still skip such a command. */
+  /** The command must not be acknowledged, because an operator could still skip it. */
   @Test
   void aCommandAtWhichTheLeaderFailsIsNotAcknowledgedByAFollower() {
     SimServer follower = startFollower();

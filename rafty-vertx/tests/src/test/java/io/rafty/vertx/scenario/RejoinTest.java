@@ -37,7 +37,7 @@ class RejoinTest {
     joining.start();
     cluster.runUntil("it has entries", 15_000, () -> joining.durableIndex() > 0);
     leader.crash();
-    // its questions back off meanwhile
+    // meanwhile, the joining server backs off between its requests
     cluster.run(60_000);
 
     cluster.heal();

@@ -11,7 +11,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** An operator's order must not cost the cluster its majority. */
+/** A repair that an operator orders must not cost the cluster its majority. */
 @Simulated
 class RepairOrderTest extends Story {
 

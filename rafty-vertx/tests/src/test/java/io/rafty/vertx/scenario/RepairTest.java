@@ -211,7 +211,7 @@ class RepairTest extends Story {
     cluster.runUntil("both have begun", 30_000, () -> both.stream().noneMatch(server -> aside(server).isEmpty()));
     assertTrue(both.stream().anyMatch(server -> server.durableIndex() > written.size()));
     cluster.run(5_000);
-    // two repairs for one cause need attention
+    // the health is AT_RISK, because two repairs for the same cause need an operator's attention
     heals(both.get(0), before.get(0), ClusterStatus.Health.AT_RISK);
     heals(both.get(1), before.get(1), ClusterStatus.Health.AT_RISK);
     assertEquals(2, cluster.await(ClusterStatus.of(both.get(0).node())).margin().orElseThrow());

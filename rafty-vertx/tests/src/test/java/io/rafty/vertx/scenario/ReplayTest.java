@@ -13,7 +13,10 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A restarted server has the whole log at once, but needs ten seconds to apply it. It could answer nothing. */
+/**
+ * A restarted server has the whole log at once, but needs ten seconds to apply it. If it led during that time, it could
+ * not respond to any request.
+ */
 @Simulated
 public class ReplayTest extends Story {
 

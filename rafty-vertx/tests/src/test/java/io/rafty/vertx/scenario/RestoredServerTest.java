@@ -18,7 +18,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Of the servers a, b and c there is a backup with the command "old". Since then, they have acknowledged "newer". */
+/**
+ * The servers a, b and c have a backup that contains the command "old". After the backup, they have acknowledged the
+ * command "newer".
+ */
 @Simulated
 class RestoredServerTest extends Story {
 

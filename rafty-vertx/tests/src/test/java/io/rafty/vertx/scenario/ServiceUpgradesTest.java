@@ -204,7 +204,7 @@ class ServiceUpgradesTest {
     if (fromLeader) {
       cluster.server("c").kill();
     }
-    // the log keeps what a follower needs for many snapshots
+    // it takes many snapshots until the leader drops the entries that a stopped follower needs
     for (int i = 0; i < 20; i++) {
       add("rice");
       snapshot("a", "b");

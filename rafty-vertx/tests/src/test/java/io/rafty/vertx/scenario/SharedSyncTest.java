@@ -15,7 +15,9 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Callers that wait for their responses share a sync, and nobody else waits for that. All times are simulated. */
+/**
+ * Callers that wait for their responses share one disk sync, without delaying other callers. All times are simulated.
+ */
 @Simulated
 @Tag("full")
 public class SharedSyncTest extends Story {

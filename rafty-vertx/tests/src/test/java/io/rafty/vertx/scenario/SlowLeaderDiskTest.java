@@ -7,7 +7,10 @@ import io.rafty.vertx.sim.SimCluster;
 import io.rafty.vertx.sim.SimServer;
 import org.junit.jupiter.api.Test;
 
-/** Commands wait for the leader's write in progress, but not for a slow one: the followers can store them meanwhile. */
+/**
+ * Commands wait for the leader's disk write in progress, unless that write is slow. The followers can then store the
+ * commands while the leader's disk is busy.
+ */
 @Simulated
 class SlowLeaderDiskTest {
 

@@ -18,7 +18,7 @@ public abstract class Story {
   private long seed = Long.getLong("rafty.sim.seed", 1);
   private Plant plant = Plant.NONE;
 
-  /** One test as the trial of a planted bug. */
+  /** Turns one test into a trial for a planted bug. */
   public static <S extends Story> Trial trial(Supplier<S> stories, Consumer<S> test) {
     return (seed, plant) -> {
       S told = stories.get();

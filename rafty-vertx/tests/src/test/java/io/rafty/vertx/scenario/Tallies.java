@@ -15,7 +15,7 @@ final class Tallies {
 
   final SimCluster cluster = SimCluster.of(7).machines(() -> new Tally(2))
     .limits(options -> options.setSessionTimeout(60_000).setSnapshots(options.getSnapshots().setLogBytes(0)));
-  /** Each as "reporter: member since index". */
+  /** The reported divergences, each in the form "reporter: member since index". */
   final List<String> alarms = new ArrayList<>();
 
   Tallies() {

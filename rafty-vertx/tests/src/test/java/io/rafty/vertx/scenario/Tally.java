@@ -8,7 +8,10 @@ import io.vertx.core.buffer.Buffer;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** Adds numbers. Version 1 decodes those up to 9, later versions all. Before 3, it fails at 666. */
+/**
+ * Adds numbers. Version 1 decodes only numbers up to 9, and later versions decode all numbers. Versions before 3 fail
+ * at the number 666.
+ */
 final class Tally implements StateMachine {
 
   private final int version;
@@ -50,7 +53,7 @@ final class Tally implements StateMachine {
     sum += by;
   }
 
-  /** Makes it answer garbage without decoding it. */
+  /** Makes the machine respond to garbage commands without decoding them. */
   void takeGarbage() {
     takesGarbage = true;
   }

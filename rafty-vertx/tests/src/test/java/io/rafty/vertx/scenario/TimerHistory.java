@@ -38,7 +38,10 @@ final class TimerHistory {
 
   private record Timer(String key, long due, Operation operation, boolean setByTimer) {
 
-    /** Its own key does not count, because a command may cancel or replace a waiting timer. */
+    /**
+     * True if this operation sets or cancels the timer with that key. A timer's own key does not count, because a
+     * command may cancel or replace a waiting timer.
+     */
     boolean changesTimer(Optional<String> otherKey) {
       return otherKey.isPresent() && otherKey.equals(operation.timerKey) && !otherKey.get().equals(key);
     }

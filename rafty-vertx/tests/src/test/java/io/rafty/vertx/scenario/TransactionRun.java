@@ -68,7 +68,7 @@ public final class TransactionRun {
   private final SimCluster cluster;
   private final RandomGenerator dice;
   private final Service<Tree, Done> client;
-  /** Sessions that expire at once make the session table drop entries, but keys cannot be repeated then. */
+  /** True if sessions expire at once. The session table then drops entries, but idempotency keys cannot be repeated. */
   private final boolean shortSessions;
   private final List<Call> calls = new ArrayList<>();
   private final List<Seen> observed = new ArrayList<>();

@@ -32,7 +32,9 @@ import java.util.stream.Stream;
 @SuppressWarnings("unchecked") // the types are compiled while the test runs
 final class TypeChangeRun {
 
-  /** Where the changed type is used. Except for the last two, a version has a state record with that name. */
+  /**
+   * Where the changed type is used. For each place except the last two, a version has a state record named after it.
+   */
   enum Place {
     STATE_RECORD, VALUE_RECORD, NESTED_COLLECTION, MAP_KEY, SET_ELEMENT, SEALED_INTERFACE, CELL, EVENT, TIMER
   }

@@ -15,7 +15,8 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Servers restart with the old or the new version of an application at random, while clients send old commands, new
- * ones and garbage. No linearizable read may lack an acknowledged command, and all heal once all are upgraded.
+ * commands and garbage. No linearizable read may miss an acknowledged command, and all servers must recover once they
+ * are all upgraded.
  */
 @Simulated
 class UpgradeDaysTest {

@@ -25,7 +25,7 @@ final class Application {
     return POISON + ++bugs;
   }
 
-  /** Processes that start from now on refuse all poison that is known. */
+  /** Deploys a fix: processes that start from now on reject all poisonous commands that were created so far. */
   void fix() {
     fixed = bugs;
   }

@@ -38,7 +38,7 @@ class BusyServersTest {
     check(1, seed -> assertShort(LoadRuns.floodOfCommands(seed, Plant.NONE, groups, 60_000)));
   }
 
-  /** The budget of a pass, the rest of the previous budget, and the messages. */
+  /** Allows a pass enough time for its own budget, the rest of the previous budget, and the messages. */
   private static void assertShort(long longestPassMicros) {
     assertTrue(longestPassMicros < 25_000, "a pass took " + longestPassMicros + " microseconds");
   }

@@ -94,7 +94,7 @@ final class DatabaseMachine implements DiskStateMachine {
   public Future<Void> apply(CommandBatch batch) {
     return alone("apply", () -> {
       if (!resumed) {
-        // only now has the node accepted its snapshot, and the database as it is
+        // the first batch shows that the node has accepted its snapshot and the current state of the database
         resumed = true;
         cluster.judges().restored(server, database.index());
       }

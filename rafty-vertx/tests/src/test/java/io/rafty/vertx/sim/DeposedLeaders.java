@@ -7,8 +7,9 @@ import io.vertx.core.buffer.Buffer;
 
 /**
  * "The leader must check whether it has been deposed before processing a read-only request" (Raft paper, section 8).
- * Clients seldom read at the moment that would show a mistake. So as soon as a server is elected, this reads at each
- * one that still leads an earlier term: whatever lease it believes it has, it must not answer in that term.
+ * Clients seldom read at the moment that would show a mistake. So as soon as a server is elected, this class sends a
+ * read to each server that still leads an earlier term. Whatever lease that server believes it has, it must not serve
+ * the read in that term.
  */
 final class DeposedLeaders implements Observer {
 

@@ -8,8 +8,9 @@ import java.util.Random;
 import java.util.random.RandomGenerator;
 
 /**
- * All servers of a small cluster leave at about the same time, as when it is scaled to nothing. {@link TrueDepartures}
- * judges each. Disks and links may be slow, and a link may be cut; without a cut, all must get out.
+ * All servers of a small cluster leave at about the same time, as when it is scaled to zero. {@link TrueDepartures}
+ * checks each departure. Disks and links may be slow, and a link may be cut. Without a cut, all servers must succeed in
+ * leaving.
  */
 public final class Exodus {
 

@@ -13,8 +13,8 @@ import java.util.random.RandomGenerator;
 
 /**
  * A cluster on the production transport, with options at the ends of their ranges, and with commands and results up to
- * their limits. Calm times and faults take turns, and all last some of its own timeouts. Besides the usual invariants,
- * two judge the calm times.
+ * their limits. Calm periods alternate with faults, and each lasts for a few of the cluster's timeouts. Besides the
+ * usual invariants, two more invariants are checked during the calm periods.
  */
 public final class ExtremeRun {
 
@@ -29,7 +29,7 @@ public final class ExtremeRun {
   private static final int LARGEST_COMMAND = 3 << 20;
   /** More than any request takes here, with all its round trips. */
   private static final long ENOUGH_MILLIS = 500;
-  /** Before TCP repeats an attempt to connect, and data that was lost a few times. */
+  /** The time that TCP needs to retry a connection attempt, and to retransmit data that was lost a few times. */
   private static final long TCP_MILLIS = 3_000;
 
   private final SimCluster cluster;
@@ -102,7 +102,10 @@ public final class ExtremeRun {
     }
   }
 
-  /** A snapshot has the results that sessions remember, and may be sent byte by byte, or a byte a second. */
+  /**
+   * True if the options send a snapshot in chunks of one byte, or at one byte per second. That takes long, because a
+   * snapshot contains the results that sessions remember.
+   */
   private boolean hasSlowSnapshots() {
     return options.getSnapshots().getChunkBytes() == 1 || options.getSnapshots().getMaxBytesPerSecond() == 1;
   }

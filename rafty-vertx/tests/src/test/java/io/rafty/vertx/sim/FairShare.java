@@ -5,13 +5,14 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * With a healthy majority, throughput returns to a fair share of what the slowest needed resource allows. Needed are
- * the leader's state machine, and its links to the fastest followers that make a majority. No other server is.
+ * Checks that, with a healthy majority, throughput returns to a fair share of what the slowest required resource
+ * allows. The required resources are the leader's state machine, and its links to the fastest followers that form a
+ * majority. No other server may limit the throughput.
  */
 final class FairShare {
 
   private static final double SHARE = 0.7;
-  /** To notice a trouble and change the leader, more than once. */
+  /** Enough time for the cluster to notice a fault and change its leader, more than once. */
   private static final long REACTION_MILLIS = 10_000;
   private static final int SECONDS = 10;
 
@@ -26,12 +27,12 @@ final class FairShare {
     }
     double least = sites.stream().filter(Site::healthy).mapToDouble(leader -> allowedBy(leader, sites)).min()
       .orElseThrow();
-    // until its first command is overdue, a leader may not know better than to accept all, and they must be applied
+    // a leader may accept every command until its first command is overdue, so wait until that backlog is applied
     cluster.run((long) (RaftOptions.DEFAULT_REQUEST_TIMEOUT * Load.PER_SECOND / least));
     long before = load.answered();
     double allowed = 0;
     for (int second = 0; second < SECONDS; second++) {
-      // a leader that is sick, or none, is no excuse: a healthy server could lead
+      // an unhealthy or missing leader does not lower the expected throughput, since a healthy server could lead
       allowed += sites.stream().filter(Site::healthy).filter(site -> site.server().state().isLeader()).findFirst()
         .map(leader -> allowedBy(leader, sites)).orElse(least);
       cluster.run(1_000);

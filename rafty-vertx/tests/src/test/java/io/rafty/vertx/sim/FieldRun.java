@@ -7,8 +7,8 @@ import java.util.Optional;
 import java.util.random.RandomGenerator;
 
 /**
- * A cluster with the default timeouts meets one to three troubles of the field, most of which never end. Besides the
- * usual invariants, {@link TrueStatus} judges it all the time, and {@link FairShare} at the end.
+ * A cluster with the default timeouts suffers one to three faults that occur in production, most of which never end.
+ * Besides the usual invariants, {@link TrueStatus} checks the cluster all the time, and {@link FairShare} at the end.
  */
 public final class FieldRun {
 
@@ -21,7 +21,8 @@ public final class FieldRun {
   private final List<String> troubles = new ArrayList<>();
 
   private FieldRun(long seed, Plant plant) {
-    // without a proxy that holds streams back: single requests overtake each other, and waste much of a full link
+    // no proxy buffers the streams here: behind such a proxy, single requests overtake each other, and waste much of a
+    // saturated link
     cluster = SimCluster.of(seed).plant(plant).overHttpInOneOf(3, 0);
     random = cluster.world().split("field");
     long logBytes = random.nextBoolean() ? 0 : 500_000;
@@ -104,7 +105,7 @@ public final class FieldRun {
     return victims;
   }
 
-  /** Between half of what the load needs, and twice as much. */
+  /** Limits the bandwidth of the victims' links to between half and twice of what the load needs. */
   private void narrow(List<Site> victims) {
     long bytes = (long) (Load.PER_SECOND * Load.BYTES * random.nextDouble(0.5, 2));
     tell(victims, "has links of " + bytes / 125 + " kbit/s").forEach(each -> each.carry(bytes));
@@ -114,7 +115,10 @@ public final class FieldRun {
     }
   }
 
-  /** As a pod does. At its old machine there is silence, a closed port, or another server of the cluster. */
+  /**
+   * Moves a server to another machine, as happens to a pod. For a while, its name still leads to silence, a closed
+   * port, or another server of the cluster.
+   */
   private void move(Site site) {
     if (site.healthy()) {
       String instead = List.of(Names.SILENCE, "a closed port", sites.get((sites.indexOf(site) + 1) % sites.size()).id())
@@ -128,8 +132,8 @@ public final class FieldRun {
   }
 
   /**
-   * No protocol survives it if all that know of a promise forget it. So only a follower goes back in time, beside a
-   * healthy majority, and the next trouble waits until it has again what it had.
+   * Resets a server to an old disk image. No protocol survives if all servers that know of a promise forget it. So only
+   * a follower is reset, while all servers are healthy, and the next fault waits until that follower has caught up.
    */
   private void setBack(Site site) {
     Runnable restore = site.server().image();

@@ -21,8 +21,8 @@ class FieldTest {
   }
 
   /**
-   * A load beyond the links; state machines that hang beside full links or slow followers; and a queue that is left to
-   * a new leader. If a seed no longer plays its troubles, find one that does.
+   * These seeds cover a load that exceeds the links, state machines that hang while links are saturated or followers
+   * are slow, and a backlog that a new leader inherits. If a seed no longer produces its faults, find a seed that does.
    */
   @ParameterizedTest
   @CsvSource(delimiter = '|', value = {"518 | each has links of 1[0-3].*",

@@ -20,7 +20,10 @@ final class HttpTransport implements Transport {
   private final SimCluster cluster;
   private final SimServer server;
   private final Host host;
-  /** The addresses of the simulation are any text. Each gets the IP address that ends with its place in this list. */
+  /**
+   * The simulation's addresses, which can be any text. Each gets an IP address that ends with its position in this
+   * list.
+   */
   private final List<String> addresses = new ArrayList<>();
   private SimProcess process;
   private PeersProvider peers;

@@ -12,8 +12,8 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /**
- * What happens to the cluster of an {@link Operator}, mistakes included. Whatever costs a server its data happens only
- * while all are well, so a majority always has what was acknowledged, unless the operator accepts the loss.
+ * What happens to the cluster of an {@link Operator}, mistakes included. A server loses its data only while all servers
+ * are healthy, so a majority always has what was acknowledged, unless the operator accepts the loss.
  */
 final class Incidents {
 
@@ -126,7 +126,10 @@ final class Incidents {
       .filter(servers -> !servers.isEmpty()).map(this::any);
   }
 
-  /** A machine breaks, and the one that was broken before is repaired. All others must be voters with their data. */
+  /**
+   * A machine breaks, and the previously broken machine is repaired. This happens only if all other servers are voters
+   * that have their data.
+   */
   private void outage() {
     SimServer server = cluster.leader().filter(leader -> random.nextBoolean()).orElse(any(operator.servers()));
     Configuration members = cluster.leader().map(leader -> leader.state().configuration()).orElse(Configuration.NONE);
@@ -142,7 +145,7 @@ final class Incidents {
     }
   }
 
-  /** A server joins and leaves, which changes the members several times. It comes only to a cluster that works. */
+  /** A server joins and leaves, which changes the members several times. This happens only if the cluster works. */
   private void visitor() {
     int sent = receipts.sent();
     cluster.leader().ifPresent(receipts::send);
@@ -178,7 +181,10 @@ final class Incidents {
     }
   }
 
-  /** The next incident waits: a server that has forgotten its promises is safe only until a second one fails. */
+  /**
+   * Starts a server from an old folder, and delays the next incident. A server that has forgotten its promises is safe
+   * only until a second server fails.
+   */
   private void oldFolder() {
     operator.startAnOldFolder();
     cluster.run(3_000);

@@ -39,7 +39,7 @@ final class Load {
     return answered;
   }
 
-  /** True if commands were sent all the time since then, and none was answered. */
+  /** True if the load is running, and no command has been answered since the given time. */
   boolean starvesSince(long millis) {
     return begun && lastAnswer < millis;
   }

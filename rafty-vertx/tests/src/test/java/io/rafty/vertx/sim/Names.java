@@ -4,7 +4,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** What servers still believe about a name that has moved to another machine, until its record expires for them. */
+/**
+ * Simulates stale DNS caches. After a name has moved to another machine, each server keeps using the old record until
+ * that record expires in its cache.
+ */
 final class Names {
 
   /** The old machine is gone, and nothing answers there. */

@@ -15,14 +15,15 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Does what the status, a refusal or the last words of a server say, to the letter. Beyond these words, the operator
- * knows only what a person would: which machine is broken, and which cluster was made on purpose.
+ * A simulated operator, who literally follows the advice in the status, in a rejection, or in a server's exit message.
+ * Beyond those texts, the operator knows only what a person would: which machine is broken, and which cluster was
+ * created on purpose.
  */
 final class Operator {
 
   private static final int ROUND_MILLIS = 1_500;
 
-  /** What to do about some words, given the server that has said them. */
+  /** What to do when a message matches the pattern. The action receives the server that the message came from. */
   private record Rule(Pattern words, BiConsumer<SimServer, MatchResult> deed) {
   }
 
@@ -47,7 +48,7 @@ final class Operator {
     this.random = cluster.world().split("operator");
   }
 
-  /** The first rule that fits is followed. Words that fit none mean to wait. */
+  /** The operator follows the first rule that matches a message, and waits if no rule matches. */
   private List<Rule> rules() {
     return List.of(
       rule("(?:^Two clusters.*Ask|Ask the server at the address of) (\\w+) alone",
@@ -98,7 +99,10 @@ final class Operator {
       : Optional.ofNullable(lastWords.remove(server.id()));
   }
 
-  /** If the second server only refers back to the first, the manual is left. */
+  /**
+   * Asks the second server for its status. If that status only refers back to the first server, the operator chooses a
+   * cluster as the manual describes.
+   */
   private void askAlone(SimServer first, SimServer second) {
     wordsOf(second).ifPresent(words -> {
       if (words.contains(" alone for its status")) {
@@ -131,7 +135,7 @@ final class Operator {
     }
   }
 
-  /** The last words that the operator has read. */
+  /** The most recent message that the operator has read. */
   String heard() {
     return heard;
   }
@@ -161,7 +165,7 @@ final class Operator {
     }
   }
 
-  /** Takes the last skip from the history of the shell. */
+  /** Repeats the last skip, as an operator might do from the shell's history. */
   void repeatSkip(SimServer at) {
     if (lastSkipped > 0) {
       cluster.coverage().count("skips repeated");
@@ -179,7 +183,9 @@ final class Operator {
     return receipts.isWanted(server.durableHardState().clusterId());
   }
 
-  /** A server does not start beside a successor. */
+  /**
+   * Handles a server that refuses to start because its cluster has been replaced by a restored or recovered cluster.
+   */
   private void refused(SimServer old, SimServer successor) {
     if (isWanted(old)) {
       successor.kill();
@@ -189,7 +195,10 @@ final class Operator {
     }
   }
 
-  /** A cluster has no majority, and another answers in place of a member. A replaced server joins that one. */
+  /**
+   * Handles a cluster without a majority, in which a server of another cluster responds at a member's address. If the
+   * asked server's cluster was replaced on purpose, its folder is moved aside, so that it joins the other cluster.
+   */
   private void outvoted(SimServer asked, SimServer foreign) {
     if (isWanted(asked)) {
       foreign.kill();
@@ -252,7 +261,7 @@ final class Operator {
     }
   }
 
-  /** This machine cannot be started, until another one breaks or none. */
+  /** Sets the machine that is broken, if any. That machine cannot be started until the next call of this method. */
   void broken(Optional<SimServer> server) {
     broken = server;
   }

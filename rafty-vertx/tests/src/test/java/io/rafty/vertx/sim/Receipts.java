@@ -31,7 +31,7 @@ final class Receipts {
     });
   }
 
-  /** Sends one to each running server. */
+  /** Sends a new command to each running server. */
   void sendToAll() {
     cluster.servers().stream().filter(SimServer::running).toList().forEach(this::send);
   }
@@ -40,7 +40,7 @@ final class Receipts {
     return sent;
   }
 
-  /** True if the wanted cluster has acknowledged a command that was sent after so many others. */
+  /** True if the wanted cluster has acknowledged a command that was sent after the first {@code commands} commands. */
   boolean servedAfter(int commands) {
     return lastServed >= commands;
   }
@@ -54,7 +54,7 @@ final class Receipts {
     return owed.containsValue(clusterId);
   }
 
-  /** The commands that the wanted cluster owes now, as a backup must have them. */
+  /** The acknowledged commands that the wanted cluster must have now, and that a backup must therefore contain. */
   Map<String, String> owed() {
     Map<String, String> now = new LinkedHashMap<>(owed);
     now.replaceAll((command, clusterId) -> "a backup");

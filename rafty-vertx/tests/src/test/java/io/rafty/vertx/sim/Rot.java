@@ -3,7 +3,7 @@ package io.rafty.vertx.sim;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
-/** Damage that knows nothing of formats. */
+/** Damages files at random, without regard to their formats. */
 final class Rot {
 
   private Rot() {

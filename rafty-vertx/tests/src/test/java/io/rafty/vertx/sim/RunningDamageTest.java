@@ -104,7 +104,10 @@ class RunningDamageTest {
       awaitHealth();
     }
 
-    /** Only what the server has applied is damaged: the rest it could not replace from its state. */
+    /**
+     * Damages a file once the server has applied its whole log. The server could not replace unapplied entries from its
+     * state.
+     */
     private void damage(SimServer server) {
       cluster.runUntil(server.id() + " has applied its log", 30_000, () -> !server.disk().busy()
         && !server.snapshotDisk().busy() && server.state().lastApplied() == server.state().lastIndex());

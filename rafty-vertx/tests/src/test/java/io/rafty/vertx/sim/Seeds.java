@@ -8,7 +8,10 @@ import java.util.Optional;
 import java.util.function.LongConsumer;
 import java.util.stream.LongStream;
 
-/** Runs seeds on all cores, from {@code -Drafty.sim.from=S} on; or only {@code -Drafty.sim.seed=S}, with its story. */
+/**
+ * Runs seeds on all cores, starting at {@code -Drafty.sim.from=S}. With {@code -Drafty.sim.seed=S}, runs only that
+ * seed, and shows its events.
+ */
 final class Seeds {
 
   private Seeds() {

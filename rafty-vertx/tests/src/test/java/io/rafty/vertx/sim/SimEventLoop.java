@@ -39,7 +39,10 @@ final class SimEventLoop {
   private boolean active;
   /** When the current task ends, unless the loop is stopped before. */
   private long busyUntil;
-  /** Only the latest continuation counts, because the world cannot cancel an event. */
+  /**
+   * The number of the latest scheduled continuation. Earlier continuations are ignored, because the simulated world
+   * cannot cancel an event.
+   */
   private long continuation;
   private int stops;
   private long stoppedAt;
@@ -86,14 +89,20 @@ final class SimEventLoop {
     return taskNanos;
   }
 
-  /** The most CPU time between two readings of the network since the last call. Stops do not count. */
+  /**
+   * Returns the CPU time of the longest pass since the last call. Time during which the loop was stopped does not
+   * count.
+   */
   long takeLongestPassMicros() {
     long longest = longestPassNanos / 1000;
     longestPassNanos = 0;
     return longest;
   }
 
-  /** Takes the CPU away, even in the middle of a task, until each call has had its {@link #proceed}. */
+  /**
+   * Stops the loop, even in the middle of a task. It continues when {@link #proceed} has been called once for each
+   * stop.
+   */
   void stop() {
     if (stops++ == 0) {
       stoppedAt = world.micros();

@@ -7,7 +7,7 @@ import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
 import java.util.Optional;
 
-/** A server in the field, and the truth about it that the judges know: what is broken since when, and what is slow. */
+/** A server of a {@link FieldRun}, with the facts that the checks need: what is broken since when, and what is slow. */
 final class Site {
 
   private static final long NEVER = Long.MAX_VALUE;
@@ -111,7 +111,7 @@ final class Site {
     return storesUntil == NEVER;
   }
 
-  /** Slow is not sick. */
+  /** True if the server's disks work and its state machine does not hang. A slow server still counts as healthy. */
   boolean healthy() {
     return stores() && !hangs;
   }

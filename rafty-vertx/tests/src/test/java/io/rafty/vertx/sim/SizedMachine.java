@@ -10,7 +10,10 @@ import java.util.Optional;
 /** A state machine whose results have the size that the first byte of a command or query chooses. It counts bytes. */
 final class SizedMachine implements StateMachine {
 
-  /** Around what a connection calls bulk, what an append holds, and what the sessions remember. */
+  /**
+   * Result sizes around three limits: the size of a bulk message on a connection, the size of an append request, and
+   * the size of the results that sessions remember.
+   */
   static final List<Integer> RESULT_BYTES = List.of(0, 1, 100, 70_000, 1 << 20, 3 << 20, 17 << 20);
 
   private long applied;

@@ -108,7 +108,10 @@ public final class SlowLinks implements Observer {
     cluster.network().slow(to.id(), leader.id(), roundTripMillis * 500);
   }
 
-  /** Callers send commands one after the other, as many as the link carries in this time. Returns the share used. */
+  /**
+   * Sends as many commands as the link can carry in the given time, with one open command per caller. Returns the share
+   * of the link's bandwidth that was used.
+   */
   public double commands(int callers, int size, int seconds) {
     long count = seconds * bytesPerSecond / size;
     long began = cluster.world().micros();

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Slow is not dead. {@link SlowLinks} judges the figures, in virtual time. */
+/** A slow link must not be mistaken for a dead server. {@link SlowLinks} checks the figures, in virtual time. */
 @Simulated
 @Tag("full")
 class SlowLinksTest {

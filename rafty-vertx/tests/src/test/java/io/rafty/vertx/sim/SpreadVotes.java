@@ -4,7 +4,10 @@ import io.rafty.vertx.Configuration;
 import java.util.List;
 import java.util.Optional;
 
-/** At rest, no zone has half of the votes or more, if the members allow that. Judged by the servers' own options. */
+/**
+ * Checks that in a settled cluster no zone has half of the votes or more, if the members allow that. The zones are
+ * taken from the servers' own options.
+ */
 public final class SpreadVotes {
 
   private SpreadVotes() {
@@ -17,7 +20,10 @@ public final class SpreadVotes {
     });
   }
 
-  /** Servers in three zones allow it: one of each. */
+  /**
+   * Returns why the votes are not spread. Spreading is possible if there are servers in three zones, with one voter in
+   * each zone.
+   */
   static Optional<String> objection(SimCluster cluster) {
     Configuration members = cluster.leader().orElseThrow().state().configuration();
     List<SimServer> able = members.members().stream().map(cluster::server)

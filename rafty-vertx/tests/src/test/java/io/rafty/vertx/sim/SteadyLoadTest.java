@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Small commands at a steady rate, on real disks and networks, in virtual time. */
+/** Small commands at a steady rate, in virtual time, with the latencies of real disks and networks. */
 @Simulated
 @Tag("full")
 class SteadyLoadTest {

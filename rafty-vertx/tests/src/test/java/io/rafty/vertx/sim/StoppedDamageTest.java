@@ -20,9 +20,9 @@ import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Test;
 
 /**
- * A stopped server loses files, or has them damaged, or an operator has a running one repaired. Power fails at any
- * moment of the repair. Nobody does more than to restart it, and it gets well with all commands. Runs {@code
- * -Drafty.sim.repair.seeds=N} seeds.
+ * A stopped server's files are lost or damaged, or an operator orders the repair of a running server. Power fails at
+ * any moment of the repair. The server is only restarted, and must recover with all commands. Runs
+ * {@code -Drafty.sim.repair.seeds=N} seeds.
  */
 @Simulated
 class StoppedDamageTest {
@@ -73,7 +73,7 @@ class StoppedDamageTest {
         interrupt(server);
         load();
         awaitHealth();
-        // a check finds all intact, so that the next damage is not the second in a row
+        // wait until a check has found all files intact, so that the next damage does not count as the second in a row
         cluster.run(8_000);
       }
       cluster.servers().forEach(this::hasAll);
@@ -142,7 +142,10 @@ class StoppedDamageTest {
       disk.list().stream().filter(name -> name.matches(pattern) && !name.contains("/")).forEach(disk::lose);
     }
 
-    /** Soon after one of the changes of its folder, so that each step of the repair gets its turn. */
+    /**
+     * Crashes the server up to twice, each time soon after a change of its folder, so that every step of the repair is
+     * interrupted in some seed.
+     */
     private void interrupt(SimServer server) {
       for (int crashes = random.nextInt(3); crashes > 0; crashes--) {
         for (int changes = 1 + random.nextInt(4); changes > 0; changes--) {

@@ -10,8 +10,8 @@ import java.util.List;
 
 /**
  * "Any number of members may leave at once; the last one that has the state only stops" ({@code RaftNode.leave}). Once
- * a server has left, its disk may be thrown away. So the committed configuration must no longer have it, or must have
- * no other member with the state: that one would wait for it for ever.
+ * a server has left, its disk may be thrown away. So the committed configuration must no longer contain that server, or
+ * must contain no other member with the state. Such a member would wait forever for the server that has left.
  */
 final class TrueDepartures implements Observer {
 

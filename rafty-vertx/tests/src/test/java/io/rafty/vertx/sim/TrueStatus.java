@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 
 /**
- * The status never says "Works" while it is not so, nor that more servers can be lost than really can. An operator asks
- * any server twice a second. What has happened within the last few election timeouts may still be unknown to it.
+ * Checks that the status never says "Works" while the cluster does not work, and never overstates how many servers can
+ * be lost. An operator asks a random server twice a second. The status may lag behind by a few election timeouts.
  */
 final class TrueStatus {
 

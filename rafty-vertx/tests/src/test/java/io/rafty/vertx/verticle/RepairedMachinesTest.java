@@ -183,7 +183,7 @@ class RepairedMachinesTest {
     return status.headline() + " / " + status.next() + " / " + node(2).state().note() + " / " + node(2).conditions();
   }
 
-  /** The order may be refused, or be carried out, but the server must work afterwards. */
+  /** Orders a repair. The order may be rejected or carried out, but the server must work afterwards. */
   private void assertVotesAfterOrder() {
     if (await(node(0).repair("s2").map(true).otherwise(false))) {
       until("it has stopped", () -> node(2).state().lastIndex() == 0 || !node(2).state().running());

@@ -28,9 +28,9 @@ public final class SilentServer implements Consumer<Path> {
   private static final long MIN_TIMEOUT = 300;
   private static final long MAX_TIMEOUT = 500;
   private static final int SLOWDOWN = 50;
-  /** Followers of an idle leader wait longer than this by themselves. */
+  /** Without the shared heartbeat, the followers of an idle leader would wait longer than this. */
   private static final long UNAIDED = SLOWDOWN * (MIN_TIMEOUT - 2 * HEARTBEAT);
-  /** A machine that stalls may spoil one. */
+  /** The number of attempts, since a stall of the machine may spoil one attempt. */
   private static final int ROUNDS = 2;
 
   private final List<Vertx> processes = new ArrayList<>();

@@ -45,7 +45,7 @@ class SharedLimitsTrial {
       try {
         process = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
           "-Xmx" + heapMib + "m", COLLECTOR, "-XX:+ExitOnOutOfMemoryError",
-          // or a full collection of the serial collector leaves garbage, which would count as heap in use
+          // without this flag, a full collection of the serial collector leaves garbage that counts as heap in use
           "-XX:MarkSweepDeadRatio=0",
           "-cp", System.getProperty("java.class.path"), CrowdedNode.class.getName(), Integer.toString(port),
           ports.stream().map(each -> "127.0.0.1:" + each).collect(Collectors.joining(",")))
@@ -86,7 +86,10 @@ class SharedLimitsTrial {
     return outcomes(nodes, command, allowed);
   }
 
-  /** Runs a command on these nodes at once, and adds up the outcomes. The last of those allowed must occur. */
+  /**
+   * Runs a command on these nodes at once, and adds up the outcomes. Only the {@code allowed} outcomes may occur, and
+   * the last of them must occur.
+   */
   private static Map<String, Integer> outcomes(List<Node> some, String command, String... allowed) throws IOException {
     some.forEach(node -> node.in.println(command));
     Map<String, Integer> sum = new TreeMap<>();
@@ -200,7 +203,7 @@ class SharedLimitsTrial {
     int idle = Collections.min(heaps(0));
     all(put + HOUR, "ok", "FULL");
     assertTrue(Collections.max(heaps(0)) <= 128);
-    // Only now is the time to live short: how long the filling takes depends on the machine.
+    // Use a short time to live only now, because the time that the filling takes depends on the machine.
     all(put + 5000, "FULL", "ok");
     while (nodes.get(0).ask("size") > 0) {
       nodes.get(0).ask("heap 3000");

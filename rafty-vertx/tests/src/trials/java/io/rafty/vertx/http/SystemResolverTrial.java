@@ -35,7 +35,7 @@ class SystemResolverTrial {
   /** {@code getent hosts} looks for IPv6 everywhere before it looks for IPv4, so each host has one kind of address. */
   private static final List<String> HOSTS = List.of("db", "db.shop", "db.a.b", "six");
   private static final List<String> DOMAINS = List.of("one.test", "two.test", "three.test");
-  /** Nobody listens at the fourth, and the fifth is on an interface that is gone. */
+  /** The name servers. Nothing listens at the fourth address, and the fifth is on an interface that does not exist. */
   private static final List<String> SERVERS =
     List.of("127.0.0.1", "127.0.0.2", "127.0.0.3", "127.0.0.4", "fe80::1%gone0", "typo");
 
@@ -124,7 +124,10 @@ class SystemResolverTrial {
       .collect(Collectors.joining());
   }
 
-  /** Each server has addresses of its own, unless it is chance which one is asked. */
+  /**
+   * Gives the name servers random records. Each server gets different addresses, unless {@code alike} is set because
+   * the server to ask is chosen at random.
+   */
   private static String fill(List<NameServer> servers, SplittableRandom random, boolean alike, boolean tcp) {
     long same = random.nextLong();
     StringBuilder world = new StringBuilder();

@@ -55,7 +55,7 @@ record Build(String name, Path library, String classPath) {
     return new Build(commit, jar, server + File.pathSeparator + jar);
   }
 
-  /** The working tree, under the server's class files as they were compiled against this release. */
+  /** Returns a build that runs the programs compiled against this release on the library of the working tree. */
   Build workingTree() {
     return new Build("the working tree", SourceFile.root().resolve("rafty-vertx/core/target"),
       classPath.replace(library.toString(), System.getProperty("java.class.path")));

@@ -16,8 +16,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The story of an upgrade and a downgrade of three {@link UpgradeNode}s, as the manual asks for it: a node stops only
- * when all are ready.
+ * Upgrades and downgrades three {@link UpgradeNode}s as the manual describes: a node stops only when all nodes are
+ * ready.
  */
 final class ManagerUpgrade implements AutoCloseable {
 
@@ -82,7 +82,9 @@ final class ManagerUpgrade implements AutoCloseable {
     }));
   }
 
-  /** Each node gets the lock with a larger token, reaches each other over the event bus, and has all writes. */
+  /**
+   * Checks that each node gets the lock with a larger token, reaches every node over the event bus, and has all writes.
+   */
   private void useEveryNode() {
     load.awaitAcknowledgements("with all nodes");
     for (ServerProcess node : nodes) {

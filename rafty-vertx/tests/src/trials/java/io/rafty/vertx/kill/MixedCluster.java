@@ -24,8 +24,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Three processes under load, each of which keeps its folder and can run any {@link Build}. If they have groups, what
- * names no group is about the first.
+ * Three processes under load, each of which keeps its folder and can run any {@link Build}. If they have groups, a
+ * method that takes no group refers to the first group.
  */
 final class MixedCluster implements AutoCloseable {
 
@@ -120,8 +120,8 @@ final class MixedCluster implements AutoCloseable {
   }
 
   /**
-   * Lets a server take so many more snapshots, with some files of the log between them. They are requested, since a
-   * server spaces its own by the size of the state, which keeps growing here.
+   * Makes a server take {@code more} snapshots, with a few log files between them. The snapshots are requested, because
+   * the interval of automatic snapshots depends on the size of the state, which keeps growing here.
    */
   void takeSnapshots(ServerProcess server, int more) {
     for (int taken = 0; taken < more; taken++) {

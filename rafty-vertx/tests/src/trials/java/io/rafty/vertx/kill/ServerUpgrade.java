@@ -129,7 +129,9 @@ final class ServerUpgrade {
       cluster.buildOf(server), next);
   }
 
-  /** An idle group gets one write at each server. Meanwhile, it lives on the heartbeat that its servers share. */
+  /**
+   * Sends one write to the idle group through each server. Between writes, the group relies on the shared heartbeat.
+   */
   private void wakeTheIdleGroup() {
     ServersUnderLoad idle = cluster.loads.get(IDLE);
     for (ServerProcess server : idle == null ? List.<ServerProcess>of() : cluster.servers) {
@@ -137,7 +139,7 @@ final class ServerUpgrade {
     }
   }
 
-  /** Each server leads, takes a new idempotency key and all earlier ones, and is killed. */
+  /** Each server in turn becomes the leader, receives a new idempotency key and all earlier keys, and is killed. */
   private void loseEachLeader() throws IOException {
     for (ServerProcess server : cluster.servers) {
       cluster.lead(server);

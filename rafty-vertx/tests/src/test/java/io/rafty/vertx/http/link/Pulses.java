@@ -11,7 +11,7 @@ public final class Pulses {
   private Pulses() {
   }
 
-  /** Each run of the result is one beat to these servers. */
+  /** Returns a task that sends one shared heartbeat to these servers each time that it runs. */
   public static Runnable to(List<String> servers, Function<String, Future<?>> ask, Consumer<String> fellSilent) {
     Pulse pulse = new Pulse(ask, fellSilent);
     return () -> pulse.beat(servers);

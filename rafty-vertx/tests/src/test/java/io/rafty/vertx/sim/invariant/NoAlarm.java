@@ -5,7 +5,10 @@ import io.rafty.vertx.sim.SimServer;
 import io.rafty.vertx.sim.Violation;
 import java.util.Optional;
 
-/** With a deterministic state machine, no server reports that replicas differ: whether they do or not, it is a bug. */
+/**
+ * Checks that no server reports diverged replicas. With a deterministic state machine, such a report is a bug, whether
+ * it is true or false.
+ */
 public final class NoAlarm implements Observer {
 
   private Optional<String> alarm = Optional.empty();

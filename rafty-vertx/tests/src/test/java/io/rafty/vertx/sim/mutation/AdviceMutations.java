@@ -4,7 +4,7 @@ import io.rafty.vertx.sim.OperatorRun;
 import io.rafty.vertx.sim.mutation.MutatedSources.Edit;
 import java.util.List;
 
-/** Planted bugs that the operator of {@link OperatorRun} must run into, without a story that leads there. */
+/** Planted bugs that the random incidents of {@link OperatorRun} must find, without a scripted scenario. */
 final class AdviceMutations {
 
   private static final Edit NO_WATCH = new Edit("node/peers/RivalClusterDetector", "this.on = on;", "this.on = false;");

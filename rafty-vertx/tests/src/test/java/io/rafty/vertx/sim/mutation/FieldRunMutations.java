@@ -4,7 +4,7 @@ import io.rafty.vertx.sim.FieldRun;
 import io.rafty.vertx.sim.SlowLinks;
 import java.util.List;
 
-/** Planted bugs that the two judges of {@link FieldRun} must catch, without a story that leads there. */
+/** Planted bugs that the two checks of {@link FieldRun} must catch in random runs, without a scripted scenario. */
 final class FieldRunMutations {
 
   private static final String STATUS = "true status";

@@ -9,8 +9,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Plays the scripts that catch planted bugs on the real code, where they catch the relatives of those bugs. A script
- * reaches its situation with only some of its seeds, so one seed is not enough.
+ * Runs the scripts that catch planted bugs against the unchanged code, where they would catch similar real bugs. A
+ * script reaches its scenario with only some of its seeds, so one seed is not enough.
  */
 @Simulated
 @Tag("full")

@@ -17,7 +17,10 @@ import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** An upgrade right after a skip in 590f2758, which neither records the failure nor notes that a database passes it. */
+/**
+ * An upgrade right after a command was skipped in release 590f2758. That release records neither the failure, nor that
+ * a database has moved past the skipped command.
+ */
 @Simulated
 @Tag("full")
 class UnrecordedSkipTest implements Plant {

@@ -70,7 +70,7 @@ public final class EventLoopThread extends VertxThread {
     return why;
   }
 
-  /** Makes a context the current one, or none for null. Returns the one before. */
+  /** Makes a context the current context, or clears the current context if it is null. Returns the previous context. */
   static ContextInternal enter(ContextInternal context) {
     if (!(Thread.currentThread() instanceof EventLoopThread thread)) {
       return null;

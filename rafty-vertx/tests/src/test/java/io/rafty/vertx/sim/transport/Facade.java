@@ -10,8 +10,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 /**
- * Implements a large interface by an object that has only the methods in use: its public ones, matched by name and
- * number of parameters. One that returns nothing stands for a fluent one. A call of any other fails the simulation.
+ * Implements a large interface with an object that has only the methods in use. The object's public methods are matched
+ * by name and number of parameters. A void method stands for a fluent method. Calling a method that the object lacks
+ * fails the simulation.
  */
 public final class Facade implements InvocationHandler {
 

@@ -24,7 +24,7 @@ public final class Host {
    */
   public record Tuning(int window, double splits, boolean heldBack) {
 
-    /** Nothing gets in the way. */
+    /** A large window, no split packets, and no proxy. */
     public static final Tuning PLAIN = new Tuning(4 << 20, 0, false);
   }
 

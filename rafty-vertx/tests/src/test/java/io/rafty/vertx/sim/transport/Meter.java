@@ -3,7 +3,7 @@ package io.rafty.vertx.sim.transport;
 import io.vertx.core.buffer.Buffer;
 import java.util.function.Consumer;
 
-/** Learns what the processes of a simulation do, to count its cost. */
+/** Observes what the processes of a simulation do, in order to count its cost. */
 public interface Meter {
 
   /** Counts nothing. */

@@ -50,7 +50,7 @@ final class Outflow {
     return full;
   }
 
-  /** The other side has read so many bytes. Returns true if the queue has drained by that. */
+  /** Called when the other side has read this many bytes. Returns true if that has drained a full queue. */
   boolean widen(int bytes) {
     room += bytes;
     pass();

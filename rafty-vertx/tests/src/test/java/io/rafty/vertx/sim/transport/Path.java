@@ -3,7 +3,10 @@ package io.rafty.vertx.sim.transport;
 import io.rafty.vertx.sim.Network;
 import java.util.function.BooleanSupplier;
 
-/** The way of one connection's packets to the other machine. Lost ones are repeated at growing intervals, as in TCP. */
+/**
+ * The network path of one connection's packets to the other machine. Lost packets are retransmitted at growing
+ * intervals, as in TCP.
+ */
 final class Path {
 
   /** The waits of Linux before it repeats data, or an attempt to connect, for the first time. */
@@ -36,7 +39,7 @@ final class Path {
     return new Path(network, to, from, !calling);
   }
 
-  /** The same way, for a kernel that may have been restarted since. */
+  /** Returns a new path between the same hosts, for a kernel that may have been restarted since. */
   Path renewed() {
     return new Path(network, from, to, calling);
   }

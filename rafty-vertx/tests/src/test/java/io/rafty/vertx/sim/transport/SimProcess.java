@@ -80,7 +80,10 @@ public final class SimProcess extends SimEnv {
     callerIsCertain = false;
   }
 
-  /** A server that had stopped reading asks whether it can write to that host, just before it reads on. */
+  /**
+   * Notes the host whose request is about to be read. A server that had stopped reading reveals that host by asking
+   * whether it can write to it, just before it resumes reading.
+   */
   void turnsTo(Host sender) {
     caller = callerIsCertain ? caller : Optional.of(sender);
   }

@@ -21,7 +21,9 @@ final class Socket {
     void broken(IOException why);
   }
 
-  /** A closed socket reads no more, but still sends what was written. The kernel knows nothing of one that is gone. */
+  /**
+   * A closed socket no longer reads, but still sends what was written. A socket that is gone is unknown to the kernel.
+   */
   private enum State { OPEN, CLOSED, GONE }
 
   /** The headers of TCP and IP, and the length of an HTTP chunk. */
@@ -176,8 +178,8 @@ final class Socket {
   }
 
   /**
-   * Its process has ended. The user is told all the same, and nothing that it does has an effect any more: the limits
-   * of memory are static, and would otherwise count what a dead process has held.
+   * Called when the socket's process has ended. The socket's user is still notified, although its actions no longer
+   * have any effect. The memory limits are static, and would otherwise keep counting what the dead process held.
    */
   void abandon(boolean kernelLives) {
     boolean open = state == State.OPEN;
