@@ -96,7 +96,7 @@ final class Chart {
     Files.writeString(copy.resolve(kindAndName), object.encode());
   }
 
-  /** Takes the names of the entries, separated by spaces. */
+  /** Creates a Secret with dummy values. {@code entries} has the names of its entries, separated by spaces. */
   void putSecret(String name, String entries) throws IOException {
     JsonObject data = new JsonObject();
     Stream.of(entries.split(" ")).forEach(entry -> data.put(entry, "eA=="));

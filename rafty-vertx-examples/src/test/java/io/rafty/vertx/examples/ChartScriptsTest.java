@@ -129,7 +129,10 @@ class ChartScriptsTest {
     }
   }
 
-  /** Runs a script for the pods a-0, a-1 and a-backups. The names of their files tell the stand-ins what to do. */
+  /**
+   * Runs a script for the pods a-0, a-1 and a-backups. The names of the files in their volumes control how the
+   * stand-ins behave.
+   */
   private Shell.End inPods(String... command) throws IOException {
     Shell.standIn(bin, "rafty", """
       if [ "$1" = restore ]; then

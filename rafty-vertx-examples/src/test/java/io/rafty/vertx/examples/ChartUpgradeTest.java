@@ -112,7 +112,7 @@ class ChartUpgradeTest {
     assertEquals(List.of(false, false, true, false), told);
   }
 
-  /** Upgrades the release, of whose three pods this many are then up to date. */
+  /** Upgrades the release, and sets the StatefulSet's status to {@code updated} up-to-date pods out of three. */
   private Map<String, JsonObject> upgrade(String values, int updated) throws IOException {
     Map<String, JsonObject> all = chart.apply(values);
     chart.put("StatefulSet shop",

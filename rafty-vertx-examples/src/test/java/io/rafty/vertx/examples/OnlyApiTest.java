@@ -90,8 +90,8 @@ class OnlyApiTest {
   }
 
   /**
-   * The full names of the library's types that the code in a text names. Of several with one name, it means that of an
-   * example, or else an exported one.
+   * Returns the full names of the library's types that the code in a text mentions. Names that an example declares are
+   * left out. If several types have the same simple name, an exported type is preferred.
    */
   private static List<String> typesNamedIn(String text) throws IOException {
     Set<String> words = CODE.matcher(text).results().flatMap(code -> TYPE.matcher(code.group()).results())

@@ -34,7 +34,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Every route reads a body in the same way, and answers with its users' text in the same way. */
+/** All routes read a request body in the same way, and treat user-supplied text in a response in the same way. */
 @Tag("full")
 class RequestsTableTest {
 

@@ -40,11 +40,11 @@ class RollScriptTest {
     esac
     """;
 
-  /** The condition Ready, whether the startup probe has passed, and the time of the deletion. */
+  /** For each state of a pod: its Ready condition, whether its startup probe has passed, and its deletion time. */
   private static final Map<String, String> STATES = Map.of("ready", "True,true,", "unready", "False,true,",
     "crashing", "False,false,", "pending", ",,", "stopping", "True,true,2030-01-01T00:00:00Z");
 
-  /** The variables for the maintenance, for TLS and for secrets. */
+  /** For each mode of a pod: the values of its variables for maintenance, TLS and secrets. */
   private static final Map<String, String> MODES = Map.of("plain", ",,,", "idle", "true,,,", "tls", ",/keys,,",
     "secrets", ",,/secrets,");
 

@@ -144,7 +144,7 @@ class SettingsTableTest {
         List.of(words.split(" ")))).toList())));
   }
 
-  /** Its port cannot be used, so the example ends before it listens. */
+  /** The port is invalid, so the example exits before it listens. */
   @ParameterizedTest
   @ValueSource(strings = {"RAFTY_TLS", "RAFTY_DATA", "RAFTY_PEERS"})
   void theExampleSaysThatItIgnoresAnEmptyVariable(String name) {

@@ -66,7 +66,7 @@ class KubernetesTrial {
 
   private static final Pattern BLOCK = Pattern.compile("(?sm)^\\[source,shell]\n----\n(.*?)\n----$");
 
-  /** Takes the place of the manual's release name, and names the namespace. */
+  /** Replaces the release name that the manual uses, and is also the name of the namespace. */
   private final String name = "trial-" + UUID.randomUUID().toString().substring(0, 8);
 
   private TrialNamespace namespace;
@@ -116,7 +116,7 @@ class KubernetesTrial {
     assertNotEquals(before, uids("pvc --field-selector metadata.name=data-$NAME-2"));
 
     before = uids(SERVERS);
-    // not the expansion of the claims, which needs a CSI driver
+    // skips the commands that expand the claims, since they need a CSI driver
     perform("Enlarge the volumes", commands("Enlarge the volumes").get(1), 3);
     assertEquals(before, uids(SERVERS));
     writer.assertStock(writer.writes(), 1);

@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Runs each row of "Frameworks and versions" with a copy of its project in {@code stacks}, against the last commit.
- * That is installed in a repository below {@code target}, which also keeps the downloads.
+ * That commit is installed in a repository below {@code target}, which also keeps the downloads.
  */
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
 class StackTrial {
@@ -153,7 +153,9 @@ class StackTrial {
     }
   }
 
-  /** Both are needed for a majority, so an answer from each shows that they talk to each other. */
+  /**
+   * Starts two servers, and calls each. A majority needs both, so a response from each proves that they communicate.
+   */
   private static Step twoServers(String command) throws IOException {
     return step("""
       start() { http=$1 raft="-Dport=$2 -Dpeers=localhost:%2$d,localhost:%4$d"; %5$s > $1.log 2>&1 & }

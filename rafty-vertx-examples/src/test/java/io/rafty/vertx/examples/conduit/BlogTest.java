@@ -42,7 +42,7 @@ class BlogTest {
     return blog.request(new Articles.Publish(author, title, "description", "body", List.of(tags))).await().slug();
   }
 
-  /** An empty text is no condition. */
+  /** Searches for articles. An empty argument does not filter the result. */
   private String search(String tag, String author, String fan, ArticleLists.Paging paging) {
     return titles(new ArticleLists.Search(Users.NOBODY, given(tag), given(author), given(fan), paging));
   }

@@ -23,7 +23,7 @@ import java.util.stream.Stream;
  */
 record Checksums(Path resources) {
 
-  /** With the tests of the library, which read most of them. */
+  /** The project's checksums. They are kept with the tests of the library, which read most of the files. */
   static final Checksums OF_PROJECT = new Checksums(Path.of("../rafty-vertx/tests/src/test/resources"));
 
   private static final String LIST = "released.sha256";
@@ -32,7 +32,10 @@ record Checksums(Path resources) {
     return resources.resolve("releases");
   }
 
-  /** Adds a new file of a release. It appears whole, since the other JVM of the tests may be taking checksums. */
+  /**
+   * Adds a new file of a release. The file is moved into place when it is complete, since the other test JVM may be
+   * computing checksums.
+   */
   void record(Path file, byte[] content) throws IOException {
     Files.createDirectories(file.getParent());
     Files.move(Files.write(resources.resolve("." + file.getFileName()), content), file);
@@ -55,7 +58,10 @@ record Checksums(Path resources) {
     }
   }
 
-  /** A golden file needs no checksum until its format is released. */
+  /**
+   * Lists the files that are missing, have changed, or lack a checksum. A golden file needs no checksum until its
+   * format is released.
+   */
   List<String> faults() throws IOException {
     List<String> faults = new ArrayList<>();
     Map<String, String> listed = listed();

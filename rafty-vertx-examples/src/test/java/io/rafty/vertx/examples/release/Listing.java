@@ -19,8 +19,8 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * What programs and scripts can rely on, one fact in each line. Each release has its facts in a file, and all of them
- * must still be true; new ones are welcome. A released line may say less than the present one, by ending earlier.
+ * A list of facts that programs and scripts can rely on, one per line. Each release has its facts in a file, and all of
+ * them must still be true; new facts are allowed. A released line also matches a current line that extends it.
  */
 final class Listing {
 

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Released fixtures and golden files never change. This module is built after the tests of the library, so when a
- * release is recorded, what those have written gets its checksums here.
+ * release is recorded, this test adds the checksums of the files that those tests have written.
  */
 class ReleasedFilesTest {
 

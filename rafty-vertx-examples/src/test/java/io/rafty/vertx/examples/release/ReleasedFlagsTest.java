@@ -100,7 +100,10 @@ class ReleasedFlagsTest {
     }
   }
 
-  /** The check refuses a value that is no number before it plays a seed, and so shows that it reads the property. */
+  /**
+   * Lists the property if {@link StateMachineCheck} reads it. The check proves that by rejecting a value that is not a
+   * number, which it does before it runs any seed.
+   */
   private void listPropertyOfTestKit(String name) {
     Properties before = (Properties) System.getProperties().clone();
     System.clearProperty("rafty.test.seed");

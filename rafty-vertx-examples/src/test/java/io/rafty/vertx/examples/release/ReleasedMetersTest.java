@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ReleasedMetersTest {
 
   private static final Pattern FOR_PROMETHEUS = Pattern.compile("(?m)^# TYPE (\\w+) (\\w+)");
-  /** Their values differ from one application to the next. */
+  /** The tags whose values differ from one application to the next. */
   private static final String FREE_TAGS = "node|peer|version";
 
   private final Listing listing = new Listing();
@@ -46,7 +46,7 @@ class ReleasedMetersTest {
       Served.until(vertx, () -> registry.getMeters().stream().anyMatch(meter -> meter.getId().getTag("peer") != null));
       Served.until(vertx, () -> registry.getMeters().stream()
         .anyMatch(meter -> meter.getId().getName().contains("certificate")));
-      // the turn in which a leader adds the meters of its follower is then over
+      // waits for the end of the loop iteration in which a leader adds the meters of its follower
       nodes.forEach(node -> node.vitals().await());
       registry.getMeters().forEach(meter -> list(meter.getId()));
       FOR_PROMETHEUS.matcher(registry.scrape()).results()

@@ -7,7 +7,10 @@ import java.lang.module.ModuleDescriptor.Requires;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The {@code module-info.java} of a program stays enough: modules keep their names, and what they bring along. */
+/**
+ * A program's {@code module-info.java} needs no change: the library's modules keep their names, their exports and their
+ * transitive dependencies.
+ */
 class ReleasedModulesTest {
 
   /** Maven does not put these on a program's module path, unless the program asks for them. */

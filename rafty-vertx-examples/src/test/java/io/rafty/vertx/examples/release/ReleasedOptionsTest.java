@@ -28,7 +28,7 @@ class ReleasedOptionsTest {
   private static final Map<String, Long> UNITS = Map.of("", 1L, "ms", 1L, "s", 1000L, " s", 1000L, "B", 1L,
     "KB", 1L << 10, "KiB", 1L << 10, "MB", 1L << 20, " mib", 1L << 20);
 
-  /** Where the values of the option's type make no sense or leave out a unit. */
+  /** The values to try for options for which the generic values of their type are invalid, or do not cover a unit. */
   private static final Map<String, List<Object>> SPECIAL = Map.of("address", List.of("host:1"),
     "onLostMajority", List.of("CONTINUE", "WAIT"), "maxVoters", List.of(7),
     "sessionTimeout", List.of(70_000, "70000ms", "1.5m", "7h", "1d"),
@@ -85,7 +85,10 @@ class ReleasedOptionsTest {
     });
   }
 
-  /** Offers values to every option that is written, and to those that are only read, given with a usual value. */
+  /**
+   * Tries several values for each option, and lists the results. {@code onlyRead} has the options that are read from
+   * JSON but not written by default, each with a typical value.
+   */
   private void list(String type, UnaryOperator<JsonObject> readAndWrite, Map<String, Object> onlyRead) {
     Map<String, Object> defaults = own(readAndWrite.apply(new JsonObject()));
     defaults.forEach((name, value) -> listing.add(type + " " + name, "default " + Json.encode(value)));
@@ -109,7 +112,10 @@ class ReleasedOptionsTest {
     }
   }
 
-  /** Without those of Vert.x in {@code http}, except one that shows that they are read. */
+  /**
+   * Returns the library's own options. Vert.x's options under {@code http} are left out, except for {@code http.ssl},
+   * which shows that they are read.
+   */
   private static Map<String, Object> own(JsonObject options) {
     Map<String, Object> all = Listing.flat(options);
     all.keySet().removeIf(name -> name.startsWith("http.") && !name.equals("http.ssl"));

@@ -33,9 +33,10 @@ class ReleasedRoutesTest {
   private Served server;
 
   /**
-   * Lists the answer. That a content type is not supported is no promise: a later version may support it.
+   * Sends a request, and adds the response to the listing. A response that rejects the content type is left out, since
+   * a later version may support that type.
    *
-   * @param request method and path, then any words that tell it from a similar one
+   * @param request the method and the path, optionally followed by words that distinguish it from a similar request
    */
   private void ask(String request, String body, String... headers) {
     Served.Answer answer = server.available(request, body, List.of(headers));

@@ -26,7 +26,7 @@ import java.util.function.BooleanSupplier;
 /** An HTTP server of this process, whose answers go into a listing. */
 record Served(Vertx vertx, int port) implements AutoCloseable {
 
-  /** For timeouts in milliseconds, where a test needs an answer. */
+  /** A timeout in milliseconds that is so long that only a request that hangs reaches it. */
   static final long HANGS = 600_000;
 
   private static final HttpClient HTTP = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1)

@@ -85,7 +85,9 @@ class ReleasedStoreTest {
     }
   }
 
-  /** Repeated commands come first: the counter then shows that they were not applied again. */
+  /**
+   * Checks the stored data. Commands are repeated first, so that the counter shows that they were not applied again.
+   */
   private static void assertWholeAndContinue(StoredServers servers, JsonObject store, int start) {
     store.getJsonArray("idempotency").forEach(command -> assertRemembered(servers, (JsonObject) command));
     JsonObject values = store.getJsonObject("values");
@@ -105,7 +107,10 @@ class ReleasedStoreTest {
     assertEquals(List.of(), servers.divergences());
   }
 
-  /** Only a snapshot keeps a result: the database already has later commands, so these are not replayed. */
+  /**
+   * Repeats a command, and checks its result. Only a snapshot keeps a result: commands after the snapshot are already
+   * in the database, so they are not replayed, and repeating them may give status 504.
+   */
   private static void assertRemembered(StoredServers servers, JsonObject command) {
     String again = servers.add(servers.all().get(0), command.getString("key"), ADDED,
       command.getString("idempotencyKey")).await();

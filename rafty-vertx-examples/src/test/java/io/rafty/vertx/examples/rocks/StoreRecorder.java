@@ -26,10 +26,10 @@ import java.util.stream.Stream;
 final class StoreRecorder {
 
   static final String COUNTER = "visits";
-  /** What each remembered command of the data adds to the counter. */
+  /** The amount that each command with an idempotency key adds to the counter. */
   static final int ADDED = 7;
 
-  /** Only names: nothing listens there. */
+  /** The ports serve only as names of the servers. Nothing listens on them. */
   private static final List<Integer> PORTS = List.of(1, 2, 3);
   private static final long DAY = 86_400_000;
 
@@ -63,7 +63,8 @@ final class StoreRecorder {
     }
     fill("first", 3, true);
     servers.stopLast();
-    // a leader keeps its log for a follower that has answered recently, so it takes many writes to leave that behind
+    // a leader keeps its log for a follower that has responded recently, so it takes many writes until that follower
+    // needs a snapshot
     fill("second", 150, true);
     overwrite(1000);
     servers.startNext(data, PORTS.get(2), shortLog);

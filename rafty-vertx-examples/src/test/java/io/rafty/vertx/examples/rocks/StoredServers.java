@@ -41,7 +41,7 @@ final class StoredServers implements AutoCloseable {
 
   void startNext(Path data, int port, RaftOptions base) {
     String id = String.valueOf(servers.size() + 1);
-    // Short times, because every start waits for an election; what a slow machine then rejects is asked again.
+    // Timeouts are short because every start waits for an election. Requests that a slow machine rejects are retried.
     RaftOptions options = new RaftOptions(base).setNodeId(id).setHost(HOST).setPort(0).setAddress("localhost:" + port)
       .setHeartbeatInterval(30).setMinElectionTimeout(200).setMaxElectionTimeout(400).setRequestTimeout(HANGS);
     RaftVerticle server = StoreServer.create(vertx, options, data.resolve("store-" + id)).peers(network)
@@ -74,7 +74,7 @@ final class StoredServers implements AutoCloseable {
       event instanceof RaftEvent.SnapshotStored stored && stored.fromLeader() && stored.nodeId().equals(id));
   }
 
-  /** The status and the body of the answer, as for all requests here. */
+  /** Reads a key. Like all requests of this class, it returns the status and the body of the response as one string. */
   Future<String> get(RaftVerticle server, String key) {
     return answer(request(server, HttpMethod.GET, key), "");
   }
@@ -98,7 +98,7 @@ final class StoredServers implements AutoCloseable {
       "/values/" + URLEncoder.encode(key, StandardCharsets.UTF_8).replace("+", "%20"));
   }
 
-  /** Sends a request until it is not rejected for the moment. */
+  /** Sends a request, and retries it while it is rejected temporarily. */
   private Future<String> answer(HttpRequest<?> request, String body) {
     for (RaftVerticle server : servers) {
       if (server.node().ended().failed()) {

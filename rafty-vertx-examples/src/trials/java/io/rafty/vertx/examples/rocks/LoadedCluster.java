@@ -34,7 +34,7 @@ final class LoadedCluster implements AutoCloseable {
   record Variant(String name, BiFunction<Vertx, Path, StateMachine> machine, UnaryOperator<RaftOptions> options) {
   }
 
-  /** Commands per second, and the processor time of the whole process for each. */
+  /** The commands per second, and the CPU time of the whole process per command. */
   record Round(double perSecond, double processorNanos) {
   }
 

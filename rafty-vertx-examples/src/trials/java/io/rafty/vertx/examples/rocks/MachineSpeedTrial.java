@@ -26,8 +26,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * What batches gain, and what the comparison of replicas costs. Two clusters take turns in short rounds, so that both
- * meet the same machine; only their ratio means something.
+ * Measures the gain from batches, and the cost of comparing replicas. Two clusters take turns in short rounds, so that
+ * both run under the same conditions. Only the ratio of their results is meaningful.
  */
 class MachineSpeedTrial {
 
