@@ -31,7 +31,7 @@ final class AeronContender implements Contender {
   private static final int FIRST_PORT = 20_000;
   private static final int PORT_RANGE_SIZE = 10_000;
 
-  /** Ingress, consensus, log, catch-up and archive. */
+  /** Each member has endpoints for ingress, consensus, the log, catch-up and the archive. */
   private static final int ENDPOINTS_PER_MEMBER = 5;
 
   private final List<List<String>> endpoints = new ArrayList<>();

@@ -20,9 +20,9 @@ final class AeronService implements ClusteredService {
   /**
    * All callbacks run on the thread of the service.
    *
-   * @param opened    when a client has its session
-   * @param congested again and again while the client has no room for an answer
-   * @param ending    before the service stops
+   * @param opened    called when a client has opened its session
+   * @param congested called repeatedly while the client has no room for an answer
+   * @param ending    called before the service stops
    */
   AeronService(Runnable opened, Runnable congested, Runnable ending) {
     this.opened = opened;

@@ -42,12 +42,15 @@ public record Subject(String name, List<String> jvm, List<String> launcher) {
     return new Subject(name, Stream.concat(jvm.stream(), options.stream()).toList(), launcher);
   }
 
-  /** The same subject with the option that may speed up its first seconds. */
+  /** Returns this subject with the JVM option that may speed up the first seconds after a cold start. */
   public Subject tunedForColdStart() {
     return with(List.of(COLD_OPTION));
   }
 
-  /** The same subject with a JIT compiler that finishes sooner, and no garbage collection in the background. */
+  /**
+   * Returns this subject with JVM options that let the JIT compiler finish sooner, and turn off background garbage
+   * collection.
+   */
   public Subject tunedForShortRounds() {
     return with(List.of(COLD_OPTION, "-XX:+UseParallelGC"));
   }

@@ -33,7 +33,7 @@ public class ChecksumBenchmark {
   private byte[] result = new byte[0];
   private long index;
 
-  /** Not measured. */
+  /** Prepares the benchmark. This method is not measured. */
   @Setup
   public void start() {
     result = new byte[resultBytes];

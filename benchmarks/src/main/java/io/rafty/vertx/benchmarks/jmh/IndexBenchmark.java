@@ -82,7 +82,7 @@ public class IndexBenchmark {
     return "user" + id + "." + revision + "@example.org";
   }
 
-  /** Not measured. */
+  /** Prepares the benchmark. This method is not measured. */
   @Setup
   public void fill() {
     Service<Users, Void> service = SERVICE;

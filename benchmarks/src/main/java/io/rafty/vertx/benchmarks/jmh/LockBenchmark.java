@@ -55,7 +55,7 @@ public class LockBenchmark {
     InMemoryLog.create(), InMemorySnapshots.create(), SharedStateMachine.create(), InProcessPeers.create());
   private final RaftSharedData shared = RaftSharedData.create(vertx, node);
 
-  /** Not measured. */
+  /** Starts the server, and queues the lock requests. This method is not measured. */
   @Setup(Level.Trial)
   public void start() {
     node.start().await();
@@ -64,13 +64,13 @@ public class LockBenchmark {
     }
   }
 
-  /** Not measured. */
+  /** Stops the server. This method is not measured. */
   @TearDown(Level.Trial)
   public void stop() {
     vertx.close().await();
   }
 
-  /** Measured. */
+  /** Hands the lock from one waiter to the next. This is the measured method. */
   @Benchmark
   @OperationsPerInvocation(GRANTS_PER_INVOCATION)
   public void grants() {

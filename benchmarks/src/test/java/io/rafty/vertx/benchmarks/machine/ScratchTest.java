@@ -7,7 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
-/** What a killed child leaves is deleted by its parent. */
+/** A parent process deletes the files that its killed child process has left behind. */
 class ScratchTest {
 
   @Test
