@@ -10,6 +10,10 @@ import io.rafty.vertx.StateMachine;
 import io.rafty.vertx.StateMachines;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.StreamCorruptedException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -231,5 +235,24 @@ class MachinesTest {
     for (int length = 0; length < whole.length(); length++) {
       assertFalse(Envelope.read(whole.getBuffer(0, length)).isPresent(), "of " + length + " bytes");
     }
+  }
+
+  @Test
+  void aToolFindsEachStateInASnapshotWithoutTheStateMachines() throws IOException {
+    applyCommands();
+    machine.apply(++index, new Envelope.Writer("locks").numbered(new SessionId(1, 1), 2, 1, 0, 1000,
+      Buffer.buffer("lock")).toBuffer());
+    byte[] snapshot = Pieces.all(machine.snapshot(index, true).result().orElseThrow()).getBytes();
+    assertEquals(Optional.of("one,two"), find(snapshot, ""));
+    assertEquals(Optional.of("put"), find(snapshot, "store"));
+    assertEquals(Optional.of("lock,unlock,lock"), find(snapshot, "locks"));
+    assertEquals(Optional.empty(), find(snapshot, "missing"));
+    snapshot[0] = 9;
+    assertThrows(StreamCorruptedException.class, () -> find(snapshot, ""));
+  }
+
+  private static Optional<String> find(byte[] snapshot, String name) throws IOException {
+    Optional<InputStream> state = new SnapshotStateFinder(new ByteArrayInputStream(snapshot)).find(name);
+    return state.isEmpty() ? Optional.empty() : Optional.of(Buffer.buffer(state.get().readAllBytes()).toString());
   }
 }

@@ -12,6 +12,7 @@ import io.rafty.vertx.StateMachines;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -385,5 +386,41 @@ class SessionMachineTest {
     SessionMachine restarted = SessionMachine.of(StateMachines.of(new Counting()));
     assertTrue(restarted.restore(index, machine.snapshot().result().orElseThrow()).succeeded());
     assertEquals(86_400_000, restarted.time(), "otherwise the cluster's time would stand still for a day");
+  }
+
+  /** The time in milliseconds no longer fits into 32 bits after 50 days. */
+  @Test
+  void theTimeOfAClusterMayBeCenturies() {
+    time = Duration.ofDays(100 * 365).toMillis();
+    answer(new Envelope.Writer().plain(Buffer.buffer("c")).toBuffer());
+    assertEquals(time, machine.time());
+    time *= 3;
+    answer(numbered(SESSION, 1, 1));
+    assertEquals(time, machine.time());
+  }
+
+  @Test
+  void aStoredRefusalKeepsItsStatusItsCodeAndItsMessage() {
+    for (CommandFailedException given : List.of(new CommandFailedException(409, "TAKEN", "seat 404"),
+      new CommandFailedException(404, "", "gone"), new CommandFailedException("EMPTY", ""),
+      new CommandFailedException(CommandFailedException.HANDLER_FAILED, "a bug"))) {
+      CommandFailedException stored = Answer.read(Answer.failed(given).toBuffer()).failure();
+      assertEquals(List.of(given.status(), given.code(), given.getMessage()),
+        List.of(stored.status(), stored.code(), stored.getMessage()));
+    }
+  }
+
+  @Test
+  void anAnswerOfAnUnknownKindIsNotTakenForAResult() {
+    assertEquals(Answer.Kind.MALFORMED, Answer.read(Buffer.buffer()).kind());
+    assertEquals(Answer.Kind.MALFORMED, Answer.read(Buffer.buffer(new byte[] {(byte) Answer.Kind.values().length}))
+      .kind());
+  }
+
+  @Test
+  void theAnswersThatAClientHasReceivedAreForgotten() {
+    answer(numbered(SESSION, 1, 1));
+    answer(numbered(SESSION, 2, 2));
+    assertEquals("FORGOTTEN", answer(numbered(SESSION, 1, 1)));
   }
 }

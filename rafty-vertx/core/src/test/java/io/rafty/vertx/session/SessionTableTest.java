@@ -152,4 +152,23 @@ class SessionTableTest {
     assertEquals(List.of(), table.frozen());
     assertEquals(1_000, table.forgotten());
   }
+
+  /** A server that has restored a snapshot must forget the same sessions as one that has applied the whole log. */
+  @Test
+  void aRestoredTableIsFullAtTheSameMomentAsItsOriginal() {
+    SessionTable original = table(10, 100, 100);
+    Session first = begun(original, 1);
+    original.keep(first, 1, 1, answer("x".repeat(60)));
+    original.keep(first, 60, 2, answer("y".repeat(30)));
+    original.forgetBelow(first, 31);
+    original.keep(begun(original, 2), 70, 3, answer("z".repeat(70)));
+    SessionTable restored = table(10, 100, 100);
+    original.frozen().forEach(session -> restored.add(session.copy(0)));
+    for (SessionTable table : List.of(original, restored)) {
+      assertEquals(List.of(30L, 70L), table.frozen().stream().map(Session::bytes).toList(), "exactly at both limits");
+      table.keep(begun(table, 3), 1, 4, answer("x".repeat(31)));
+      assertEquals(List.of(2L, 3L), table.frozen().stream().map(session -> session.id().low()).toList());
+      assertEquals(Optional.of(Answer.FORGOTTEN), table.use(0, 2).orElseThrow().answer(70));
+    }
+  }
 }

@@ -1,0 +1,310 @@
+package io.rafty.vertx.node.commands;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.rafty.vertx.RaftOptions;
+import io.rafty.vertx.RejectedException;
+import io.rafty.vertx.RejectedException.Reason;
+import io.rafty.vertx.UnknownOutcomeException;
+import io.rafty.vertx.message.CommandRequest;
+import io.rafty.vertx.node.ApplyStopwatch;
+import io.rafty.vertx.node.NodeBench;
+import io.rafty.vertx.node.NodeContext;
+import io.rafty.vertx.node.PassingTime;
+import io.rafty.vertx.node.PendingReplies;
+import io.rafty.vertx.node.admission.RequestLimits;
+import io.rafty.vertx.node.admission.SharedHeapBudgets;
+import io.rafty.vertx.node.limits.StateQuota;
+import io.rafty.vertx.options.HeapMeter;
+import io.rafty.vertx.options.HeapUsage;
+import io.rafty.vertx.protocol.CoreBench;
+import io.rafty.vertx.protocol.RaftCore;
+import io.rafty.vertx.session.Answer;
+import io.rafty.vertx.session.Envelope;
+import io.rafty.vertx.session.Ledger;
+import io.rafty.vertx.session.SessionId;
+import io.rafty.vertx.session.SessionMachine;
+import io.rafty.vertx.spi.EntryType;
+import io.rafty.vertx.spi.LogEntry;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.JsonObject;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** A leader runs the handlers of commands, and the test decides when their entries are applied. */
+class LeaderCommandsTest {
+
+  private final PassingTime time = new PassingTime();
+  private final RaftOptions options = new RaftOptions().setNodeId("a");
+  private final Ledger ledger = new Ledger();
+  private final NodeContext context = NodeBench.context(time, options, ledger, cause -> {
+    throw new AssertionError(cause);
+  });
+  private final SessionMachine machine = context.machine();
+  private final CoreBench bench = CoreBench.of(List.of("a", "b", "c"), 1, 1).elected().followedBy("b", "c");
+  private final RaftCore core = bench.core();
+  private final RequestLimits limits = new RequestLimits(context, SharedHeapBudgets.Parts.ALONE, () -> "a", () -> 0);
+  private final CommandRouter router = new CommandRouter(context, core, limits,
+    new ApplyStopwatch(time, options, warning -> { }), new PendingReplies(context, core), null, new AtomicInteger(),
+    new StateQuota(context, core, null, null, null, new HeapUsage(1 << 30, HeapMeter.NONE)));
+
+  /** A turn follows only if the router asks for it. */
+  @BeforeEach
+  void start() {
+    time.pass(bench.now());
+    context.onWake(() -> {
+      context.awake();
+      router.beforeTurn();
+      bench.followedBy("b", "c");
+      router.turn(null);
+    });
+  }
+
+  private static Envelope keyed(String key, String command) {
+    return new Envelope.Writer().keyed(SessionId.ofKey(key), 0, 600_000, Buffer.buffer(command));
+  }
+
+  private Future<Answer> send(String command) {
+    return send(new Envelope.Writer().plain(Buffer.buffer(command)), options.getRequestTimeout());
+  }
+
+  private Future<Answer> send(Envelope command, long millis) {
+    Future<Answer> outcome = Future.future(caller -> router.perform(time.now(), time.now() + millis, command, caller));
+    time.pass(5);
+    return outcome;
+  }
+
+  private Future<Answer> forward(String key, String command) {
+    Future<Buffer> outcome = router.forwarded(
+      new CommandRequest(CoreBench.CLUSTER, CommandRequest.Kind.COMMAND, keyed(key, command).toBuffer(), 1));
+    time.pass(5);
+    return outcome.map(Answer::read);
+  }
+
+  private void applyNext() {
+    long index = core.lastApplied() + 1;
+    LogEntry entry = core.appliedState().inMemory(index).map(entries -> entries.get(0))
+      .orElseGet(() -> new LogEntry(index, 1, EntryType.NO_OP, Buffer.buffer()));
+    Answer answer = Answer.EMPTY;
+    if (entry.type() == EntryType.COMMAND) {
+      answer = machine.apply(CoreBench.run(entry), index).result();
+    } else if (entry.type() == EntryType.NO_OP) {
+      machine.commandCheck().onEntryWithoutCommand(entry);
+    }
+    core.appliedState().appliedTo(index);
+    router.proposals().applied(index, entry.term(), answer);
+    router.transactions().applied();
+    router.wakeIfQueueIsDue();
+    time.pass(5);
+  }
+
+  private void applyAll() {
+    for (int entries = 0; core.lastApplied() < core.lastIndex(); entries++) {
+      assertTrue(entries < 100, "commands are evaluated again and again");
+      applyNext();
+    }
+  }
+
+  private void passToDeadline() {
+    time.pass(Math.max(0, Math.min(options.getRequestTimeout(), router.deadline() - time.now())));
+    router.tick(time.now());
+    context.wake();
+    time.pass(0);
+  }
+
+  private static List<String> results(List<Future<Answer>> outcomes) {
+    return outcomes.stream().map(outcome -> outcome.succeeded() ? outcome.result().result().toString() : "none")
+      .toList();
+  }
+
+  private static void assertRejected(Reason reason, Future<Answer> outcome) {
+    assertEquals(reason, assertInstanceOf(RejectedException.class, outcome.cause()).reason());
+  }
+
+  /** The next command has to wait, because the log has an entry whose writes its handler could not see. */
+  private Future<Answer> blockHandlers() {
+    applyAll();
+    Future<Answer> blocking = send("a");
+    ledger.undoWrites();
+    return blocking;
+  }
+
+  @Test
+  void aHandlerSeesUncommittedWritesInsteadOfWaitingForThem() {
+    applyAll();
+    Future<Answer> first = send("a");
+    Future<Answer> second = send("b");
+    assertEquals(List.of("a", "b"), ledger.handled());
+    assertFalse(ledger.isInBatch());
+    applyNext();
+    Future<Answer> third = send("c");
+    assertEquals(List.of("a", "b", "c"), ledger.handled());
+    applyAll();
+    assertEquals(List.of("a", "ab", "abc"), results(List.of(first, second, third)));
+    assertEquals(List.of("a", "b", "c"), ledger.handled());
+  }
+
+  @Test
+  void aHandlerThatCouldNotSeeTheUncommittedWritesWaitsUntilTheyAreApplied() {
+    blockHandlers();
+    Future<Answer> second = send("b");
+    assertEquals(List.of("a"), ledger.handled());
+    applyAll();
+    assertEquals(List.of("ab"), results(List.of(second)));
+  }
+
+  @Test
+  void aNewLeaderRunsNoHandlerBeforeItHasAppliedItsLog() {
+    Future<Answer> early = send("a");
+    assertEquals(List.of(), ledger.handled());
+    passToDeadline();
+    assertRejected(Reason.NO_LEADER, early);
+    Future<Answer> next = send("b");
+    applyAll();
+    assertEquals(List.of("b"), results(List.of(next)));
+  }
+
+  @Test
+  void aTimerThatIsDueRunsBeforeTheNextCommand() {
+    applyAll();
+    ledger.addDueTimer();
+    Future<Answer> command = send("a");
+    applyAll();
+    assertEquals(List.of("Ta"), results(List.of(command)));
+  }
+
+  @Test
+  void theHandlerOfARepeatedCommandRunsOnce() {
+    applyAll();
+    Future<Answer> first = forward("key", "a");
+    Future<Answer> whileUncommitted = forward("key", "a");
+    applyAll();
+    Future<Answer> afterwards = forward("key", "a");
+    Future<Answer> reused = forward("key", "b");
+    applyAll();
+    assertEquals(List.of("a", "a", "a"), results(List.of(first, whileUncommitted, afterwards)));
+    assertEquals(Answer.Kind.REUSED, reused.result().kind());
+    assertEquals(List.of("a"), ledger.handled());
+    assertEquals(0, limits.open());
+  }
+
+  @Test
+  void aRejectionLeavesNoEntryAndNoTraceOfItsKey() {
+    applyAll();
+    assertRejected(Reason.OVERLOADED, forward("key", "later"));
+    assertEquals(Answer.Kind.FAILED, forward("key", "garbage").result().kind());
+    assertEquals(core.lastApplied(), core.lastIndex());
+    Future<Answer> next = forward("key", "a");
+    applyAll();
+    assertEquals(List.of("a"), results(List.of(next)));
+  }
+
+  /** An operator skips the first entry, whose writes the later handlers have seen. */
+  @Test
+  void commandsThatHaveSeenWritesWithoutEffectAreEvaluatedAgainInTheirOrder() {
+    applyAll();
+    machine.passOver(List.of(core.lastIndex() + 1));
+    Future<Answer> skipped = send("a");
+    Future<Answer> second = forward("key", "b");
+    applyNext();
+    Future<Answer> third = send("c");
+    applyAll();
+    assertEquals(Answer.Kind.FAILED, skipped.result().kind());
+    assertEquals(List.of("b", "bc"), results(List.of(second, third)));
+    assertEquals(List.of("a", "b", "b", "c"), ledger.handled());
+  }
+
+  @Test
+  void aFormerLeaderDiscardsItsUncommittedWritesAndPromisesNothing() {
+    applyAll();
+    Future<Answer> logged = send("a");
+    bench.append(core.term() + 1, "b", 1, 1, 1);
+    router.turn(null);
+    assertEquals(0, ledger.uncommittedTransactions());
+    assertFalse(logged.isComplete());
+    passToDeadline();
+    assertInstanceOf(UnknownOutcomeException.class, logged.cause());
+  }
+
+  @Test
+  void aLeaderThatIsTooOldForTheReachedVersionRunsNoHandler() {
+    applyAll();
+    machine.commandCheck().onEntryWithoutCommand(new LogEntry(core.lastIndex(), core.term(), EntryType.NO_OP,
+      machine.commandCheck().upgradeData(new JsonObject().put("", 2), new JsonObject())));
+    send("a");
+    assertEquals(List.of(), ledger.handled());
+  }
+
+  @Test
+  void aCommandThatHasWaitedTooLongIsRejectedBeforeItsDeadlineAndNeverApplied() {
+    blockHandlers();
+    long deadline = time.now() + options.getRequestTimeout() / 2;
+    Future<Answer> late = send(keyed("late", "b"), deadline - time.now());
+    Future<Answer> inTime = send("c");
+    passToDeadline();
+    assertTrue(time.now() < deadline);
+    assertRejected(Reason.OVERLOADED, late);
+    applyAll();
+    assertEquals(List.of("ac"), results(List.of(inTime)));
+  }
+
+  @Test
+  void aLateCommandDoesNotTimeOutUnnoticedBehindACommandWithMoreTime() {
+    blockHandlers();
+    send("b");
+    assertRejected(Reason.OVERLOADED, send(keyed("late", "c"), 1));
+    applyAll();
+    assertEquals("ab", ledger.committed());
+  }
+
+  /** With a place of its own in the queue, the copy could be applied after the original was rejected. */
+  @Test
+  void aResentCommandSharesTheRejectionOfItsWaitingOriginal() {
+    blockHandlers();
+    Future<Answer> original = forward("key", "b");
+    time.pass(options.getRequestTimeout() / 2);
+    Future<Answer> copy = forward("key", "b");
+    Future<Answer> other = forward("key", "c");
+    passToDeadline();
+    assertRejected(Reason.OVERLOADED, original);
+    assertRejected(Reason.OVERLOADED, copy);
+    Future<Answer> afterTheRejection = forward("key", "b");
+    applyAll();
+    assertEquals(List.of("ac"), results(List.of(other)), "another command with that key has its own outcome");
+    assertEquals(Answer.Kind.REUSED, afterTheRejection.result().kind());
+  }
+
+  @Test
+  void aStopRejectsTheCommandsThatAreNotInTheLog() {
+    Future<Answer> logged = blockHandlers();
+    Future<Answer> queued = send("b");
+    Future<Answer> batched = Future.future(caller -> router.perform(time.now(), keyed("key", "c"), caller));
+    assertEquals(3, router.open());
+    router.abandon("the server stops");
+    assertInstanceOf(UnknownOutcomeException.class, logged.cause());
+    assertRejected(Reason.STOPPED, queued);
+    assertRejected(Reason.STOPPED, batched);
+    assertEquals(0, router.open());
+  }
+
+  /** Each command is one byte, but its result contains the whole state. */
+  @Test
+  void uncommittedTransactionsDoNotGrowWithoutBound() {
+    applyAll();
+    send("x".repeat(300 << 10));
+    List<Future<Answer>> burst = IntStream.range(0, 10).mapToObj(each -> send("y")).toList();
+    int uncommitted = ledger.uncommittedTransactions();
+    assertTrue(uncommitted < burst.size(), () -> uncommitted + " transactions");
+    applyNext();
+    assertTrue(ledger.handled().size() > uncommitted, "an applied transaction makes room");
+    applyAll();
+    assertTrue(burst.stream().allMatch(Future::succeeded));
+  }
+}
