@@ -17,7 +17,7 @@ import java.util.function.BooleanSupplier;
 
 /**
  * A state machine of version 1 whose handler appends its command to a text, and returns the text that it then sees. It
- * cannot decode the command "garbage", and rejects the command "later".
+ * cannot decode the command "garbage", rejects the command "later", and gives "largest" the largest outcome allowed.
  */
 public final class Ledger implements LeaderExecutedStateMachine {
 
@@ -70,7 +70,8 @@ public final class Ledger implements LeaderExecutedStateMachine {
     writesAreUndone &= !uncommitted.isEmpty();
     String seen = writesAreUndone ? committed : committed + String.join("", uncommitted);
     uncommitted.add(text);
-    return CommandHandlerOutcome.succeeded(Buffer.buffer(seen + text), Buffer.buffer(text).getBytes(), List.of());
+    Buffer result = Buffer.buffer(text.equals("largest") ? "x".repeat(maxBytes - text.length()) : seen + text);
+    return CommandHandlerOutcome.succeeded(result, Buffer.buffer(text).getBytes(), List.of());
   }
 
   @Override

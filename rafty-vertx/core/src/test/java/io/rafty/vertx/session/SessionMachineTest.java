@@ -9,6 +9,10 @@ import io.rafty.vertx.ChunkSource;
 import io.rafty.vertx.CommandFailedException;
 import io.rafty.vertx.StateMachine;
 import io.rafty.vertx.StateMachines;
+import io.rafty.vertx.entries.EncodedEntryRange;
+import io.rafty.vertx.protocol.CoreBench;
+import io.rafty.vertx.spi.EntryType;
+import io.rafty.vertx.spi.LogEntry;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
@@ -16,6 +20,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -422,5 +427,26 @@ class SessionMachineTest {
     answer(numbered(SESSION, 1, 1));
     answer(numbered(SESSION, 2, 2));
     assertEquals("FORGOTTEN", answer(numbered(SESSION, 1, 1)));
+  }
+
+  @Test
+  void aSnapshotContainsADelayedAnswerAndTheDecisionsToSkip() {
+    Promise<Buffer> slow = Promise.promise();
+    counting.slow = Optional.of(slow);
+    machine.apply(++index, numbered(SESSION, 1, 1));
+    slow.complete(Buffer.buffer("late"));
+    SessionMachine restored = SessionMachine.of(StateMachines.of(new Counting()));
+    restored.restore(1, machine.snapshot(1, true, List.of(4L), 9).result().orElseThrow());
+    assertEquals("late", Answer.read(apply(restored, numbered(SESSION, 1, 1))).result().toString());
+    assertEquals(OptionalLong.of(9), restored.notedSkip(4));
+  }
+
+  @Test
+  void aStateMachineThatModifiesItsCommandDoesNotModifyTheLog() {
+    Buffer envelope = keyed("k", 0, "x");
+    EncodedEntryRange run = CoreBench.run(new LogEntry(1, 1, EntryType.COMMAND, envelope.copy()));
+    SessionMachine.of(StateMachines.of((at, command) -> Future.succeededFuture(command.setString(0, "y"))))
+      .apply(run, 1);
+    assertEquals(envelope, run.entry(1).data());
   }
 }

@@ -171,4 +171,17 @@ class SessionTableTest {
       assertEquals(Optional.of(Answer.FORGOTTEN), table.use(0, 2).orElseThrow().answer(70));
     }
   }
+
+  @Test
+  void theAnswersOfABatchCountTowardTheLimitInBytes() {
+    SessionTable table = table(3, 100, 100);
+    for (long id = 1; id <= 2; id++) {
+      Session session = begun(table, id);
+      Answer standIn = Answer.standIn();
+      table.keep(session, 1, id, standIn);
+      table.replace(session, 1, standIn, answer("x".repeat(60)));
+    }
+    assertEquals(Optional.of(Answer.FORGOTTEN), table.use(0, 1).orElseThrow().answer(1));
+    assertEquals(60, table.use(0, 2).orElseThrow().bytes());
+  }
 }

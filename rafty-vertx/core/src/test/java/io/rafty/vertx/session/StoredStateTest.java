@@ -3,6 +3,7 @@ package io.rafty.vertx.session;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.ChunkSource;
@@ -19,6 +20,7 @@ import io.rafty.vertx.transaction.CommandHandlerOutcome;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -36,6 +38,7 @@ class StoredStateTest {
 
     private final List<String> applied = new ArrayList<>();
     private Future<Void> restoreResult = Future.succeededFuture();
+    private boolean snapshotFails;
     private long stored;
     private int restores;
     private int closes;
@@ -44,7 +47,7 @@ class StoredStateTest {
     public Future<Void> apply(CommandBatch batch) {
       for (CommandBatch.Command command : batch) {
         try {
-          applied.add(CODEC.command(command.bytes()));
+          applied.add(CODEC.command(Buffer.buffer(command.bytes().toString().replace("nested-", ""))));
           command.succeed(command.bytes());
         } catch (CommandFailedException e) {
           command.refuse(e);
@@ -72,7 +75,13 @@ class StoredStateTest {
 
     @Override
     public Future<Optional<ChunkSource>> snapshot() {
-      return Future.succeededFuture(Optional.of(ChunkSource.of(Buffer.buffer("state"))));
+      return snapshotFails ? Future.failedFuture("the disk is full")
+        : Future.succeededFuture(Optional.of(ChunkSource.of(Buffer.buffer("state"))));
+    }
+
+    @Override
+    public void versionReached(int version) {
+      throw new IllegalStateException("this code is too old");
     }
 
     @Override
@@ -137,6 +146,7 @@ class StoredStateTest {
 
   @Test
   void aCommandThatIsRepeatedAfterItsBatchGetsItsResult() {
+    snapshot(machine, index, true);
     StateMachineApplyBatch batch = collect(entry(keyed("a")), entry(keyed("b")), entry(keyed("a")));
     assertTrue(batch.apply().succeeded());
     assertEquals(List.of("a", "b", "a"), batch.finish().stream().map(each -> each.result().toString()).toList());
@@ -173,11 +183,14 @@ class StoredStateTest {
     assertInstanceOf(OutdatedServerException.class, collect(entry(keyed("garbage"))).apply().cause());
     machine = started(new Database());
     restore(1, snapshot);
+    assertEquals(Answer.Kind.FAILED, apply("nested-garbage").result().kind(), "no server can read this part");
     assertInstanceOf(OutdatedServerException.class, apply("garbage").cause());
   }
 
   @Test
   void theStoredIndexCoversCommandsBeforeAndAfterARestart() {
+    assertFalse(SessionMachine.of(StateMachines.of(new Ledger())).outlivesRestarts());
+    assertTrue(machine.outlivesRestarts());
     assertEquals(0, machine.stored().result());
     apply("a");
     assertEquals(1, machine.stored().result());
@@ -264,7 +277,9 @@ class StoredStateTest {
     Envelope transaction = new TransactionEntries(machine, "added").withOutcome(
       new Envelope.Writer("added").plain(Buffer.buffer("a")), 0,
       CommandHandlerOutcome.succeeded(Buffer.buffer(), new byte[] {'a'}, List.of()));
-    machine.apply(1, transaction.toBuffer());
+    restore(1, snapshotWithoutTheDatabase(1));
+    machine.apply(2, transaction.toBuffer());
+    assertTrue(machine.machines().haveOutgrown(1));
     machine.forget();
     assertTrue(restore(1, snapshotWithoutTheDatabase(1)).failed());
   }
@@ -322,5 +337,20 @@ class StoredStateTest {
     machine = SessionMachine.of(StateMachines.of(database));
     assertTrue(close().succeeded());
     assertEquals(0, database.closes);
+  }
+
+  @Test
+  void aFailedSnapshotDoesNotKeepTheDatabaseOpen() {
+    database.snapshotFails = true;
+    assertTrue(machine.snapshot(1, true).failed());
+    assertTrue(close().succeeded());
+  }
+
+  @Test
+  void aStateMachineThatHasFailedAtTheReachedVersionGetsNoCommand() {
+    machine.machines().reach(new JsonObject().put(NAME, 1));
+    assertThrows(IllegalStateException.class, () -> apply("a"));
+    assertThrows(IllegalStateException.class, collect(entry(keyed("b")))::apply);
+    assertEquals(List.of(), database.applied);
   }
 }

@@ -139,10 +139,14 @@ class TransactionEntriesTest {
   }
 
   @Test
-  void theReachedVersionNeverFalls() {
+  void theReachedVersionFallsOnlyWithASnapshotFromBeforeIt() {
+    ChunkSource before = snapshot();
     reachVersion(1);
     reachVersion(0);
     assertEquals(1, machine.machines().reached(""));
+    machine.restore(0, before);
+    machine.restored(0);
+    assertEquals(0, machine.machines().reached(""));
   }
 
   @Test
@@ -165,6 +169,7 @@ class TransactionEntriesTest {
     beginTerm(machine.commandCheck().firstEntryData());
 
     assertEquals("wrote b", refusal(keyed("key", 1, "garbage")).result().toString());
+    assertEquals("wrote b", refusal(keyed("key", index, "garbage")).result().toString(), "repeated by a new call");
     assertEquals("wrote c", refusal(numbered).result().toString());
     assertEquals(Answer.Kind.FORGOTTEN, refusal(keyed("forgotten", 0, "garbage")).kind());
     assertEquals(Answer.Kind.FAILED, refusal(keyed("unused", 1, "garbage")).kind());

@@ -5,19 +5,25 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.rafty.vertx.Codec;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.RejectedException.Reason;
+import io.rafty.vertx.StateMachine;
+import io.rafty.vertx.StateMachines;
 import io.rafty.vertx.UnknownOutcomeException;
+import io.rafty.vertx.log.InMemoryLog;
 import io.rafty.vertx.message.CommandRequest;
 import io.rafty.vertx.node.ApplyStopwatch;
-import io.rafty.vertx.node.NodeBench;
+import io.rafty.vertx.node.LogLines;
 import io.rafty.vertx.node.NodeContext;
 import io.rafty.vertx.node.PassingTime;
 import io.rafty.vertx.node.PendingReplies;
 import io.rafty.vertx.node.admission.RequestLimits;
 import io.rafty.vertx.node.admission.SharedHeapBudgets;
 import io.rafty.vertx.node.limits.StateQuota;
+import io.rafty.vertx.node.peers.PeerCache;
+import io.rafty.vertx.node.peers.Peers;
 import io.rafty.vertx.options.HeapMeter;
 import io.rafty.vertx.options.HeapUsage;
 import io.rafty.vertx.protocol.CoreBench;
@@ -29,10 +35,12 @@ import io.rafty.vertx.session.SessionId;
 import io.rafty.vertx.session.SessionMachine;
 import io.rafty.vertx.spi.EntryType;
 import io.rafty.vertx.spi.LogEntry;
+import io.rafty.vertx.spi.SnapshotStore;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
@@ -44,15 +52,18 @@ class LeaderCommandsTest {
   private final PassingTime time = new PassingTime();
   private final RaftOptions options = new RaftOptions().setNodeId("a");
   private final Ledger ledger = new Ledger();
-  private final NodeContext context = NodeBench.context(time, options, ledger, cause -> {
-    throw new AssertionError(cause);
-  });
-  private final SessionMachine machine = context.machine();
+  private final SessionMachine machine = SessionMachine.of(StateMachines.of(ledger).with("replaying", new Replaying()));
+  private final NodeContext context = new NodeContext(time, options, InMemoryLog.create(), SnapshotStore.none(),
+    machine, new LogLines(time, "a", "", false), cause -> {
+      throw new AssertionError(cause);
+    });
   private final CoreBench bench = CoreBench.of(List.of("a", "b", "c"), 1, 1).elected().followedBy("b", "c");
   private final RaftCore core = bench.core();
   private final RequestLimits limits = new RequestLimits(context, SharedHeapBudgets.Parts.ALONE, () -> "a", () -> 0);
+  private final Peers peers =
+    new Peers(context, core, new PeerCache(context, null, null), null, null, Optional.empty(), () -> { });
   private final CommandRouter router = new CommandRouter(context, core, limits,
-    new ApplyStopwatch(time, options, warning -> { }), new PendingReplies(context, core), null, new AtomicInteger(),
+    new ApplyStopwatch(time, options, warning -> { }), new PendingReplies(context, core), peers, new AtomicInteger(),
     new StateQuota(context, core, null, null, null, new HeapUsage(1 << 30, HeapMeter.NONE)));
 
   /** A turn follows only if the router asks for it. */
@@ -79,6 +90,13 @@ class LeaderCommandsTest {
     Future<Answer> outcome = Future.future(caller -> router.perform(time.now(), time.now() + millis, command, caller));
     time.pass(5);
     return outcome;
+  }
+
+  private List<Future<Answer>> burst(int size) {
+    List<Future<Answer>> outcomes = IntStream.range(0, size).mapToObj(each ->
+      Future.<Answer>future(caller -> router.perform(time.now(), keyed("key-" + each, "y"), caller))).toList();
+    time.pass(5);
+    return outcomes;
   }
 
   private Future<Answer> forward(String key, String command) {
@@ -184,7 +202,7 @@ class LeaderCommandsTest {
   void theHandlerOfARepeatedCommandRunsOnce() {
     applyAll();
     Future<Answer> first = forward("key", "a");
-    Future<Answer> whileUncommitted = forward("key", "a");
+    Future<Answer> whileUncommitted = send(keyed("key", "a"), options.getRequestTimeout());
     applyAll();
     Future<Answer> afterwards = forward("key", "a");
     Future<Answer> reused = forward("key", "b");
@@ -192,7 +210,7 @@ class LeaderCommandsTest {
     assertEquals(List.of("a", "a", "a"), results(List.of(first, whileUncommitted, afterwards)));
     assertEquals(Answer.Kind.REUSED, reused.result().kind());
     assertEquals(List.of("a"), ledger.handled());
-    assertEquals(0, limits.open());
+    assertEquals(0, limits.bytes());
   }
 
   @Test
@@ -299,12 +317,73 @@ class LeaderCommandsTest {
   void uncommittedTransactionsDoNotGrowWithoutBound() {
     applyAll();
     send("x".repeat(300 << 10));
-    List<Future<Answer>> burst = IntStream.range(0, 10).mapToObj(each -> send("y")).toList();
+    List<Future<Answer>> burst = burst(10);
     int uncommitted = ledger.uncommittedTransactions();
     assertTrue(uncommitted < burst.size(), () -> uncommitted + " transactions");
     applyNext();
     assertTrue(ledger.handled().size() > uncommitted, "an applied transaction makes room");
     applyAll();
     assertTrue(burst.stream().allMatch(Future::succeeded));
+  }
+
+  @Test
+  void theLargestOutcomeFitsIntoAnEntry() {
+    applyAll();
+    send("largest");
+    Buffer entry = core.appliedState().inMemory(core.lastIndex()).orElseThrow().get(0).data();
+    int bytes = Envelope.read(entry).orElseThrow().command().length();
+    assertTrue(bytes <= options.getMaxCommandBytes(), () -> bytes + " bytes");
+  }
+
+  @Test
+  void aStopRejectsACommandWhoseEntryWasVoid() {
+    applyAll();
+    machine.passOver(List.of(core.lastIndex() + 1));
+    send("a");
+    Future<Answer> voided = send("b");
+    send("c");
+    applyNext();
+    applyNext();
+    router.abandon("the server stops");
+    assertRejected(Reason.STOPPED, voided);
+    assertEquals(0, router.open());
+  }
+
+  @Test
+  void aFormerLeaderThatCannotForwardItsWaitingCommandsRejectsThemAll() {
+    options.setMaxHops(0).setMaxPendingRequests(1);
+    blockHandlers();
+    List<Future<Answer>> waiting = burst(ForwardingWindow.capacity(options) + 1);
+    bench.append(core.term() + 1, "b", 1, 1, 1);
+    router.beforeTurn();
+    waiting.forEach(each -> assertInstanceOf(RejectedException.class, each.cause()));
+  }
+
+  /** The log may contain the same command, accepted by a leader whose newer version could read it. */
+  @Test
+  void aNewLeaderRefusesAnUnreadableCommandOnlyOnceItHasAppliedItsLog() {
+    assertRejected(Reason.NO_LEADER, sendToReplaying("garbage"));
+    Future<Answer> readable = sendToReplaying("a");
+    applyAll();
+    assertEquals(List.of("a"), results(List.of(readable)));
+    assertEquals(Answer.Kind.FAILED, sendToReplaying("garbage").result().kind());
+  }
+
+  private Future<Answer> sendToReplaying(String command) {
+    return send(new Envelope.Writer("replaying").plain(Buffer.buffer(command)), options.getRequestTimeout());
+  }
+
+  /** A state machine whose commands are in the log. */
+  private final class Replaying implements StateMachine {
+
+    @Override
+    public Future<Buffer> apply(long index, Buffer command) {
+      return Future.succeededFuture(command);
+    }
+
+    @Override
+    public Optional<Codec<?>> commandCodec() {
+      return ledger.commandCodec();
+    }
   }
 }

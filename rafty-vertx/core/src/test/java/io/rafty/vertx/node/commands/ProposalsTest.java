@@ -60,4 +60,18 @@ class ProposalsTest {
     assertInstanceOf(UnknownOutcomeException.class, covered.cause());
     assertFalse(after.isComplete());
   }
+
+  @Test
+  void eachDisplacedRequestWaitsUntilItsOwnDeadline() {
+    add(10, 2);
+    Promise<Answer> later = Promise.promise();
+    proposals.add(11, 2, 2_000, later);
+    proposals.add(10, 4, 3_000, Promise.promise());
+    proposals.expire(1_000);
+    assertEquals(2, proposals.size());
+    assertFalse(later.future().isComplete());
+    proposals.abandon("the server stops");
+    assertInstanceOf(UnknownOutcomeException.class, later.future().cause());
+    assertEquals(0, proposals.size());
+  }
 }

@@ -227,6 +227,7 @@ class RequestVerdictsTest {
     time.pass(options.getRequestTimeout());
     assertUnknown(request);
     assertEquals(2, sent.size(), "without a session, a further attempt could be applied too");
+    assertTrue(lastSent().isPlain());
   }
 
   @Test
@@ -334,5 +335,22 @@ class RequestVerdictsTest {
     assertFalse(request.isComplete());
     table.appliedHere(lastSent(), Answer.EMPTY);
     assertTrue(request.succeeded());
+  }
+
+  /** The number of a client's command says nothing about its place in the table. */
+  @Test
+  void aCommandOfAClientNeverGetsTheLocalResultOfAnotherCommand() {
+    ofClient(2, 1);
+    ofClient(1, 1);
+    assertTrue(table.appliedHere(lastSent(), Answer.EMPTY).isEmpty());
+  }
+
+  @Test
+  void commandsThatHaveTimedOutMakeRoomForLaterCommands() {
+    for (int i = 0; i < ForwardingWindow.capacity(options); i++) {
+      command();
+    }
+    time.pass(options.getRequestTimeout() + options.getHeartbeatInterval());
+    assertTrue(answeredWith(Answer.EMPTY).succeeded());
   }
 }
