@@ -311,9 +311,18 @@ public final class SessionMachine implements StateMachine {
         collecting.get().whenAnswered(answer.result(), given -> table.replace(session, number, answer.result(), given));
       }
     } else {
-      unsettled = Optional.of(() -> table.keep(session, number, index, answer.result()));
+      unsettled = unlessFailed(answer, () -> table.keep(session, number, index, answer.result()));
     }
     return answer;
+  }
+
+  /** A command at which the state machine has failed has no answer to store, but a repair still calls settle(). */
+  private static Optional<Runnable> unlessFailed(Future<Answer> answer, Runnable store) {
+    return Optional.of(() -> {
+      if (!answer.failed()) {
+        store.run();
+      }
+    });
   }
 
   /** The answer to a command whose key belongs to another command. */
@@ -371,7 +380,7 @@ public final class SessionMachine implements StateMachine {
       return answer;
     }
     Future<Answer> answer = result.transform(end -> answer(slot, command, end));
-    unrecorded = Optional.of(() -> outcomes.record(slot, index, answer.result(),
+    unrecorded = unlessFailed(answer, () -> outcomes.record(slot, index, answer.result(),
       result.cause() instanceof CommandFailedException refusal && refusal.isUnreadable()));
     if (answer.succeeded()) {
       settle();

@@ -25,6 +25,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
 /** A state machine with a database, whose state outlives restarts and repairs. */
@@ -198,6 +199,20 @@ class StoredStateTest {
     assertEquals(1, machine.stored().result());
     apply("b");
     assertEquals(2, machine.stored().result());
+  }
+
+  /** A repair copies the database before it replaces the state. */
+  @Test
+  void aDatabaseCanBeCopiedAfterItHasFailedAtACommandOrABatch() {
+    List<Supplier<Future<?>>> calls = List.of(() -> apply("garbage"), () -> collect(entry(keyed("garbage"))).apply());
+    for (Supplier<Future<?>> call : calls) {
+      machine = started(new Database());
+      machine.machines().get(NAME).checked(true);
+      apply("a");
+      assertTrue(call.get().failed());
+      assertEquals(index - 1, machine.stored().result());
+      assertTrue(SessionMachine.canRestore(snapshot(machine, index - 1, true), true));
+    }
   }
 
   @Test
