@@ -43,6 +43,7 @@ class StoredStateTest {
     private long stored;
     private int restores;
     private int closes;
+    private int closedSnapshots;
 
     @Override
     public Future<Void> apply(CommandBatch batch) {
@@ -77,7 +78,17 @@ class StoredStateTest {
     @Override
     public Future<Optional<ChunkSource>> snapshot() {
       return snapshotFails ? Future.failedFuture("the disk is full")
-        : Future.succeededFuture(Optional.of(ChunkSource.of(Buffer.buffer("state"))));
+        : Future.succeededFuture(Optional.of(new ChunkSource() {
+          @Override
+          public Future<Optional<Buffer>> next() {
+            return Future.succeededFuture(Optional.empty());
+          }
+
+          @Override
+          public void close() {
+            closedSnapshots++;
+          }
+        }));
     }
 
     @Override
@@ -344,6 +355,7 @@ class StoredStateTest {
     Future<Void> restored = restore(1, snapshot);
     assertEquals(0, database.restores);
     reading.close();
+    assertEquals(2, database.closedSnapshots);
     assertTrue(restored.succeeded());
   }
 

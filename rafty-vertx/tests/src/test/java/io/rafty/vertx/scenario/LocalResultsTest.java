@@ -56,6 +56,15 @@ class LocalResultsTest {
     }
   }
 
+  @Test
+  void aFollowerDoesNotWaitForeverForTheLeaderToConfirmItsResults() {
+    SimServer follower = startFollower();
+    cluster.servers().stream().filter(server -> server != follower).forEach(server -> failing.add(server.machine()));
+    long before = follower.state().lastIndex();
+    int commands = burst(follower).size();
+    cluster.runUntil("it has applied them", 30_000, () -> follower.state().lastApplied() >= before + commands);
+  }
+
   /** The command must not be acknowledged, because an operator could still skip it. */
   @Test
   void aCommandAtWhichTheLeaderFailsIsNotAcknowledgedByAFollower() {

@@ -1,9 +1,12 @@
 package io.rafty.vertx.node.reads;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.RaftOptions;
+import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.StateMachine;
 import io.rafty.vertx.node.ApplyStopwatch;
 import io.rafty.vertx.node.Env;
@@ -26,7 +29,7 @@ import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Ten callers read something large at the same time. */
+/** Local reads of a large state. */
 class ReadsTest {
 
   private static final int LARGE = 300 << 10;
@@ -92,6 +95,28 @@ class ReadsTest {
     Future<Buffer> asked = reads.local(5_000, "", Buffer.buffer());
     reads.settle();
     assertTrue(asked.isComplete());
+  }
+
+  @Test
+  void aReadThatHasTimedOutMakesRoomForAnotherRead() {
+    options.setMaxPendingRequests(1);
+    Reads reads = reads(new Large());
+    reads.applying();
+    Future<Buffer> waiting = reads.local(5_000, "", Buffer.buffer());
+    assertThrows(RejectedException.class, () -> reads.local(5_000, "", Buffer.buffer()));
+    assertEquals(5_000, reads.deadline());
+    reads.tick(5_000);
+    assertTrue(waiting.failed());
+    assertFalse(reads.local(10_000, "", Buffer.buffer()).isComplete());
+  }
+
+  @Test
+  void aServerWithoutThatStateRejectsReadsAtOnce() {
+    Reads reads = reads(new Large());
+    assertThrows(RejectedException.class, () -> reads.local(5_000, "missing", Buffer.buffer()));
+    options.setWitness(true);
+    assertThrows(RejectedException.class, () -> reads.local(5_000, "", Buffer.buffer()));
+    assertThrows(RejectedException.class, () -> reads.barrier(() -> { }));
   }
 
   private static final class NodeLoop implements Env {
