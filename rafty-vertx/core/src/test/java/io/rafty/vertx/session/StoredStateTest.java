@@ -164,6 +164,7 @@ class StoredStateTest {
     assertEquals(List.of("a", "b", "a"), batch.finish().stream().map(each -> each.result().toString()).toList());
     assertEquals("a", apply("a").result().result().toString());
     assertEquals("b", apply("b").result().result().toString());
+    assertTrue(collect(entry(keyed("b"))).apply().succeeded());
     assertEquals(List.of("a", "b"), database.applied);
   }
 

@@ -288,8 +288,8 @@ class LeaderCommandsTest {
     blockHandlers();
     Future<Answer> original = forward("key", "b");
     time.pass(options.getRequestTimeout() / 2);
-    Future<Answer> copy = forward("key", "b");
     Future<Answer> other = forward("key", "c");
+    Future<Answer> copy = forward("key", "b");
     passToDeadline();
     assertRejected(Reason.OVERLOADED, original);
     assertRejected(Reason.OVERLOADED, copy);
