@@ -98,7 +98,7 @@ final class ClassLayout {
       .anyMatch(annotation -> annotation.annotationType().getName().equals("kotlin.Metadata"));
   }
 
-  /** The direct subclasses of a sealed interface, or of a sealed class of Kotlin; empty for any other type. */
+  /** Returns the direct subclasses of a sealed interface or of a sealed Kotlin class; empty for any other type. */
   static List<Class<?>> subclasses(Class<?> type) {
     boolean kotlin = Modifier.isAbstract(type.getModifiers()) && !type.isEnum() && isKotlin(type);
     if (type.isSealed() && (type.isInterface() || kotlin)) {

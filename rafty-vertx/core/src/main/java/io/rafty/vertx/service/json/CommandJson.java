@@ -3,20 +3,23 @@ package io.rafty.vertx.service.json;
 import java.math.BigDecimal;
 
 /**
- * Converts the scalars whose JSON in a command differs from their JSON in the state. It serves the dump tool, which has
- * no serializers.
+ * Converts the map keys and numbers whose JSON in a command differs from their JSON in the state. The dump tool needs
+ * this class, because that tool has no serializers.
  */
 public final class CommandJson {
 
   private CommandJson() {
   }
 
-  /** The field name for the key of a map. */
+  /** Returns the JSON field name under which a command stores this map key. */
   public static String fieldName(String key) {
     return MapSerializer.escaped(key);
   }
 
-  /** A stored number with all its digits, but without the marker of {@link JsonFractions}. */
+  /**
+   * Converts a stored number to its form in a command. All digits are kept, but the lower-case exponent with which
+   * {@link JsonFractions} marks a decimal is replaced by the standard notation.
+   */
   public static String number(String stored) {
     return stored.indexOf('e') < 0 ? stored : new BigDecimal(stored).toString();
   }

@@ -34,7 +34,7 @@ public final class DeclaredSchema {
     return schema;
   }
 
-  /** Names a member for messages; empty for a type argument. */
+  /** Returns the name of a type's member for use in messages; empty if the member is a type argument. */
   Optional<String> label(int type, int member) {
     return Optional.ofNullable(labels.get(new Position(type, member)));
   }

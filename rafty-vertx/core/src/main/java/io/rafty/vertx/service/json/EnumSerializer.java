@@ -6,7 +6,7 @@ import java.util.List;
 /** The constants of an enum, which are written as their names. */
 final class EnumSerializer implements StringFormSerializer {
 
-  /** A constant, which is new in version {@code since}. */
+  /** An enum constant, with its JSON names and the service version in which it was added. */
   record Constant(Object value, JsonNames names, int since) {
   }
 

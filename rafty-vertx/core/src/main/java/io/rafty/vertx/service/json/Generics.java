@@ -37,7 +37,7 @@ final class Generics {
   private Generics() {
   }
 
-  /** The class of a type; {@code Object} for a variable. */
+  /** Returns the class of a type without its type arguments, or {@code Object} for a type variable. */
   static Class<?> raw(Type type) {
     return type instanceof ParameterizedType generic ? (Class<?>) generic.getRawType()
       : type instanceof Class<?> plain ? plain : Object.class;
@@ -63,7 +63,10 @@ final class Generics {
     return position < 0 || arguments(owner).isEmpty() ? type : arguments(owner).get(position);
   }
 
-  /** The arguments with which a type extends a generic class or interface; empty if it declares none. */
+  /**
+   * Returns the type arguments that {@code type} passes to its generic supertype {@code parent}; empty if it passes
+   * none.
+   */
   static List<Type> argumentsFor(Type type, Class<?> parent) {
     Class<?> raw = raw(type);
     return raw == parent ? arguments(type)
@@ -72,7 +75,10 @@ final class Generics {
         .map(each -> argumentsFor(resolve(each, type), parent)).orElse(List.of());
   }
 
-  /** A subclass with the arguments that follow from those of its parent, as {@code Ok<T>} of {@code Result<T>}. */
+  /**
+   * Infers the type arguments of a subclass from those of its parent. For example, if {@code Ok<T>} implements
+   * {@code Result<T>}, the parent {@code Result<String>} gives {@code Ok<String>}.
+   */
   static Type subtype(Class<?> subclass, Type parent) {
     if (subclass.getTypeParameters().length == 0 || arguments(parent).isEmpty()) {
       return subclass;

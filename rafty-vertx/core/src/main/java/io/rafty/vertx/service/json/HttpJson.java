@@ -28,7 +28,7 @@ public final class HttpJson {
     this.out = out;
   }
 
-  /** The conversion for values of that serializer. */
+  /** Returns a function that converts the stored JSON of the serializer's type to the JSON of an HTTP response. */
   public static UnaryOperator<Buffer> of(TypeSerializer serializer) {
     if (decodes(serializer)) {
       return stored -> Json.encode(serializer, Json.decode(serializer, stored, STORED), HTTP);
@@ -71,7 +71,7 @@ public final class HttpJson {
     return Buffer.buffer(bytes.toByteArray());
   }
 
-  /** Converts the value at the current token. Its serializer is null if nothing is known about it. */
+  /** Converts the value at the current token. The serializer is null if the value's type is unknown. */
   private void value(@Nullable TypeSerializer serializer) throws IOException {
     if (serializer instanceof ScalarSerializer && serializer.differsInHttp()) {
       serializer.write(out, serializer.read(in, STORED), HTTP);

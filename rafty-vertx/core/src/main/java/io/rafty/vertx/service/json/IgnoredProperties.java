@@ -5,8 +5,9 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * What {@code @JsonIgnoreProperties} leaves out of an object in request bodies and responses. The annotation of a field
- * applies to the nearest objects within its value, so it is passed to their serializers as the hooks of the rules.
+ * The properties that {@code @JsonIgnoreProperties} excludes from request bodies and responses. On a field, the
+ * annotation applies to the outermost objects within the field's value. This record reaches the serializers of those
+ * objects as the {@link ValueHooks} of their rules.
  *
  * @param hidden       the names that responses leave out
  * @param readOnly     the names that are skipped in a request body
@@ -17,12 +18,15 @@ record IgnoredProperties(Set<String> hidden, Set<String> readOnly, boolean skips
   static final String ANNOTATION = "JsonIgnoreProperties";
   static final IgnoredProperties NONE = new IgnoredProperties(Set.of(), Set.of(), false);
 
-  /** The effect of the annotations of a class, nearest first. */
+  /**
+   * Returns the properties that a class ignores. The list has the class's own annotations before those of its
+   * supertypes, and only the first {@code @JsonIgnoreProperties} counts.
+   */
   static IgnoredProperties ofClass(List<JacksonAnnotation> all) {
     return of(all.stream().filter(each -> each.is(ANNOTATION)).limit(1).toList());
   }
 
-  /** The combined effect of the annotations of a field and its accessors. */
+  /** Returns the properties that a field ignores, combined from the annotations of the field and its accessors. */
   static IgnoredProperties of(List<JacksonAnnotation> all) {
     List<JacksonAnnotation> found = all.stream().filter(each -> each.is(ANNOTATION)).toList();
     return found.isEmpty() ? NONE : new IgnoredProperties(names(found, "allowGetters"), names(found, "allowSetters"),
@@ -39,7 +43,10 @@ record IgnoredProperties(Set<String> hidden, Set<String> readOnly, boolean skips
     return rules.hooks() instanceof IgnoredProperties ignored ? ignored : NONE;
   }
 
-  /** The rules for the value of a field with this annotation. They replace those of an enclosing field. */
+  /**
+   * Returns the rules for reading or writing the value of the annotated field. In those rules, this field's ignored
+   * properties replace those of an enclosing field.
+   */
   TypeSerializer.Rules applyTo(TypeSerializer.Rules rules) {
     return !rules.hidesFields() || equals(in(rules)) ? rules : rules.with(this);
   }
@@ -48,7 +55,7 @@ record IgnoredProperties(Set<String> hidden, Set<String> readOnly, boolean skips
     return !hidden.isEmpty() || !readOnly.isEmpty();
   }
 
-  /** True if a request body may contain this name, which belongs to no field. */
+  /** True if a property with this name is skipped in a request body, instead of being rejected as an unknown field. */
   boolean skips(String name) {
     return skipsUnknown || readOnly.contains(name);
   }

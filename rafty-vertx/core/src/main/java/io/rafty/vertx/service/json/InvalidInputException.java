@@ -8,13 +8,13 @@ public final class InvalidInputException extends IllegalArgumentException {
 
   /** What is wrong with the request. */
   public enum Kind {
-    /** It is not JSON, or a value has the wrong type. */
+    /** The request is not JSON, or a value has the wrong type. */
     MALFORMED,
     /** A required field is missing or null. */
     MISSING,
-    /** It could be read, but has a duplicate field, or a number that is not finite or beyond the limits. */
+    /** The request could be parsed, but has a duplicate field, or a number that is not finite or exceeds the limits. */
     UNSAFE,
-    /** It is nested too deeply, or would need too much memory. */
+    /** The request is nested too deeply, or would need too much memory. */
     TOO_LARGE
   }
 

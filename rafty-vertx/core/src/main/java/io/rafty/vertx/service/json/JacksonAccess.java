@@ -5,11 +5,11 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Which access to one field the Jackson annotations forbid. If annotations contradict each other, the more restrictive
- * annotation wins.
+ * The restrictions that Jackson annotations put on one field in HTTP bodies. If annotations contradict each other, the
+ * more restrictive annotation wins.
  *
  * @param hidden   true if responses leave the field out
- * @param readOnly true if a request body cannot set it
+ * @param readOnly true if a request body cannot set the field
  */
 record JacksonAccess(boolean hidden, boolean readOnly) {
 
@@ -29,7 +29,12 @@ record JacksonAccess(boolean hidden, boolean readOnly) {
     return new JacksonAccess(hidden || other.hidden, readOnly || other.readOnly);
   }
 
-  /** The effect of a field's own annotations: those of the field, its getters and parameters, and its setters. */
+  /**
+   * Returns the restrictions that follow from a field's own annotations.
+   *
+   * @param own the annotations on the field, its getters and its constructor parameters
+   * @param onSetters the annotations on the field's setters
+   */
   static JacksonAccess ofField(List<JacksonAnnotation> own, List<JacksonAnnotation> onSetters) {
     JacksonAccess access = OPEN;
     // @JsonIgnore on a getter leaves the field writable if a setter has @JsonProperty, and vice versa
@@ -58,14 +63,23 @@ record JacksonAccess(boolean hidden, boolean readOnly) {
     return annotation.is("JacksonInject") && annotation.text("useInput").equals("FALSE");
   }
 
-  /** The effect of the annotations of a class, nearest first, on its field with one of these names. */
+  /**
+   * Returns the restrictions that a class puts on one of its fields by listing properties to ignore or include.
+   *
+   * @param onClass the annotations of the class, followed by those of its supertypes
+   * @param names the names by which an annotation may refer to the field
+   */
   static JacksonAccess ofOwner(List<JacksonAnnotation> onClass, List<String> names) {
     JacksonAccess ignored = nearest(onClass, IGNORE_LISTED).filter(each -> lists(each, names))
       .map(each -> new JacksonAccess(!each.flag("allowGetters"), !each.flag("allowSetters"))).findAny().orElse(OPEN);
     return nearest(onClass, INCLUDE_LISTED).allMatch(each -> lists(each, names)) ? ignored : CLOSED;
   }
 
-  /** The effect of the annotations of a field's type, nearest first. */
+  /**
+   * Returns the restrictions that {@code @JsonIgnoreType} puts on every field of the annotated type.
+   *
+   * @param onClass the annotations of the field's type, followed by those of its supertypes
+   */
   static JacksonAccess ofType(List<JacksonAnnotation> onClass) {
     return nearest(onClass, IGNORE_TYPE).anyMatch(each -> each.flag("value")) ? CLOSED : OPEN;
   }

@@ -8,21 +8,27 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * One Jackson annotation. It is read by name, so that the library does not depend on the annotations.
+ * One Jackson annotation. It is read by name, so that the library does not depend on Jackson's annotation classes.
  *
- * @param isDirect false if earlier releases overlooked the annotation, as they did in a bundle, on a parameter of
- *     another constructor or factory, or if the library is shaded. Programs written for those releases must still
- *     start, and keep the names in their responses
+ * @param isDirect false if earlier releases overlooked the annotation. They overlooked annotations in a bundle, on a
+ *     parameter of a secondary constructor or a factory, and in a shaded library. Programs written for those releases
+ *     must still start, and their responses must keep the same field names
  */
 record JacksonAnnotation(Annotation annotation, boolean isDirect) {
 
-  /** Shading rewrites these strings. They then match only if the application's annotations are relocated too. */
+  /**
+   * Jackson's package names. Shading rewrites these strings, which then match only if the application's annotations are
+   * relocated too.
+   */
   private static final List<String> PACKAGES = List.of("com.fasterxml.jackson.", "tools.jackson.");
   /** The same package names, assembled at run time so that shading does not rewrite them. */
   private static final List<String> ORIGINAL_PACKAGES =
     List.of(String.join(".", "com", "fasterxml", "jackson", ""), String.join(".", "tools", "jackson", ""));
 
-  /** The Jackson annotations among the given ones, and within their bundles. */
+  /**
+   * Returns the Jackson annotations among the given annotations. This includes the contents of bundles, which are
+   * annotations marked with {@code @JacksonAnnotationsInside}.
+   */
   static List<JacksonAnnotation> among(Annotation... all) {
     List<JacksonAnnotation> found = new ArrayList<>();
     collect(all, true, new HashSet<>(), found);
@@ -65,7 +71,7 @@ record JacksonAnnotation(Annotation annotation, boolean isDirect) {
     return name().equals(name);
   }
 
-  /** True if it has that name, and is not switched off as in {@code @JsonIgnore(false)}. */
+  /** True if this annotation has the given name, and is not switched off as in {@code @JsonIgnore(false)}. */
   boolean isOn(String name) {
     return is(name) && flag("value");
   }
@@ -83,7 +89,7 @@ record JacksonAnnotation(Annotation annotation, boolean isDirect) {
     return List.of((String[]) attribute(attribute));
   }
 
-  /** The name that a {@code @JsonProperty} gives; empty for any other annotation, or if it gives none. */
+  /** Returns the property name set by {@code @JsonProperty}; empty for another annotation, or if no name is set. */
   Stream<String> givenName() {
     return is("JsonProperty") ? Stream.of(text("value")).filter(name -> !name.isEmpty()) : Stream.empty();
   }

@@ -79,14 +79,16 @@ record JacksonAnnotations(boolean replaying, Consumer<String> faults, Consumer<S
       .accept("@" + annotation.name() + " on " + place + problem);
   }
 
-  /** The names of an enum constant. */
+  /** Returns the stored name, the HTTP name and the aliases of an enum constant. */
   JsonNames names(Field constant, String stored) {
     List<JacksonAnnotation> all = JacksonAnnotation.among(constant.getAnnotations());
     return names(constant, stored, all,
       JacksonAccess.ofField(all.stream().filter(each -> each.is(PROPERTY)).toList(), List.of()), JacksonAccess.OPEN);
   }
 
-  /** The names of a field, whose declared type is given. */
+  /**
+   * Returns the JSON names of a field and its restrictions in HTTP bodies. {@code type} is the field's declared type.
+   */
   JsonNames names(ClassLayout layout, ClassLayout.Property property, String stored, Type type) {
     Field field = property.field();
     JacksonPlaces places = new JacksonPlaces(layout.type(),
@@ -108,8 +110,9 @@ record JacksonAnnotations(boolean replaying, Consumer<String> faults, Consumer<S
   }
 
   /**
-   * {@code byOthers} is the access that results from annotations elsewhere, such as on the class. {@link #check}
-   * reports those annotations, so this method does not.
+   * Derives the JSON names from the annotations of a field or constant, and reports those that are unsupported.
+   * {@code byOthers} holds the restrictions from annotations elsewhere, such as on the class. Those annotations are
+   * reported by {@link #check} instead.
    */
   private JsonNames names(Field field, String stored, List<JacksonAnnotation> all, JacksonAccess own,
                           JacksonAccess byOthers) {
@@ -143,7 +146,10 @@ record JacksonAnnotations(boolean replaying, Consumer<String> faults, Consumer<S
     return new JsonNames(stored, field.getName(), aliases, access.hidden(), false);
   }
 
-  /** True for a map or JSON, and for a collection or an {@code Optional} of them. */
+  /**
+   * True if the type is a map, a {@code JsonObject} or a {@code JsonArray}, or a collection or {@code Optional} that
+   * contains such a type. The property names in its JSON can then be data instead of declared fields.
+   */
   private static boolean hasKeysAsNames(Type type) {
     Class<?> raw = Generics.raw(type);
     return Map.class.isAssignableFrom(raw) || raw == JsonObject.class || raw == JsonArray.class

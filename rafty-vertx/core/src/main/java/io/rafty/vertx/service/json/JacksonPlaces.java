@@ -26,7 +26,7 @@ record JacksonPlaces(Class<?> type, List<Field> fields) {
    */
   private static final Pattern KOTLIN_SUFFIX = Pattern.compile("[-$].*");
 
-  /** The annotations of a class and its supertypes, nearest first. */
+  /** Returns the Jackson annotations of a class, followed by those of its supertypes. */
   static List<JacksonAnnotation> onClass(Class<?> type) {
     return withParents(type).flatMap(each -> JacksonAnnotation.among(each.getDeclaredAnnotations()).stream()).toList();
   }
@@ -91,12 +91,17 @@ record JacksonPlaces(Class<?> type, List<Field> fields) {
       : Stream.of(field.getName(), Character.toLowerCase(bare.charAt(0)) + bare.substring(1));
   }
 
-  /** The names by which an annotation elsewhere may refer to a field that has these annotations. */
+  /**
+   * Returns the names by which another annotation may refer to a field: the names derived from its Java name, and any
+   * name that {@code @JsonProperty} sets among the field's {@code annotations}.
+   */
   List<String> names(Field field, List<JacksonAnnotation> annotations) {
     return Stream.concat(implicitNames(field), annotations.stream().flatMap(JacksonAnnotation::givenName)).toList();
   }
 
-  /** The annotations of the parameters that stand for a field, in all constructors and creators. */
+  /**
+   * Returns the annotations of the parameters that set a field, in all constructors and {@code @JsonCreator} methods.
+   */
   List<JacksonAnnotation> onParameters(Field field) {
     List<JacksonAnnotation> found = new ArrayList<>();
     Stream.concat(Stream.of(type.getDeclaredConstructors()), otherCreators().stream()).distinct()
@@ -140,7 +145,10 @@ record JacksonPlaces(Class<?> type, List<Field> fields) {
       .toList();
   }
 
-  /** True if a record has {@code @JsonCreator}s whose parameters are all fields, and none of them takes this field. */
+  /**
+   * True if Jackson could not set this field of a record: the record has {@code @JsonCreator}s besides its canonical
+   * constructor, and each of them takes only other fields as its parameters.
+   */
   boolean isLeftOutByCreators(Field field) {
     List<Executable> creators = type.isRecord() ? otherCreators() : List.of();
     return !creators.isEmpty() && creators.stream().allMatch(creator -> parameters(creator, field).findAny().isEmpty()

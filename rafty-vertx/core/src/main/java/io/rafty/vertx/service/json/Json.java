@@ -51,12 +51,15 @@ public final class Json {
   private Json() {
   }
 
-  /** Writes a value as one line. */
+  /** Encodes a value as JSON without line breaks. */
   public static Buffer encode(TypeSerializer serializer, @Nullable Object value, TypeSerializer.Rules rules) {
     return Buffer.buffer(bytes(serializer, value, rules));
   }
 
-  /** Writes a value that may be large. {@code sizeCheck} gets the size so far, and may throw. */
+  /**
+   * Encodes a value that may be large. {@code sizeCheck} is called with the number of bytes written so far, and may
+   * throw to abort the encoding.
+   */
   public static Buffer encodeLarge(Writing writing, IntConsumer sizeCheck) {
     try {
       return GENERATOR.writeInChunks(writing, sizeCheck);
@@ -78,7 +81,10 @@ public final class Json {
     }
   }
 
-  /** Throws an {@link IllegalArgumentException} unless the bytes are one value of that serializer. */
+  /**
+   * Decodes a document. Throws an {@link IllegalArgumentException} unless the bytes contain exactly one value of the
+   * serializer's type.
+   */
   public static @Nullable Object decode(TypeSerializer serializer, Buffer bytes, TypeSerializer.Rules rules) {
     return decode(bytes, in -> next(in, serializer, rules));
   }
@@ -93,7 +99,7 @@ public final class Json {
     }
   }
 
-  /** Decodes a new request, which must also pass the checks. */
+  /** Decodes a new request, and validates it with {@code check} while reading. */
   public static Object decodeInput(TypeSerializer serializer, Buffer bytes, int version, TypeSerializer.View view,
                                    StrictRequestValidator check) {
     TypeSerializer.Rules rules = new TypeSerializer.Rules(version, TypeSerializer.Use.REQUEST, view, check);
@@ -129,7 +135,7 @@ public final class Json {
     void to(JsonGenerator out) throws IOException;
   }
 
-  /** Writes a document of any size, without an array that holds it all. */
+  /** Writes a document of any size into a series of buffers, so that no single array has to hold the whole document. */
   public static Deque<Buffer> chunks(Writing writing) {
     Deque<Buffer> chunks = new ArrayDeque<>(List.of(Buffer.buffer()));
     write(new OutputStream() {
@@ -170,7 +176,7 @@ public final class Json {
     return serializer.read(in, rules);
   }
 
-  /** Reads a document to its end. */
+  /** Reads a document that is split into chunks. Throws if anything is left after {@code reading} has returned. */
   public static @Nullable Object read(List<byte[]> chunks, Reading reading) {
     return read(() -> chunks.size() == 1 ? parser(FACTORY, chunks.get(0)) : FACTORY.createParser(
       new SequenceInputStream(Collections.enumeration(chunks.stream().map(ByteArrayInputStream::new).toList()))),
@@ -183,12 +189,12 @@ public final class Json {
    */
   private static JsonParser parser(JsonFactory factory, byte[] document) throws IOException {
     String text = isPlainUtf8(document) ? new String(document, StandardCharsets.UTF_8) : "";
-    // Jackson decodes invalid bytes itself, as in every release, so that all servers read an entry alike
+    // leave invalid UTF-8 to Jackson, as every release has done, so that all servers decode an entry in the same way
     return text.isEmpty() || text.indexOf(REPLACEMENT_CHARACTER) >= 0 ? factory.createParser(document)
       : factory.createParser(text.toCharArray());
   }
 
-  /** True if Jackson takes the bytes for UTF-8 without a byte order mark. */
+  /** True if Jackson would detect the encoding as UTF-8 without a byte order mark. */
   static boolean isPlainUtf8(byte[] document) {
     for (int i = 0; i < Math.min(Integer.BYTES, document.length); i++) {
       if (document[i] == 0) {

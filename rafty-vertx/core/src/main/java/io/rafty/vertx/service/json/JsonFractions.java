@@ -4,8 +4,9 @@ import com.fasterxml.jackson.core.io.NumberOutput;
 import java.math.BigDecimal;
 
 /**
- * The fractions in a {@code JsonObject} or {@code JsonArray} of {@code Service.create}. A fraction is read as a {@code
- * Double}, as in Vert.x, unless that would lose digits, or the scale of a {@code BigDecimal} such as 19.90.
+ * Reads and writes the numbers with a fractional part in a {@code JsonObject} or {@code JsonArray} of
+ * {@code Service.create}. Such a number is read as a {@code Double}, as in Vert.x, unless that would lose digits or the
+ * scale of a {@code BigDecimal} such as 19.90.
  *
  * <p>Earlier releases read 19.90 as the double 19.9, and their log entries and snapshots keep that meaning. The state
  * therefore stores such a decimal with a lower-case exponent, as {@code 19.90e0}. Earlier releases never wrote that
@@ -16,7 +17,7 @@ final class JsonFractions {
   private JsonFractions() {
   }
 
-  /** True if a double has the same numerical value. */
+  /** True if the decimal keeps its numerical value when it is converted to a double and printed again. */
   static boolean fitsDouble(BigDecimal value) {
     return Double.isFinite(rounded(value)) && new BigDecimal(doubleText(value)).compareTo(value) == 0;
   }
@@ -29,7 +30,10 @@ final class JsonFractions {
     return Double.parseDouble(value.toString());
   }
 
-  /** The JSON of a decimal. */
+  /**
+   * Returns the JSON text of a decimal. In the state, a decimal that a reader would mistake for a double is marked with
+   * a lower-case exponent.
+   */
   static String text(BigDecimal value, TypeSerializer.Rules rules) {
     String text = value.toString();
     if (rules.use() != TypeSerializer.Use.STATE || value.scale() == 0 || text.equals(doubleText(value))

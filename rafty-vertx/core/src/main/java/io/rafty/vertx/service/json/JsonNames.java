@@ -12,11 +12,11 @@ import org.jspecify.annotations.Nullable;
  * The names of a field, an enum constant or a class in JSON.
  *
  * @param stored   its name in the log, in snapshots, and between servers and Java clients
- * @param http     its name in the bodies and responses of the application's routes
+ * @param http     its name in the request bodies and responses of the application's routes
  * @param aliases  additional names that a request body may use
  * @param hidden   true if responses leave it out
  * @param readOnly true if a request body cannot set it
- * @param within   what bodies and responses leave out of the value of a field
+ * @param within   the properties inside a field's value that request bodies and responses leave out
  */
 record JsonNames(String stored, String http, List<String> aliases, boolean hidden, boolean readOnly,
                  IgnoredProperties within) {
@@ -44,7 +44,7 @@ record JsonNames(String stored, String http, List<String> aliases, boolean hidde
     Optional<T> add(JsonNames names, T member) {
       T sameStored = byStoredName.put(names.stored, member);
       T sameHttp = byHttpName.put(names.http, member);
-      // a page that was loaded before a rename still sends the old name
+      // accept the stored name too, because a web page that was loaded before a rename still sends it
       byAlias.putIfAbsent(names.stored, member);
       names.aliases.forEach(alias -> byAlias.put(alias, member));
       return Optional.ofNullable(sameStored == null ? sameHttp : sameStored);

@@ -5,7 +5,8 @@ import java.io.OutputStream;
 import java.util.zip.CRC32C;
 
 /**
- * A checksum of the beginning of a JSON document. Writing is aborted there, so the cost is bounded for large values.
+ * A checksum of the beginning of a JSON document. Encoding stops after that prefix, so the cost is bounded even for a
+ * large value.
  */
 public final class JsonPrefixChecksum extends OutputStream {
 

@@ -29,7 +29,7 @@ public final class KeyOrder {
         && type != URI.class);
   }
 
-  /** True if only keys with the same JSON tie, whatever the application's code does. */
+  /** True if two keys compare as equal only when they have the same JSON, whatever the application's code does. */
   public boolean isExact() {
     return exact;
   }
@@ -53,7 +53,7 @@ public final class KeyOrder {
     return comparator;
   }
 
-  /** Compares two keys as the trees do. */
+  /** Compares two keys in the order in which a sorted map or set holds them. */
   @SuppressWarnings("unchecked") // the type is comparable
   public int compare(Object one, Object other) {
     return comparator == null ? ((Comparable<Object>) one).compareTo(other) : comparator.compare(one, other);

@@ -26,7 +26,7 @@ final class KotlinClasses {
       .<Class<?>>map(JvmClassMappingKt::getJavaClass).toList();
   }
 
-  /** The class with which the property of a field is declared; empty for a type parameter. */
+  /** Returns the declared class of the Kotlin property behind a field; empty if its type is a type parameter. */
   static Optional<Class<?>> declaredClass(Field field) {
     return KClasses.getDeclaredMemberProperties(JvmClassMappingKt.getKotlinClass(field.getDeclaringClass())).stream()
       .filter(property -> property.getName().equals(field.getName())).findFirst()
@@ -38,7 +38,10 @@ final class KotlinClasses {
       : Optional.empty();
   }
 
-  /** The properties of the primary constructor; empty if that has no parameters. */
+  /**
+   * Returns the layout given by the properties of the primary constructor. The result is empty if the class has no
+   * primary constructor, or if it has fields but that constructor has no parameters.
+   */
   static Optional<ClassLayout> layout(Class<?> type) throws ReflectiveOperationException {
     KFunction<?> primary = KClasses.getPrimaryConstructor(JvmClassMappingKt.getKotlinClass(type));
     if (primary == null || (primary.getParameters().isEmpty() && !ClassLayout.instanceFields(type).isEmpty())) {

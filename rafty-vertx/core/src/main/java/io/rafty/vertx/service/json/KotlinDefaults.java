@@ -14,13 +14,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Calls the constructor that Kotlin generates for default values, since kotlin-reflect fails for some value classes. It
- * takes all arguments, a bit for each argument that is omitted, and a marker.
+ * Calls the constructor that Kotlin generates for default values, because kotlin-reflect fails for some value classes.
+ * That constructor takes all arguments, then bit masks that tell which arguments are omitted, and then a marker.
  */
 final class KotlinDefaults implements ClassLayout.Defaults {
 
   /**
-   * The name of the static method that a value class has in place of that constructor. It returns the underlying value.
+   * The name of the static method that a value class has in place of the generated constructor. The method returns the
+   * underlying value.
    */
   private static final String FACTORY = "constructor-impl$default";
 
@@ -36,7 +37,7 @@ final class KotlinDefaults implements ClassLayout.Defaults {
     for (int i = 0; i < fields.size(); i++) {
       Class<?> parameter = constructor.getParameterTypes()[i];
       boxers.add(parameter == fields.get(i).getType() ? value -> value : ValueClasses.boxer(parameter));
-      // zero, false or null
+      // an omitted argument is passed as the default of its type: zero, false or null
       placeholders.add(Array.get(Array.newInstance(parameter, 1), 0));
     }
   }

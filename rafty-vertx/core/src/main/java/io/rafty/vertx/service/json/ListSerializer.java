@@ -9,7 +9,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.function.Supplier;
 
-/** A list or a queue. */
+/** The serializer of a list or a queue. */
 record ListSerializer(TypeSerializer element, Supplier<Collection<Object>> create) implements TypeSerializer {
 
   static void writeAll(JsonGenerator out, TypeSerializer element, Collection<?> all, Rules rules) throws IOException {

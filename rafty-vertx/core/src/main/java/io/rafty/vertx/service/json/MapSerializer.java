@@ -16,8 +16,9 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A map, ordered like a {@link SetSerializer}. It is written as a JSON object if its keys are a
- * {@link StringFormSerializer}, and otherwise as an array of objects with a key and a value.
+ * The serializer of a map, whose keys are ordered like the elements of a {@link SetSerializer}. The map is written as a
+ * JSON object if its key serializer is a {@link StringFormSerializer}, and otherwise as an array of objects with a key
+ * and a value.
  */
 record MapSerializer(TypeSerializer key, TypeSerializer element, KeyOrder order, boolean sortedType,
                      boolean sortsOutput) implements TypeSerializer {

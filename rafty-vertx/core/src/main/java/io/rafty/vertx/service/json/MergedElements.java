@@ -21,14 +21,17 @@ final class MergedElements {
   private MergedElements() {
   }
 
-  /** Called with the sizes of a collection before and after it was sorted for writing. */
+  /**
+   * Rejects a request if sorting a collection for writing has merged elements. The arguments are the sizes of the
+   * collection before and after sorting.
+   */
   static void checkWritten(int given, int sorted, JsonGenerator out, TypeSerializer.Rules rules) {
     if (sorted < given && rules.strict()) {
       throw inRequest(out.getOutputContext());
     }
   }
 
-  /** Called with the number of elements that were read, and the number that the collection has kept. */
+  /** Throws if the collection has kept fewer elements than were read, and the rules forbid such a loss. */
   static void checkRead(int read, int kept, JsonParser in, TypeSerializer.Rules rules) {
     if (kept < read && rules.hooks().rejectsLoss()) {
       throw new RereadException("reading the field '" + field(in.getParsingContext()) + "' would merge two of its"

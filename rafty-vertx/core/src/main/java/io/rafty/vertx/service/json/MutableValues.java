@@ -4,7 +4,7 @@ import java.util.Optional;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the values that can change unnoticed, such as a {@code JsonObject}, within a record. */
+/** Finds the values within a record that can be modified without the library noticing, such as a {@code JsonObject}. */
 public final class MutableValues {
 
   private MutableValues() {

@@ -8,12 +8,13 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The fields of type {@code Optional<Optional<T>>} in the requests, results and events of {@code Service.create}. Such
- * a field is absent, cleared, or has a value. A request body clears it with null.
+ * Encodes the fields of type {@code Optional<Optional<T>>} in the requests, results and events of
+ * {@code Service.create}. Such a field is absent, is cleared, or has a value. A request body clears the field with
+ * null.
  *
- * <p>In stored JSON, null means absent, since earlier releases write and read it so. A cleared field is therefore
- * followed by a marker, as in <code>{"bio":null,"bio.cleared":null}</code>. Earlier releases skip an unknown field that
- * is null.
+ * <p>In stored JSON, null means absent, because earlier releases write and read it that way. A cleared field is
+ * therefore followed by a marker, as in <code>{"bio":null,"bio.cleared":null}</code>. Earlier releases skip an unknown
+ * field that is null.
  */
 final class NestedOptionals {
 

@@ -82,12 +82,12 @@ public final class ObjectSerializer implements TypeSerializer {
       }
     }
 
-    /** The name of its type, if that is primitive. */
+    /** Returns the name of the field's type if that type is primitive, and otherwise empty. */
     Optional<String> primitiveName() {
       return Optional.<Class<?>>of(property.field().getType()).filter(Class::isPrimitive).map(Class::getName);
     }
 
-    /** True if {@code @JsonIgnoreProperties} with these names refers to the field. */
+    /** True if the field's HTTP name or Java name is among the names listed in a {@code @JsonIgnoreProperties}. */
     private boolean isAmong(Set<String> ignored) {
       return !ignored.isEmpty() && (ignored.contains(names.http()) || ignored.contains(property.field().getName()));
     }
@@ -97,7 +97,10 @@ public final class ObjectSerializer implements TypeSerializer {
       return since > 0 || property.nullable() || property.hasDefault() || serializer instanceof OptionalSerializer;
     }
 
-    /** Runs the checks of Kotlin's value classes, except on an empty value that the library has filled in. */
+    /**
+     * Runs the validation of the field's Kotlin value classes. An empty value is not validated if the library may have
+     * filled it in for a missing field.
+     */
     private void check(@Nullable Object value) {
       if (value == null || valueClasses.isEmpty()) {
         return;
@@ -163,7 +166,8 @@ public final class ObjectSerializer implements TypeSerializer {
     requireDepth(out.getOutputContext().getNestingDepth(), rules);
     for (Part part : parts) {
       Object field = part.get(value);
-      // omit unused new fields, so that the bytes of a command match its idempotency key on a server of any version
+      // omit a field with @Since while it has its default value. The command then has the same bytes on servers of any
+      // version, so a retry matches its idempotency key
       boolean unused = rules.strict() && part.since > 0 && isSame(field, valueIfMissing(part, value));
       if (part.since > rules.version() && field != null && rules.hooks().observesOmitted()
         && !isSame(field, valueIfMissing(part, value))) {
@@ -253,7 +257,10 @@ public final class ObjectSerializer implements TypeSerializer {
     return create(values);
   }
 
-  /** Applies the marker that follows a cleared field. A new request must not clear a field that is unknown here. */
+  /**
+   * Marks a field as cleared, after its {@link NestedOptionals} marker was read. A new request is rejected if it clears
+   * a field that this server does not know.
+   */
   private void clear(String name, @Nullable Object[] values, boolean[] given, Rules rules) {
     Integer index = indexes.find(name, rules);
     if (index != null && given[index]) {
@@ -342,13 +349,20 @@ public final class ObjectSerializer implements TypeSerializer {
     }
   }
 
-  /** Copies the initial value, so that it has the same collection types and order as after a restore. */
+  /**
+   * Returns the value for a missing field: its initial value in the new instance {@code fresh}, if there is one, and
+   * otherwise null or the type's empty value. The initial value is copied, so that it has the same collection types and
+   * order as after a restore.
+   */
   private static @Nullable Object initial(Part part, @Nullable Object fresh) {
     Object initial = fresh == null ? null : RoundTripCopy.ofInitial(part.label, part.serializer, part.get(fresh));
     return initial != null || part.property.nullable() ? initial : part.serializer.empty();
   }
 
-  /** The default value of a Kotlin property, with the library's own collection in place of an empty collection. */
+  /**
+   * Prepares the default value of a Kotlin property for storing. An empty collection is replaced by the library's own
+   * collection, and any other default that contains a state collection or a cell is rejected.
+   */
   private static @Nullable Object storable(Part part, @Nullable Object value) {
     Object empty = part.serializer.empty();
     if (value == null || isSame(value, empty)) {

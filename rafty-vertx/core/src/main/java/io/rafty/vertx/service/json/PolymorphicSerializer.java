@@ -50,7 +50,7 @@ public final class PolymorphicSerializer implements TypeSerializer {
     return byType.values();
   }
 
-  /** The serializer of the class of a value. */
+  /** Returns the serializer for the value's actual class. */
   TypeSerializer ofValue(Object value) {
     return kindOf(value).serializer;
   }

@@ -5,14 +5,15 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks that the constructor of one class keeps the values that were read for it. Every server runs that constructor
- * at each restart, so any change would be repeated, and the stored value would not be the acknowledged value.
+ * Checks that a class's constructor does not change the values that were read from JSON. Every server runs that
+ * constructor at each restart, so any change would be repeated, and the stored value would differ from the acknowledged
+ * value.
  */
 final class RereadCheck {
 
   /**
-   * Only this many values of each class are checked for a constructor that changes the inside of an argument. That
-   * check encodes the argument twice, which is too slow for every value.
+   * The number of values of each class that are checked for a constructor that modifies an argument in place. That
+   * check encodes the argument twice, which is too slow to do for every value.
    */
   private static final int MAX_ENCODING_CHECKS = 1000;
   private static final TypeSerializer.Rules SORTED = new TypeSerializer.Rules(Integer.MAX_VALUE,
@@ -20,8 +21,8 @@ final class RereadCheck {
 
   private final List<ObjectSerializer.Part> parts;
   /**
-   * The number of those checks so far. It is not synchronized, although several nodes may share a serializer, because a
-   * lost update only causes another check.
+   * How many values have been checked by encoding them twice. The count is not synchronized, although several nodes may
+   * share a serializer, because a lost update only causes another check.
    */
   private int encodingChecks;
 
@@ -55,8 +56,8 @@ final class RereadCheck {
   }
 
   /**
-   * True if a constructor could modify a value of this type. It cannot modify the collections of a state, which are
-   * read-only there.
+   * True if a constructor could modify a value of this type. The collections of the state do not count, because they
+   * are read-only while a constructor runs.
    */
   private static boolean isModifiable(TypeSerializer serializer) {
     return serializer instanceof OptionalSerializer optional ? isModifiable(optional.element())
@@ -71,7 +72,7 @@ final class RereadCheck {
 
   /**
    * Called after the constructor. Throws a {@link RereadException} if the record has not kept the values. The
-   * constructor may still fill in a field whose version is not reached.
+   * constructor may still fill in a field whose {@code @Since} version is not active yet.
    */
   void after(@Nullable Object[] values, @Nullable String @Nullable [] before, Object record,
              TypeSerializer.Rules rules) {

@@ -1,6 +1,6 @@
 package io.rafty.vertx.service.json;
 
-/** Reading a value does not return what was written. The message names types and fields, but no values. */
+/** Thrown if reading a value does not return what was written. The message names types and fields, but no values. */
 public final class RereadException extends IllegalArgumentException {
 
   RereadException(String message) {

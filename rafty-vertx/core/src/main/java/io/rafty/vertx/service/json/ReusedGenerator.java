@@ -20,7 +20,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ReusedGenerator {
   private static final int KEPT_BYTES = 4 << 10;
-  /** Far below half of G1's smallest region. G1 allocates whole regions for an array above that size. */
+  /**
+   * The size of a chunk. It is far below half of the G1 collector's smallest region, because G1 allocates whole regions
+   * for any larger array.
+   */
   private static final int CHUNK_BYTES = 64 << 10;
 
   private final JsonFactory factory;
@@ -31,7 +34,10 @@ public final class ReusedGenerator {
     this.factory = factory;
   }
 
-  /** Returns the bytes of one value. {@code sizeCheck} may throw, so that a huge value is never in memory as JSON. */
+  /**
+   * Encodes one value. {@code sizeCheck} is called with the number of bytes written so far, and may throw, so that the
+   * JSON of a huge value is never completely in memory.
+   */
   public byte[] write(Json.Writing writing, IntConsumer sizeCheck) throws IOException {
     Output output = fill(writing, sizeCheck, Integer.MAX_VALUE);
     byte[] document = output.take();
@@ -40,8 +46,8 @@ public final class ReusedGenerator {
   }
 
   /**
-   * Like {@link #write}, for a value that may be large. The result needs no more memory than its size, and no large
-   * array.
+   * Like {@link #write}, for a value that may be large. The result consists of small chunks, so it needs neither a
+   * large array nor spare capacity.
    */
   Buffer writeInChunks(Json.Writing writing, IntConsumer sizeCheck) throws IOException {
     Output output = fill(writing, sizeCheck, CHUNK_BYTES);
@@ -52,8 +58,8 @@ public final class ReusedGenerator {
 
   private Output fill(Json.Writing writing, IntConsumer sizeCheck, int chunkBytes) throws IOException {
     Output output = idle.get();
-    // take the generator out, because an application's codec may write another document meanwhile, and because a
-    // failure leaves the generator unusable
+    // remove the generator from the thread's cache while it is in use, because an application's codec may write another
+    // document meanwhile, and because a failure leaves the generator unusable
     idle.set(null);
     output = output == null ? new Output(factory) : output;
     output.sizeCheck = sizeCheck;

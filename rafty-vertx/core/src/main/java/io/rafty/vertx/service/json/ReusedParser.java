@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads small documents with one Jackson parser for each thread, because a new parser costs more than the parsing. The
- * parser sees the documents as a sequence of values in one stream. It is dropped after anything unusual.
+ * parser sees the documents as a sequence of values in one stream. It is discarded after a failure, or if it does not
+ * stop exactly at the end of a document.
  */
 public final class ReusedParser {
   /** A document must fit into the buffer of the parser, which has 4,000 characters. */
@@ -34,10 +35,14 @@ public final class ReusedParser {
     return document.length <= MAX_DOCUMENT_BYTES && Json.isPlainUtf8(document);
   }
 
-  /** Reads a document that this class {@link #accepts}, to its end. The positions in an IOException are wrong. */
+  /**
+   * Reads a whole document, for which {@link #accepts} must be true. The position in an {@code IOException} is wrong,
+   * because the parser also counts the earlier documents.
+   */
   public @Nullable Object read(byte[] document, Json.Reading reading) throws IOException {
     Stream stream = idle.get();
-    // take the parser out, because an application's constructor or codec may read another document meanwhile
+    // remove the parser from the thread's cache while it is in use, because an application's constructor or codec may
+    // read another document meanwhile
     idle.set(null);
     stream = stream == null ? new Stream(factory) : stream;
     stream.next = new String(document, StandardCharsets.UTF_8);

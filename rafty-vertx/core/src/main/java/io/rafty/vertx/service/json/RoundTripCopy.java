@@ -54,19 +54,22 @@ public final class RoundTripCopy {
     this.field = field;
   }
 
-  /** A copy in which fields that are newer than that version are treated as missing. */
+  /** Creates a copier that treats fields newer than the given service version as missing. */
   public static RoundTripCopy in(int version) {
     return new RoundTripCopy(version, false, "the state");
   }
 
-  /** Copies only both ends of each large collection, and a limited number of objects, to look for a flaw quickly. */
+  /**
+   * Creates a copier for a quick check. It copies only the ends of each large collection, and a limited number of
+   * objects, so the copy serves only to find flaws.
+   */
   public static RoundTripCopy sample(int version) {
     RoundTripCopy copy = in(version);
     copy.sample = true;
     return copy;
   }
 
-  /** The elements to copy. */
+  /** Returns the elements to copy: all of them, or only those at the ends if a large collection is sampled. */
   Collection<?> elementsOf(Collection<?> all) {
     if (!sample || all.size() <= 2 * SAMPLED_ELEMENTS_PER_END) {
       return all;
@@ -77,7 +80,7 @@ public final class RoundTripCopy {
     return Stream.concat(all.stream().limit(SAMPLED_ELEMENTS_PER_END), last).toList();
   }
 
-  /** The entries to copy. */
+  /** Returns the entries to copy: all of them, or only those at the ends if a large map is sampled. */
   Map<?, ?> entriesOf(Map<?, ?> all) {
     if (!sample || all.size() <= 2 * SAMPLED_ELEMENTS_PER_END) {
       return all;
@@ -183,7 +186,7 @@ public final class RoundTripCopy {
     emptied = true;
   }
 
-  /** True if a field that is newer than the version has had a value. */
+  /** True if the copy has dropped the value of a field, because that field is newer than the copy's version. */
   public boolean hasEmptied() {
     return emptied;
   }

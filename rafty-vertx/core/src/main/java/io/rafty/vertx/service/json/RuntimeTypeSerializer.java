@@ -16,14 +16,17 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes a response whose type is not declared anywhere, by the classes of the objects in it. Each object has the same
- * JSON as in a declared result, except that nothing names the subtype of a sealed interface.
+ * Writes a response that has no declared type, using the runtime class of each object in it. An object has the same
+ * JSON as in a declared result, except that the subtype of a sealed interface is not wrapped in its name.
  *
  * @param serializers finds the serializer of an object that is neither a collection nor JSON
  */
 public record RuntimeTypeSerializer(Function<Object, TypeSerializer> serializers) implements TypeSerializer {
 
-  /** The class under which the library knows a value. Some types are implemented by private classes. */
+  /**
+   * Returns the class under which the value's serializer is found. It differs from the runtime class for a
+   * {@code Buffer}, a {@code ZoneId}, and an enum constant with a body.
+   */
   public static Class<?> declaredClass(Object value) {
     if (value instanceof Enum<?> constant) {
       return constant.getDeclaringClass();
@@ -76,7 +79,10 @@ public record RuntimeTypeSerializer(Function<Object, TypeSerializer> serializers
       : "a " + key.getClass().getName()) + ": use strings as keys, or declare the map as a field of a record");
   }
 
-  /** Within a {@code JsonObject} or {@code JsonArray}, large numbers are not turned into strings. */
+  /**
+   * Writes an array element or a map value. Within a {@code JsonObject} or {@code JsonArray}, a {@code BigDecimal} or
+   * {@code BigInteger} is written as a number instead of a string.
+   */
   private void writeMember(JsonGenerator out, @Nullable Object member, boolean isJson, Rules rules) throws IOException {
     if (isJson && (member instanceof BigDecimal || member instanceof BigInteger)) {
       out.writeNumber(member.toString());

@@ -47,7 +47,7 @@ record ScalarSerializer(Class<?> type, Function<String, Object> parser, Function
                         @Nullable Object empty, String expected, @Nullable UnaryOperator<Object> copier,
                         @Nullable ScalarSerializer http) implements StringFormSerializer {
 
-  /** The most significant digits that any version of Java prints for a float, and for a double. */
+  /** The maximum number of significant digits that any version of Java prints for a float and for a double. */
   private static final int MAX_FLOAT_DIGITS = 9;
   private static final int MAX_DOUBLE_DIGITS = 18;
   /** Every number with at most this many digits fits into a long, or into an int. */
@@ -153,7 +153,10 @@ record ScalarSerializer(Class<?> type, Function<String, Object> parser, Function
     return Optional.ofNullable(ALL.get(type));
   }
 
-  /** A type of the application. Nothing is known about it, so it counts as mutable. */
+  /**
+   * Creates the serializer of a type with an application's codec. The library knows nothing about such a type, so it
+   * treats the values as mutable.
+   */
   static ScalarSerializer custom(Class<?> type, Function<Object, String> format, Function<String, Object> parser) {
     Function<Object, String> text = value -> value instanceof UnreadableValue unreadable
       ? (String) Objects.requireNonNull(unreadable.field(0)) : format.apply(value);
@@ -172,7 +175,7 @@ record ScalarSerializer(Class<?> type, Function<String, Object> parser, Function
     } catch (RuntimeException e) {
       return hooks.rejected(UnreadableValue.ofText(type, text, e));
     }
-    // a different text alone is no change, because equal values may have different texts
+    // a different text does not prove that the value has changed, because equal values may have different texts
     if (hooks.rejectsChange() && !format.apply(value).equals(text) && !value.equals(isolate(value))) {
       throw new RereadException("the codec of " + type.getSimpleName() + " changes a value each time it is read: let"
         + " its parser undo exactly what its formatter does");
@@ -181,8 +184,8 @@ record ScalarSerializer(Class<?> type, Function<String, Object> parser, Function
   }
 
   /**
-   * Parses a stored value, and throws if that would change the value of an event or a timer. They may have been written
-   * with another type, because the schema check does not reject such a change.
+   * Parses a stored value, and throws if parsing would change a value in an event or a timer. Such a value may have
+   * been written with another type, because the schema check does not reject type changes there.
    */
   private Object parseStored(String text, JsonParser in, Rules rules) {
     Object value = parser.apply(text);
@@ -206,7 +209,7 @@ record ScalarSerializer(Class<?> type, Function<String, Object> parser, Function
       && stored.precision() <= (value instanceof Float ? MAX_FLOAT_DIGITS : MAX_DOUBLE_DIGITS));
   }
 
-  /** This serializer, with another form of the same values in request bodies and responses. */
+  /** Returns a copy of this serializer that uses {@code form} for request bodies and responses. */
   ScalarSerializer inHttp(ScalarSerializer form) {
     return new ScalarSerializer(type, parser, format, quoted, empty, expected, copier, form);
   }

@@ -5,7 +5,7 @@ import io.vertx.core.buffer.Buffer;
 import java.util.UUID;
 import java.util.regex.Pattern;
 
-/** Corrects the parsers and formats of the JDK for requests and responses. Stored values never pass through here. */
+/** Adjusts the JDK's parsing and formatting of scalars for requests and responses. It is not used for stored values. */
 final class ScalarSyntax {
 
   /**
@@ -21,9 +21,9 @@ final class ScalarSyntax {
   }
 
   /**
-   * Returns the text that the parser of a type gets for a token of a new request.
+   * Validates a token of a new request, and returns the text to pass to the type's parser.
    *
-   * @throws IllegalArgumentException if the parser would read it as something that was not sent
+   * @throws IllegalArgumentException if the parser would accept the token, but misread it
    */
   static String checked(Class<?> type, String text, JsonToken token, TypeSerializer.Rules rules) {
     boolean isBytes = type == byte[].class || type == Buffer.class;
@@ -33,7 +33,8 @@ final class ScalarSyntax {
       throw new IllegalArgumentException("the text is no " + type.getSimpleName());
     }
     StrictRequestValidator input = rules.input();
-    // a server of an earlier release could not replay Base64 with line breaks
+    // remove line breaks from Base64, unless the request is logged as it was sent: a server of an earlier release could
+    // not replay them, so the parser must then reject them
     return isBytes && input != null && !input.isLoggedAsSent(rules.view()) ? text.replace("\r", "").replace("\n", "")
       : text;
   }

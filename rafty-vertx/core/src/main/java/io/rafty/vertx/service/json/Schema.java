@@ -27,7 +27,7 @@ public record Schema(int version, int state, int events, List<Node> types) {
   public static final String CELL = "Cell";
   public static final String JSON_OBJECT = "JsonObject";
   public static final String JSON_ARRAY = "JsonArray";
-  /** The type of an enum constant. */
+  /** The type index of a member that is an enum constant, since a constant has no type of its own. */
   static final int NO_TYPE = -1;
 
   private static final TypeSerializer SERIALIZER = TypeSerializers.withoutVersions(Schema.class);

@@ -25,7 +25,7 @@ public final class SchemaComparison {
     "Float", Set.of("Double"),
     "Character", Set.of("String"),
     "Deque", Set.of("List"));
-  /** The wider types that write the same value in another way. */
+  /** The wider types whose JSON for a value differs from the JSON that the narrower type has written. */
   private static final Set<String> REFORMATTING = Set.of("BigInteger", "BigDecimal", "Float", "Double");
   private static final Set<String> BYTES = Set.of("byte[]", "Buffer");
   private static final String VOID = "Void";
@@ -48,7 +48,7 @@ public final class SchemaComparison {
   private record Pair(int stored, int declared, Place place) {
   }
 
-  /** The innermost field around a type, with both of its types. */
+  /** The innermost field that contains the compared type, with the indexes of its stored type and its declared type. */
   private record Field(String label, int stored, int declared) {
   }
 
@@ -71,17 +71,20 @@ public final class SchemaComparison {
     }
   }
 
-  /** Describes a difference with which the code could lose or misread stored values, and its remedy. */
+  /** Describes a type change that could make this code lose or misread stored values, and says how to fix it. */
   public Optional<String> conflict() {
     return conflict;
   }
 
-  /** Describes a difference with which the code can write what the recorded code cannot read. */
+  /** Describes a type change that lets this code write values that the code of the recorded schema cannot read. */
   public Optional<String> unversioned() {
     return unversioned;
   }
 
-  /** True if the recorded code could not read this code's snapshot, even of data that the recorded code has written. */
+  /**
+   * True if the code of the recorded schema could not read a snapshot written by this code, even if the snapshot
+   * contains only data that the older code has written.
+   */
   public boolean changesSnapshots() {
     return changesSnapshots;
   }
@@ -141,7 +144,8 @@ public final class SchemaComparison {
       String label = code.label(declaredType, i).orElseThrow();
       int position = storedNames.indexOf(member.name());
       if (member.since() > stored.version()) {
-        // a new member, although it may have the name of a removed field
+        // the member is newer than the recorded schema, so it is not compared, even if a removed field had the same
+        // name
         continue;
       } else if (position < 0) {
         unversioned(label + " is new, but has no @Since with a version above " + stored.version());
@@ -179,8 +183,8 @@ public final class SchemaComparison {
   }
 
   /**
-   * Records a conflict. In an event, the difference only counts as unversioned, because an unreadable event is kept,
-   * and is reported when it is read.
+   * Records a conflict. A difference in an event is only recorded as {@link #unversioned()}, because an unreadable
+   * event is not lost: it is kept, and is reported when it is read.
    */
   private void conflict(Place place, String difference, String remedy) {
     if (place == Place.EVENT) {

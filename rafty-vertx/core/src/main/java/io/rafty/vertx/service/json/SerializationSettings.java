@@ -17,7 +17,7 @@ public interface SerializationSettings {
     return true;
   }
 
-  /** The version in which a class, field or constant is new; 0 if it has always been there. */
+  /** The service version in which a class, field or constant was added; 0 if it has always existed. */
   default int since(AnnotatedElement element) {
     return 0;
   }

@@ -14,10 +14,10 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A set. It is written in the order of its keys, and read as a tree.
+ * The serializer of a set. The set is written in sorted order, and is read as a {@code TreeSet}.
  *
  * @param sortedType  true if it is declared as a sorted set
- * @param sortsOutput false if a result or an event keeps its own order instead
+ * @param sortsOutput false if a set in a result or an event keeps its own order instead
  */
 record SetSerializer(TypeSerializer element, KeyOrder order, boolean sortedType, boolean sortsOutput)
     implements TypeSerializer {

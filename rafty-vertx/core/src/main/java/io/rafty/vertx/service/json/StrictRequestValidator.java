@@ -14,12 +14,18 @@ import java.math.BigInteger;
  */
 public final class StrictRequestValidator {
 
-  /** Far less than Jackson allows, so that a command's values can still be nested within a snapshot. */
+  /**
+   * The maximum nesting depth of a record in a request. It is far below Jackson's limit, so that a command's values
+   * stay readable when a snapshot nests them more deeply.
+   */
   static final int MAX_RECORD_DEPTH = 100;
-  /** Leaves room for the collections of the deepest record. */
+  /** The maximum nesting depth of a request's JSON. It leaves room for collections within the deepest record. */
   static final int MAX_DEPTH = 128;
 
-  /** Arithmetic needs time and memory for each digit, including the zeros that an exponent implies. */
+  /**
+   * The limit for the digits and the exponent of a number. Arithmetic needs time and memory for each digit, including
+   * the zeros that an exponent implies.
+   */
   private static final int MAX_DIGITS = 1000;
   /** The longest text of a number. It leaves room for a sign, a decimal point, leading zeros and an exponent. */
   private static final int MAX_NUMBER_CHARS = MAX_DIGITS + 20;
@@ -39,12 +45,18 @@ public final class StrictRequestValidator {
     this.isCommand = isCommand;
   }
 
-  /** The checks of a command. Unless {@code requiresFields}, a missing or null field gets its empty value. */
+  /**
+   * Creates the validator for a command. If {@code requiresFields} is false, a missing or null field gets the empty
+   * value of its type instead of being rejected.
+   */
   public static StrictRequestValidator ofCommand(boolean requiresFields) {
     return new StrictRequestValidator(requiresFields, true);
   }
 
-  /** The checks of a query, which may use infinity as the bound of a range. */
+  /**
+   * Creates the validator for a query. Unlike a command, a query may contain numbers that are not finite, such as
+   * infinity as the bound of a range.
+   */
   public static StrictRequestValidator ofQuery(boolean requiresFields) {
     return new StrictRequestValidator(requiresFields, false);
   }
@@ -66,7 +78,7 @@ public final class StrictRequestValidator {
     return InvalidInputException.quoted(position.pathAsPointer().toString());
   }
 
-  /** Called at the end of an object that lacks a required field. */
+  /** Creates the exception for a missing required field. The parser must be at the end of the object that lacks it. */
   static InvalidInputException missing(JsonParser in, String field) {
     return InvalidInputException.at(in.getParsingContext().pathAsPointer() + "/" + field,
       InvalidInputException.Kind.MISSING, "is missing", "");
@@ -88,7 +100,7 @@ public final class StrictRequestValidator {
     return InvalidInputException.at(in.getParsingContext(), InvalidInputException.Kind.UNSAFE, fault);
   }
 
-  /** Counts an omitted field against the limit. */
+  /** Adds an omitted field to the size of all omitted fields, and throws if that exceeds {@link #MAX_FILLED_BYTES}. */
   void fill(String field) {
     filledBytes += field.length() + FIELD_OVERHEAD_BYTES;
     if (filledBytes > MAX_FILLED_BYTES) {
@@ -125,7 +137,10 @@ public final class StrictRequestValidator {
       + MAX_DIGITS);
   }
 
-  /** Replaces Jackson's messages, which recommend options that no caller can set. */
+  /**
+   * Converts a parse failure to an exception for the caller. Jackson's message is not used, because it recommends
+   * options that the caller cannot set.
+   */
   static InvalidInputException notJson(JsonParser in, IOException failure) {
     if (failure instanceof StreamConstraintsException) {
       return in.getParsingContext().getNestingDepth() > MAX_DEPTH ? tooDeep(MAX_DEPTH) : beyondLimits(in);

@@ -31,9 +31,12 @@ public interface TypeSerializer {
   enum View {
     /** All fields, under their stored names. */
     STORED,
-    /** Like {@link #STORED}, for the writes of a new command. A value that cannot be stored as it is gets rejected. */
+    /** Like {@link #STORED}, for the writes of a new command. A value is rejected if storing it would change it. */
     EXACT,
-    /** Like {@link #STORED}, but with the values that a server of any release would read, since servers compare it. */
+    /**
+     * Like {@link #STORED}, for checksums and key comparisons, on which all servers must agree. Each value is written
+     * as a server of any release would read it.
+     */
     DIGEST,
     /** Like {@link #STORED}, but without the fields that are hidden from responses. */
     REDACTED,
@@ -100,12 +103,15 @@ public interface TypeSerializer {
     return true;
   }
 
-  /** False if a {@link RoundTripCopy} can share the value: no part of it can change, or is newer than the copy. */
+  /**
+   * False if a {@link RoundTripCopy} can use the value itself instead of a copy. That requires a value that is
+   * immutable, and has no field newer than the copy's version.
+   */
   default boolean needsCopy(RoundTripCopy copy) {
     return isMutable() || newest() > copy.version();
   }
 
-  /** For an immutable value, the highest version that added one of its fields. */
+  /** For an immutable type, the highest service version in which one of its fields, at any depth, was added. */
   default int newest() {
     return 0;
   }
@@ -113,11 +119,14 @@ public interface TypeSerializer {
   /** Returns a copy that shares no mutable part with the value. */
   Object copyValue(Object value, RoundTripCopy copy);
 
-  /** Passes each collection or cell in a value, with its serializer, unless another collection contains it. */
+  /** Passes each outermost collection or cell in a value to the action, together with its serializer. */
   default void forEachContainer(Object value, BiConsumer<TypeSerializer, Object> action) {
   }
 
-  /** Recreates the records of a value around the same collections. Throws if a constructor rejects them. */
+  /**
+   * Calls the constructors of the records in a value again, reusing the existing collections. Throws if a constructor
+   * rejects its arguments.
+   */
   default Object reconstruct(Object value) {
     return value;
   }
@@ -139,7 +148,7 @@ public interface TypeSerializer {
     return one == null || other == null ? Boolean.compare(one != null, other != null) : compare(one, other);
   }
 
-  /** The serializers of its fields, elements or subtypes. */
+  /** The serializers of this type's fields, elements or subtypes. */
   default List<TypeSerializer> children() {
     return List.of();
   }
@@ -160,7 +169,7 @@ public interface TypeSerializer {
     return false;
   }
 
-  /** True for a value that can change unnoticed, such as an array of bytes. */
+  /** True for a type whose values can be modified without the library noticing, such as a byte array. */
   default boolean isMutableValue() {
     return false;
   }
@@ -172,7 +181,7 @@ public interface TypeSerializer {
     return value;
   }
 
-  /** True if this serializer itself has other names, fields or values in {@link View#HTTP}. */
+  /** True if this type has different names, fields or values in {@link View#HTTP}. Nested types are not considered. */
   default boolean differsInHttp() {
     return false;
   }

@@ -36,7 +36,7 @@ public final class TypeSerializers {
 
     Extension NONE = (type, field, serializers) -> Optional.empty();
 
-    /** The serializer for a type of that field; empty for the usual serializer. */
+    /** Returns a special serializer for a generic type in the named field, or empty to use the standard serializer. */
     Optional<TypeSerializer> serializerOf(ParameterizedType type, String field, TypeSerializers serializers);
 
     /** The serializer for {@code Object} and for a type variable; empty to reject them. */
@@ -100,7 +100,7 @@ public final class TypeSerializers {
     this.jackson = new JacksonAnnotations(settings.isReplaying(), this::rejectOrWarn, warnings::add);
   }
 
-  /** The serializer of a class of the library, which has no annotations. */
+  /** Returns the serializer of one of the library's own classes. Version annotations and codecs are not considered. */
   public static TypeSerializer withoutVersions(Class<?> type) {
     return new TypeSerializers(new SerializationSettings() { }, Extension.NONE).of(type);
   }
@@ -123,7 +123,10 @@ public final class TypeSerializers {
     warnings.add(fault);
   }
 
-  /** The problems in the types examined so far that must not keep a released program from starting. */
+  /**
+   * The problems found in the types examined so far. They are only warnings, because programs written for earlier
+   * releases must still start.
+   */
   public Set<String> warnings() {
     return warnings;
   }
@@ -144,7 +147,7 @@ public final class TypeSerializers {
     return since;
   }
 
-  /** The class itself or, for a sealed type, all that implement it. */
+  /** Returns the concrete classes of a sealed type, at any depth. For any other type, returns the type itself. */
   public static List<Class<?>> kinds(Class<?> type) {
     List<Class<?>> subclasses = ClassLayout.subclasses(type);
     return subclasses.isEmpty() ? List.of(type)
@@ -165,7 +168,7 @@ public final class TypeSerializers {
         + " example"));
   }
 
-  /** Throws an {@link IllegalArgumentException} if the type cannot be stored. */
+  /** Returns the serializer of a type. Throws an {@link IllegalArgumentException} if the type cannot be stored. */
   public TypeSerializer of(Type type) {
     openTypes++;
     TypeSerializer serializer = examine(type);

@@ -2,7 +2,10 @@ package io.rafty.vertx.service.json;
 
 import io.rafty.vertx.Printable;
 
-/** The JSON names a command, subtype, constant or field that this version lacks, or that not all members have yet. */
+/**
+ * Thrown if JSON names a command, subtype, constant or field that this server's code lacks, or whose version not all
+ * members have reached yet.
+ */
 public final class UnknownJsonNameException extends IllegalArgumentException {
 
   private static final int MAX_SHOWN_CHARS = 100;

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 public final class UnreadableValue {
 
   private final Class<?> type;
-  /** The fields of a record, or the text of a codec. */
+  /** The field values of a record. For a value with a codec, the only element is its stored text. */
   private final @Nullable Object[] fields;
   /** False for a field that is not stored, and whose default value could not be computed. */
   private final boolean[] present;
@@ -67,7 +67,10 @@ public final class UnreadableValue {
     return present[index];
   }
 
-  /** Names the constructor or codec, and the class of its exception, whose message may contain data. */
+  /**
+   * Names the constructor or codec that has failed, and the class of its exception. The exception's message is left
+   * out, because it may contain application data.
+   */
   public String reason() {
     return reason;
   }

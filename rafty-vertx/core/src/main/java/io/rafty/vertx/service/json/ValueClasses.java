@@ -12,9 +12,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The Kotlin value classes whose underlying value a field holds. On the JVM, a property of such a class has only that
- * value, which is also what is stored. Decoding that value runs no {@code init} block, so this class runs those blocks
- * for new requests.
+ * The Kotlin value classes that wrap the value of one field. On the JVM, a property of a value class holds only the
+ * underlying value, and that value is also what is stored. Decoding it runs no {@code init} block, so this class runs
+ * those blocks for new requests.
  */
 final class ValueClasses {
 
@@ -22,7 +22,7 @@ final class ValueClasses {
   /** The name of the static method that runs the {@code init} blocks. */
   private static final String CONSTRUCTOR = "constructor-impl";
 
-  /** Innermost first, since one value class may wrap another. */
+  /** The methods that run the {@code init} blocks. One value class may wrap another, so the innermost comes first. */
   private final List<Method> constructors;
   /** The class with which the field is declared in Kotlin, if the JVM has its underlying type instead. */
   private final Optional<Class<?>> declared;
@@ -32,7 +32,7 @@ final class ValueClasses {
     this.declared = declared;
   }
 
-  /** The value classes of a field. They include the class that declares it, if that is a value class itself. */
+  /** Finds the value classes of a field. If the field belongs to a value class, that class is included too. */
   static ValueClasses of(Field field) {
     Class<?> owner = field.getDeclaringClass();
     Optional<Class<?>> declared = !ClassLayout.isKotlin(owner) || !ClassLayout.hasKotlinReflect() ? Optional.empty()
@@ -65,12 +65,15 @@ final class ValueClasses {
     return declared.isPresent() ? declared.get() : onJvm;
   }
 
-  /** Throws what the {@code init} blocks throw for that underlying value. */
+  /** Runs the {@code init} blocks of the value classes on an underlying value, and lets their exceptions pass. */
   void check(Object value) {
     constructors.forEach(constructor -> call(constructor, null, value));
   }
 
-  /** Gives unsigned numbers and durations their usual form in HTTP. Their underlying values would be misread. */
+  /**
+   * Returns a serializer that writes Kotlin's unsigned numbers and durations in their usual form in HTTP bodies.
+   * Clients would misread the underlying values. For other types, returns the argument.
+   */
   TypeSerializer adapt(TypeSerializer underlying) {
     if (isEmpty() || !(underlying instanceof ScalarSerializer stored)) {
       return underlying;

@@ -10,28 +10,31 @@ public interface ValueHooks {
    */
   ValueHooks NONE = new ValueHooks() { };
 
-  /** For a stored event or timer, which is read only once. Reading fails instead of dropping any part of it. */
+  /** The hooks for a stored event or timer. It is delivered only once, so reading fails instead of dropping a part. */
   ValueHooks LOSSLESS = lossless(false);
 
-  /** For an event or timer that is about to be logged. Reading must return what was written. */
+  /** The hooks for an event or timer that is about to be logged. Reading it must return exactly what was written. */
   ValueHooks UNCHANGED = lossless(true);
 
-  /** True if reading fails at an unknown field, and at an element or key that would be merged with another. */
+  /** True if reading must fail at an unknown field, or at an element or key that would be merged with another. */
   default boolean rejectsLoss() {
     return false;
   }
 
-  /** True if reading fails if a constructor or a codec changes a value. */
+  /** True if reading must fail when a constructor or a codec changes a value. */
   default boolean rejectsChange() {
     return false;
   }
 
-  /** A constructor or a codec has thrown an exception. Throws, or returns what takes the place of the value. */
+  /**
+   * Called when a constructor or a codec has thrown an exception. Either throws, or returns a placeholder for the
+   * value.
+   */
   default Object rejected(UnreadableValue value) {
     throw value.cause();
   }
 
-  /** Returns the record that a constructor has created from these values, or what takes its place. */
+  /** Called when a constructor has created a record from these values. Returns the record, or a replacement for it. */
   default Object constructed(ObjectSerializer type, @Nullable Object[] values, Object record) {
     return record;
   }
@@ -41,11 +44,14 @@ public interface ValueHooks {
     return false;
   }
 
-  /** A field that is not empty was left out, because its version is not reached. */
+  /** Called when a field with a non-default value is not written, because not all members have reached its version. */
   default void omitted(ObjectSerializer.Part field, Object value) {
   }
 
-  /** Fails with a {@link RereadException} whenever reading would not return what is stored. */
+  /**
+   * Creates hooks that make reading fail instead of losing data. If {@code unchanged} is true, reading also fails when
+   * a constructor or codec changes a value.
+   */
   private static ValueHooks lossless(boolean unchanged) {
     return new ValueHooks() {
       @Override

@@ -22,7 +22,7 @@ public final class ValueSizes {
   private static final long OPTIONAL = ObjectSizes.object(1, 0);
   private static final long BOXED_INT = ObjectSizes.object(0, 4);
   private static final long BOXED_LONG = ObjectSizes.object(0, 12);
-  /** A date, a time, a UUID or a duration. */
+  /** The estimated size of a date, a time, a UUID or a duration. */
   private static final long SMALL_OBJECT = ObjectSizes.object(0, 12);
   private static final long JSON_OBJECT = ObjectSizes.object(1, 0) + ObjectSizes.object(6, 20);
   private static final long JSON_MEMBER = ObjectSizes.object(5, 4);
@@ -63,7 +63,10 @@ public final class ValueSizes {
     return serializer instanceof VertxJsonSerializer ? ofJson(value) : containers.applyAsLong(serializer, value);
   }
 
-  /** The estimate of a value minus that of the value that it replaces. It does not visit the fields that both share. */
+  /**
+   * Estimates how much the heap grows when {@code value} replaces {@code old}. Fields in which both have the same
+   * object are not visited.
+   */
   public static long growth(TypeSerializer serializer, @Nullable Object value, @Nullable Object old,
                             ToLongBiFunction<TypeSerializer, Object> containers) {
     if (value == old) {

@@ -16,11 +16,11 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A {@code JsonObject} or a {@code JsonArray}. In the state it is stored as a string, because each array there
- * represents a collection with an id.
+ * The serializer of a {@code JsonObject} or a {@code JsonArray}. In the state, such a value is stored as a string,
+ * because every JSON array there represents a collection with an id.
  *
  * @param replaying true for {@code Service.of}. Its replicas compare their results, so the order of a {@code HashMap}
- *     must not affect the output, and all releases must read a number alike
+ *     must not affect the output, and all releases must read a number in the same way
  */
 record VertxJsonSerializer(boolean isArray, boolean replaying) implements TypeSerializer {
 
@@ -50,7 +50,10 @@ record VertxJsonSerializer(boolean isArray, boolean replaying) implements TypeSe
     return bytes.toString(StandardCharsets.UTF_8);
   }
 
-  /** The getters of Vert.x turn maps, lists, instants, bytes and enums into their JSON representation. */
+  /**
+   * Writes a JSON value recursively. Maps, lists, instants, bytes and enums need no case here, because the getters of
+   * Vert.x convert them to JSON types.
+   */
   private void writeNode(JsonGenerator out, @Nullable Object node, boolean sorted, Rules rules, int depth)
     throws IOException {
     if (depth > MAX_DEPTH) {
