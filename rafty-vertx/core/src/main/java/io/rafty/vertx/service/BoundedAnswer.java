@@ -15,8 +15,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encodes, converts or decodes one answer, and stops as soon as it takes too much memory. An answer that is too large
- * by itself fails for good. An answer that only lacks room beside other data is rejected, so that its caller retries.
+ * Encodes, converts or decodes the result of one query or route, and stops as soon as that takes too much memory. An
+ * answer that can never fit fails permanently. An answer that does not fit right now, because of other data on the
+ * heap, is rejected as overloaded, so that its caller retries.
  */
 final class BoundedAnswer {
 
@@ -26,7 +27,10 @@ final class BoundedAnswer {
   private static final int CHECK_BYTES = 256 << 10;
   /** The heap that a decoded value takes besides its text: the header of an object or array, and a reference to it. */
   private static final int VALUE_OVERHEAD_BYTES = 24;
-  /** The parser holds a text as chars and in a builder until its String exists. Outside Latin-1, both copies double. */
+  /**
+   * How many bytes parsing needs for each byte of a JSON string. The parser holds the text as chars and in a builder
+   * until the String exists. Both copies are twice as large if the text has characters outside Latin-1.
+   */
   private static final int TEXT_COPIES = 3;
   private static final int WIDE_TEXT_COPIES = 5;
   /** No answer can be larger, because the length of a {@code Buffer} is an int. */
@@ -42,7 +46,7 @@ final class BoundedAnswer {
   private long checkedBytes;
   private @Nullable RaftException failure;
 
-  /** The query is null for the result of a route's own function. */
+  /** {@code query} is null if the answer is the result of a route's function instead of a query. */
   BoundedAnswer(HeapUsage heap, OptionalLong chosenLimit, @Nullable Query<?> query) {
     this.heap = heap;
     this.chosenLimit = chosenLimit;
@@ -166,7 +170,10 @@ final class BoundedAnswer {
       return count;
     }
 
-    /** Measures the texts, and returns the number of commas between values. */
+    /**
+     * Scans JSON bytes to update {@link #copyBytes}. Returns the number of commas outside strings, as an estimate of
+     * the number of values.
+     */
     private int scan(byte[] bytes, int from, int to) {
       int values = 0;
       for (int i = from; i < to; i++) {

@@ -147,7 +147,10 @@ final class BrowserEventFeed {
     });
   }
 
-  /** Reads the page after a number, on the context of the browser that has asked first. */
+  /**
+   * Reads the page of events that follows an event number. Runs on the context of the first browser that needs the
+   * page.
+   */
   private final class PageRead {
 
     private final Context context;
@@ -182,7 +185,7 @@ final class BrowserEventFeed {
       SharedMessage event = encode(change);
       if (first.isEmpty()) {
         first = Optional.of(event);
-        // the stream delivers the rest of the page in this task
+        // notify the waiters in a later task, because the stream delivers the rest of the page in the current task
         context.runOnContext(delivered -> end(Future.succeededFuture(event)));
       }
     }

@@ -20,10 +20,16 @@ import java.util.regex.Pattern;
 /** Streams the events of a service to one browser. Runs on the context on which it was created. */
 final class BrowserEventStream {
 
-  /** Keeps proxies from closing an idle stream, and detects a browser that has disconnected. */
+  /**
+   * The interval between keep-alive comments. They keep proxies from closing an idle stream, and reveal a browser that
+   * has disconnected.
+   */
   private static final long COMMENT_MILLIS = 15_000;
   private static final SharedMessage COMMENT = SharedMessage.comment("");
-  /** The event number, followed by its {@link ServiceNode#history()}, which an id from the application may omit. */
+  /**
+   * The format of an event id: the event number, a hyphen, and the {@link ServiceNode#history()}. An id that the
+   * application supplies may consist of the number alone.
+   */
   private static final Pattern ID = Pattern.compile("([0-9]{1,18})(?:-([0-9a-f]{1,8}))?");
 
   private final RoutingContext context;
@@ -65,7 +71,10 @@ final class BrowserEventStream {
     }
   }
 
-  /** Continues on the connection's context, since the route may have been called on another thread. */
+  /**
+   * Passes the event number to {@code then} once it is known, or ends the stream on a failure. Both happen on the
+   * connection's context, because the route may have been called on another thread.
+   */
   private void with(Future<Long> number, LongConsumer then) {
     number.onComplete(known -> connection.runOnContext(hop -> {
       if (known.succeeded()) {

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 sealed interface BuiltInCommand {
 
   String PREFIX = "rafty.";
-  /** No built-in command is larger, so a larger command is not parsed to check its name. */
+  /** The maximum size of a built-in command. A larger command cannot be built in, so its name is not parsed. */
   int MAX_BYTES = 200;
 
   Buffer encode();
@@ -84,7 +84,7 @@ sealed interface BuiltInCommand {
     }
   }
 
-  /** Makes all later ids larger than a number. */
+  /** Makes all ids that are generated later larger than {@code floor}. */
   record RaiseIds(long floor) implements BuiltInCommand, Command<Long> {
 
     private static final String NAME = PREFIX + "raiseIds";

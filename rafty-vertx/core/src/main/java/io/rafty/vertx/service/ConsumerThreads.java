@@ -91,7 +91,10 @@ final class ConsumerThreads {
       this.namePermits = namePermits;
     }
 
-    /** Gives up any earlier call, and runs the work with the context of {@code env}, on which the result completes. */
+    /**
+     * Cancels or interrupts any earlier call, and runs the work on a consumer thread. The work runs with the Vert.x
+     * context of {@code env}, and the result completes on that context.
+     */
     <T> Future<T> call(Env env, Callable<T> work) {
       giveUp();
       if (calls.size() >= limits.abandonedPerConsumer) {

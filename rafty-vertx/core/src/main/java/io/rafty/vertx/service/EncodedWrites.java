@@ -26,10 +26,10 @@ final class EncodedWrites {
   }
 
   /**
-   * Encodes the writes of the handler that began at a mark of the store.
+   * Encodes the writes that a handler has made since {@code mark}, the store's undo position when the handler began.
    *
    * @param upgrading true if this code has a higher version than the rules
-   * @param lastId the last id that the handler has taken; 0 if it has taken none
+   * @param lastId the last id that the handler has generated; 0 if it has generated none
    */
   static byte[] encode(StateStore store, int mark, TypeSerializer.Rules rules, boolean upgrading, long lastId,
                        List<ServiceMetadataChange> effects, int maxBytes) {

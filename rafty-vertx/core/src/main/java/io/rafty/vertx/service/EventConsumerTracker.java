@@ -23,7 +23,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** Tracks a service's consumers on one server: which event each gets next, and whether their backlog is full. */
+/** Tracks a service's consumers on one server: which event each consumer gets next, and whether the backlog is full. */
 final class EventConsumerTracker<E> {
 
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_-]{1,40}");
@@ -39,7 +39,10 @@ final class EventConsumerTracker<E> {
   private final Map<String, Long> handled = new HashMap<>();
   private final Map<String, ConsumerThreads.Caller> callers = new HashMap<>();
   private final Map<String, Future<?>> latestCalls = new HashMap<>();
-  /** The commands whose rejection has made a consumer fail. A call may end on any thread. */
+  /**
+   * The classes of the commands whose overload rejection has made a consumer fail. The set is concurrent, because a
+   * consumer's call may end on any thread.
+   */
   private final Set<Class<?>> neededCommands = ConcurrentHashMap.newKeySet();
 
   EventConsumerTracker(Service<?, E> service) {
@@ -72,8 +75,8 @@ final class EventConsumerTracker<E> {
   }
 
   /**
-   * Returns whether a backlog has reached its limit. Each of the {@code extraBacklogs} raises the limit by its original
-   * size, but by at most {@code maxExtraBytes}.
+   * Returns whether a backlog of this size has reached its limit. The limit is raised {@code extraBacklogs} times, each
+   * time by the normal limit or by {@code maxExtraBytes}, whichever is smaller.
    */
   boolean isFull(long bytes, int extraBacklogs, long maxExtraBytes) {
     return bytes - extraBacklogs * Math.min(maxBacklogBytes, maxExtraBytes) >= maxBacklogBytes;
@@ -186,7 +189,7 @@ final class EventConsumerTracker<E> {
    * Decodes an event. An unknown field is an error and is not dropped, because the consumer would not get the event a
    * second time.
    */
-  @SuppressWarnings("unchecked") // the serializer is that of E
+  @SuppressWarnings("unchecked") // the serializer was created for the event type E
   E decode(String event) {
     try {
       return (E) Objects.requireNonNull(Json.decode(service.eventOutput().serializer(), Buffer.buffer(event),

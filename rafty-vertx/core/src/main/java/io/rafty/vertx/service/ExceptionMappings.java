@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
 
-/** The exceptions of an application that stand for rejections: see {@link Service#rejectOn}. Immutable. */
+/** Maps an application's exceptions to rejections, as configured by {@link Service#rejectOn}. Immutable. */
 record ExceptionMappings(Map<Class<?>, Function<Throwable, CommandFailedException>> byType) {
 
   static final ExceptionMappings NONE = new ExceptionMappings(Map.of());

@@ -89,7 +89,7 @@ final class HttpResponseWriter {
 
   /**
    * Encodes a route's result. If the result does not fit into memory, the outcome is reported as unknown, because the
-   * route may have sent a command. The exception is a GET or HEAD request without a tracked command.
+   * route may have sent a command. Only a GET or HEAD request without a tracked command gets the original failure.
    */
   private Buffer encode(RoutingContext context, Object value) {
     try {

@@ -72,7 +72,7 @@ public final class Index<S, I, K, V> {
   }
 
   /** Like {@link #on}, with any number of keys for each entry. Null and repeated keys are ignored. */
-  @SuppressWarnings("unchecked") // the functions get the state and the values of that map
+  @SuppressWarnings("unchecked") // the functions get only a state S and the indexed map's values
   public static <S, I, K, V> Index<S, I, K, V> onEach(String name, Function<S, Map<K, V>> map,
                                                       Function<V, ? extends Iterable<I>> keys) {
     Objects.requireNonNull(map, "map");

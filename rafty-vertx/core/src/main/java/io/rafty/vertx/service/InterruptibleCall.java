@@ -5,7 +5,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/** A call on a pooled thread. Its interruption never reaches the next task of that thread. */
+/** A call on a pooled thread that can be interrupted. The interrupt never affects the next task of that thread. */
 final class InterruptibleCall<T> implements Callable<T> {
 
   private enum State { WAITING, RUNNING, INTERRUPTING, ENDED }
@@ -41,7 +41,10 @@ final class InterruptibleCall<T> implements Callable<T> {
     }
   }
 
-  /** May be called repeatedly, and from any thread. A call that has not begun is never made. */
+  /**
+   * Interrupts the call if it is running, or prevents it if it has not begun. May be called repeatedly, from any
+   * thread.
+   */
   void interrupt() {
     if (!state.compareAndSet(State.WAITING, State.ENDED) && state.compareAndSet(State.RUNNING, State.INTERRUPTING)) {
       try {

@@ -30,7 +30,7 @@ final class OverloadRejectionCause extends RuntimeException {
         rejected.overloadCause()).initCause(new OverloadRejectionCause(command.getClass())) : failure;
   }
 
-  /** The class of the command whose rejection has caused a failure. */
+  /** Returns the class of the command whose overload rejection has caused this failure; empty for any other failure. */
   static Optional<Class<?>> in(@Nullable Throwable failure) {
     return Stream.iterate(failure, Objects::nonNull, Throwable::getCause).limit(MAX_CAUSES)
       .filter(OverloadRejectionCause.class::isInstance).<Class<?>>map(cause -> ((OverloadRejectionCause) cause).type)

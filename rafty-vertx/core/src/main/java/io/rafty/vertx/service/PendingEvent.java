@@ -17,8 +17,8 @@ import java.util.List;
 public record PendingEvent(String consumer, long number, long backlog, String json) {
 
   /**
-   * The query for the pending events. It asks for all fields, because stored events include the fields that are hidden
-   * from responses.
+   * The encoded query for the pending events. It carries the marker that asks for all fields, because stored events
+   * include the fields that are hidden from responses.
    */
   static final Buffer QUERY =
     AllFieldsMarker.askingForAllFields(Buffer.buffer("{\"" + BuiltInCommand.PREFIX + "pendingEvents\":{}}"));

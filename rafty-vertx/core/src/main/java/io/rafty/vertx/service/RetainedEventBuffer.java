@@ -56,7 +56,7 @@ final class RetainedEventBuffer {
     return oldest;
   }
 
-  /** A copy, which shares the texts. */
+  /** Returns a copy of the buffer. The event strings are immutable, so both buffers share them. */
   RetainedEventBuffer copy() {
     RetainedEventBuffer copy = new RetainedEventBuffer();
     copy.events = events.clone();

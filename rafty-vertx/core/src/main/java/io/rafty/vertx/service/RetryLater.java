@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Rejects a command, or postpones a timer. It is distinct from {@link RejectedException}, which is treated as a bug if
- * a handler throws it.
+ * Thrown to reject a command as overloaded, or to postpone a timer. {@link RejectedException} cannot be used for this,
+ * because it is treated as a bug if a handler throws it.
  */
 final class RetryLater extends RuntimeException {
 
@@ -42,7 +42,7 @@ final class RetryLater extends RuntimeException {
     return new RetryLater(overloadCause, why, Optional.of(footprint));
   }
 
-  /** Empty unless the transaction waits for a limit. */
+  /** The data that the transaction has touched. It is present only if the exception was created by {@link #atLimit}. */
   Optional<Footprint> footprint() {
     return footprint;
   }

@@ -35,7 +35,10 @@ final class RouteSerializers {
     this.declared = new ServiceTypeMetadata(false, codecs);
   }
 
-  /** Throws an {@link IllegalArgumentException} if a body cannot have that class. */
+  /**
+   * Returns the serializer for a request body. Throws an {@link IllegalArgumentException} if the class is not
+   * supported.
+   */
   TypeSerializer ofBody(Class<?> type, Vertx vertx) {
     TypeSerializer serializer = bodies.computeIfAbsent(type,
       first -> declared.examine(first, CellSerializer.EXTENSION, warnings));
@@ -43,7 +46,9 @@ final class RouteSerializers {
     return serializer;
   }
 
-  /** Throws an {@link IllegalArgumentException} if the value contains an object that has no JSON form. */
+  /**
+   * Encodes a response. Throws an {@link IllegalArgumentException} if the value contains an object with no JSON form.
+   */
   Buffer encodeResponse(Object value, BoundedAnswer limit, Vertx vertx) {
     Buffer json = limit.encode(anyResponse, value, RESPONSE);
     logWarnings(vertx);
@@ -54,7 +59,7 @@ final class RouteSerializers {
     if (value.getClass() == Object.class) {
       throw new IllegalArgumentException("a response contains a plain Object: use a record");
     }
-    // an object of a generic record does not know its type arguments
+    // the type arguments of a generic record are erased, so its generic fields are written by their runtime classes
     return responses.computeIfAbsent(RuntimeTypeSerializer.declaredClass(value),
       type -> declared.examine(withCodec(type), CellSerializer.EXTENSION.withUndeclared(anyResponse), warnings));
   }

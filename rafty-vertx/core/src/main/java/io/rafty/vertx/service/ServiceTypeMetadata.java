@@ -23,7 +23,7 @@ record ServiceTypeMetadata(boolean isReplaying, List<ValueCodec> codecs) impleme
     }
   }
 
-  /** For commands, results and events, and for the state of {@code Service.of}. */
+  /** Creates the serializers for commands, results and events, and for the state of {@code Service.of}. */
   TypeSerializers newSerializers() {
     return new TypeSerializers(this, isReplaying ? TypeSerializers.Extension.NONE : CellSerializer.EXTENSION);
   }
@@ -41,7 +41,10 @@ record ServiceTypeMetadata(boolean isReplaying, List<ValueCodec> codecs) impleme
     return new ServiceTypeMetadata(true, List.of()).newSerializers().of(type);
   }
 
-  /** Throws an {@link IllegalArgumentException} if changes of that state could not be replicated. */
+  /**
+   * Creates the store for a state class. Throws an {@link IllegalArgumentException} if changes of that state could not
+   * be replicated.
+   */
   StateStore newStore(Class<?> state) {
     return new StateStore(state, StoredSingleValue.TYPE, extension -> new TypeSerializers(this, extension));
   }

@@ -10,14 +10,14 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which timer runs next. Only the due times are replicated. Only the current leader knows whether a timer is
- * postponed, or was scheduled by another timer, so a new leader runs each postponed timer once more.
+ * Decides which timer runs next. Only the due times are replicated. Whether a timer is postponed, or was scheduled by
+ * another timer, is known only to the current leader, so a new leader tries each postponed timer again.
  */
 final class TimerQueue {
 
   /**
-   * The delay before a timer that waits for the backlog or the quota is retried doubles from 100 ms up to 1 s. It stays
-   * short, because commands that use the timer's collections wait too.
+   * The retry delay for a timer that waits for room in the backlog or the quota. It doubles from 100 ms up to 1 s. It
+   * stays short, because commands that use the timer's collections wait too.
    */
   private static final long FIRST_LIMIT_DELAY_MILLIS = 100;
   private static final long MAX_LIMIT_DELAY_MILLIS = 1000;
@@ -83,7 +83,7 @@ final class TimerQueue {
     }
   }
 
-  /** The timer that must run at {@code now}, before a command that has arrived at {@code arrivedAt}. */
+  /** Returns the next timer that must run before a command that arrived at {@code arrivedAt}; null if there is none. */
   @Nullable Due next(long now, long arrivedAt) {
     Due next = earlier(first(ready, now), first(chained, arrivedAt));
     next = limitRetryAt <= arrivedAt ? earlier(next, first(limited, now)) : next;
@@ -168,7 +168,7 @@ final class TimerQueue {
     needed.addAll(later.footprint().orElseThrow().used());
   }
 
-  /** The {@link OverloadCause} for which the first limited timer waits. */
+  /** The {@link OverloadCause} for which the first of the {@link #limited} timers waits. */
   String limitCause() {
     return limitCause;
   }
@@ -186,7 +186,10 @@ final class TimerQueue {
     return !limited.isEmpty();
   }
 
-  /** True if a transaction would see data that limited timers have yet to change, or change data that they need. */
+  /**
+   * True if a transaction would use data that the {@link #limited} timers have yet to change, or would change data that
+   * those timers need.
+   */
   boolean conflictsWithLimited(RetryLater.Footprint transaction) {
     return transaction.used().stream().anyMatch(outdated::contains)
       || transaction.written().stream().anyMatch(needed::contains);

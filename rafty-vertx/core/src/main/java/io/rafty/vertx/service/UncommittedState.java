@@ -19,12 +19,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class UncommittedState {
 
-  @SuppressWarnings("ArrayRecordComponent") // it is never compared
+  @SuppressWarnings("ArrayRecordComponent") // records of this type are never compared
   private record Transaction(byte[] writes, StateChange change, List<ServiceMetadataChange> effects, long lastId,
                              long time, long eventBytes) {
   }
 
-  /** The committed values that a batch changes. */
+  /** The committed values of the metadata that a batch changes. They are restored when the batch ends. */
   private record Committed(long lastId, long time, BackgroundProgress positions) {
   }
 
@@ -32,11 +32,14 @@ final class UncommittedState {
   private final ServiceMetadata metadata;
   private final long keptBytes;
   private final UncommittedTimers timers;
-  /** The oldest is first. Each handler saw the applied state, plus the writes of the transactions before it. */
+  /**
+   * The uncommitted transactions, oldest first. Each handler saw the applied state, plus the writes of the transactions
+   * before it.
+   */
   private final Deque<Transaction> transactions = new ArrayDeque<>();
-  /** Null except during a batch. */
+  /** The committed values from before the current batch; null outside a batch. */
   private @Nullable Committed beforeBatch;
-  /** True if there are transactions, but their writes are no longer in the state. */
+  /** True if there are uncommitted transactions, but {@link #committedState} has undone their writes in the state. */
   private boolean withdrawn;
   private long eventBytes;
 
@@ -75,7 +78,7 @@ final class UncommittedState {
     return eventBytes;
   }
 
-  /** Called before each transaction. */
+  /** Called before each transaction. Begins a batch if none is open, and advances the cluster time. */
   void advance(long clusterMillis) {
     if (withdrawn) {
       throw Invariant.broken("a handler sees the writes of the " + transactions.size() + " transactions before it");

@@ -34,13 +34,13 @@ final class UncommittedTimers {
     this.queue = metadata.timerQueue();
   }
 
-  /** The timer that the next handler sees. */
+  /** Returns the timer with this key as the next handler sees it, including uncommitted changes. */
   Optional<Timer> timer(String key) {
     Changes changed = changes.get(key);
     return changed == null ? metadata.timer(key) : Optional.ofNullable(changed.latest);
   }
 
-  /** A transaction has set or removed the timer with that key. */
+  /** Records that an uncommitted transaction has set or removed the timer with this key. */
   void add(String key, ServiceMetadataChange effect, boolean byTimer) {
     Changes changed = changes.computeIfAbsent(key, first -> new Changes(metadata.timer(key).orElse(null)));
     Timer next = timerOf(effect);
@@ -49,7 +49,7 @@ final class UncommittedTimers {
     changed.count++;
   }
 
-  /** The oldest change of that key is committed. */
+  /** Commits the oldest uncommitted change of the timer with this key. */
   void commit(String key, ServiceMetadataChange effect) {
     Changes changed = Objects.requireNonNull(changes.get(key));
     changed.committed = timerOf(effect);

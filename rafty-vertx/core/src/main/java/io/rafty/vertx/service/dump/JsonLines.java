@@ -40,7 +40,7 @@ final class JsonLines implements Closeable {
     end();
   }
 
-  /** True if a line has a collection as it is stored, with its id. */
+  /** True if a collection was printed in its stored form, including its id, because its kind is unknown. */
   boolean hasRawCollection() {
     return hasRawCollection;
   }

@@ -20,7 +20,7 @@ import java.util.Set;
  */
 public final class ServiceDump {
 
-  /** Every release has written these fields in the metadata. */
+  /** The metadata fields that every release writes. They identify a snapshot as that of a service. */
   private static final Set<String> SIGNATURE = Set.of("format", "lastId", "lastChange", "changeHash");
 
   private record Metadata(SnapshotLayout layout, Optional<Schema> schema) {

@@ -58,7 +58,9 @@ final class StateWalker {
     }
   }
 
-  /** Moves the parser to the content of a cell. */
+  /**
+   * If the value is a cell, moves the parser to the cell's content. Returns the type of the value at the new position.
+   */
   private @Nullable StoredType withoutCells(@Nullable StoredType outer) throws IOException {
     StoredType type = outer;
     while (type != null && type.layoutAt(in.currentToken()) == Layout.CELL) {

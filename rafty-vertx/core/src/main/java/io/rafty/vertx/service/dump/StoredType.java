@@ -74,7 +74,10 @@ sealed interface StoredType {
     }
   }
 
-  /** A type of the schema. A snapshot may also have fields that a leader has stored before it recorded them. */
+  /**
+   * A type that the schema describes. A snapshot may also contain fields that the schema lacks, because a leader may
+   * store a new field before it has recorded the new schema.
+   */
   record Declared(Schema schema, Schema.Node node) implements StoredType {
 
     /**

@@ -27,18 +27,19 @@ public interface BacklogLimit {
   };
 
   /**
-   * By how many bytes the committed backlog may grow before the share of a voter is full; 0 or less if it is full.
+   * Returns by how many bytes the committed backlog may grow before it fills its share of the heap on any voter. The
+   * result is 0 or less if a share is already full.
    *
    * @param extraBacklogs 0 for commands, 1 for timers, and 2 for the commands of consumers, which may exceed the share
    */
   long headroom(int extraBacklogs);
 
-  /** The bytes that the backlog of each service may have, however full the share is. */
+  /** The backlog size in bytes that each service is always allowed, even if the backlogs' share of the heap is full. */
   long minimum();
 
   /** True if a consumer of another service, on any voter, cannot go on without a command with that class name. */
   boolean isNeededElsewhere(String command);
 
-  /** Says which voter is full, and what to do. */
+  /** Returns a message that names the voter whose share of the heap is full, and says what to do. */
   String whyFull();
 }

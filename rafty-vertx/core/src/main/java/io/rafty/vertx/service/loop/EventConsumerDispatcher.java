@@ -23,7 +23,10 @@ final class EventConsumerDispatcher {
   /** A consumer must fail for this long before a condition is reported. */
   private static final long REPORT_AFTER_MILLIS = 10_000;
 
-  /** The failure of a call that has exceeded its time limit. The consumer's own code may time out too. */
+  /**
+   * The failure of a call that has exceeded its time limit. It has its own class, because the consumer's code may fail
+   * with a {@code TimeoutException} too.
+   */
   private static final class TimeLimitException extends TimeoutException {
 
     TimeLimitException(long millis) {
@@ -38,11 +41,11 @@ final class EventConsumerDispatcher {
   private final BooleanSupplier leads;
   private final Runnable ended;
   private final BulkWork work;
-  /** True from the decision to call until the next call may begin. */
+  /** True while a call is scheduled, is running, or is waiting for its retry. */
   private boolean busy;
-  /** Null unless a failed call waits for its retry. */
+  /** The timer for the retry of a failed call; null if no retry is pending. */
   private Env.@Nullable Timer backoff;
-  /** Null unless a call is in progress. */
+  /** The outcome of the call in progress; null if there is no such call. */
   private @Nullable Promise<Void> current;
   private Env.Timer timeout = () -> { };
   private long callMillis = PendingBackgroundWork.DEFAULT_CALL_MILLIS;
@@ -64,7 +67,10 @@ final class EventConsumerDispatcher {
     this.work = new BulkWork(context.env());
   }
 
-  /** Starts the next call, if possible. Application code never runs within a turn of the node. */
+  /**
+   * Schedules the next call, if possible. The call is deferred, because application code must not run within a turn of
+   * the node's loop.
+   */
   void look(boolean leading, PendingBackgroundWork.ConsumerState state) {
     callMillis = state.callMillis();
     boolean skipped = leading && state.next() != event;
@@ -120,7 +126,7 @@ final class EventConsumerDispatcher {
   }
 
   private void checkTime(Promise<Void> outcome) {
-    // finds out whether the call is still waiting for a thread
+    // have the consumer's state checked again, which moves callBegan forward if the call is still waiting for a thread
     ended.run();
     if (!outcome.equals(current)) {
       return;
@@ -160,7 +166,10 @@ final class EventConsumerDispatcher {
     ended.run();
   }
 
-  /** The detail of the consumer's condition, or empty. It omits figures that would change with each event. */
+  /**
+   * Returns the detail text of the consumer's health condition, or an empty string if the consumer is healthy. The text
+   * omits figures that would change with each event.
+   */
   String trouble(PendingBackgroundWork.ConsumerState state) {
     String backlog = switch (state.backlog()) {
       case SMALL -> "";
@@ -179,7 +188,10 @@ final class EventConsumerDispatcher {
       .filter(any -> !backlog.isEmpty())).map(why -> "the consumer '" + name + "' " + why + backlog).orElse("");
   }
 
-  /** Without a thread, the consumer is not called at all, so neither its receiver nor its event is to blame. */
+  /**
+   * Explains why the consumer makes no progress; empty if it is not stuck. A lack of threads is checked first, because
+   * the consumer is then not called at all, so neither its event nor the system that it calls is at fault.
+   */
   private Optional<String> whyStuck(PendingBackgroundWork.ConsumerState state) {
     Throwable cause = failure.orElse(null);
     if (event > 0 && cause instanceof BlockedConsumerException && current == null) {

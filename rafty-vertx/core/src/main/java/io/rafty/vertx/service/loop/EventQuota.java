@@ -12,12 +12,14 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Counts the events of this node's services toward the share of its process, and drops the events that exceed it. On a
- * leader, it also tells how much the backlog may grow before the share of any voter is full.
+ * Counts the events of this node's services toward the share of the heap that the process allows for events, and drops
+ * the excess. On a leader, it also tells how much the backlog may grow before that share is full on any voter.
  */
 final class EventQuota implements BacklogLimit {
 
-  /** The condition ends only this far below the limit, so that it does not begin and end with each event. */
+  /**
+   * The backlog-full condition ends only below this fraction of the limit, so that it does not flap with each event.
+   */
   private static final double HYSTERESIS = 0.9;
 
   private record Counted(EventRetainingStateMachine machine, EventMemory.Part part) {
@@ -61,14 +63,20 @@ final class EventQuota implements BacklogLimit {
     }
   }
 
-  /** Timers may exceed the limit by half of the share, which is its reserve. */
+  /**
+   * Returns the backlog's usage and limit on this server. The reserve, by which timers may exceed the limit, is half of
+   * the events' share of the heap.
+   */
   QuotaUsage usage() {
     long all = memory.backlogBytes();
     return new QuotaUsage(backlog, all, memory.limit(all - backlog), memory.share() / 2,
       memory.neededCommands(parts));
   }
 
-  /** Called on a leader before a batch of commands. A process that has never had a backlog pays nothing. */
+  /**
+   * Refreshes the voters' quotas on a leader, before a batch of commands. This is skipped in a process that has never
+   * had a backlog.
+   */
   void update(long now) {
     if (memory.backlogBytes() > 0 || voters.headroom(0) != Long.MAX_VALUE) {
       voters.update(now, usage());
@@ -108,7 +116,7 @@ final class EventQuota implements BacklogLimit {
       return;
     }
     if (core.isLeader() && voters.headroom(0) <= 0) {
-      // the next command must not be rejected for a voter that has room again
+      // refresh the quotas now, so that the next command is not rejected because of a voter that has room again
       update(now);
     }
     QuotaUsage usage = usage();

@@ -16,7 +16,10 @@ import java.util.Set;
 /** Reports the exceptions and warnings of handlers as log messages and meters, once their entries are committed. */
 final class HandlerFailureReporter {
 
-  /** A bug in a frequent command must not flood the log. The meter counts all failures. */
+  /**
+   * Limits the logged stack traces, so that a bug in a frequent command does not flood the log. The meter still counts
+   * every failure.
+   */
   private static final int STACK_TRACES_PER_SECOND = 10;
   private static final long MILLIS_PER_SECOND = 1000;
   private static final long TIMER_CONDITION_MILLIS = 15 * 60_000;

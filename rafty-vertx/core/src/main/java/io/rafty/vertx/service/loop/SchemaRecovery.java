@@ -37,7 +37,7 @@ final class SchemaRecovery {
   private long nextRequestAt = Long.MIN_VALUE;
   /** False if the last request has failed, or if the leader had no schema either. */
   private boolean leaderMayHaveSchema = true;
-  /** The last entry in which this server, as the leader, has repeated a schema. */
+  /** The term and index of the last entry in which this server, as the leader, has appended a recorded schema again. */
   private long repeatedTerm;
   private long repeatedIndex;
 
@@ -59,7 +59,10 @@ final class SchemaRecovery {
     return own(name).recorded().isEmpty();
   }
 
-  /** Called in each turn, so it allocates nothing while all schemas are recorded. A new cluster needs no request. */
+  /**
+   * True if this server should ask the leader for a schema. That is not needed in a new cluster, whose state has not
+   * changed yet. The method is called in each turn, so it allocates nothing while all schemas are recorded.
+   */
   private boolean lacksSchema() {
     for (int i = 0; i < names.size(); i++) {
       if (isMissing(names.get(i))) {
@@ -69,7 +72,7 @@ final class SchemaRecovery {
     return false;
   }
 
-  /** True while the leader may still send a schema that refuses this code. */
+  /** True while the leader may still send a schema, which could show that this server's code is incompatible. */
   boolean expectsSchema() {
     return leaderMayHaveSchema && lacksSchema();
   }
@@ -116,7 +119,10 @@ final class SchemaRecovery {
     return Optional.of(JsonObject.of(AVAILABLE, !schemas.isEmpty()));
   }
 
-  /** The log must have no later schema than the one that this server has applied, or the entry would replace it. */
+  /**
+   * True if this leader may append its recorded schemas again. The log must not contain a newer schema that is not
+   * applied yet, because the new entry would replace that schema with the older schema.
+   */
   private boolean mayRepeat() {
     return core.isLeader() && core.appliedState().failedAt() == 0
       && context.machine().commandCheck().hasOpened(core.term()) && !recordsNewSchema.getAsBoolean()

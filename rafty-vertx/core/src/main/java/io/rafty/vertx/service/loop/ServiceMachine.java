@@ -10,7 +10,10 @@ import io.vertx.core.Future;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** The state machine of either kind of service. It brings the participant of all services into its node. */
+/**
+ * The state machine of a {@code Service.of} or {@code Service.create} service. It adds the startup steps for services
+ * to its node, and the {@link ServiceParticipant} that all services of the node share.
+ */
 public interface ServiceMachine extends ParticipatingStateMachine {
 
   @Override

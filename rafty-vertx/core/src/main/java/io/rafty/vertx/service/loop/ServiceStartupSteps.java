@@ -35,7 +35,10 @@ final class ServiceStartupSteps {
       .compose(restored -> storeConverted(snapshot).map(restored));
   }
 
-  /** Fails if the last leader that ran a service ran the other kind of service. A snapshot records its own kind. */
+  /**
+   * Fails if the log shows that a service was last run with {@code Service.of} and now uses {@code Service.create}, or
+   * vice versa. Snapshots are not checked here, because a snapshot records its own kind.
+   */
   private Future<Void> checkKinds(RecoveredLog log) {
     List<TermRun> runs = log.termRuns();
     return checkKinds(context.machine().kinds().services(), runs.subList(Math.max(0, runs.size() - MAX_TERMS),
@@ -46,14 +49,16 @@ final class ServiceStartupSteps {
     if (names.isEmpty() || runs.isEmpty()) {
       return Future.succeededFuture();
     }
-    // a damaged entry is found and repaired later, like any other
+    // ignore a read failure here: a damaged entry is found and repaired later, like any other damaged entry
     return context.step(() -> context.log().read(runs.get(runs.size() - 1).firstIndex(), 1, 1).otherwise(List.of()))
       .compose(first -> checkKinds(first.isEmpty() ? names : context.machine().kinds().check(names, first.get(0)),
         runs.subList(0, runs.size() - 1)));
   }
 
   /**
-   * Only a restored server that has never led may convert: no other server has, or will write, data of the old kind.
+   * Decides whether a snapshot of {@code Service.of} may be converted for {@code Service.create}. That is allowed only
+   * on a server that was restored from a backup and has never been leader, because then no other server has, or will
+   * write, data of the old kind.
    */
   private void allowConversion(RecoveredLog log, Optional<SnapshotMeta> snapshot) {
     HardState state = log.hardState();
@@ -63,7 +68,10 @@ final class ServiceStartupSteps {
     machines.forEach(machine -> machine.allowConversion(allowed));
   }
 
-  /** Replaces a converted snapshot before the node runs, so that no member and no later start gets the old one. */
+  /**
+   * If the restore has converted the snapshot, stores the converted state in its place. This happens before the node
+   * runs, so that neither another member nor a later start reads the old snapshot.
+   */
   private Future<Void> storeConverted(Optional<SnapshotMeta> snapshot) {
     machines.forEach(machine -> machine.allowConversion(false));
     if (snapshot.isEmpty() || machines.stream().noneMatch(TransactionalMachine::hasConverted)) {

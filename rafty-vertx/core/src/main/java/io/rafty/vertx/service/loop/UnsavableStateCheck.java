@@ -37,7 +37,7 @@ final class UnsavableStateCheck {
     nextCheck = now + INTERVAL_MILLIS;
     checkedCommands = context.machine().commands();
     if (snapshots.isAble() && services.stream().anyMatch(HandlerReplayingStateMachine::mayBeUnsavable)) {
-      // a false alarm must not cause a snapshot again and again
+      // stop checking, so that a false alarm does not cause one snapshot after another
       services = List.of();
       snapshots.request().onSuccess(SnapshotStore.Reader::close);
     }

@@ -69,7 +69,10 @@ record AllowedStateTypes(StateStore store) implements TypeSerializers.Extension 
       List.of(state), List.of(serializer), serializer, false, serializers);
   }
 
-  /** The JSON of a new state. Nothing can replace the state itself, so each of its fields must be able to change. */
+  /**
+   * Returns the JSON of a new, empty state. Commands cannot replace the state record itself, so this throws unless each
+   * field is a collection, a cell, or a record of such fields.
+   */
   static JsonObject initialJson(String name, TypeSerializer state) {
     if (!(state instanceof ObjectSerializer fields) || fields.parts().isEmpty()) {
       throw new IllegalArgumentException("the state type " + name + " has no field that commands can change: use a"

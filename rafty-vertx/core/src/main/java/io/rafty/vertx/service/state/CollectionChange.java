@@ -35,8 +35,8 @@ record CollectionChange(Operation operation, StoredCollection target, Object key
   }
 
   /**
-   * Marks the changed entry in the indexes. Clearing a top-level map needs no mark, because the map gets a new tree,
-   * which its indexes detect.
+   * Tells the indexes that this entry is changing. That is not needed when a top-level map is cleared, because the map
+   * then gets a new tree, which its indexes detect.
    */
   void markInIndexes() {
     StateStore store = target.serializer.store();
@@ -45,7 +45,10 @@ record CollectionChange(Operation operation, StoredCollection target, Object key
     }
   }
 
-  /** Where the value is in its collection: see {@link StoredCollection#slot}. */
+  /**
+   * Returns the position of an element in the changed collection: its key in a map, or the element itself in a
+   * sequence. See {@link StoredCollection#slot}.
+   */
   Object slotOf(Object element) {
     return target instanceof StoredMap ? key : element;
   }

@@ -16,7 +16,10 @@ import java.util.Set;
  */
 final class CollectionMoveTracker {
 
-  /** A location in an element of {@code owner}, after the command had cleared the owner {@code clears} times. */
+  /**
+   * A position within {@code owner} that holds a nested collection. {@code clears} is how often the command had cleared
+   * the owner by then, so a later clear invalidates the place.
+   */
   record Place(StoredCollection owner, int clears, Object slot) {
   }
 
@@ -98,7 +101,7 @@ final class CollectionMoveTracker {
     return clears.keySet();
   }
 
-  /** The places of an affected collection that are part of the state. */
+  /** Returns those places of a collection that are still reachable from the root of the state. */
   List<Place> livePlaces(StoredCollection collection) {
     Set<StoredCollection> visited = new HashSet<>();
     List<Place> live = new ArrayList<>(1);

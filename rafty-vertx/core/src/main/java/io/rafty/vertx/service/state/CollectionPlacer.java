@@ -17,7 +17,10 @@ final class CollectionPlacer {
     this.undoLog = undoLog;
   }
 
-  /** Ends the entry whose writes began at a mark. If {@code checked}, throws if a collection is nested too deeply. */
+  /**
+   * Sets the owners of the collections affected by the writes since {@code mark}, and returns what the entry has
+   * changed. If {@code checked} is true, throws if a collection is nested too deeply.
+   */
   StateChange place(int mark, boolean checked) {
     StateChange change = new StateChange(undoLog.writesSince(mark));
     boolean nests = false;

@@ -7,9 +7,9 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * Observes the fields that an entry leaves out, because their version is not reached. Dropping their values is
- * documented behavior. A command that has moved existing data into such a field is rejected, because that data would be
- * lost.
+ * Observes the fields that a log entry leaves out, because not all members have reached their version. Dropping their
+ * values is documented behavior. A command that has moved existing data into such a field is rejected, because that
+ * data would be lost.
  */
 final class DiscardedFields implements ValueHooks {
 

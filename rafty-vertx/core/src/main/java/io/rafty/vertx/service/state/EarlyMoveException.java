@@ -2,7 +2,10 @@ package io.rafty.vertx.service.state;
 
 import io.rafty.vertx.service.json.ObjectSerializer;
 
-/** A command moves data into a field whose version is not reached. It can be retried once that version is reached. */
+/**
+ * Thrown if a command moves data into a field whose version not all members have reached. The command can be retried
+ * once they have.
+ */
 public final class EarlyMoveException extends UnstorableException {
 
   EarlyMoveException(String from, ObjectSerializer.Part to) {

@@ -33,7 +33,7 @@ public final class FrozenMapReader<K, V> {
     this.saved = new TreeMap<>(map.comparator());
   }
 
-  @SuppressWarnings("unchecked") // the map compares them in the same way
+  @SuppressWarnings("unchecked") // without a comparator, the map itself requires its keys to be Comparable
   private int compare(K one, K other) {
     Comparator<? super K> order = map.comparator();
     return order == null ? ((Comparable<K>) one).compareTo(other) : order.compare(one, other);

@@ -3,7 +3,10 @@ package io.rafty.vertx.service.state;
 import java.util.LinkedHashSet;
 import java.util.Set;
 
-/** What the running handler has done that is allowed, but may lose data. The texts name fields, but no values. */
+/**
+ * Collects warnings about actions of the running handler that are allowed, but may lose data. The texts name fields,
+ * but no values.
+ */
 public final class HandlerWarnings {
 
   private final Set<String> mistakes = new LinkedHashSet<>();
@@ -16,7 +19,10 @@ public final class HandlerWarnings {
     mistakes.add(what);
   }
 
-  /** Records something that is left out, because its version is not reached. */
+  /**
+   * Records that a write or another effect of the handler was dropped, because not all members have reached the version
+   * that it needs.
+   */
   public void discarded(String what) {
     discarded.add(what);
   }
@@ -25,7 +31,9 @@ public final class HandlerWarnings {
     return mistakes.isEmpty() && discarded.isEmpty();
   }
 
-  /** The documented patterns that are usually mistakes, each with its remedy. */
+  /**
+   * The warnings about actions that are allowed, but are usually mistakes. Each text says how to correct the handler.
+   */
   public Set<String> mistakes() {
     return mistakes;
   }

@@ -19,7 +19,7 @@ public final class IndexScan {
   /** Creates an element of a stream. */
   public interface Mapper<T> {
 
-    /** Gets the key in the index, and the key and value in the map. */
+    /** Creates the stream element for one entry, from its key in the index, and its key and value in the map. */
     T map(Object indexKey, Object key, Object value);
   }
 

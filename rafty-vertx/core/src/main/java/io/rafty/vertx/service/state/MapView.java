@@ -89,7 +89,7 @@ final class MapView extends AbstractMap<Object, Object> implements NavigableMap<
 
   private MapView view(UnaryOperator<NavigableMap<Object, Object>> narrower) {
     MapView view = new MapView(stored, all -> narrower.apply(range.apply(all)));
-    // rejects invalid bounds now
+    // evaluate the range once, so that invalid bounds are rejected now instead of at the first use
     writing(view::entries);
     return view;
   }
@@ -129,7 +129,7 @@ final class MapView extends AbstractMap<Object, Object> implements NavigableMap<
   public Object put(Object key, Object value) {
     stored.requireWritable();
     if (range != WHOLE) {
-      // rejects a key outside the range
+      // the result is unused: this call throws if the key is outside the range
       range.apply(stored.entries()).headMap(key, true);
     }
     Object safeKey = stored.serializer.store().elementCopies().safeKey(stored.serializer, key);

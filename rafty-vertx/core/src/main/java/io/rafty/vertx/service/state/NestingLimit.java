@@ -10,8 +10,9 @@ final class NestingLimit {
   }
 
   /**
-   * Updates the heights after a collection has been placed in the state. If {@code checked}, throws if it is nested too
-   * deeply. The exact height is computed only if the upper bound exceeds the limit.
+   * Updates the heights of a collection's owners after it has been placed in the state. If {@code checked} is true,
+   * throws if the collection is nested too deeply. The stored height is only an upper bound, so the exact height is
+   * computed if that bound exceeds the limit.
    */
   static void placed(StoredCollection collection, boolean checked) {
     int depth = 0;

@@ -29,7 +29,7 @@ final class NetWrites {
   private static final class Span {
     private final CollectionChange last;
     private CollectionChange first;
-    /** True if it deletes the last element of a list. */
+    /** True if the write deletes the last element of a list. */
     private boolean deletesLast;
 
     private Span(CollectionChange last) {
@@ -134,7 +134,7 @@ final class NetWrites {
     };
   }
 
-  /** An empty map for the keys of that map, or for the index of a cell. */
+  /** Creates an empty map that orders its keys as {@code target} does. For a cell, the only key is its index. */
   static <V> Map<Object, V> newKeys(StoredCollection target) {
     return new TreeMap<>(target instanceof StoredMap ? target.serializer.order().comparator() : null);
   }

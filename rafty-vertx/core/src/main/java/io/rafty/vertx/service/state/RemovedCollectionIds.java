@@ -36,7 +36,7 @@ public final class RemovedCollectionIds {
     return (ids.getOrDefault(id / Long.SIZE, 0L) & (1L << id)) != 0;
   }
 
-  /** Called when all members have this version, so that no further entry has such a field. */
+  /** Forgets all ids. Called once all members have this version, because no later entry writes to a removed field. */
   public void forget() {
     ids.clear();
   }

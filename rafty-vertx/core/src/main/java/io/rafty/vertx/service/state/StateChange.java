@@ -9,7 +9,7 @@ import java.util.List;
  */
 public final class StateChange {
 
-  /** A collection that has entered the state, and its bytes at the end of the entry. */
+  /** A collection that was added to the state, and its size in bytes at the end of the entry. */
   record Added(StoredCollection collection, long bytes) {
   }
 

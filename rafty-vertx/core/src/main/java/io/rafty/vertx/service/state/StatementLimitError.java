@@ -1,6 +1,9 @@
 package io.rafty.vertx.service.state;
 
-/** Stops a handler or query. It is an error, so that a loop which catches all exceptions ends too. */
+/**
+ * Thrown to abort a handler or query that exceeds a limit. It is an {@code Error}, so that it also ends a loop that
+ * catches all exceptions.
+ */
 public final class StatementLimitError extends Error {
 
   private final boolean timeout;

@@ -51,7 +51,7 @@ final class StorePhase {
   static final Set<Phase> IDLE = EnumSet.of(Phase.IDLE);
   static final Set<Phase> OPEN = EnumSet.of(Phase.OPEN);
   static final Set<Phase> PLACED = EnumSet.of(Phase.PLACED);
-  /** A transaction without any write stays open, because it has nothing to encode. */
+  /** The phases that may follow encoding. A transaction without writes has nothing to encode, so it is still OPEN. */
   static final Set<Phase> AFTER_ENCODING = EnumSet.of(Phase.OPEN, Phase.ENCODED, Phase.ENCODED_VERBATIM);
   static final Set<Phase> BEFORE_PLACING = EnumSet.of(Phase.OPEN, Phase.ENCODED, Phase.ENCODED_VERBATIM,
     Phase.DECODING);

@@ -19,8 +19,8 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The content of a list, a queue or a cell, in a ring buffer. Once a write has been recorded, it calls no method until
- * it is complete, so that not even a stack overflow can interrupt it.
+ * The content of a list, a queue or a cell, in a ring buffer. After recording a write in the undo log, the code calls
+ * no other method until the write is complete, so that not even a stack overflow can leave the write half done.
  */
 final class StoredSequence extends StoredCollection {
 
@@ -28,7 +28,7 @@ final class StoredSequence extends StoredCollection {
   private static final int MAX_COPIES_PER_DELETE = 16;
 
   /** A buffer that has been replaced, and no longer changes. */
-  @SuppressWarnings("ArrayRecordComponent") // it is never compared
+  @SuppressWarnings("ArrayRecordComponent") // records of this type are never compared
   private record Content(@Nullable Object[] array, int head, int size) {
 
     Iterator<@Nullable Object> at(IntStream indexes) {
@@ -81,7 +81,7 @@ final class StoredSequence extends StoredCollection {
   void deleteAll(BitSet indexes) {
     Objects.checkFromToIndex(0, indexes.length(), size);
     int count = indexes.cardinality();
-    // removing an element at either end moves no other elements, but needs a record of its own
+    // deleting single elements at either end moves no other elements, but each deletion needs its own undo record
     boolean atEnd = indexes.nextSetBit(0) == size - count || indexes.length() == count;
     if (count <= 2 || (atEnd && count < size / MAX_COPIES_PER_DELETE)) {
       int removed = 0;

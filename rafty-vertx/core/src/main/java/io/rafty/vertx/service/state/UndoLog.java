@@ -63,7 +63,10 @@ final class UndoLog {
     return freed;
   }
 
-  /** The position of the write whose value this write replaces; null if there is none. */
+  /**
+   * Returns the position of the earlier write that this write overwrites, or null if there is none. Also updates
+   * {@code positions}, which tracks the earlier writes by collection and key.
+   */
   private static @Nullable Integer overwritten(CollectionChange write, int position,
                                                Map<StoredCollection, Map<Object, Integer>> positions) {
     StoredCollection target = write.target();

@@ -42,7 +42,10 @@ final class WriteEncoder implements NestedCollectionWriter {
     this.writes = writes;
   }
 
-  /** Returns true if no write was dropped, merged or split. If {@code upgrading}, the rules may leave out fields. */
+  /**
+   * Encodes the writes, and returns true if none was dropped, merged or split. {@code upgrading} is true if the rules
+   * may leave out fields of a newer version.
+   */
   boolean encode(JsonGenerator out, TypeSerializer.Rules rules, boolean upgrading) throws IOException {
     TypeSerializer.Rules observed = upgrading
       ? rules.with(new DiscardedFields(writes, this::moves, store.warnings())) : rules;
