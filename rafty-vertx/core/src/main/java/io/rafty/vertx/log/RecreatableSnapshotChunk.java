@@ -21,7 +21,10 @@ final class RecreatableSnapshotChunk extends UnpooledHeapByteBuf {
     this.source = source;
   }
 
-  /** Read-only, so that it cannot come to differ from its source. */
+  /**
+   * Creates a buffer with the bytes that {@code source} returns. The buffer is read-only, so that its content always
+   * equals what the source would recreate.
+   */
   static Buffer of(Supplier<byte[]> source) {
     return BufferInternal.buffer(new RecreatableSnapshotChunk(source.get(), source).asReadOnly());
   }

@@ -39,22 +39,22 @@ final class Fields {
     return value(json, key, JsonObject.class);
   }
 
-  /** Also empty for a constant that only a later release has. */
+  /** Reads an enum constant by its name. An unknown name, such as a constant of a later release, is read as absent. */
   static <E extends Enum<E>> Optional<E> constant(JsonObject json, String key, List<E> constants) {
     return constants.stream().filter(each -> each.name().equals(json.getValue(key))).findFirst();
   }
 
-  /** Leaves out the elements of another type. */
+  /** Reads an array as a list, and skips the elements that do not have the given type. */
   static <T> Optional<List<T>> list(JsonObject json, String key, Class<T> type) {
     return value(json, key, JsonArray.class).map(all -> all.stream().filter(type::isInstance).map(type::cast).toList());
   }
 
-  /** Leaves out the elements that cannot be read. */
+  /** Reads an array of objects with the given reader, and skips the elements that cannot be read. */
   static <T> Optional<List<T>> objects(JsonObject json, String key, Function<JsonObject, Optional<T>> reader) {
     return list(json, key, JsonObject.class).map(all -> all.stream().map(reader).flatMap(Optional::stream).toList());
   }
 
-  /** Keeps the order of the entries, and leaves out the entries that cannot be read. */
+  /** Reads an object as a map with the same order, and skips the entries that cannot be read. */
   static <T> Optional<Map<String, T>> map(JsonObject json, String key,
                                           BiFunction<JsonObject, String, Optional<T>> reader) {
     return object(json, key).map(all -> {

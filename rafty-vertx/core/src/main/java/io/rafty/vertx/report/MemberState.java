@@ -52,7 +52,7 @@ public final class MemberState {
     return Fields.number(json, "lastApplied");
   }
 
-  /** True if the state machine has passed that entry without skipping it. */
+  /** True if the state machine has applied the entry at this index. An entry that was skipped does not count. */
   public boolean hasApplied(long index) {
     return lastApplied().orElse(0L) >= index && Fields.list(json, "skipped", Number.class).orElse(List.of()).stream()
       .noneMatch(skipped -> skipped.longValue() == index);

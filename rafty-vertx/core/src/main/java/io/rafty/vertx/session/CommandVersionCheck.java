@@ -13,8 +13,8 @@ import java.util.function.Supplier;
 /**
  * Keeps undecodable commands out of the log. The first entry of each term lists the state machines whose commands its
  * leader validates. From that entry, every server knows whether a command that it cannot decode is garbage, or comes
- * from a newer version. Later entries of the same type record the versions that all members have reached, and
- * what their state machines record with an upgrade.
+ * from a newer version. Later entries of the same type record the versions that all members have reached, and the
+ * upgrade records of the state machines, such as their schemas.
  */
 public final class CommandVersionCheck {
 
@@ -47,7 +47,10 @@ public final class CommandVersionCheck {
     return checked.isEmpty() ? Buffer.buffer() : names.toBuffer();
   }
 
-  /** The data for an entry that has reached versions and records, each by name. Older releases ignore them. */
+  /**
+   * Returns the data for an entry that records an upgrade: the versions that all members have reached, and the upgrade
+   * records, both keyed by state machine name. Older releases ignore these fields.
+   */
   public Buffer upgradeData(JsonObject versions, JsonObject records) {
     JsonObject data = read(firstEntryData());
     if (!versions.isEmpty()) {

@@ -16,7 +16,7 @@ import java.util.Optional;
  */
 public record DecodedCommandEntry(long time, String machine, Map<String, Buffer> parts) {
 
-  /** Empty if this release cannot read the data. */
+  /** Decodes the data of a command entry. Returns empty if this release cannot read the data. */
   public static Optional<DecodedCommandEntry> of(Buffer data) {
     EnvelopeHead head = new EnvelopeHead().of(data);
     if (!head.valid()) {

@@ -24,7 +24,10 @@ public final class KindMismatchDetector {
     this.machines = machines;
   }
 
-  /** The application name that this server sends when it joins, followed by that list. */
+  /**
+   * Returns what this server sends when it joins: the application name, followed by the names of its state machines
+   * that use {@code Service.create}.
+   */
   String introduction(String application) {
     return application + machines.transactional().keySet().stream().map(name -> SEPARATOR + name)
       .collect(Collectors.joining());

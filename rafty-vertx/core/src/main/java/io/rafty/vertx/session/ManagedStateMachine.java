@@ -34,11 +34,11 @@ final class ManagedStateMachine {
   private final Optional<PendingDatabaseCalls> database;
   /** The last entry that the state machine had applied before the node started; 0 unless it stores its own state. */
   private long startedWith;
-  /** The last command that may have changed its state. */
+  /** The index of the last command that may have changed the state. */
   private long lastChange;
-  /** The last command for which it has returned a result since the node started. */
+  /** The index of the last command for which the state machine has returned a result since the node started. */
   private long lastResult;
-  /** The last entry whose writes it has applied. */
+  /** The index of the last transaction entry whose writes the state machine has applied. */
   private long lastTransaction;
   /** Whether the leader of the current entries decoded each command before logging it. */
   private boolean checked;
@@ -52,7 +52,10 @@ final class ManagedStateMachine {
   private boolean restoreIncomplete;
   /** The version that all members have reached. */
   private int reached;
-  /** Why the state machine rejected that version. If present, no more commands must be applied. */
+  /**
+   * Why the state machine cannot work with the reached version or the recorded schema. If present, no more commands
+   * must be applied.
+   */
   private Optional<IllegalStateException> objection = Optional.empty();
 
   ManagedStateMachine(String name, StateMachine machine, Consumer<Runnable> onContext) {
@@ -75,12 +78,15 @@ final class ManagedStateMachine {
     return machine;
   }
 
-  /** Calls a method that uses the state. Never throws. */
+  /** Calls a method of the state machine that uses its state. An exception is returned as a failed Future. */
   <T> Future<T> call(String method, Supplier<Future<T>> call) {
     return database.isPresent() ? database.get().call(method, call) : ExceptionSafeCalls.call(method, call);
   }
 
-  /** Applies one command. May throw, because a guarded call would allocate an object per command. */
+  /**
+   * Applies one command. Unlike {@link #call}, this may throw, because wrapping the call would allocate an object for
+   * each command.
+   */
   Future<Buffer> apply(long index, long clusterMillis, Buffer command) {
     requireVersion();
     return database.isEmpty() ? machine.apply(index, clusterMillis, command)
@@ -100,7 +106,7 @@ final class ManagedStateMachine {
     return new WrongStateMachineKindException(name.isEmpty() ? machine.application() : name, isTransactional());
   }
 
-  /** Makes the envelopes for its transactions. */
+  /** The writer that creates the envelopes for this state machine's transaction entries. */
   Envelope.Writer entryWriter() {
     return entryWriter;
   }
@@ -110,7 +116,8 @@ final class ManagedStateMachine {
   }
 
   /**
-   * Applies a transaction's writes. They worked on the leader, so a failure means that this version cannot store them.
+   * Applies a transaction's writes. They have succeeded on the leader, so a failure here means that this server needs
+   * another version of the code.
    */
   void applyWrites(long index, long clusterMillis, byte[] writes) {
     try {
@@ -123,7 +130,10 @@ final class ManagedStateMachine {
     lastTransaction = index;
   }
 
-  /** The state machine must be transactional. */
+  /**
+   * Applies the record of an upgrade, and checks that this code is still compatible. The state machine must be
+   * transactional.
+   */
   void applyUpgradeRecord(JsonObject record) {
     transactions().applyUpgradeRecord(record);
     checkCompatibility();
@@ -135,15 +145,18 @@ final class ManagedStateMachine {
     }
   }
 
-  /** Present if the cluster has reached a version that this server's code lacks, or has types that do not fit it. */
+  /**
+   * The reason why this server's code is outdated: the cluster has reached a version that the code lacks, or has
+   * recorded types that are incompatible with it. Empty otherwise.
+   */
   Optional<IllegalStateException> outdated() {
     return objection.filter(why -> why instanceof OutdatedServerException
       || why instanceof IncompatibleCodeException);
   }
 
   /**
-   * True if the snapshot or the applied log has a command. A database's index is no proof, since it can have one
-   * without any command.
+   * True if the snapshot or the applied log contains a command for this state machine. The applied index of a database
+   * is not used for this, because it can advance without any command.
    */
   boolean hasChanged() {
     return lastChange > 0 || lastTransaction > 0;
@@ -192,7 +205,8 @@ final class ManagedStateMachine {
   }
 
   /**
-   * Returns a command's bytes. They are copied unless only borrowed, so that they do not keep the whole run in memory.
+   * Returns the bytes of one command from the buffer of a run of entries. They are copied, so that a state machine that
+   * keeps them does not retain the whole buffer. A state machine that only borrows its commands gets a slice.
    */
   Buffer handed(ArrayBackedBuffer run, int from, int to) {
     return borrows ? run.slice(run.start() + from, run.start() + to) : run.copy(run.start() + from, run.start() + to);
@@ -234,7 +248,8 @@ final class ManagedStateMachine {
   }
 
   /**
-   * Called after a restore. Throws if the old state remains, since log entries would be applied to it a second time.
+   * Called after a restore. Throws if the snapshot has not replaced a stale state, because log entries would then be
+   * applied to that state a second time.
    */
   void requireReplaced() {
     if (stale) {
@@ -266,10 +281,10 @@ final class ManagedStateMachine {
     distinctKeys = byLeader;
   }
 
-  /** Why the codec cannot decode a command; empty if it can, or if there is none. */
+  /** Returns why the codec cannot decode a command; empty if it can, or if the state machine has no codec. */
   Optional<CommandFailedException> check(Buffer command) {
-    // catch Errors too: a codec may allocate by a length in the input, and the command would be retried on the next
-    // leader
+    // catch Errors too: a codec may run out of memory on a bogus length in the input, and the command would then be
+    // retried on the next leader
     return ExceptionSafeCalls.pass(decode, command).map(thrown -> thrown instanceof CommandFailedException refusal
       ? refusal
       : new CommandFailedException("the command cannot be read: " + thrown));
@@ -320,7 +335,10 @@ final class ManagedStateMachine {
     }
   }
 
-  /** Makes the state durable, and returns its index. Without that index, a restart would apply commands twice. */
+  /**
+   * Makes the state durable, and returns the index that the database has stored. Fails if that index is behind the last
+   * command with a result, because a restart would then apply commands twice.
+   */
   Future<Long> sync(DiskStateMachine disk) {
     long needed = lastResult;
     return call("sync()", disk::sync).map(stored -> {

@@ -54,7 +54,7 @@ final class PendingDatabaseCalls {
     return opening.get();
   }
 
-  /** A snapshot uses the database until its chunks are closed. */
+  /** Begins a snapshot. It counts as a pending call until its chunk source is closed. */
   Future<Optional<ChunkSource>> snapshot() {
     Promise<Void> over = Promise.promise();
     Future<Optional<ChunkSource>> begun = call("snapshot()", database::snapshot);
@@ -66,7 +66,10 @@ final class PendingDatabaseCalls {
     });
   }
 
-  /** May be called on any thread, since snapshot stores may complete on any. Runs after all pending calls. */
+  /**
+   * Restores the database after all pending calls have completed. May be called on any thread, because a snapshot store
+   * may complete its Futures on any thread.
+   */
   Future<Void> restore(long index, ChunkSource chunks) {
     Promise<Void> done = Promise.promise();
     onContext.accept(() -> call("restore()", () -> afterAllCalls("restore()", () -> database.restore(index, chunks)))

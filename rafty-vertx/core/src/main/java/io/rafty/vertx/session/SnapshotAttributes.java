@@ -15,27 +15,37 @@ import java.util.OptionalLong;
  */
 record SnapshotAttributes(long index, Map<Long, Long> byKey) {
 
-  /** Prefix for a state machine's name: the last command that may have changed its state. */
+  /** Followed by a state machine's name. The value is the last command that may have changed its state. */
   static final String LAST_CHANGE = "last change/";
-  /** Prefix for a state machine's name: 1 if the leader at that time decoded its commands before logging them. */
+  /**
+   * Followed by a state machine's name. The value is 1 if the leader at that time decoded the state machine's commands
+   * before logging them.
+   */
   static final String CHECKED = "checked/";
   /**
-   * Prefix for a state machine's name: 1 if the leader at that time guaranteed that no inserted key compares as equal
-   * to an existing key.
+   * Followed by a state machine's name. The value is 1 if the leader at that time guaranteed that no inserted key
+   * compares as equal to an existing key.
    */
   static final String DISTINCT_KEYS = "distinct keys/";
   /**
-   * Prefix for a state machine's name: the state is not in the snapshot, but durable in its database up to this index.
+   * Followed by a state machine's name. Present if the state is in a database instead of the snapshot. The value is the
+   * index up to which that database is durable.
    */
   static final String SYNCED = "synced/";
 
-  /** Prefix for a state machine's name: the version that all members have reached, unless that is 0. */
+  /** Followed by a state machine's name. The value is the version that all members have reached; absent for 0. */
   static final String REACHED = "reached/";
 
-  /** Prefix for a state machine's name: the last {@link TransactionEntry} that took effect, if any. */
+  /**
+   * Followed by a state machine's name. The value is the index of the last {@link TransactionEntry} that took effect;
+   * absent if there is none.
+   */
   static final String LAST_TRANSACTION = "last transaction/";
 
-  /** Prefix for an entry's index: that entry will be skipped, by a decision that is committed up to this index. */
+  /**
+   * Followed by the index of an entry that will be skipped. The value is a commit index that includes the decision to
+   * skip the entry.
+   */
   static final String SKIPS = "skips/";
 
   private static final String ORIGIN = "origin";
@@ -60,7 +70,10 @@ record SnapshotAttributes(long index, Map<Long, Long> byKey) {
     return value == null ? OptionalLong.empty() : OptionalLong.of(value);
   }
 
-  /** A checksum's attribute names include the versions that computed it, so that no other version continues it. */
+  /**
+   * Adds the state machines' versions to the name of a checksum attribute, so that a server with other versions does
+   * not find the checksum and continue it.
+   */
   private static String ofVersions(String name, long versions) {
     return versions == 0 ? name : name + "/" + versions;
   }

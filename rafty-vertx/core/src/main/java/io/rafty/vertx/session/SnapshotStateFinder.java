@@ -44,7 +44,10 @@ public final class SnapshotStateFinder {
     return machine.equals(StateMachines.UNNAMED) ? Optional.of(in) : Optional.empty();
   }
 
-  /** The names that {@link #find} has passed. These are all names, unless it has found a named state machine. */
+  /**
+   * The names of the state machines that {@link #find} has skipped. The list is complete, unless the search has stopped
+   * at a named state machine.
+   */
   public List<String> passedNames() {
     return List.copyOf(passed);
   }

@@ -14,11 +14,11 @@ public final class StateMachineReuseDetector {
 
   /** How an instance was used before. */
   public enum Use {
-    /** Never. */
+    /** No node has used the instance. */
     NONE,
-    /** By a node that has ended. */
+    /** A node that has since stopped has used the instance. */
     EARLIER,
-    /** By a running node. */
+    /** A running node is using the instance. */
     NOW
   }
 
@@ -28,7 +28,7 @@ public final class StateMachineReuseDetector {
   private StateMachineReuseDetector() {
   }
 
-  /** A node begins to use an instance. */
+  /** Records that a node begins to use an instance, and returns how the instance was used before. */
   public static Use begin(StateMachine machine) {
     for (Reference<? extends StateMachine> gone = GONE.poll(); gone != null; gone = GONE.poll()) {
       USERS.remove((Key) gone);
@@ -40,7 +40,7 @@ public final class StateMachineReuseDetector {
     return users.getAndIncrement() > 0 ? Use.NOW : Use.EARLIER;
   }
 
-  /** A node no longer uses an instance. */
+  /** Records that a node no longer uses an instance. */
   public static void end(StateMachine machine) {
     AtomicInteger users = USERS.get(new Key(machine));
     if (users != null) {

@@ -31,8 +31,8 @@ public final class TransactionEntries {
   }
 
   /**
-   * Predicts whether the session table will take a command for a duplicate, without changing the table. A wrong
-   * prediction only turns entries into no-ops.
+   * Predicts whether the session table will treat a command as a duplicate, without changing the table. A wrong
+   * prediction is safe: it only turns entries into no-ops.
    */
   public boolean isDuplicate(Envelope command) {
     Optional<Session> known = sessions.sessions().peek(command.session());
@@ -40,12 +40,18 @@ public final class TransactionEntries {
       || command.since() < (known.isPresent() ? known.get().floor() : sessions.sessions().forgotten());
   }
 
-  /** The entry of a command for which no handler has run. It gets the answer that is stored in its session. */
+  /**
+   * Creates the entry for a command whose handler was not run, usually because the command is a duplicate. A duplicate
+   * gets the answer that is stored in its session.
+   */
   public Envelope withoutOutcome(Envelope command) {
     return entry(command, 0, Optional.empty(), NO_WRITES);
   }
 
-  /** The entry of a command whose handler has seen the writes of the entries up to the index {@code predecessor}. */
+  /**
+   * Creates the entry for a command and the outcome of its handler. That handler has seen the writes of the entries up
+   * to the index {@code predecessor}.
+   */
   public Envelope withOutcome(Envelope command, long predecessor, CommandHandlerOutcome outcome) {
     Answer answer = outcome.refusal().isPresent() ? Answer.failed(outcome.refusal().get())
       : Answer.given(outcome.result()).result();

@@ -21,7 +21,7 @@ import java.util.Optional;
  * @param digest      the digest of the original command, for checking its idempotency key
  * @param answer      empty if the command is a duplicate, which gets the answer that is stored in its session
  */
-@SuppressWarnings("ArrayRecordComponent") // it is never compared
+@SuppressWarnings("ArrayRecordComponent") // records of this type are never compared
 record TransactionEntry(long predecessor, long digest, Optional<Answer> answer, byte[] writes) {
 
   static final String PREFIX = "tx:";

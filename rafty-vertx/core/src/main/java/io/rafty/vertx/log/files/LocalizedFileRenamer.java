@@ -12,8 +12,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Segments and snapshots whose names have the digits of another script. Releases af37554 and 2da5714d write such names
- * under an Arabic or Persian locale, for example.
+ * Renames segment and snapshot files whose names contain non-ASCII digits. Releases af37554 and 2da5714d write such
+ * names under some locales, such as Arabic or Persian.
  */
 public final class LocalizedFileRenamer {
 
@@ -24,8 +24,9 @@ public final class LocalizedFileRenamer {
   }
 
   /**
-   * The files with localized digits, keyed by their new names. If any new name is taken, a server that did not see the
-   * files has started a new log in this folder. The two logs must not be mixed, so all get the suffix ".superseded".
+   * Returns the files with localized digits, keyed by their new names. If any new name already exists, a server that
+   * did not recognize the files has started a new log in this folder. The two logs must not be mixed, so all new names
+   * then get the suffix ".superseded".
    */
   public static Map<String, Path> find(Path folder) throws IOException {
     List<Path> local = DescriptorReserve.open(() -> {
@@ -41,7 +42,8 @@ public final class LocalizedFileRenamer {
   }
 
   /**
-   * Renames the files of a locked folder. Files whose names are taken go last, so that a rerun decides the same way.
+   * Renames the files in a folder that the caller has locked. Files whose ASCII names already exist are renamed last,
+   * so that a rerun after a crash still finds the conflict, and uses the same suffix.
    */
   public static void rename(Path folder) throws IOException {
     for (Map.Entry<String, Path> file : find(folder).entrySet().stream()
@@ -55,7 +57,7 @@ public final class LocalizedFileRenamer {
     return Files.exists(file.resolveSibling(inAscii(file)));
   }
 
-  /** A URI has the bytes of the name, which {@link Path#toString} loses under LANG=C. */
+  /** Returns the file name by way of its URI, because {@link Path#toString} loses non-ASCII characters under LANG=C. */
   private static String name(Path file) {
     String path = file.toUri().getPath();
     return path.substring(path.lastIndexOf('/') + 1);

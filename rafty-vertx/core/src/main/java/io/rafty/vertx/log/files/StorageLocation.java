@@ -3,10 +3,10 @@ package io.rafty.vertx.log.files;
 import java.util.function.Function;
 
 /**
- * Where the files of a log or a snapshot store are, and how it was created. A repair needs a new instance.
+ * The folder of a log or a snapshot store, and a factory for it. A repair uses this to create a new instance.
  *
- * @param create       creates an instance of the same kind in a folder
- * @param segmentBytes the size of the files of a log; 0 for snapshots
+ * @param create       creates a log or store of the same kind in a folder
+ * @param segmentBytes the size of the log's segment files; 0 for a snapshot store
  */
 public record StorageLocation<T>(String folder, Function<String, T> create, int segmentBytes) {
 

@@ -15,7 +15,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/** Reads the entries of a data folder without changing it, including those that only a journal has. Blocks. */
+/**
+ * Reads the log entries of a data folder without changing the folder. This includes the entries that are so far only in
+ * the shared journal. Reading blocks the calling thread.
+ */
 public final class OfflineLogReader {
 
   private static final int MAX_ENTRIES_PER_READ = 1024;
@@ -36,7 +39,7 @@ public final class OfflineLogReader {
     this.journaled = backlog.<List<LogEntry>>map(found -> found.after(scan.whole().index(), disk)).orElse(List.of());
   }
 
-  /** The entries before this index are in a snapshot. */
+  /** The index of the first entry in the log. Earlier entries have been replaced by a snapshot. */
   public long firstIndex() {
     return state.base().index() + 1;
   }
@@ -51,7 +54,7 @@ public final class OfflineLogReader {
     return state.ticket() != StateRecord.NO_TICKET && journaled.isEmpty();
   }
 
-  /** Passes the entries between two indexes, inclusive, while the action returns true. */
+  /** Passes each entry between two indexes, inclusive, to the action. Stops as soon as the action returns false. */
   public void forEach(long from, long to, Predicate<LogEntry> action) throws IOException {
     long next = Math.max(from, firstIndex());
     long lastInFiles = Math.min(to, scan.whole().index());
@@ -74,7 +77,7 @@ public final class OfflineLogReader {
     }
   }
 
-  /** Throws a {@link CorruptLogException} if durable entries follow that cannot be read. */
+  /** Throws a {@link CorruptLogException} if the readable entries are followed by durable entries that are damaged. */
   public void requireIntact() throws IOException {
     Recovery.examine(disk, state);
   }

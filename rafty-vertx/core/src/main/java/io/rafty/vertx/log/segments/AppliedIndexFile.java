@@ -38,7 +38,7 @@ public final class AppliedIndexFile {
     }
   }
 
-  /** Empty if the file is missing, damaged, or of another format version. */
+  /** Reads the mark. Returns empty if the file is missing, is damaged, or has another format version. */
   public static Optional<AppliedMark> read(Disk disk) throws IOException {
     if (!disk.list().contains(NAME)) {
       return Optional.empty();

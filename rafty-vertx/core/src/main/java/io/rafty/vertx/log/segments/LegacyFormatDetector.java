@@ -15,7 +15,7 @@ import java.util.List;
  */
 public final class LegacyFormatDetector {
 
-  /** The format of the record that stands in for the hard state while {@code rafty migrate} exchanges the files. */
+  /** The format number of the placeholder that replaces the hard state while {@code rafty migrate} swaps the files. */
   static final int MIGRATING_FORMAT = 0xff;
 
   private static final int STATE_RECORD_COUNT = 4;
@@ -58,9 +58,9 @@ public final class LegacyFormatDetector {
   }
 
   /**
-   * Rejects migrated files if af37554 has run on the original since: the two logs then have different entries with the
-   * same index and term. To detect this, the migration leaves a copy of the original hard state, which every new term
-   * changes.
+   * Rejects a migrated folder if release af37554 has run on the original files after the migration. The two logs then
+   * have different entries with the same index and term. To detect this, the migration keeps a copy of the original
+   * hard state, which changes with every new term.
    */
   public static void refuseAbandoned(Path folder) throws IOException {
     Path atMigration = folder.resolve("hard-state-af37554");

@@ -5,7 +5,10 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 
-/** The data of a snapshot file or a backup. It keeps one block in memory, and checks each block before it is read. */
+/**
+ * Streams the data of a snapshot file or a backup. It keeps one block in memory, and verifies each block before
+ * returning its bytes.
+ */
 public final class SnapshotDataStream extends InputStream {
 
   private final Disk disk;

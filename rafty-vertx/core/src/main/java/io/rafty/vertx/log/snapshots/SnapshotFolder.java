@@ -18,7 +18,7 @@ public final class SnapshotFolder {
 
   private final Disk disk;
   private final BooleanSupplier closing;
-  // The following fields are only used within submitted work.
+  // The following fields are accessed only by the tasks that are passed to {@link #submit}.
   private boolean ready;
   private Optional<StoredSnapshot> newest = Optional.empty();
   private boolean writing;
@@ -84,8 +84,9 @@ public final class SnapshotFolder {
   }
 
   /**
-   * A snapshot was committed, or given up. It may have the name of the previous one, after a recovery or a
-   * replacement: then its file has replaced that one. Called within submitted work.
+   * Called by a disk task when a snapshot was committed, or with empty when it was aborted. The previous snapshot is
+   * retired, unless it has the same name, which happens after a recovery or a replacement. In that case, the new file
+   * has already overwritten it.
    */
   void written(Optional<StoredSnapshot> committed) {
     writing = false;
@@ -100,7 +101,10 @@ public final class SnapshotFolder {
     return newest.filter(stored -> stored.name().equals(name)).isPresent();
   }
 
-  /** Syncs the folder. After a failure, not even a later sync proves that new names are durable. */
+  /**
+   * Syncs the folder. A failure is remembered, because even a later successful sync would not prove that the new file
+   * names are durable.
+   */
   void syncFolder() throws IOException {
     try {
       disk.syncFolder();

@@ -39,7 +39,7 @@ final class OutgoingSnapshotTransfer {
   private record Chunk(long end, FlowControlWindow.InFlightMessage flight) {
   }
 
-  /** A chunk, empty or not, that was sent when the follower had {@code had} bytes. */
+  /** A chunk or a probe that was sent. {@code had} is the number of bytes that the follower had confirmed by then. */
   private record SentChunk(long sentAt, long had, long end, int attempt) {
   }
 
@@ -62,7 +62,9 @@ final class OutgoingSnapshotTransfer {
   private long next;
   private long sent;
   private int trust = MAX_CHUNKS_IN_FLIGHT * ACKS_PER_EXTRA_CHUNK;
-  /** Incremented whenever the chunks in flight are abandoned, so that the fate of earlier chunks can be ignored. */
+  /**
+   * Incremented whenever the chunks in flight are abandoned, so that a late failure or loss of those chunks is ignored.
+   */
   private int attempt;
   /** Whether the follower has reported its offset. Until then no data is sent, since it might be wasted. */
   private boolean agreed;
@@ -71,10 +73,10 @@ final class OutgoingSnapshotTransfer {
   private boolean over;
 
   /**
-   * Creates a delivery; {@link #watch} begins it.
+   * Creates a transfer, which starts with the first call of {@link #watch}.
    *
    * @param installed called if the follower has installed the snapshot
-   * @param ended     called at the end in any case
+   * @param ended     called when the transfer ends, whether or not it has succeeded
    */
   OutgoingSnapshotTransfer(NodeContext context, SnapshotProtocol protocol, SnapshotCoordinator owner, Peers peers,
                            Ready.Install install, SnapshotStore.Reader reader, Runnable installed,
@@ -101,7 +103,10 @@ final class OutgoingSnapshotTransfer {
     return new SnapshotTransfer(install.to().name(), reader.meta().lastIncludedIndex(), stored, reader.size());
   }
 
-  /** Runs once in every heartbeat interval. */
+  /**
+   * Ends a transfer that is obsolete or stalled, and otherwise sends a probe if needed. Runs in every heartbeat
+   * interval.
+   */
   void watch() {
     if (over) {
       return;
@@ -139,7 +144,10 @@ final class OutgoingSnapshotTransfer {
     }
   }
 
-  /** Chunks use the memory budget of log entries, on both servers. */
+  /**
+   * The limit for unacknowledged bytes. It is the same as for log entries, because chunks use the same memory budget on
+   * both servers.
+   */
   private long maxBytesInFlight() {
     return (long) options.getMaxBytesPerAppend() * options.getMaxAppendsInFlight();
   }
@@ -225,7 +233,10 @@ final class OutgoingSnapshotTransfer {
     }
   }
 
-  /** If the chunk was the only one in flight, the follower is busy, so the next probe waits for the timer. */
+  /**
+   * Called when the follower has dropped a chunk. Goes back to the confirmed offset, and sends a probe. If chunks were
+   * already being sent one at a time, the follower is busy, so the probe is left to the next {@link #watch}.
+   */
   private void dropped() {
     boolean singly = trust < 2 * ACKS_PER_EXTRA_CHUNK;
     trust = ACKS_PER_EXTRA_CHUNK;

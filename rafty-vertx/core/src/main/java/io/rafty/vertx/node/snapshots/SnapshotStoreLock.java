@@ -20,12 +20,15 @@ final class SnapshotStoreLock {
     return state;
   }
 
-  /** This server begins a snapshot of its own, in a store that is free. */
+  /** Acquires the lock for a snapshot that this server takes itself. The store must be free. */
   void take() {
     state = State.TAKING;
   }
 
-  /** Runs {@code work}, which begins to write a leader's snapshot, once no other one is being written. */
+  /**
+   * Acquires the lock for a snapshot from the leader, and runs {@code work}, which begins to write that snapshot. If
+   * another snapshot is being written, {@code work} runs after its {@link #release}.
+   */
   void receive(Runnable work) {
     if (state == State.FREE) {
       state = State.RECEIVING;
@@ -36,7 +39,7 @@ final class SnapshotStoreLock {
     }
   }
 
-  /** The snapshot that was being written is complete, or was given up. */
+  /** Releases the lock after a snapshot was committed or aborted. A waiting receiver gets the lock at once. */
   void release() {
     boolean awaited = state == State.YIELDING;
     state = State.FREE;
