@@ -2,6 +2,7 @@ package io.rafty.vertx.sim.mutation;
 
 import io.rafty.vertx.log.Disk;
 import io.rafty.vertx.node.Env;
+import io.rafty.vertx.protocol.raft.AppliedState;
 import io.rafty.vertx.sim.Nodes;
 import io.rafty.vertx.sim.PlainNodes;
 import java.io.IOException;
@@ -63,7 +64,7 @@ final class MutantLoader extends ClassLoader {
   /** Types that both class loaders use must be loaded only once. */
   private boolean isOwn(String name) {
     boolean shared = name.startsWith(Env.class.getName()) || name.startsWith(Disk.class.getName())
-      || SEEN_BY_CLIENTS.matcher(name).matches();
+      || name.equals(AppliedState.Cure.class.getName()) || SEEN_BY_CLIENTS.matcher(name).matches();
     return name.startsWith(PlainNodes.class.getName())
       || (!shared && ownPackages.stream().anyMatch(name::startsWith));
   }
