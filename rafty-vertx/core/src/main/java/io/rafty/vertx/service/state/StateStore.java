@@ -52,6 +52,7 @@ public final class StateStore {
   private final RemovedCollectionIds removedFields = new RemovedCollectionIds();
   private final MutableKeyCopier elementCopies = new MutableKeyCopier(this);
   private final CollectionAccessBlocker locks = new CollectionAccessBlocker(this);
+  private final BackfillStatus backfills = new BackfillStatus();
   private final ElementTransfer transfer = new ElementTransfer();
   private final UnreadableValues unreadable = new UnreadableValues();
   private final StoredIndexes indexes = new StoredIndexes(this);
@@ -261,6 +262,11 @@ public final class StateStore {
   /** The locks that prevent handlers from using the collections of a running migration. */
   public CollectionAccessBlocker locks() {
     return locks;
+  }
+
+  /** Tells handlers which backfills have ended. */
+  public BackfillStatus backfills() {
+    return backfills;
   }
 
   MutableKeyCopier elementCopies() {
