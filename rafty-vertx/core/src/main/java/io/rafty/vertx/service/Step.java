@@ -40,6 +40,7 @@ public final class Step<E> {
   private final @Nullable Consumer<String> discarded;
   /** The time and memory limit of the handler; null for {@code Service.of}. */
   private final @Nullable StatementLimit limit;
+  private long eventBytes;
   private boolean ended;
 
   /**
@@ -82,7 +83,10 @@ public final class Step<E> {
    */
   public void emit(E event) {
     stored(service.eventOutput().serializer(), Objects.requireNonNull(event, "event"), TypeSerializer.Use.OUTPUT)
-      .ifPresent(json -> add(new ServiceMetadataChange.Emit(json)));
+      .ifPresent(json -> {
+        add(new ServiceMetadataChange.Emit(json));
+        eventBytes += ServiceMetadata.weight(json);
+      });
   }
 
   /**
@@ -168,6 +172,11 @@ public final class Step<E> {
   /** Invalidates this step. */
   void end() {
     ended = true;
+  }
+
+  /** The total weight of the events that this step has emitted. */
+  long eventBytes() {
+    return eventBytes;
   }
 
   List<ServiceMetadataChange> effects() {

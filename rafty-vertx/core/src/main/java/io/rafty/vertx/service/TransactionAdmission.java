@@ -27,6 +27,11 @@ final class TransactionAdmission {
    * to another index key may add this much, if it is the second entry with that key.
    */
   private static final long SAME_SIZE_INDEX_BYTES = 256;
+  /**
+   * A backfill emits events only while the backlog is below its limit divided by this number. That leaves the rest to
+   * commands, and stays below the half at which a consumer is reported as behind.
+   */
+  private static final int BACKFILL_BACKLOG_DIVISOR = 4;
 
   /**
    * A handler's writes since a mark, and its other effects.
@@ -116,9 +121,7 @@ final class TransactionAdmission {
    * uses are recorded, so that conflicting transactions keep their order.
    */
   <T> T watch(Transaction transaction, Command<?> command, Supplier<T> handler) {
-    if (!store.indexes().isEmpty() && handlers.limits().headroom(false) <= 0) {
-      store.indexes().measure();
-    }
+    measureIndexes();
     if (!metadata.timerQueue().hasLimited()
       && !(transaction.timer != null && (isBacklogFull(1) || isReserveUsedUp()))) {
       return handler.get();
@@ -131,6 +134,13 @@ final class TransactionAdmission {
         throw behindTimers(transaction);
       }
       throw thrown;
+    }
+  }
+
+  /** Called before the first write of a handler, so that {@link #checkQuota} can count the growth of the indexes. */
+  void measureIndexes() {
+    if (!store.indexes().isEmpty() && handlers.limits().headroom(false) <= 0) {
+      store.indexes().measure();
     }
   }
 
@@ -197,6 +207,27 @@ final class TransactionAdmission {
       throw atLimit(step, OverloadCause.CONSUMER, BACKLOG_FULL + ", and the heap has no room for more: fix the"
         + " consumer, or restart the servers with a larger heap");
     }
+  }
+
+  /** True if the step of a backfill may go on after it has emitted events of that weight. */
+  boolean hasBacklogForBackfill(long stepBytes) {
+    return stepBytes == 0 || !consumers.exist(metadata) || !isBacklogTooFullForBackfill(stepBytes);
+  }
+
+  /** Throws if the step of a backfill has emitted events, but must leave the rest of the backlog to commands. */
+  void checkBacklogOfBackfill(Transaction step) {
+    if (keepsEvents(step.effects) && isBacklogTooFullForBackfill(0)) {
+      throw atLimit(step, OverloadCause.CONSUMER, "the consumers must first handle more of the earlier events");
+    }
+  }
+
+  private boolean isBacklogTooFullForBackfill(long stepBytes) {
+    long added = uncommitted.eventBytes() + stepBytes;
+    long heapBytes = BACKFILL_BACKLOG_DIVISOR * (metadata.backlogHeapBytes() + added);
+    BacklogLimit share = handlers.limits().backlog();
+    // this service may always use its minimum, and beyond it only a part of what the other services leave free
+    return consumers.isFull(BACKFILL_BACKLOG_DIVISOR * (metadata.backlogBytes() + added), 0, 0)
+      || (heapBytes >= share.minimum() && heapBytes - metadata.backlogHeapBytes() >= share.headroom(0));
   }
 
   /** Throws if a voter is full, and the entry that is being evaluated makes the state larger. */
