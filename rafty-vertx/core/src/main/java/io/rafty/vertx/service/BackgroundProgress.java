@@ -29,18 +29,34 @@ record BackgroundProgress(Map<String, Long> consumers, Set<Integer> migrated, Op
    * @param after the key or index of the last visited element, as JSON
    * @param locked the paths of the collections that it has changed, or that are new in its version
    * @param afterPart the key or index of the last visited part of that element, if it has further parts
+   * @param backfill empty for a migration with locks
    */
-  record Migration(int version, String source, String after, Set<String> locked, @Since(1) Optional<String> afterPart) {
+  record Migration(int version, String source, String after, Set<String> locked, @Since(1) Optional<String> afterPart,
+                   @Since(2) Optional<Backfill> backfill) {
 
     static final TypeSerializer SERIALIZER = ServiceTypeMetadata.ofLibrary(Migration.class);
 
-    /**
-     * Returns rules that omit an empty {@code afterPart}, so that the digest matches that of releases without this
-     * field.
-     */
+    /** Returns rules that omit the unused newer fields, so that the digest matches that of releases without them. */
     TypeSerializer.Rules rules() {
-      return new TypeSerializer.Rules(afterPart.isEmpty() ? 0 : 1, TypeSerializer.Use.OUTPUT);
+      return new TypeSerializer.Rules(backfill.isPresent() ? 2 : afterPart.isPresent() ? 1 : 0,
+        TypeSerializer.Use.OUTPUT);
     }
+  }
+
+  /**
+   * The part of a position that only a backfill has. The counts are stored, because the size of a map that keeps
+   * changing does not tell how far the backfill has come.
+   *
+   * @param lastKey the largest key of the map when the backfill began, as JSON
+   * @param total the size of the map at that time
+   * @param visited the number of entries that it has visited
+   */
+  record Backfill(String lastKey, long total, long visited) {
+  }
+
+  /** True if the running migration is a backfill. */
+  boolean isBackfilling() {
+    return running.isPresent() && running.get().backfill().isPresent();
   }
 
   BackgroundProgress withConsumers(Consumer<Map<String, Long>> change) {

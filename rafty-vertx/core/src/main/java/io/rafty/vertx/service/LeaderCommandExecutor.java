@@ -7,6 +7,7 @@ import io.rafty.vertx.service.TransactionAdmission.Transaction;
 import io.rafty.vertx.service.json.UnknownJsonNameException;
 import io.rafty.vertx.service.loop.IndexStatus;
 import io.rafty.vertx.service.loop.PendingBackgroundWork;
+import io.rafty.vertx.service.state.ChangedContent;
 import io.rafty.vertx.service.state.EarlyMoveException;
 import io.rafty.vertx.service.state.IndexFailedException;
 import io.rafty.vertx.service.state.IndexNotReadyException;
@@ -52,7 +53,7 @@ final class LeaderCommandExecutor<S, E> {
   private final HandlerRunner handlers;
   private final TransactionAdmission admission;
   private final UncommittedState uncommitted;
-  /** True if a migration was unfinished during this batch. */
+  /** True if a migration with locks was unfinished during this batch, or if the batch has a step of a backfill. */
   private boolean migrating;
 
   LeaderCommandExecutor(Service<S, E> service, StateStore store, ServiceMetadata metadata,
@@ -66,17 +67,19 @@ final class LeaderCommandExecutor<S, E> {
     this.handlers = handlers;
     this.uncommitted = uncommitted;
     this.admission = new TransactionAdmission(store, metadata, consumers, handlers, uncommitted);
+    store.backfills().use(version -> migrations.isBackfilled(metadata, version));
   }
 
   /** Called before each transaction. */
   void advance(long clusterMillis) {
     uncommitted.advance(clusterMillis);
-    migrating |= migrations.current(metadata) > 0;
+    migrating |= migrations.firstLocking(metadata) > 0;
   }
 
   /**
    * Ends a batch. During a migration, and while a stored value is unreadable, the uncommitted writes are undone,
-   * because the node's status then reads the collections.
+   * because the node's status then reads the collections. That also makes the next batch wait for the commit, which any
+   * step needs: the next batch begins with the committed position, and would otherwise repeat the step.
    */
   void endBatch() {
     uncommitted.endBatch();
@@ -291,18 +294,22 @@ final class LeaderCommandExecutor<S, E> {
       if (mustDelete) {
         admission.requireDeletion(transaction);
       }
-      boolean hasReserve = byTimer || consumers.needs(command);
-      admission.checkQuota(transaction, hasReserve);
-      if (!store.indexes().isEmpty()) {
-        handlers.run(store.statementLimit(), name, byTimer, request, () -> {
-          store.indexes().checkWrites();
-          return true;
-        });
-        if (store.indexes().growth() > 0) {
-          admission.checkQuota(transaction, hasReserve);
-        }
-      }
+      checkQuotaAndIndexes(transaction, name, request, byTimer || consumers.needs(command));
     });
+  }
+
+  private void checkQuotaAndIndexes(Transaction transaction, String name, Supplier<Buffer> request,
+                                    boolean hasReserve) {
+    admission.checkQuota(transaction, hasReserve);
+    if (!store.indexes().isEmpty()) {
+      handlers.run(store.statementLimit(), name, transaction.timer() != null, request, () -> {
+        store.indexes().checkWrites();
+        return true;
+      });
+      if (store.indexes().growth() > 0) {
+        admission.checkQuota(transaction, hasReserve);
+      }
+    }
   }
 
   private List<CommandHandlerOutcome.Warning> warnings(String handler) {
@@ -319,7 +326,7 @@ final class LeaderCommandExecutor<S, E> {
    * migration has not filled yet.
    */
   private <T> T guarded(Use use, Supplier<T> work) {
-    int version = migrations.current(metadata);
+    int version = migrations.firstLocking(metadata);
     if (use == Use.MIGRATION || (version == 0 && !isUpgrading())) {
       return work.get();
     }
@@ -390,17 +397,29 @@ final class LeaderCommandExecutor<S, E> {
     // if a failed step has used up the time, the next entry retries with a smaller step
     for (boolean first = true; migrations.isStepDue(metadata, metadata.time()) && (first || hasTime.getAsBoolean());
          first = false) {
-      String name = "the migration to version " + migrations.current(metadata);
+      int version = migrations.current(metadata);
+      boolean isBackfill = migrations.isBackfill(metadata);
+      String name = (isBackfill ? "the backfill" : "the migration") + " to version " + version;
+      Optional<BackgroundProgress.Migration> before = metadata.positions().running();
       Transaction transaction = begin(null);
+      CommandHandlerOutcome outcome;
       try {
-        return migrate(transaction, name, progress, maxBytes, hasTime);
+        outcome = isBackfill ? backfill(transaction, name, progress, maxBytes, hasTime)
+          : migrate(transaction, name, progress, maxBytes, hasTime);
       } catch (Throwable thrown) {
         abort(transaction);
-        if (isFinal(thrown) || !migrations.shrinkStep()) {
+        if (isBackfill && thrown instanceof RetryLater later) {
+          migrations.paused(metadata, later);
+        } else if (isFinal(thrown) || !migrations.shrinkStep()) {
           bug = Optional.of(new CommandHandlerOutcome.Bug(name, thrown, false));
-          migrations.failed(metadata, thrown);
+          migrations.failed(store, metadata, thrown);
         }
+        continue;
       }
+      migrating = true;
+      migrations.succeeded(outcome.writes().length, maxBytes);
+      return isBackfill && migrations.repeatsBackfillSteps() ? checkSecondCall(outcome, name, version, before)
+        : outcome;
     }
     return new CommandHandlerOutcome(NO_RESULT, Optional.empty(), keepEffects(begin(null), progress), bug);
   }
@@ -414,20 +433,86 @@ final class LeaderCommandExecutor<S, E> {
                                         int maxBytes, BooleanSupplier hasTime) {
     ServiceMetadataChange position;
     try {
-      position = handle(transaction, name, () -> Buffer.buffer(metadata.positions().running().toString()), true,
+      position = handle(transaction, name, this::identifyStep, true,
         step -> migrations.step(store, metadata, step, hasTime));
     } catch (IndexNotReadyException e) {
       throw withoutIndex(e);
     } finally {
       store.indexes().end();
     }
-    // the entry has the positions before the effects of the migration's function
-    transaction.effects().add(0, position);
-    transaction.effects().addAll(0, progress);
+    addPositions(transaction, progress, position);
     admission.checkBacklogOfMigration(transaction);
-    CommandHandlerOutcome outcome = keep(transaction, name, NO_RESULT, maxBytes, Use.MIGRATION,
-      () -> admission.checkQuota(transaction, true));
-    migrations.succeeded(outcome.writes().length, maxBytes);
-    return outcome;
+    return keep(transaction, name, NO_RESULT, maxBytes, Use.MIGRATION, () -> admission.checkQuota(transaction, true));
+  }
+
+  private Buffer identifyStep() {
+    return Buffer.buffer(metadata.positions().running().toString());
+  }
+
+  /** The entry has the positions before the effects of the migration's function. */
+  private static void addPositions(Transaction transaction, List<ServiceMetadataChange> ofConsumers,
+                                   ServiceMetadataChange ofMigration) {
+    transaction.effects().add(0, ofMigration);
+    transaction.effects().addAll(0, ofConsumers);
+  }
+
+  /**
+   * Runs a step of a backfill, which must satisfy the indexes like a command. It leaves the reserve of the quota and
+   * most of the backlog to others, unless a later migration holds its locks. It then gets the room of a migration,
+   * because the consumers and commands that could make room may be waiting for those locks.
+   */
+  private CommandHandlerOutcome backfill(Transaction transaction, String name, List<ServiceMetadataChange> progress,
+                                         int maxBytes, BooleanSupplier hasTime) {
+    boolean delaysLocks = migrations.firstLocking(metadata) > 0;
+    try {
+      addPositions(transaction, progress, handle(transaction, name, this::identifyStep, true, step -> {
+        admission.measureIndexes();
+        return migrations.step(store, metadata, step,
+          () -> hasTime.getAsBoolean() && (delaysLocks || admission.hasBacklogForBackfill(step.eventBytes())));
+      }));
+      if (delaysLocks) {
+        admission.checkBacklogOfMigration(transaction);
+      } else {
+        admission.checkBacklogOfBackfill(transaction);
+      }
+      return keep(transaction, name, NO_RESULT, maxBytes, Use.MIGRATION,
+        () -> checkQuotaAndIndexes(transaction, name, this::identifyStep, delaysLocks));
+    } catch (IndexNotReadyException e) {
+      throw new RetryLater(OverloadCause.INDEX, String.valueOf(e.getMessage()));
+    }
+  }
+
+  /**
+   * Repeats the step of a backfill that was just kept, and rolls the repetition back. Adds a warning to the step's
+   * outcome if the function has not left the filled entries alone.
+   */
+  private CommandHandlerOutcome checkSecondCall(CommandHandlerOutcome outcome, String name, int version,
+                                                Optional<BackgroundProgress.Migration> before) {
+    Transaction second = begin(null);
+    Supplier<Optional<String>> mistake;
+    try {
+      handle(second, name, Buffer::buffer, true, step -> {
+        migrations.repeat(store, version, before, metadata.positions().running(), step);
+        return true;
+      });
+      // the decoded writes have the same form as the stored values with which they are compared
+      byte[] writes = encode(second, List.of(), Integer.MAX_VALUE);
+      if (store.mark() > second.mark()) {
+        store.beginDecoding(second.mark());
+        EncodedWrites.apply(writes, store, metadata);
+      }
+      ChangedContent written = ChangedContent.since(store, second.mark());
+      boolean hasEffect = !second.effects().stream().allMatch(ServiceMetadataChange.Cancel.class::isInstance);
+      mistake = () -> hasEffect ? Optional.of("emits an event or schedules a command")
+        : written.findDifference().map(field -> "changes " + field);
+    } catch (Throwable thrown) {
+      mistake = () -> Optional.of("throws " + thrown.getClass().getName());
+    } finally {
+      abort(second);
+    }
+    return CommandHandlerOutcome.succeeded(NO_RESULT, outcome.writes(), Stream.concat(outcome.warnings().stream(),
+      mistake.get().stream().map(what -> new CommandHandlerOutcome.Warning(name + " " + what + " when it visits an"
+        + " entry a second time. It also visits entries that commands have filled: let its function return at once if"
+        + " the entry has the new value", false))).toList());
   }
 }

@@ -18,6 +18,8 @@ final class MigrationCursor<S, E> {
   private final CollectionTraversal elements;
   private @Nullable Object element;
   private @Nullable CollectionTraversal parts;
+  /** The end and the counts of a backfill before this step; empty for a migration with locks, or for an empty map. */
+  private final Optional<BackgroundProgress.Backfill> backfill;
 
   /** Begins after the stored position of a running migration, or else before the first element. */
   MigrationCursor(StateStore store, StateMigrationRunner.Definition<S, E> migration, CollectionTraversal elements,
@@ -25,7 +27,13 @@ final class MigrationCursor<S, E> {
     this.store = store;
     this.migration = migration;
     this.elements = elements;
-    running.ifPresent(begun -> elements.resumeAfter(begun.after()));
+    if (running.isEmpty() && migration.isBackfill() && elements.hasNext()) {
+      this.backfill = Optional.of(new BackgroundProgress.Backfill(elements.beginBackfill(), elements.size(), 0));
+    } else {
+      this.backfill = running.flatMap(BackgroundProgress.Migration::backfill);
+    }
+    running.ifPresent(begun -> begun.backfill().ifPresentOrElse(
+      range -> elements.resumeBackfill(begun.after(), range.lastKey()), () -> elements.resumeAfter(begun.after())));
     running.flatMap(BackgroundProgress.Migration::afterPart).ifPresent(position -> {
       if (migration.parts().isEmpty()) {
         throw new UnstorableException("the migration has visited some parts of an element, but this code visits whole"
@@ -74,10 +82,22 @@ final class MigrationCursor<S, E> {
     elements.requireUnchanged(mark);
   }
 
-  /** Returns the position to store. At least one element must have been visited. */
-  BackgroundProgress.Migration position(Set<String> locked) {
+  /** Ends the step of a backfill at the position that an earlier run of that step has stored. */
+  void endAt(BackgroundProgress.Migration position) {
+    elements.endAt(position.after());
+  }
+
+  /** The key of the next entry of a backfill, as JSON. There must be such an entry. */
+  String nextKey() {
+    return elements.nextKey();
+  }
+
+  /** Returns the position to store, after this step has visited one or more elements. */
+  BackgroundProgress.Migration position(Set<String> locked, int visited) {
     remainingParts().ifPresent(rest -> rest.requireSameCollection(findParts()));
     return new BackgroundProgress.Migration(migration.version(), elements.path(), elements.position(), locked,
-      remainingParts().map(CollectionTraversal::position));
+      remainingParts().map(CollectionTraversal::position),
+      backfill.map(before -> new BackgroundProgress.Backfill(before.lastKey(), before.total(),
+        before.visited() + visited)));
   }
 }

@@ -10,6 +10,7 @@ import io.rafty.vertx.service.json.Json;
 import io.rafty.vertx.service.json.PolymorphicSerializer;
 import io.rafty.vertx.service.json.TypeSerializer;
 import io.rafty.vertx.service.json.TypeSerializers;
+import io.rafty.vertx.service.state.BackfillStatus;
 import io.rafty.vertx.service.state.IndexDefinition;
 import io.rafty.vertx.service.state.StateStore;
 import io.vertx.core.Future;
@@ -342,6 +343,40 @@ public final class Service<S, E> {
       Objects.requireNonNull(migrate, "migrate")));
   }
 
+  /**
+   * Returns a copy of this service with a backfill, and with its version raised to at least {@code inVersion}. A
+   * backfill is a {@linkplain #migration(int, Function, Migrator) migration} of a map that locks nothing. Commands and
+   * queries go on, and see entries with and without the new value until {@link #isBackfilled} returns true.
+   *
+   * <p>It begins when all members have it in their code, and ends at the largest key that the map had then. Each entry
+   * that exists throughout is visited exactly once, in its current form. An entry that is written meanwhile may or may
+   * not be visited afterwards, so handlers must write the new value, and the function must leave filled entries alone.
+   * Do not change the {@code compareTo} method of the keys until the backfill has ended.
+   *
+   * <p>A step that would duplicate a key of a unique index fails. A later migration waits for the backfill, and holds
+   * its own locks meanwhile.
+   *
+   * @param map returns a map in a field of the state
+   * @param fill in that map, it may only change, replace or remove the given entry
+   * @throws IllegalArgumentException if the map is anything else, or the version has a migration or backfill already
+   * @throws IllegalStateException if the service was created with {@code Service.of}
+   */
+  public <K, V> Service<S, E> backfill(int inVersion, Function<S, Map<K, V>> map,
+                                       Migrator<S, Map.Entry<K, V>, E> fill) {
+    return with(StateMigrationRunner.Definition.backfill(inVersion, Objects.requireNonNull(map, "map"),
+      Objects.requireNonNull(fill, "fill")));
+  }
+
+  /**
+   * Tells a handler or query whether a {@link #backfill} has ended in the state that it sees.
+   *
+   * @param map the map of the backfill, from the state that the handler or query got
+   * @throws IllegalArgumentException if the map is not part of a state, or the service has no backfill in that version
+   */
+  public static boolean isBackfilled(Map<?, ?> map, int inVersion) {
+    return BackfillStatus.hasEnded(map, inVersion);
+  }
+
   private Service<S, E> with(StateMigrationRunner.Definition<S, E> migration) {
     requireTransactions("migrations");
     int inVersion = migration.version();
@@ -349,8 +384,8 @@ public final class Service<S, E> {
     migration.traverse(newStore(), this);
     SortedMap<Integer, StateMigrationRunner.Definition<S, E>> more = new TreeMap<>(tasks.migrations);
     if (inVersion < 1 || more.put(inVersion, migration) != null) {
-      throw new IllegalArgumentException("a migration cannot have version " + inVersion + ": give each migration a"
-        + " unique version, starting at 1. One deployment may raise the version by several steps");
+      throw new IllegalArgumentException("a migration cannot have version " + inVersion + ": give each migration"
+        + " and backfill a unique version, starting at 1. One deployment may raise the version by several steps");
     }
     return new Service<>(types, commands, queries, new Tasks<>(tasks.consumers, more, tasks.indexes),
       Math.max(version, inVersion), limits, warnings);

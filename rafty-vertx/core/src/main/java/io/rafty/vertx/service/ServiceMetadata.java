@@ -68,6 +68,12 @@ final class ServiceMetadata {
   private Optional<Schema> schema = Optional.empty();
   @Since(1)
   private List<Origin> origins = List.of();
+  /**
+   * The versions of the backfills that were recorded with the schema, and so were in the code of all members. The field
+   * is left out of a snapshot if it is empty. Earlier releases ignore it.
+   */
+  @Since(2)
+  private List<Integer> backfills = List.of();
   /** The latest events; the last has the number {@link #lastChange}. */
   private final transient RetainedEventBuffer events = new RetainedEventBuffer();
   private final transient TimerQueue queue = new TimerQueue();
@@ -92,8 +98,8 @@ final class ServiceMetadata {
 
   /** Writes the first value of a snapshot. */
   void write(JsonGenerator out) throws IOException {
-    SERIALIZER.write(out, this, new TypeSerializer.Rules(schema.isEmpty() && origins.isEmpty() ? 0 : 1,
-      TypeSerializer.Use.OUTPUT));
+    int newestField = !backfills.isEmpty() ? 2 : schema.isPresent() || !origins.isEmpty() ? 1 : 0;
+    SERIALIZER.write(out, this, new TypeSerializer.Rules(newestField, TypeSerializer.Use.OUTPUT));
   }
 
   /**
@@ -102,7 +108,8 @@ final class ServiceMetadata {
    */
   Frozen freeze(String cluster) {
     ServiceMetadata numbers = new ServiceMetadata();
-    numbers.format = SnapshotLayout.NEWEST.format();
+    numbers.format = (positions.isBackfilling() ? SnapshotLayout.WITH_BACKFILL : SnapshotLayout.WITH_POSITIONS)
+      .format();
     numbers.version = version;
     numbers.time = time;
     numbers.lastId = lastId;
@@ -110,6 +117,7 @@ final class ServiceMetadata {
     numbers.changeHash = changeHash;
     numbers.positions = positions;
     numbers.schema = schema;
+    numbers.backfills = backfills;
     numbers.origins = Stream.concat(origins.stream().filter(origin -> !origin.cluster.equals(cluster)),
         Stream.of(new Origin(cluster, lastChange)))
       .filter(origin -> !origin.cluster.isEmpty() && origin.lastEvent > consumedByAll()).toList();
@@ -152,8 +160,14 @@ final class ServiceMetadata {
     return schema;
   }
 
-  void schema(Schema recorded) {
+  void schema(Schema recorded, List<Integer> recordedBackfills) {
     schema = Optional.of(recorded);
+    backfills = recordedBackfills;
+  }
+
+  /** The versions of the backfills that were recorded with the schema. */
+  List<Integer> backfills() {
+    return backfills;
   }
 
   /** The cluster in which an event was emitted, if the restored snapshot has that event and a consumer needs it. */

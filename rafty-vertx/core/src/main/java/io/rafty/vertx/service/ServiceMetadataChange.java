@@ -35,9 +35,8 @@ sealed interface ServiceMetadataChange {
       case AddConsumer.NAME -> new AddConsumer(EncodedWrites.text(in));
       case Consumed.NAME -> new Consumed(EncodedWrites.text(in), in.nextLongValue(0));
       case RemoveConsumer.NAME -> new RemoveConsumer(EncodedWrites.text(in));
-      case Migrating.NAME -> new Migrating((BackgroundProgress.Migration) Objects.requireNonNull(
-        Json.decode(BackgroundProgress.Migration.SERIALIZER, Buffer.buffer(EncodedWrites.text(in)),
-          TypeSerializer.Rules.LENIENT)));
+      case Migrating.NAME -> Migrating.readPosition(in);
+      case Migrating.BACKFILL_NAME -> Migrating.readBackfill(in);
       case Migrated.NAME -> new Migrated(in.nextIntValue(0));
       default -> null;
     });
@@ -145,6 +144,27 @@ sealed interface ServiceMetadataChange {
   record Migrating(BackgroundProgress.Migration migration) implements ServiceMetadataChange {
 
     private static final String NAME = "migrating";
+    /** A backfill has its own operation, because earlier releases would ignore a new field in the position. */
+    private static final String BACKFILL_NAME = "backfilling";
+    /**
+     * The format of a backfill's position, which precedes that position. Earlier releases read it as the id of the root
+     * collection, and then stop with a message that names the unknown operation.
+     */
+    private static final int BACKFILL_FORMAT = 1;
+
+    private static Migrating readPosition(JsonParser in) throws IOException {
+      return new Migrating((BackgroundProgress.Migration) Objects.requireNonNull(Json.decode(
+        BackgroundProgress.Migration.SERIALIZER, Buffer.buffer(EncodedWrites.text(in)), TypeSerializer.Rules.LENIENT)));
+    }
+
+    private static Migrating readBackfill(JsonParser in) throws IOException {
+      int format = in.nextIntValue(0);
+      if (format != BACKFILL_FORMAT) {
+        throw new IllegalArgumentException("the position of a backfill has format " + format + ", but this release"
+          + " reads only format " + BACKFILL_FORMAT + ": upgrade rafty-vertx on this server");
+      }
+      return readPosition(in);
+    }
 
     @Override
     public void applyTo(ServiceMetadata metadata, long keptBytes) {
@@ -153,7 +173,9 @@ sealed interface ServiceMetadataChange {
 
     @Override
     public List<Object> operation() {
-      return List.of(NAME, Json.encodeText(BackgroundProgress.Migration.SERIALIZER, migration, migration.rules()));
+      String position = Json.encodeText(BackgroundProgress.Migration.SERIALIZER, migration, migration.rules());
+      return migration.backfill().isPresent() ? List.of(BACKFILL_NAME, BACKFILL_FORMAT, position)
+        : List.of(NAME, position);
     }
   }
 

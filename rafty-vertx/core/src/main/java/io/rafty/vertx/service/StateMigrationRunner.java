@@ -1,5 +1,7 @@
 package io.rafty.vertx.service;
 
+import io.rafty.vertx.CommandFailedException;
+import io.rafty.vertx.OverloadCause;
 import io.rafty.vertx.safecalls.ExceptionSafeCalls;
 import io.rafty.vertx.service.loop.PendingBackgroundWork;
 import io.rafty.vertx.service.state.CollectionTraversal;
@@ -8,6 +10,7 @@ import io.rafty.vertx.service.state.StateStore;
 import io.rafty.vertx.service.state.StatementLimitError;
 import io.rafty.vertx.service.state.UnstorableException;
 import java.util.Collection;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -18,29 +21,44 @@ import java.util.stream.Stream;
 
 /**
  * Runs a service's migrations on one server: selects the next migration, locks its collections, and executes its steps.
+ * A backfill is a migration without locks, which ends at a key that it has stored in its first step.
  */
 final class StateMigrationRunner<S, E> {
 
   private static final int FIRST_STEP_ELEMENTS = 128;
   private static final int MAX_STEP_ELEMENTS = 2048;
   /**
+   * Requests wait while a step is encoded, indexed and applied, which its time budget does not cover. A backfill
+   * therefore takes smaller steps, of a few milliseconds each.
+   */
+  private static final int MAX_BACKFILL_STEP_ELEMENTS = 512;
+  /**
    * The step size doubles as long as this many steps would fit into one entry. After a failed step, the size is divided
    * by this number.
    */
   private static final int SMALL_STEPS_PER_ENTRY = 8;
   private static final long RETRY_DELAY_MILLIS = 10_000;
+  /** The delay after a step of a backfill that has to wait for something that passes, such as the build of an index. */
+  private static final long PAUSE_MILLIS = 1000;
 
   /** A migration as declared by the application. Without {@code parts}, each element is its own only part. */
   record Definition<S, E>(int version, Function<S, ? extends Collection<?>> source,
                           Optional<Function<Object, Collection<?>>> parts,
-                          Service.PartMigrator<S, Object, Object, E> function) {
+                          Service.PartMigrator<S, Object, Object, E> function, boolean isBackfill) {
 
     @SuppressWarnings("unchecked") // the elements are those of the source
     static <S, T, P, E> Definition<S, E> of(int version, Function<S, Collection<T>> source,
       Optional<Function<T, Collection<P>>> parts, Service.PartMigrator<S, T, P, E> function) {
       return new Definition<>(version, Objects.requireNonNull(source, "source"),
         parts.map(ofElement -> element -> ofElement.apply((T) element)),
-        (Service.PartMigrator<S, Object, Object, E>) function);
+        (Service.PartMigrator<S, Object, Object, E>) function, false);
+    }
+
+    @SuppressWarnings("unchecked") // the elements are the entries of the map
+    static <S, K, V, E> Definition<S, E> backfill(int version, Function<S, Map<K, V>> map,
+                                                  Service.Migrator<S, Map.Entry<K, V>, E> function) {
+      return new Definition<>(version, state -> map.apply(state).entrySet(), Optional.empty(),
+        (state, entry, same, step) -> function.migrate(state, (Map.Entry<K, V>) entry, step), true);
     }
 
     CollectionTraversal traverse(StateStore store, Service<S, E> service) {
@@ -52,13 +70,16 @@ final class StateMigrationRunner<S, E> {
   private record Counted(StateStore store, int version, String after, long elements) {
   }
 
-  private record Failure(Optional<BackgroundProgress.Migration> at, int version, String why, long retryAt) {
+  /** A step that was rolled back. It is a pause if a backfill only has to wait, so that nothing must be corrected. */
+  private record Failure(Optional<BackgroundProgress.Migration> at, int version, String why, long retryAt,
+                         boolean isPause) {
   }
 
   private final Service<S, E> service;
   private Optional<Failure> failure = Optional.empty();
   private Optional<Counted> counted = Optional.empty();
   private int stepElements = FIRST_STEP_ELEMENTS;
+  private boolean repeatsBackfillSteps;
 
   StateMigrationRunner(Service<S, E> service) {
     this.service = service;
@@ -77,13 +98,46 @@ final class StateMigrationRunner<S, E> {
     return service.migrations().isEmpty() ? 0 : unfinished(metadata).findFirst().map(Definition::version).orElse(0);
   }
 
+  /** True if the migration that is running or is next is a backfill. */
+  boolean isBackfill(ServiceMetadata metadata) {
+    return metadata.positions().running().isPresent() ? metadata.positions().isBackfilling()
+      : unfinished(metadata).findFirst().filter(Definition::isBackfill).isPresent();
+  }
+
+  /** The version of the first unfinished migration that is not a backfill; 0 if there is none. */
+  int firstLocking(ServiceMetadata metadata) {
+    int current = current(metadata);
+    return current == 0 || !isBackfill(metadata) ? current
+      : unfinished(metadata).filter(each -> !each.isBackfill).findFirst().map(Definition::version).orElse(0);
+  }
+
+  /**
+   * True if the next migration is a backfill that some member may lack. As the leader, that member could store entries
+   * without the new value, and its release might not be able to read the position.
+   */
+  private boolean waitsForMembers(ServiceMetadata metadata) {
+    return metadata.positions().running().isEmpty() && isBackfill(metadata)
+      && !metadata.backfills().contains(current(metadata));
+  }
+
+  /** Implements {@link Service#isBackfilled}. */
+  boolean isBackfilled(ServiceMetadata metadata, int version) {
+    Definition<S, E> migration = service.migrations().get(version);
+    if (migration == null || !migration.isBackfill) {
+      throw new IllegalArgumentException("'" + service.name() + "' has no backfill in version " + version
+        + ": pass the same version as to Service.backfill");
+    }
+    return metadata.positions().migrated().contains(version);
+  }
+
   /** Returns the last failure of the current migration, unless any leader has made progress since then. */
   private Optional<Failure> failure(ServiceMetadata metadata) {
     return failure.filter(last -> last.version == current(metadata) && last.at.equals(metadata.positions().running()));
   }
 
   boolean isStepDue(ServiceMetadata metadata, long clusterMillis) {
-    return current(metadata) > 0 && failure(metadata).filter(last -> clusterMillis < last.retryAt).isEmpty();
+    return current(metadata) > 0 && !waitsForMembers(metadata)
+      && failure(metadata).filter(last -> clusterMillis < last.retryAt).isEmpty();
   }
 
   /**
@@ -98,13 +152,29 @@ final class StateMigrationRunner<S, E> {
     int version = current(metadata);
     if (version == 0) {
       return Optional.empty();
+    } else if (isBackfill(metadata)) {
+      return Optional.of(backfillState(metadata));
     }
     // the next step reports why the source cannot be found
     long total = ExceptionSafeCalls.value(() -> traverse(store, version).size(), 0);
     long done = ExceptionSafeCalls.value(() -> metadata.positions().running().map(running -> countDone(store, running))
       .orElse(0L), 0L);
     return Optional.of(new PendingBackgroundWork.MigrationState(version, failure(metadata).map(Failure::why),
-      Math.max(0, total - done), total));
+      Math.max(0, total - done), total, Optional.empty()));
+  }
+
+  /** Reads no collection, so the state may contain uncommitted writes. */
+  private PendingBackgroundWork.MigrationState backfillState(ServiceMetadata metadata) {
+    Optional<BackgroundProgress.Backfill> counts =
+      metadata.positions().running().flatMap(BackgroundProgress.Migration::backfill);
+    Optional<Failure> last = failure(metadata);
+    Optional<String> pause = waitsForMembers(metadata) ? Optional.of("not all members are known to run the same code")
+      : last.filter(Failure::isPause).map(Failure::why);
+    return new PendingBackgroundWork.MigrationState(current(metadata),
+      last.filter(step -> !step.isPause).map(Failure::why),
+      counts.map(known -> Math.max(0, known.total() - known.visited())).orElse(0L),
+      counts.map(BackgroundProgress.Backfill::total).orElse(0L),
+      Optional.of(new PendingBackgroundWork.BackfillState(pause, firstLocking(metadata))));
   }
 
   private CollectionTraversal traverse(StateStore store, int version) {
@@ -137,13 +207,16 @@ final class StateMigrationRunner<S, E> {
   Set<String> locked(StateStore store, ServiceMetadata metadata, boolean readOnly) {
     Optional<BackgroundProgress.Migration> running = metadata.positions().running();
     Set<String> paths = new TreeSet<>(running.map(BackgroundProgress.Migration::locked).orElse(Set.of()));
-    Set<String> sources = new TreeSet<>(running.map(begun -> Set.of(begun.source())).orElse(Set.of()));
-    boolean hasWork = running.isPresent();
+    Set<String> sources = new TreeSet<>(running.filter(begun -> begun.backfill().isEmpty())
+      .map(begun -> Set.of(begun.source())).orElse(Set.of()));
+    boolean hasWork = running.isPresent() || waitsForMembers(metadata);
     for (Definition<S, E> migration : unfinished(metadata).toList()) {
       CollectionTraversal elements = migration.traverse(store, service);
       hasWork |= elements.hasNext();
-      sources.add(elements.path());
-      paths.addAll(store.locks().newIn(migration.version));
+      if (!migration.isBackfill) {
+        sources.add(elements.path());
+        paths.addAll(store.locks().newIn(migration.version));
+      }
     }
     paths.addAll(readOnly ? Set.of() : sources);
     return hasWork ? paths : Set.of();
@@ -152,8 +225,8 @@ final class StateMigrationRunner<S, E> {
   /** The paths of the collections that a migration will fill once its version is reached. */
   Set<String> unfilled(StateStore store, ServiceMetadata metadata) {
     Set<String> paths = new TreeSet<>();
-    service.migrations().keySet().stream().filter(version -> version > metadata.version())
-      .forEach(version -> paths.addAll(store.locks().newIn(version)));
+    service.migrations().values().stream().filter(each -> each.version > metadata.version() && !each.isBackfill)
+      .forEach(each -> paths.addAll(store.locks().newIn(each.version)));
     return paths;
   }
 
@@ -162,27 +235,74 @@ final class StateMigrationRunner<S, E> {
                              BooleanSupplier hasTime) {
     int version = current(metadata);
     Optional<BackgroundProgress.Migration> running = metadata.positions().running();
-    Definition<S, E> migration = service.migrations().get(version);
-    CollectionTraversal elements = migration == null ? null : migration.traverse(store, service);
-    if (migration == null || elements == null
-      || running.filter(begun -> !begun.source().equals(elements.path())).isPresent()) {
-      throw new UnstorableException("a migration of '" + running.orElseThrow().source() + "' is in progress, but this"
-        + " code has no such migration: deploy a version that finishes it");
+    boolean isBackfill = isBackfill(metadata);
+    if (isBackfill && running.filter(begun -> !store.locks().exists(begun.source())).isPresent()) {
+      return abandonBackfill(metadata);
     }
-    MigrationCursor<S, E> cursor = new MigrationCursor<>(store, migration, elements, running);
+    MigrationCursor<S, E> cursor = open(store, version, running);
+    int maxElements = isBackfill ? Math.min(stepElements, MAX_BACKFILL_STEP_ELEMENTS) : stepElements;
     int mark = store.mark();
     S state = service.cast(store.state());
     for (int visited = 0; cursor.hasNext(); visited++) {
-      if (visited == stepElements || (visited > 0 && !hasTime.getAsBoolean())) {
-        Set<String> locked = new TreeSet<>(running.map(BackgroundProgress.Migration::locked)
-          .orElse(Set.of()));
-        locked.addAll(store.locks().newIn(version));
-        locked.addAll(store.locks().writtenSince(mark));
-        return new ServiceMetadataChange.Migrating(cursor.position(locked));
+      if (visited == maxElements || (visited > 0 && !hasTime.getAsBoolean())) {
+        Set<String> locked = new TreeSet<>();
+        if (!isBackfill) {
+          running.ifPresent(begun -> locked.addAll(begun.locked()));
+          locked.addAll(store.locks().newIn(version));
+          locked.addAll(store.locks().writtenSince(mark));
+        }
+        return new ServiceMetadataChange.Migrating(cursor.position(locked, visited));
       }
       cursor.visitNext(state, step);
     }
     return new ServiceMetadataChange.Migrated(version);
+  }
+
+  /** Returns a cursor after a position. Throws if this code does not have the migration that stored the position. */
+  private MigrationCursor<S, E> open(StateStore store, int version, Optional<BackgroundProgress.Migration> running) {
+    Definition<S, E> migration = service.migrations().get(version);
+    CollectionTraversal elements = migration == null ? null : migration.traverse(store, service);
+    if (migration == null || elements == null || running.filter(begun -> !begun.source().equals(elements.path())
+      || begun.backfill().isPresent() != migration.isBackfill).isPresent()) {
+      String kind = running.orElseThrow().backfill().isPresent() ? "backfill" : "migration";
+      throw new UnstorableException("a " + kind + " of '" + running.orElseThrow().source() + "' is in progress, but"
+        + " this code has no such " + kind + ": deploy a version that finishes it");
+    }
+    return new MigrationCursor<>(store, migration, elements, running);
+  }
+
+  /** Ends a backfill whose map this code has removed, as soon as no rollback can bring that map back. */
+  private ServiceMetadataChange abandonBackfill(ServiceMetadata metadata) {
+    if (metadata.version() < service.version()) {
+      throw new RetryLater(OverloadCause.UPGRADE, "this code has removed its map, and not all members are upgraded");
+    }
+    return new ServiceMetadataChange.Migrated(current(metadata));
+  }
+
+  /** From now on, each step of a backfill is checked with {@link #repeat}. */
+  void repeatBackfillSteps() {
+    repeatsBackfillSteps = true;
+  }
+
+  boolean repeatsBackfillSteps() {
+    return repeatsBackfillSteps;
+  }
+
+  /**
+   * Passes the entries that a step of a backfill has visited to the function again, within a handler.
+   *
+   * @param before the position before that step
+   * @param after the position after that step; empty if the backfill has ended
+   */
+  void repeat(StateStore store, int version, Optional<BackgroundProgress.Migration> before,
+              Optional<BackgroundProgress.Migration> after, Step<E> step) {
+    if (before.filter(begun -> !store.locks().exists(begun.source())).isEmpty()) {
+      MigrationCursor<S, E> cursor = open(store, version, before);
+      after.ifPresent(cursor::endAt);
+      while (cursor.hasNext()) {
+        cursor.visitNext(service.cast(store.state()), step);
+      }
+    }
   }
 
   void succeeded(int writtenBytes, int maxBytes) {
@@ -198,19 +318,38 @@ final class StateMigrationRunner<S, E> {
     return shrinks;
   }
 
-  /**
-   * Records a failed step. Only the library's own exception messages are kept, because any other message may contain
-   * application data.
-   */
-  void failed(ServiceMetadata metadata, Throwable cause) {
-    String why = cause instanceof EntryTooLargeException ? "the writes for one element are too large for the option"
-      + " maxCommandBytes: visit the collection within that element part by part, by passing a function for the parts"
-      + " to Service.migration, or raise the option on all servers"
-      : cause instanceof UnstorableException || cause instanceof StatementLimitError || cause instanceof RetryLater
-        ? String.valueOf(cause.getMessage()) : cause.getClass().getName();
+  /** Records that a step of a backfill has to wait. */
+  void paused(ServiceMetadata metadata, RetryLater later) {
+    failure = Optional.of(new Failure(metadata.positions().running(), current(metadata), later.why(),
+      metadata.time() + PAUSE_MILLIS, true));
+  }
+
+  /** Records a failed step, after it was rolled back. */
+  void failed(StateStore store, ServiceMetadata metadata, Throwable cause) {
+    Optional<BackgroundProgress.Migration> running = metadata.positions().running();
+    int version = current(metadata);
+    boolean isBackfill = isBackfill(metadata);
+    // a command can correct the entry at which a backfill fails, so the operator needs its key
+    String entry = isBackfill && stepElements == 1 ? ExceptionSafeCalls.value(() ->
+      "at the entry " + AbstractServiceStateMachine.shown(open(store, version, running).nextKey()) + ": ", "") : "";
     // do not retry after a timeout, because each run of an endless loop would cause an election
     boolean retries = !(cause instanceof StatementLimitError stop && stop.isTimeout());
-    failure = Optional.of(new Failure(metadata.positions().running(), current(metadata), why,
-      retries ? metadata.time() + RETRY_DELAY_MILLIS : Long.MAX_VALUE));
+    failure = Optional.of(new Failure(running, version, entry + describe(cause, isBackfill),
+      retries ? metadata.time() + RETRY_DELAY_MILLIS : Long.MAX_VALUE, false));
+  }
+
+  /** Only the library's own exception messages are kept, because any other message may contain application data. */
+  private static String describe(Throwable cause, boolean isBackfill) {
+    if (cause instanceof EntryTooLargeException) {
+      return "the writes for one element are too large for the option maxCommandBytes: " + (isBackfill
+        ? "let the function skip such an entry, and convert it with several commands"
+        : "visit the collection within that element part by part, by passing a function for the parts to"
+          + " Service.migration") + ", or raise the option on all servers";
+    } else if (cause instanceof CommandFailedException refusal && refusal.code().startsWith(Index.DUPLICATE)) {
+      return "another entry has the same key in the unique index '"
+        + AbstractServiceStateMachine.shown(refusal.code().substring(Index.DUPLICATE.length())) + "'";
+    }
+    return cause instanceof UnstorableException || cause instanceof StatementLimitError || cause instanceof RetryLater
+      ? String.valueOf(cause.getMessage()) : cause.getClass().getName();
   }
 }

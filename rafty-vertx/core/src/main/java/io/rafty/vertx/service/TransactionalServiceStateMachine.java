@@ -5,7 +5,6 @@ import io.rafty.vertx.Codec;
 import io.rafty.vertx.OverloadCause;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.safecalls.ExceptionSafeCalls;
-import io.rafty.vertx.service.json.Schema;
 import io.rafty.vertx.service.json.SnapshotLayout;
 import io.rafty.vertx.service.json.TypeSerializer;
 import io.rafty.vertx.service.loop.HandlerLimits;
@@ -65,7 +64,7 @@ final class TransactionalServiceStateMachine<S, E> extends AbstractServiceStateM
     this.migrations = new StateMigrationRunner<>(service);
     this.handlers = new HandlerRunner(service);
     this.schemaCheck = new SchemaCheck(service);
-    this.schemaStatus = schemaCheck.compare(Optional.empty());
+    this.schemaStatus = schemaCheck.compare(metadata);
     this.pendingWork = new PendingWorkCheck(service, metadata, consumers);
     StateStore store = service.newStore();
     this.uncommitted = new UncommittedState(store, metadata, service.keptBytes());
@@ -298,8 +297,8 @@ final class TransactionalServiceStateMachine<S, E> extends AbstractServiceStateM
   @Override
   public void applyUpgradeRecord(JsonObject schema) {
     if (schemaStatus.conflict().isEmpty()) {
-      metadata.schema(Schema.fromJson(schema.encode()));
-      schemaStatus = schemaCheck.compare(metadata.schema());
+      SchemaCheck.record(schema, metadata);
+      schemaStatus = schemaCheck.compare(metadata);
     }
   }
 
@@ -341,8 +340,9 @@ final class TransactionalServiceStateMachine<S, E> extends AbstractServiceStateM
   }
 
   @Override
-  public void detectChangedCopies() {
+  public void detectLikelyMistakes() {
     detectsChangedCopies = true;
+    migrations.repeatBackfillSteps();
     uncommitted.committedState().detectChangedCopies();
   }
 
@@ -397,7 +397,7 @@ final class TransactionalServiceStateMachine<S, E> extends AbstractServiceStateM
       if (read.format() == SnapshotLayout.REPLAYING.format() && !mayConvert) {
         throw new WrongStateMachineKindException(service.name(), true);
       }
-      schemaCheck.compare(read.schema()).conflict().ifPresent(conflict -> {
+      schemaCheck.compare(read).conflict().ifPresent(conflict -> {
         throw conflict;
       });
       ServiceStateSnapshot.read(in, read, next);
@@ -405,7 +405,7 @@ final class TransactionalServiceStateMachine<S, E> extends AbstractServiceStateM
     }).map(read -> {
       replaceState(next, (ServiceMetadata) read);
       converted = metadata.format() == SnapshotLayout.REPLAYING.format();
-      schemaStatus = schemaCheck.compare(metadata.schema());
+      schemaStatus = schemaCheck.compare(metadata);
       restoring = false;
       return true;
     }).<Void>mapEmpty().recover(failure -> {

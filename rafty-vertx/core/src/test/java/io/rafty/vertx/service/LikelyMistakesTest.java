@@ -73,7 +73,7 @@ class LikelyMistakesTest {
   void aChangedCopyIsFoundOnlyIfThatIsAskedFor() {
     Consumer<Blog> lost = state -> state.json.computeIfAbsent("a", key -> new JsonObject()).put("theme", "dark");
     assertSilent(lost);
-    blog.leader.machine.detectChangedCopies();
+    blog.leader.machine.detectLikelyMistakes();
     assertWarns(lost, "JsonObject", "Blog.json");
     assertWarns(state -> state.json.computeIfAbsent("b", key -> new JsonObject()).put("size", 1), "Blog.json");
     blog.run(state -> state.profiles.put("a", new Profile(Optional.of(new JsonObject()))));
@@ -82,7 +82,7 @@ class LikelyMistakesTest {
 
   @Test
   void aCopyThatIsPutBackAnywhereIsNotLost() {
-    blog.leader.machine.detectChangedCopies();
+    blog.leader.machine.detectLikelyMistakes();
     blog.run(state -> state.json.put("a", new JsonObject()));
     assertSilent(state -> state.json.put("a", state.json.get("a").put("name", "Zoë \"日本\" 📚")));
     assertSilent(state -> state.json.put("b", JsonObject.of("inner", state.json.get("a").put("b", 2))));
@@ -92,7 +92,7 @@ class LikelyMistakesTest {
 
   @Test
   void aValueThatHasLeftTheStateMayBeChanged() {
-    blog.leader.machine.detectChangedCopies();
+    blog.leader.machine.detectLikelyMistakes();
     blog.run(state -> {
       List.of("a", "b", "c").forEach(key -> state.json.put(key, new JsonObject()));
       state.jobs.add(new JsonObject());

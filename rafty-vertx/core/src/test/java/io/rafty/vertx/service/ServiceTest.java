@@ -136,7 +136,7 @@ class ServiceTest {
 
   @Test
   void aSnapshotOfANewerFormatIsRefused() {
-    Buffer newer = Buffer.buffer(SNAPSHOT.replace("\"format\":1", "\"format\":4"));
+    Buffer newer = Buffer.buffer(SNAPSHOT.replace("\"format\":1", "\"format\":5"));
     assertTrue(machine.restore(3, ChunkSource.of(newer)).cause().getMessage().contains("upgrade"));
   }
 

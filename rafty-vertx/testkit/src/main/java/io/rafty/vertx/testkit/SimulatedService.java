@@ -57,7 +57,7 @@ final class SimulatedService extends SimulatedStateMachine implements Transactio
   public void attach() {
     run("attach()", TransactionalMachine::attach);
     if (simulation.host().options().isReportLikelyMistakes()) {
-      detectChangedCopies();
+      detectLikelyMistakes();
     }
   }
 
@@ -184,8 +184,8 @@ final class SimulatedService extends SimulatedStateMachine implements Transactio
   }
 
   @Override
-  public void detectChangedCopies() {
-    run("detectChangedCopies()", TransactionalMachine::detectChangedCopies);
+  public void detectLikelyMistakes() {
+    run("detectLikelyMistakes()", TransactionalMachine::detectLikelyMistakes);
   }
 
   @Override

@@ -14,10 +14,15 @@ public enum SnapshotLayout {
   REPLAYING(1),
   /** The first format of {@code Service.create}. */
   WITHOUT_POSITIONS(2, Part.NEXT_COLLECTION, Part.TIMERS, Part.EVENTS),
-  WITH_POSITIONS(3, Part.NEXT_COLLECTION, Part.TIMERS, Part.EVENTS, Part.POSITIONS);
+  WITH_POSITIONS(3, Part.NEXT_COLLECTION, Part.TIMERS, Part.EVENTS, Part.POSITIONS),
+  /**
+   * Written in place of {@link #WITH_POSITIONS} only while a backfill runs. Earlier releases would take its position
+   * for that of a migration with locks, so they must reject the snapshot.
+   */
+  WITH_BACKFILL(4, Part.NEXT_COLLECTION, Part.TIMERS, Part.EVENTS, Part.POSITIONS);
 
-  /** The format that {@code Service.create} writes. */
-  public static final SnapshotLayout NEWEST = WITH_POSITIONS;
+  /** The highest format that this release reads. */
+  public static final SnapshotLayout NEWEST = WITH_BACKFILL;
 
   /** A JSON value between the metadata and the state. */
   public enum Part {

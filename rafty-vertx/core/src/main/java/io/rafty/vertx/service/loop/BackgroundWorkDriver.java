@@ -21,7 +21,7 @@ import java.util.TreeMap;
  */
 final class BackgroundWorkDriver {
 
-  /** How often to check whether a failed migration may be retried. */
+  /** How often to check whether a failed or paused migration may be retried. */
   private static final long MIGRATION_POLL_MILLIS = 1000;
   /** Each new figure of a migration's progress is also logged. */
   private static final long PROGRESS_INTERVAL_MILLIS = 2000;
@@ -101,16 +101,12 @@ final class BackgroundWorkDriver {
   }
 
   private void report(Optional<PendingBackgroundWork.MigrationState> migration) {
-    String what = migration.map(state -> "the migration to version " + state.version()).orElse("");
-    Optional<String> failure = migration.flatMap(PendingBackgroundWork.MigrationState::failure);
-    report(HealthConditionKind.MIGRATING, name, migration.isEmpty() || failure.isPresent() ? ""
-      : what + " is running" + progress(migration.get()) + ", and requests for its collections are rejected until it"
-        + " ends");
-    report(HealthConditionKind.MIGRATION_FAILED, name,
-      failure.map(why -> "a step of " + what + " has failed, and was rolled"
-      + " back (" + why + "). Requests for its collections are rejected: deploy a corrected migration, which resumes at"
-      + " that step. The exception is in this server's log output").orElse(""));
-    if (failure.isPresent() && !pollPending) {
+    report(HealthConditionKind.MIGRATING, name,
+      migration.filter(state -> state.failure().isEmpty()).map(this::progress).orElse(""));
+    report(HealthConditionKind.MIGRATION_FAILED, name, migration.flatMap(MigrationMessages::failure).orElse(""));
+    boolean waits = migration.filter(state -> state.failure().isPresent()
+      || state.backfill().flatMap(PendingBackgroundWork.BackfillState::pause).isPresent()).isPresent();
+    if (waits && !pollPending) {
       pollPending = true;
       context.after(MIGRATION_POLL_MILLIS, () -> {
         pollPending = false;
@@ -123,7 +119,7 @@ final class BackgroundWorkDriver {
     if (migration.version() != progressVersion || context.now() - progressAt >= PROGRESS_INTERVAL_MILLIS) {
       progressVersion = migration.version();
       progressAt = context.now();
-      progress = migration.total() == 0 ? "" : " (" + migration.left() + " of " + migration.total() + " elements left)";
+      progress = MigrationMessages.progress(migration);
     }
     return progress;
   }

@@ -41,8 +41,20 @@ public record PendingBackgroundWork(List<ConsumerState> consumers, Optional<Migr
    *
    * @param failure why its last step on this server has failed; empty if it did not fail
    * @param left the number of elements of its source that are not migrated yet
-   * @param total the current size of its source; 0 if that is unknown
+   * @param total the current size of its source, or the size at the start of a backfill; 0 if that is unknown
+   * @param backfill empty for a migration with locks
    */
-  public record MigrationState(int version, Optional<String> failure, long left, long total) {
+  public record MigrationState(int version, Optional<String> failure, long left, long total,
+                               Optional<BackfillState> backfill) {
+  }
+
+  /**
+   * The details of a migration that is a backfill.
+   *
+   * @param pause why it cannot go on now, although it has not failed
+   * @param lockingVersion the version of the first later migration, whose locks last through the backfill; 0 if there
+   *     is none
+   */
+  public record BackfillState(Optional<String> pause, int lockingVersion) {
   }
 }

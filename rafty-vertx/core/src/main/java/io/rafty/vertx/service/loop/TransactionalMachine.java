@@ -35,9 +35,10 @@ public interface TransactionalMachine extends LeaderExecutedStateMachine, Measur
   List<String> warnings();
 
   /**
-   * Makes transactions warn about a mutable value that a handler changes without putting it back. This check is slow.
+   * Makes transactions warn about a mutable value that a handler changes without putting it back, and about a backfill
+   * that changes something when it visits an entry again. These checks are slow.
    */
-  void detectChangedCopies();
+  void detectLikelyMistakes();
 
   /** Returns the status of the overdue and postponed timers. */
   TimerStatus timerStatus(long clusterMillis);

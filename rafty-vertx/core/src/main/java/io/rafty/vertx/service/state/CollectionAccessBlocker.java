@@ -59,6 +59,11 @@ public final class CollectionAccessBlocker {
     return outermost().stream().filter(each -> each.collection == collection).map(Outermost::path).findFirst();
   }
 
+  /** True if the state has a top-level collection with that path. */
+  public boolean exists(String path) {
+    return outermost().stream().anyMatch(each -> each.path.equals(path));
+  }
+
   /** The paths of the collections that are new in a version. */
   public List<String> newIn(int version) {
     return outermost().stream().filter(each -> each.since == version).map(Outermost::path).toList();

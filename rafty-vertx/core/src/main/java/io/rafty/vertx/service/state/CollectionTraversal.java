@@ -43,6 +43,8 @@ public final class CollectionTraversal {
   private final Collection<?> elements;
   /** The key or index of the last element that was visited. */
   private @Nullable Object position;
+  /** The key at which a backfill ends; null for any other traversal. */
+  private @Nullable Object lastKey;
 
   private CollectionTraversal(StateStore store, Collection<?> elements) {
     this.store = store;
@@ -94,7 +96,7 @@ public final class CollectionTraversal {
   public String path() {
     return store.locks().pathOf(collection).orElseThrow(() -> new IllegalArgumentException("the source of a migration"
       + " must be a whole set, list or queue in a field of the state, or the keySet(), values() or entrySet() of a map"
-      + " there: filter the elements in its function"));
+      + " there, and a backfill needs such a whole map itself: filter the elements in its function"));
   }
 
   public int size() {
@@ -119,15 +121,52 @@ public final class CollectionTraversal {
   /** The position as JSON. An element must have been visited. */
   public String position() {
     Object last = Objects.requireNonNull(position);
-    return collection instanceof StoredMap ? store.elementCopies().json(collection.serializer, last).toString()
-      : last.toString();
+    return collection instanceof StoredMap ? encodeKey(last) : last.toString();
+  }
+
+  /** The key of the next entry of a map, as JSON. There must be such an entry. */
+  public String nextKey() {
+    return encodeKey(Objects.requireNonNull(following()));
+  }
+
+  private StoredMap map() {
+    return (StoredMap) Objects.requireNonNull(collection);
+  }
+
+  private String encodeKey(Object key) {
+    return store.elementCopies().json(map().serializer, key).toString();
+  }
+
+  private Object decodeKey(String json) {
+    return Objects.requireNonNull(
+      Json.decode(map().serializer.key(), Buffer.buffer(json), TypeSerializer.Rules.LENIENT));
+  }
+
+  /** Begins a backfill of a map that is not empty, and returns the key at which it ends, as JSON. */
+  public String beginBackfill() {
+    Object largest = map().entries().lastKey();
+    lastKey = largest;
+    return encodeKey(largest);
+  }
+
+  /**
+   * Continues a backfill after one key, up to and including another key. Neither key needs to exist any more. The keys
+   * may have gained a field meanwhile, which does not change their order. A backfill has a recorded schema, and that
+   * rejects code with any other change to the fields of a key.
+   */
+  public void resumeBackfill(String after, String last) {
+    position = decodeKey(after);
+    endAt(last);
+  }
+
+  /** Ends a backfill at a key, which is JSON. */
+  public void endAt(String last) {
+    lastKey = decodeKey(last);
   }
 
   /** Continues after a position. */
   public void resumeAfter(String json) {
-    position = collection instanceof StoredMap
-      ? Json.decode(collection.serializer.key(), Buffer.buffer(json), TypeSerializer.Rules.LENIENT)
-        : Integer.valueOf(json);
+    position = collection instanceof StoredMap ? decodeKey(json) : Integer.valueOf(json);
     if (!position().equals(json)) {
       throw new UnstorableException("the fields of the keys of " + field() + " have changed, and with them the order of"
         + " its elements: deploy a version with the old keys until the migration has ended");
@@ -140,8 +179,9 @@ public final class CollectionTraversal {
 
   private @Nullable Object following() {
     if (collection instanceof StoredMap map) {
-      return position != null ? map.entries().higherKey(position) : map.entries().isEmpty() ? null
+      Object key = position != null ? map.entries().higherKey(position) : map.entries().isEmpty() ? null
         : map.entries().firstKey();
+      return key == null || lastKey == null || map.serializer.order().compare(key, lastKey) <= 0 ? key : null;
     }
     int next = position == null ? 0 : (Integer) position + 1;
     return next < elements.size() ? next : null;
@@ -158,11 +198,24 @@ public final class CollectionTraversal {
     int mark = store.mark();
     action.accept(source.elementAt.apply(current));
     for (CollectionChange write : store.writesSince(mark)) {
-      if (write.target() == collection && !changesOnly(write, current)) {
+      boolean changesOther = write.target() == collection && !changesOnly(write, current);
+      if (lastKey != null && (changesOther || isWithinOtherEntry(write.target(), current))) {
+        throw new UnstorableException("in " + field() + ", a backfill may only change, replace or remove the current"
+          + " entry: change other entries with commands, or when the backfill visits them");
+      } else if (changesOther) {
         throw new UnstorableException("a migration may only replace the current element of " + field() + ", or remove"
           + " it from a map or set: put other elements into a new collection");
       }
     }
+  }
+
+  private boolean isWithinOtherEntry(StoredCollection nested, Object current) {
+    for (StoredCollection each = nested; each.owner != null; each = each.owner) {
+      if (each.owner == collection) {
+        return !map().isSameSlot(Objects.requireNonNull(each.slot), current);
+      }
+    }
+    return false;
   }
 
   /** Throws if the collection itself has been written since a mark, while the parts of an element were visited. */

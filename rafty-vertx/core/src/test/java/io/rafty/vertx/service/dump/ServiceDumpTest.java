@@ -28,7 +28,7 @@ class ServiceDumpTest {
 
   private static String head(int format, String schema) {
     return "{'changeHash':0,'format':" + format + ",'lastChange':0,'lastId':0" + schema + "} "
-      + (format == 1 ? "" : "9 [0] [0] ") + (format == 3 ? "{} " : "");
+      + (format == 1 ? "" : "9 [0] [0] ") + (format >= 3 ? "{} " : "");
   }
 
   private static InputStream bytes(String text) {
@@ -46,7 +46,7 @@ class ServiceDumpTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {2, 3})
+  @ValueSource(ints = {2, 3, 4})
   void withoutASchemaCollectionsAreRaw(int format) throws IOException {
     String snapshot = head(format, "") + "{'a':[1,'k',{'b':[2,7]}],'c':[3]}";
     assertTrue(ServiceDump.open(bytes(snapshot)).isRaw());
@@ -82,7 +82,7 @@ class ServiceDumpTest {
     for (String other : List.of("", "[]", "{'format':1}", "{'a", "\0\1")) {
       assertEquals(DumpException.Kind.NOT_A_SERVICE, failure(other, ""));
     }
-    for (String broken : List.of(head(4, "") + "{}", head(3, ""), head(3, SCHEMA) + "{'all':[1,{")) {
+    for (String broken : List.of(head(5, "") + "{}", head(3, ""), head(3, SCHEMA) + "{'all':[1,{")) {
       assertEquals(DumpException.Kind.UNREADABLE, failure(broken, ""));
     }
   }

@@ -1,0 +1,45 @@
+package io.rafty.vertx.service.loop;
+
+import io.rafty.vertx.service.loop.PendingBackgroundWork.BackfillState;
+import io.rafty.vertx.service.loop.PendingBackgroundWork.MigrationState;
+import java.util.Optional;
+
+/** Describes a migration or backfill for the conditions of the leader. */
+final class MigrationMessages {
+
+  private MigrationMessages() {
+  }
+
+  /** Describes a migration that has not failed. */
+  static String progress(MigrationState migration) {
+    String left = migration.left() + " of " + migration.total();
+    if (migration.backfill().isEmpty()) {
+      return name(migration) + " is running" + (migration.total() == 0 ? "" : " (" + left + " elements left)")
+        + ", and requests for its collections are rejected until it ends";
+    }
+    BackfillState backfill = migration.backfill().get();
+    return name(migration) + (backfill.pause().isPresent() ? " is waiting" : " is running")
+      + (migration.total() == 0 ? "" : " (about " + left + " entries left)")
+      + backfill.pause().map(why -> ", because " + why).orElse("") + laterLocks(backfill);
+  }
+
+  /** Describes the failure of a migration; empty if it has not failed. */
+  static Optional<String> failure(MigrationState migration) {
+    String advice = migration.backfill()
+      .map(backfill -> "Correct the data with a command, or deploy a corrected backfill, which resumes at that step"
+        + laterLocks(backfill))
+      .orElse("Requests for its collections are rejected: deploy a corrected migration, which resumes at that step");
+    return migration.failure().map(why -> "a step of " + name(migration) + " has failed, and was rolled back (" + why
+      + "). " + advice + ". The exception is in this server's log output");
+  }
+
+  private static String name(MigrationState migration) {
+    return (migration.backfill().isPresent() ? "the backfill" : "the migration") + " to version " + migration.version();
+  }
+
+  private static String laterLocks(BackfillState backfill) {
+    return backfill.lockingVersion() == 0 ? "" : ". The migration to version " + backfill.lockingVersion()
+      + " waits for the backfill, and requests for the collections of that migration are rejected until both have"
+      + " ended";
+  }
+}
