@@ -1,0 +1,60 @@
+package io.rafty.vertx.examples.recipes;
+
+import io.rafty.vertx.CommandFailedException;
+import io.rafty.vertx.service.Command;
+import io.rafty.vertx.service.Query;
+import io.rafty.vertx.service.Service;
+import io.rafty.vertx.service.ServiceNode;
+import io.vertx.core.json.JsonObject;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/** Imports a file of any size into a service, and resumes after any failure without losing or repeating a line. */
+final class BulkImport {
+
+  // tag::import[]
+  record User(String email, String name) { }
+
+  record Db(Map<Long, User> users, Map<String, Long> importedLines) { }
+
+  record Import(String name, long firstLine, List<User> users) implements Command<Long> { }
+
+  record ImportedLines(String name) implements Query<Long> { }
+
+  static final int BATCH_SIZE = 1000;
+
+  static final Service<Db, Void> USERS = Service.create("users", Db.class)
+    .query(ImportedLines.class, (db, lines, now) -> db.importedLines().getOrDefault(lines.name(), 0L))
+    .command(Import.class, (db, batch, step) -> {
+      if (batch.firstLine() != db.importedLines().getOrDefault(batch.name(), 0L)) {
+        throw new CommandFailedException(409, "IMPORT_MOVED", "this import is at another line: run it again");
+      }
+      batch.users().forEach(user -> db.users().put(step.newId(), user));
+      return db.importedLines().merge(batch.name(), (long) batch.users().size(), Long::sum);
+    });
+
+  /** Imports a file with one JSON object on each line. It blocks, so call it on your own thread, such as main. */
+  static void importFile(ServiceNode<Void> users, String name, Path file) throws IOException {
+    long done = users.read(new ImportedLines(name)).await();
+    try (Stream<String> lines = Files.lines(file)) {
+      for (Iterator<String> rest = lines.skip(done).iterator(); rest.hasNext(); ) {
+        List<User> batch = new ArrayList<>();
+        while (batch.size() < BATCH_SIZE && rest.hasNext()) {
+          JsonObject line = new JsonObject(rest.next());
+          batch.add(new User(line.getString("email"), line.getString("name")));
+        }
+        done = users.request(new Import(name, done, batch)).await();
+      }
+    }
+  }
+  // end::import[]
+
+  private BulkImport() {
+  }
+}
