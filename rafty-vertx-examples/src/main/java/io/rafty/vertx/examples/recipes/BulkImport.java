@@ -1,6 +1,8 @@
 package io.rafty.vertx.examples.recipes;
 
 import io.rafty.vertx.CommandFailedException;
+import io.rafty.vertx.RejectedException;
+import io.rafty.vertx.UnknownOutcomeException;
 import io.rafty.vertx.service.Command;
 import io.rafty.vertx.service.Query;
 import io.rafty.vertx.service.Service;
@@ -28,11 +30,15 @@ final class BulkImport {
   record ImportedLines(String name) implements Query<Long> { }
 
   static final int BATCH_SIZE = 1000;
+  static final int MAX_RETRIES = 30;
 
   static final Service<Db, Void> USERS = Service.create("users", Db.class)
     .query(ImportedLines.class, (db, lines, now) -> db.importedLines().getOrDefault(lines.name(), 0L))
     .command(Import.class, (db, batch, step) -> {
-      if (batch.firstLine() != db.importedLines().getOrDefault(batch.name(), 0L)) {
+      long done = db.importedLines().getOrDefault(batch.name(), 0L);
+      if (done == batch.firstLine() + batch.users().size()) {
+        return done; // an earlier attempt has stored this batch
+      } else if (done != batch.firstLine()) {
         throw new CommandFailedException(409, "IMPORT_MOVED", "this import is at another line: run it again");
       }
       batch.users().forEach(user -> db.users().put(step.newId(), user));
@@ -40,7 +46,7 @@ final class BulkImport {
     });
 
   /** Imports a file with one JSON object on each line. It blocks, so call it on your own thread, such as main. */
-  static void importFile(ServiceNode<Void> users, String name, Path file) throws IOException {
+  static void importFile(ServiceNode<Void> users, String name, Path file) throws IOException, InterruptedException {
     long done = users.read(new ImportedLines(name)).await();
     try (Stream<String> lines = Files.lines(file)) {
       for (Iterator<String> rest = lines.skip(done).iterator(); rest.hasNext(); ) {
@@ -49,7 +55,21 @@ final class BulkImport {
           JsonObject line = new JsonObject(rest.next());
           batch.add(new User(line.getString("email"), line.getString("name")));
         }
-        done = users.request(new Import(name, done, batch)).await();
+        done = send(users, new Import(name, done, batch));
+      }
+    }
+  }
+
+  static long send(ServiceNode<Void> users, Import batch) throws InterruptedException {
+    for (int retries = 0; ; retries++) {
+      try {
+        return users.request(batch).await();
+      } catch (RejectedException | UnknownOutcomeException e) {
+        if (retries == MAX_RETRIES || (e instanceof RejectedException rejected
+          && rejected.reason() == RejectedException.Reason.TOO_LARGE)) {
+          throw e;
+        }
+        Thread.sleep(100L * retries);
       }
     }
   }

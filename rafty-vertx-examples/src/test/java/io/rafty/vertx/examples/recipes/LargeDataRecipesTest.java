@@ -4,6 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.rafty.vertx.CommandFailedException;
+import io.rafty.vertx.OverloadCause;
+import io.rafty.vertx.RejectedException;
+import io.rafty.vertx.ReplicatedMachine;
+import io.rafty.vertx.UnknownOutcomeException;
 import io.rafty.vertx.examples.recipes.BulkImport.Db;
 import io.rafty.vertx.examples.recipes.BulkImport.ImportedLines;
 import io.rafty.vertx.examples.recipes.BulkImport.User;
@@ -13,14 +17,17 @@ import io.rafty.vertx.service.Query;
 import io.rafty.vertx.service.Service;
 import io.rafty.vertx.service.ServiceNode;
 import io.rafty.vertx.testkit.TestCluster;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonObject;
-import java.io.IOException;
+import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -77,11 +84,43 @@ class LargeDataRecipesTest {
     }
   }
 
+  private static List<User> users(int count) {
+    return IntStream.range(0, count).mapToObj(n -> new User(n + "@example.org", "User " + n)).toList();
+  }
+
+  private static List<String> lines(List<User> users) {
+    return users.stream().map(user -> JsonObject.of("email", user.email(), "name", user.name()).encode()).toList();
+  }
+
+  /** Rejects the first command, and loses the result of the third command. */
+  private static ReplicatedMachine unreliable(ReplicatedMachine node) {
+    AtomicInteger commands = new AtomicInteger();
+    return (ReplicatedMachine) Proxy.newProxyInstance(ReplicatedMachine.class.getClassLoader(),
+      new Class<?>[] {ReplicatedMachine.class}, (proxy, method, arguments) ->
+        switch (method.getName().equals("request") ? commands.incrementAndGet() : 0) {
+          case 1 -> Future.failedFuture(RejectedException.overloaded(OverloadCause.LOAD, "too many requests"));
+          case 3 -> {
+            node.request((Buffer) arguments[0]).await();
+            yield Future.failedFuture(new UnknownOutcomeException("the leader has changed"));
+          }
+          default -> method.invoke(node, arguments);
+        });
+  }
+
   @Test
-  void anImportResumesOnAnotherServerAndStoresEachLineOnce(@TempDir Path folder) throws IOException {
-    List<User> expected = IntStream.range(0, 3500).mapToObj(n -> new User(n + "@example.org", "User " + n)).toList();
-    List<String> lines = expected.stream()
-      .map(user -> JsonObject.of("email", user.email(), "name", user.name()).encode()).toList();
+  void anImportOutlastsAnOverloadAndALostResult(@TempDir Path folder) throws Exception {
+    List<User> expected = users(2500);
+    Path file = Files.write(folder.resolve("users.jsonl"), lines(expected));
+    try (TestCluster cluster = TestCluster.create(1, server -> USERS.newMachine())) {
+      BulkImport.importFile(USERS.on(unreliable(cluster.node("s1"))), "old", file);
+      assertEquals(expected, USERS.on(cluster.node("s1")).read(new AllUsers()).await());
+    }
+  }
+
+  @Test
+  void anImportResumesOnAnotherServerAndStoresEachLineOnce(@TempDir Path folder) throws Exception {
+    List<User> expected = users(3500);
+    List<String> lines = lines(expected);
     List<String> broken = new ArrayList<>(lines);
     broken.set(2500, "{");
     Path file = Files.write(folder.resolve("users.jsonl"), broken);
