@@ -1,15 +1,22 @@
 package io.rafty.vertx.verticle;
 
+import static io.rafty.vertx.Waiting.answer;
 import static io.rafty.vertx.Waiting.await;
+import static io.rafty.vertx.Waiting.until;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.service.Cell;
 import io.rafty.vertx.service.Command;
+import io.rafty.vertx.service.Query;
 import io.rafty.vertx.service.Service;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,8 +39,7 @@ class ServiceGroupsTest {
     Map<String, Long> amounts = Map.of("ones", 1L, "tens", 10L);
     try (GroupServers servers = new GroupServers(folder)) {
       for (long start = 1; start <= 2; start++) {
-        List<String> deployments = amounts.keySet().stream().flatMap(group -> servers.servers.stream()
-          .map(server -> await(servers.vertx.deployVerticle(server.verticle(group, COUNTER.newMachine()))))).toList();
+        List<String> deployments = deploy(servers, amounts.keySet(), COUNTER);
         for (String group : amounts.keySet()) {
           servers.awaitLeader(group);
           RaftNode node = servers.node(0, group).orElseThrow();
@@ -43,5 +49,53 @@ class ServiceGroupsTest {
         deployments.forEach(id -> await(servers.vertx.undeploy(id)));
       }
     }
+  }
+
+  record Prices(Map<Integer, Integer> cents) {
+  }
+
+  record Fill(int entries) implements Command<Void> {
+  }
+
+  record BackfilledSum() implements Query<Optional<Integer>> {
+  }
+
+  private static final Service<Prices, Void> PRICES = Service.create("prices", Prices.class)
+    .command(Fill.class, (prices, fill, step) -> {
+      IntStream.range(0, fill.entries).forEach(key -> prices.cents.put(key, 0));
+      return null;
+    });
+  /** The function counts the visits of each entry. */
+  private static final Service<Prices, Void> RAISED = PRICES
+    .backfill(1, Prices::cents, (prices, entry, step) -> entry.setValue(entry.getValue() + 1))
+    .query(BackfilledSum.class, (prices, sum, now) -> Service.isBackfilled(prices.cents, 1)
+      ? prices.cents.values().stream().reduce(Integer::sum) : Optional.empty());
+
+  @Test
+  @Tag("full")
+  void eachGroupRunsItsOwnBackfill(@TempDir Path folder) {
+    Map<String, Integer> sizes = Map.of("small", 10, "large", 3000);
+    try (GroupServers servers = new GroupServers(folder)) {
+      List<String> deployments = deploy(servers, sizes.keySet(), PRICES);
+      sizes.forEach((group, size) -> {
+        servers.awaitLeader(group);
+        answer(() -> PRICES.on(servers.node(0, group).orElseThrow()).request(new Fill(size)));
+      });
+      deployments.forEach(id -> await(servers.vertx.undeploy(id)));
+
+      deploy(servers, sizes.keySet(), RAISED);
+      sizes.forEach((group, size) -> {
+        servers.awaitLeader(group);
+        Supplier<Optional<Integer>> sum =
+          () -> answer(() -> RAISED.on(servers.node(0, group).orElseThrow()).read(new BackfilledSum()));
+        until("the backfill of " + group + " has ended", () -> sum.get().isPresent());
+        assertEquals(Optional.of(size), sum.get());
+      });
+    }
+  }
+
+  private static List<String> deploy(GroupServers servers, Set<String> groups, Service<?, ?> service) {
+    return groups.stream().flatMap(group -> servers.servers.stream()
+      .map(server -> await(servers.vertx.deployVerticle(server.verticle(group, service.newMachine()))))).toList();
   }
 }
