@@ -40,10 +40,10 @@ class BackfillExampleTest {
 
   record Db(Map<Long, User> users) { }
 
-  static final Index<Db, String, Long, User> BY_DOMAIN = Index.onOptional("domain", Db::users, User::domain);
-
   // tag::backfill[]
   record User(String email, @Since(1) Optional<String> domain) { }
+
+  static final Index<Db, String, Long, User> BY_DOMAIN = Index.onOptional("domain", Db::users, User::domain);
 
   static final Service<Db, Void> USERS = Service.create("users", Db.class)
     .backfill(1, Db::users, (db, entry, step) -> {
@@ -59,11 +59,11 @@ class BackfillExampleTest {
     .query(Count.class, (db, count, now) -> Service.isBackfilled(db.users(), 1)
       ? BY_DOMAIN.find(db, count.domain()).count()
       : db.users().values().stream().filter(user -> user.email().endsWith("@" + count.domain())).count());
-  // end::backfill[]
 
   static User withDomain(String email) {
     return new User(email, Optional.of(email.substring(email.indexOf('@') + 1)));
   }
+  // end::backfill[]
 
   @Test
   void theQueryIsRightBeforeAndAfterTheBackfill() {

@@ -23,9 +23,11 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -290,12 +292,15 @@ final class LeaderCommandExecutor<S, E> {
       guarded(Use.COMMAND, () -> admission.watch(transaction, command, () -> service.apply(state, command, step))));
     boolean mustDelete = admission.checkOrder(transaction, command);
     admission.checkBacklog(transaction, command);
-    return keep(transaction, name, byTimer ? NO_RESULT : result, maxBytes, Use.ENCODING, () -> {
+    Map<Integer, Consumer<Step<E>>> visits =
+      migrations.checksBackfills() ? migrations.visitsOfWrittenEntries(store, metadata, transaction.mark()) : Map.of();
+    CommandHandlerOutcome kept = keep(transaction, name, byTimer ? NO_RESULT : result, maxBytes, Use.ENCODING, () -> {
       if (mustDelete) {
         admission.requireDeletion(transaction);
       }
       checkQuotaAndIndexes(transaction, name, request, byTimer || consumers.needs(command));
     });
+    return visits.isEmpty() ? kept : checkWrittenEntries(kept, name, visits);
   }
 
   private void checkQuotaAndIndexes(Transaction transaction, String name, Supplier<Buffer> request,
@@ -418,7 +423,7 @@ final class LeaderCommandExecutor<S, E> {
       }
       migrating = true;
       migrations.succeeded(outcome.writes().length, maxBytes);
-      return isBackfill && migrations.repeatsBackfillSteps() ? checkSecondCall(outcome, name, version, before)
+      return isBackfill && migrations.checksBackfills() ? checkSecondCall(outcome, name, version, before)
         : outcome;
     }
     return new CommandHandlerOutcome(NO_RESULT, Optional.empty(), keepEffects(begin(null), progress), bug);
@@ -482,37 +487,55 @@ final class LeaderCommandExecutor<S, E> {
     }
   }
 
-  /**
-   * Repeats the step of a backfill that was just kept, and rolls the repetition back. Adds a warning to the step's
-   * outcome if the function has not left the filled entries alone.
-   */
+  // The test kit's checks of a backfill
+
+  /** Adds a warning to the outcome of a step that was just kept, if the function does not leave its entries alone. */
   private CommandHandlerOutcome checkSecondCall(CommandHandlerOutcome outcome, String name, int version,
                                                 Optional<BackgroundProgress.Migration> before) {
-    Transaction second = begin(null);
-    Supplier<Optional<String>> mistake;
+    return withWarnings(outcome,
+      findChange(step -> migrations.repeat(store, version, before, metadata.positions().running(), step)).stream()
+        .map(what -> name + " " + what + " when it visits an entry a second time. It also visits entries that commands"
+          + " have filled: let its function return at once if the entry has the new value"));
+  }
+
+  /** Adds a warning to the outcome of a command that was just kept, if it has left an entry without the new value. */
+  private CommandHandlerOutcome checkWrittenEntries(CommandHandlerOutcome outcome, String command,
+                                                    Map<Integer, Consumer<Step<E>>> visits) {
+    return withWarnings(outcome, visits.entrySet().stream().flatMap(visit -> findChange(visit.getValue()).stream()
+      .map(what -> "the handler of " + command + " has written an entry that the backfill to version " + visit.getKey()
+        + " does not treat as filled: its function " + what + ". The backfill will not visit that entry, so let the"
+        + " handler write the new value")));
+  }
+
+  private static CommandHandlerOutcome withWarnings(CommandHandlerOutcome outcome, Stream<String> mistakes) {
+    return CommandHandlerOutcome.succeeded(outcome.result(), outcome.writes(), Stream.concat(
+      outcome.warnings().stream(), mistakes.map(text -> new CommandHandlerOutcome.Warning(text, false))).toList());
+  }
+
+  /** Runs a handler, and rolls it back. Returns what it has done, unless that would have made no difference. */
+  private Optional<String> findChange(Consumer<Step<E>> handler) {
+    Transaction trial = begin(null);
+    ChangedContent written;
     try {
-      handle(second, name, Buffer::buffer, true, step -> {
-        migrations.repeat(store, version, before, metadata.positions().running(), step);
+      handle(trial, "the check of a backfill", Buffer::buffer, true, step -> {
+        handler.accept(step);
         return true;
       });
+      if (!trial.effects().stream().allMatch(ServiceMetadataChange.Cancel.class::isInstance)) {
+        return Optional.of("emits an event or schedules a command");
+      }
       // the decoded writes have the same form as the stored values with which they are compared
-      byte[] writes = encode(second, List.of(), Integer.MAX_VALUE);
-      if (store.mark() > second.mark()) {
-        store.beginDecoding(second.mark());
+      byte[] writes = encode(trial, List.of(), Integer.MAX_VALUE);
+      if (store.mark() > trial.mark()) {
+        store.beginDecoding(trial.mark());
         EncodedWrites.apply(writes, store, metadata);
       }
-      ChangedContent written = ChangedContent.since(store, second.mark());
-      boolean hasEffect = !second.effects().stream().allMatch(ServiceMetadataChange.Cancel.class::isInstance);
-      mistake = () -> hasEffect ? Optional.of("emits an event or schedules a command")
-        : written.findDifference().map(field -> "changes " + field);
+      written = ChangedContent.since(store, trial.mark());
     } catch (Throwable thrown) {
-      mistake = () -> Optional.of("throws " + thrown.getClass().getName());
+      return Optional.of("throws " + thrown.getClass().getName());
     } finally {
-      abort(second);
+      abort(trial);
     }
-    return CommandHandlerOutcome.succeeded(NO_RESULT, outcome.writes(), Stream.concat(outcome.warnings().stream(),
-      mistake.get().stream().map(what -> new CommandHandlerOutcome.Warning(name + " " + what + " when it visits an"
-        + " entry a second time. It also visits entries that commands have filled: let its function return at once if"
-        + " the entry has the new value", false))).toList());
+    return written.findDifference().map(field -> "changes " + field);
   }
 }

@@ -16,7 +16,7 @@ import java.util.UUID;
  * Compares the types of a service's code with the schemas that the log and the snapshots have recorded.
  *
  * <p>The versions of the code's backfills are recorded with its schema, and are part of the schema's id. A backfill is
- * therefore recorded only once all members have it, even if they have reached its version earlier.
+ * therefore recorded only once all members have it.
  */
 final class SchemaCheck {
 

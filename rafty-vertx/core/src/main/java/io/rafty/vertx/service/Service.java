@@ -348,10 +348,11 @@ public final class Service<S, E> {
    * backfill is a {@linkplain #migration(int, Function, Migrator) migration} of a map that locks nothing. Commands and
    * queries go on, and see entries with and without the new value until {@link #isBackfilled} returns true.
    *
-   * <p>It begins when all members have it in their code, and ends at the largest key that the map had then. Each entry
-   * that exists throughout is visited exactly once, in its current form. An entry that is written meanwhile may or may
-   * not be visited afterwards, so handlers must write the new value, and the function must leave filled entries alone.
-   * Do not change the {@code compareTo} method of the keys until the backfill has ended.
+   * <p>The deployment that adds it must raise the version of the service. It begins when that version is reached, and
+   * ends at the largest key that the map had then. Each entry that exists throughout is visited exactly once, in its
+   * current form. An entry that is written meanwhile may or may not be visited afterwards, so handlers must write the
+   * new value, and the function must leave filled entries alone. Do not change the {@code compareTo} method or the
+   * constructor of the keys until the backfill has ended.
    *
    * <p>A step that would duplicate a key of a unique index fails. A later migration waits for the backfill, and holds
    * its own locks meanwhile.

@@ -74,6 +74,12 @@ final class ServiceMetadata {
    */
   @Since(2)
   private List<Integer> backfills = List.of();
+  /**
+   * The backfills that were added to the code of a version that had been reached before. They must not begin, because
+   * the code without them may still lead. The field is left out of a snapshot if it is empty.
+   */
+  @Since(3)
+  private List<Integer> lateBackfills = List.of();
   /** The latest events; the last has the number {@link #lastChange}. */
   private final transient RetainedEventBuffer events = new RetainedEventBuffer();
   private final transient TimerQueue queue = new TimerQueue();
@@ -98,8 +104,14 @@ final class ServiceMetadata {
 
   /** Writes the first value of a snapshot. */
   void write(JsonGenerator out) throws IOException {
-    int newestField = !backfills.isEmpty() ? 2 : schema.isPresent() || !origins.isEmpty() ? 1 : 0;
-    SERIALIZER.write(out, this, new TypeSerializer.Rules(newestField, TypeSerializer.Use.OUTPUT));
+    SERIALIZER.write(out, this, new TypeSerializer.Rules(newestUsedField(), TypeSerializer.Use.OUTPUT));
+  }
+
+  private int newestUsedField() {
+    if (!backfills.isEmpty()) {
+      return lateBackfills.isEmpty() ? 2 : 3;
+    }
+    return schema.isEmpty() && origins.isEmpty() ? 0 : 1;
   }
 
   /**
@@ -118,6 +130,7 @@ final class ServiceMetadata {
     numbers.positions = positions;
     numbers.schema = schema;
     numbers.backfills = backfills;
+    numbers.lateBackfills = lateBackfills;
     numbers.origins = Stream.concat(origins.stream().filter(origin -> !origin.cluster.equals(cluster)),
         Stream.of(new Origin(cluster, lastChange)))
       .filter(origin -> !origin.cluster.isEmpty() && origin.lastEvent > consumedByAll()).toList();
@@ -160,7 +173,11 @@ final class ServiceMetadata {
     return schema;
   }
 
+  /** Records a schema. If its entry also reaches a version, that version is set afterwards. */
   void schema(Schema recorded, List<Integer> recordedBackfills) {
+    lateBackfills = recorded.version() > version ? List.of() : recordedBackfills.stream()
+      .filter(each -> !positions.migrated().contains(each))
+      .filter(each -> !backfills.contains(each) || lateBackfills.contains(each)).toList();
     schema = Optional.of(recorded);
     backfills = recordedBackfills;
   }
@@ -168,6 +185,12 @@ final class ServiceMetadata {
   /** The versions of the backfills that were recorded with the schema. */
   List<Integer> backfills() {
     return backfills;
+  }
+
+  /** True if all members have the backfill of a version, and cannot be rolled back to code from before it. */
+  boolean mayBegin(int backfill) {
+    return backfills.contains(backfill) && !lateBackfills.contains(backfill)
+      && schema.filter(recorded -> recorded.version() <= version).isPresent();
   }
 
   /** The cluster in which an event was emitted, if the restored snapshot has that event and a consumer needs it. */

@@ -10,12 +10,15 @@ import io.rafty.vertx.service.state.StateStore;
 import io.rafty.vertx.service.state.StatementLimitError;
 import io.rafty.vertx.service.state.UnstorableException;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -79,7 +82,7 @@ final class StateMigrationRunner<S, E> {
   private Optional<Failure> failure = Optional.empty();
   private Optional<Counted> counted = Optional.empty();
   private int stepElements = FIRST_STEP_ELEMENTS;
-  private boolean repeatsBackfillSteps;
+  private boolean checksBackfills;
 
   StateMigrationRunner(Service<S, E> service) {
     this.service = service;
@@ -112,12 +115,11 @@ final class StateMigrationRunner<S, E> {
   }
 
   /**
-   * True if the next migration is a backfill that some member may lack. As the leader, that member could store entries
-   * without the new value, and its release might not be able to read the position.
+   * True if the next migration is a backfill that some member may lack, now or after a rollback. As the leader, that
+   * member could store entries without the new value, and its release might not be able to read the position.
    */
   private boolean waitsForMembers(ServiceMetadata metadata) {
-    return metadata.positions().running().isEmpty() && isBackfill(metadata)
-      && !metadata.backfills().contains(current(metadata));
+    return metadata.positions().running().isEmpty() && isBackfill(metadata) && !metadata.mayBegin(current(metadata));
   }
 
   /** Implements {@link Service#isBackfilled}. */
@@ -168,13 +170,20 @@ final class StateMigrationRunner<S, E> {
     Optional<BackgroundProgress.Backfill> counts =
       metadata.positions().running().flatMap(BackgroundProgress.Migration::backfill);
     Optional<Failure> last = failure(metadata);
-    Optional<String> pause = waitsForMembers(metadata) ? Optional.of("not all members are known to run the same code")
-      : last.filter(Failure::isPause).map(Failure::why);
-    return new PendingBackgroundWork.MigrationState(current(metadata),
-      last.filter(step -> !step.isPause).map(Failure::why),
+    Optional<String> error = last.filter(step -> !step.isPause).map(Failure::why);
+    Optional<String> pause = last.filter(Failure::isPause).map(Failure::why);
+    boolean needsNewVersion = waitsForMembers(metadata) && service.version() <= metadata.version();
+    if (needsNewVersion) {
+      error = Optional.of("version " + metadata.version() + " was reached without it, so a rollback could bring back"
+        + " handlers that do not write the new value: deploy this code with Service.version("
+        + (metadata.version() + 1) + ")");
+    } else if (waitsForMembers(metadata)) {
+      pause = Optional.of("not all members are known to run the same code");
+    }
+    return new PendingBackgroundWork.MigrationState(current(metadata), error,
       counts.map(known -> Math.max(0, known.total() - known.visited())).orElse(0L),
       counts.map(BackgroundProgress.Backfill::total).orElse(0L),
-      Optional.of(new PendingBackgroundWork.BackfillState(pause, firstLocking(metadata))));
+      Optional.of(new PendingBackgroundWork.BackfillState(pause, needsNewVersion, firstLocking(metadata))));
   }
 
   private CollectionTraversal traverse(StateStore store, int version) {
@@ -279,13 +288,13 @@ final class StateMigrationRunner<S, E> {
     return new ServiceMetadataChange.Migrated(current(metadata));
   }
 
-  /** From now on, each step of a backfill is checked with {@link #repeat}. */
-  void repeatBackfillSteps() {
-    repeatsBackfillSteps = true;
+  /** From now on, steps are checked with {@link #repeat}, and commands with {@link #visitsOfWrittenEntries}. */
+  void checkBackfills() {
+    checksBackfills = true;
   }
 
-  boolean repeatsBackfillSteps() {
-    return repeatsBackfillSteps;
+  boolean checksBackfills() {
+    return checksBackfills;
   }
 
   /**
@@ -303,6 +312,29 @@ final class StateMigrationRunner<S, E> {
         cursor.visitNext(service.cast(store.state()), step);
       }
     }
+  }
+
+  /**
+   * Finds the entries that a handler has written since a mark, in the map of each backfill that has ended. A backfill
+   * before a migration with locks is left out, because that migration may have given the entries another form.
+   *
+   * @return by version, a handler that passes those entries to the function of the backfill
+   */
+  @SuppressWarnings("NullAway") // the entries of a map are not null
+  Map<Integer, Consumer<Step<E>>> visitsOfWrittenEntries(StateStore store, ServiceMetadata metadata, int mark) {
+    Map<Integer, Consumer<Step<E>>> visits = new TreeMap<>();
+    for (Definition<S, E> migration : service.migrations().values()) {
+      if (!migration.isBackfill) {
+        visits.clear();
+      } else if (metadata.positions().migrated().contains(migration.version)) {
+        List<Object> keys = migration.traverse(store, service).keysWrittenSince(mark);
+        if (!keys.isEmpty()) {
+          visits.put(migration.version, step -> keys.stream().map(migration.traverse(store, service)::elementAt)
+            .forEach(entry -> migration.function.migrate(service.cast(store.state()), entry, entry, step)));
+        }
+      }
+    }
+    return visits;
   }
 
   void succeeded(int writtenBytes, int maxBytes) {

@@ -342,7 +342,7 @@ final class TransactionalServiceStateMachine<S, E> extends AbstractServiceStateM
   @Override
   public void detectLikelyMistakes() {
     detectsChangedCopies = true;
-    migrations.repeatBackfillSteps();
+    migrations.checkBackfills();
     uncommitted.committedState().detectChangedCopies();
   }
 

@@ -68,6 +68,17 @@ class BackfillFormatTest {
   }
 
   @Test
+  void aBackfillThatNeedsANewVersionKeepsItsFormat() throws IOException {
+    try (Golden golden = Golden.open("service-late-backfill-1.txt")) {
+      Replica<Shop> replica = new Replica<>(SHOP);
+      replica.machine.versionReached(1);
+      replica.machine.applyUpgradeRecord(replica.machine.schema());
+      Replica<Shop> restored = new Replica<>(SHOP).restore(golden.check("snapshot", replica.snapshot()));
+      assertTrue(restored.work().migration().orElseThrow().backfill().orElseThrow().needsNewVersion());
+    }
+  }
+
+  @Test
   void aPositionOfALaterFormatIsRejected() {
     String writes = new String(beforeTheFirstStep().commitBackground(0).writes(), StandardCharsets.UTF_8);
     byte[] later = writes.replace("\"backfilling\",1,", "\"backfilling\",2,").getBytes(StandardCharsets.UTF_8);

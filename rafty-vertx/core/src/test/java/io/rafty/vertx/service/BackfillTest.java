@@ -376,11 +376,30 @@ class BackfillTest {
     assertTrue(replica.read(new Ended(2)));
   }
 
+  /** Returns a replica of the service, in a cluster that has reached version 1 without a backfill. */
+  private Replica<Db> afterPlainVersion(Service<Db, String> service) {
+    return new Replica<>(service).restore(upgraded(plain, 3).snapshot());
+  }
+
+  @Test
+  void aBackfillDoesNotBeginWhileARollbackCouldRemoveIt() {
+    Replica<Db> late = upgrade(afterPlainVersion(filling)).restored();
+    assertTrue(late.machine.schemaStatus().isRecorded());
+    assertEquals(List.of(), runUntilIdle(late));
+    assertTrue(status(late).failure().orElseThrow().contains("Service.version(2)"), status(late)::toString);
+    assertEquals(List.of(), runUntilIdle(upgrade(late)), "a second record changes nothing");
+
+    Replica<Db> raised = new Replica<>(filling.version(2)).restore(late.snapshot());
+    assertPauses(raised, "not all members");
+    raised.machine.applyUpgradeRecord(raised.machine.schema());
+    assertPauses(raised, "not all members");
+    raised.machine.versionReached(2);
+    assertEnds(raised);
+  }
+
   @Test
   void aBackfillBeginsOnlyWhenAllMembersHaveIt() {
-    Replica<Db> replica = withUsers(filling, 3);
-    replica.machine.applyUpgradeRecord(new Replica<>(plain).machine.schema());
-    replica.machine.versionReached(1);
+    Replica<Db> replica = afterPlainVersion(filling.version(2));
     assertFalse(replica.machine.schemaStatus().isRecorded());
     assertFalse(replica.machine.hasOwnWork(0, 0));
     assertPauses(replica.restored(), "not all members");
@@ -437,8 +456,7 @@ class BackfillTest {
   record WiderHall(Map<WiderSeat, Integer> visits) {
   }
 
-  @Test
-  void theKeysMayGainAFieldMeanwhile() {
+  private static Replica<Hall> hallAfterTheFirstSeat() {
     Replica<Hall> begun = new Replica<>(Service.create("hall", Hall.class)
       .backfill(1, Hall::visits, (hall, entry, step) -> entry.setValue(entry.getValue() + 1))
       .command(Run.class, (hall, run, step) -> {
@@ -447,11 +465,36 @@ class BackfillTest {
       }));
     begun.request(new Run());
     upgrade(begun).commitBackground(0);
+    return begun;
+  }
+
+  @Test
+  void theKeysMayGainAFieldMeanwhile() {
+    Replica<Hall> begun = hallAfterTheFirstSeat();
     Replica<WiderHall> replica = upgrade(new Replica<>(Service.create("hall", WiderHall.class)
       .backfill(1, WiderHall::visits, (hall, entry, step) -> entry.setValue(entry.getValue() + 1)))
       .restore(begun.snapshot()));
     assertEnds(replica);
     assertEquals(List.of(1, 1, 1), List.copyOf(replica.state().visits.values()));
+  }
+
+  record ReversedSeat(int row) implements Comparable<ReversedSeat> {
+
+    @Override
+    public int compareTo(ReversedSeat other) {
+      return Integer.compare(other.row, row);
+    }
+  }
+
+  record ReversedHall(Map<ReversedSeat, Integer> visits) {
+  }
+
+  @Test
+  void aReversedOrderOfTheKeysDoesNotEndTheBackfill() {
+    Replica<Hall> begun = hallAfterTheFirstSeat();
+    Replica<ReversedHall> reversed = new Replica<>(Service.create("hall", ReversedHall.class)
+      .backfill(1, ReversedHall::visits, (hall, entry, step) -> entry.setValue(1))).restore(begun.snapshot());
+    assertFails(reversed, "the order of the keys of ReversedHall.visits has changed");
   }
 
   @Test
@@ -511,6 +554,35 @@ class BackfillTest {
         }
       });
     harmless.forEach(function -> assertEquals(List.of(), warningsOfSecondCall(function)));
+  }
+
+  private List<String> warningsOfCommand(Replica<Db> replica, Consumer<Db> once) {
+    action = once;
+    return replica.commit(new Run()).warnings().stream().map(CommandHandlerOutcome.Warning::message).toList();
+  }
+
+  @Test
+  void aHandlerThatLeavesAnEntryUnfilledIsALikelyMistake() {
+    Service<Db, String> service = plain.backfill(1, Db::users, (db, entry, step) -> {
+      entry.setValue(entry.getValue().filled());
+      entry.getValue().tags.add("tag");
+    });
+    Replica<Db> replica = withUsers(service, 3);
+    replica.machine.detectLikelyMistakes();
+    assertEquals(List.of(), warningsOfCommand(replica, db -> db.users.put(30L, User.named("before the start"))));
+    assertEnds(upgrade(replica));
+
+    List<Consumer<Db>> correct = List.of(db -> db.users.put(40L, db.users.remove(30L)), db -> db.names.add("name"),
+      db -> db.users.get(0L).notes.add("note"));
+    correct.forEach(command -> assertEquals(List.of(), warningsOfCommand(replica, command)));
+    List<Consumer<Db>> wrong = List.of(db -> db.users.put(50L, User.named("new")), db -> db.users.get(0L).tags.clear());
+    for (Consumer<Db> command : wrong) {
+      List<String> warnings = warningsOfCommand(replica, command);
+      assertTrue(warnings.size() == 1 && warnings.get(0).startsWith("the handler of Run has written an entry that the"
+        + " backfill to version 1"), warnings::toString);
+    }
+    assertEquals(User.named("new"), replica.state().users.get(50L), "the check leaves no trace");
+    assertEquals(List.of(), warningsOfCommand(replica, db -> db.users.clear()));
   }
 
   @Test

@@ -71,7 +71,8 @@ public final class TestOptions {
    * Whether a test fails if a handler of a {@code Service} uses a pattern that is allowed, but usually loses data; by
    * default true. These are a write to a {@code Map} or {@code Set} whose key compares as equal to a different key, one
    * mutable collection in two places, a change of a copied value, such as a {@code JsonObject}, that is not put
-   * back, and a backfill that changes something when its function is called for an entry a second time.
+   * back, a backfill that changes something when its function is called for an entry a second time, and a handler
+   * that writes an entry without the new value after a backfill has ended.
    */
   public boolean isReportLikelyMistakes() {
     return reportLikelyMistakes;

@@ -13,7 +13,7 @@ import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The test kit calls the function of a backfill a second time for each entry. */
+/** The test kit calls the function of a backfill a second time for each entry, and for what handlers write. */
 class BackfillCheckTest {
 
   record Links(Map<Long, String> urls) {
@@ -57,6 +57,20 @@ class BackfillCheckTest {
   void aFunctionThatLeavesFilledEntriesAlonePasses() {
     assertEquals("https://example.org",
       backfill(new TestOptions(), url -> url.startsWith("https://") ? url : "https://" + url));
+  }
+
+  @Test
+  @Tag("full")
+  void aHandlerThatOmitsTheNewValueFailsTheTest() {
+    Service<Links, Void> next = OLD.backfill(1, Links::urls,
+      (links, entry, step) -> entry.setValue(entry.getValue().strip()));
+    String message = assertThrows(StateMachineError.class, () -> {
+      try (TestCluster cluster = TestCluster.create(1, server -> next.newMachine())) {
+        next.on(cluster.node("s1")).request(new Add(" example.org")).await();
+      }
+    }).getMessage();
+    assertTrue(message.contains("the handler of Add has written an entry that the backfill to version 1 does not treat"
+      + " as filled: its function changes Links.urls"), message);
   }
 
   @Test

@@ -51,10 +51,11 @@ class BackfillDeployTest {
       db.users.put(rename.id, new User(rename.name, db.users.get(rename.id).login));
       return null;
     });
-  private static final Service<Db, Void> NEW = OLD.index(BY_LOGIN)
+  private static final Service<Db, Void> SAME_VERSION = OLD.index(BY_LOGIN)
     .backfill(1, Db::users, (db, entry, step) ->
       entry.setValue(new User(entry.getValue().name, Optional.of(entry.getValue().name))))
     .query(Ended.class, (db, ended, now) -> Service.isBackfilled(db.users, 1));
+  private static final Service<Db, Void> NEW = SAME_VERSION.version(2);
 
   private final SimCluster cluster = SimCluster.of(7).unwrapped().machines(OLD::newMachine);
 
@@ -98,6 +99,29 @@ class BackfillDeployTest {
 
     deploy(NEW, "c");
     cluster.run(10_000);
+    assertTrue(hasEnded());
+    assertEquals(Map.of(), conditions());
+  }
+
+  @Test
+  void aBackfillWithoutANewVersionWaitsForADeploymentThatCannotBeRolledBack() {
+    startOldCode();
+    deploy(SAME_VERSION, "a", "b", "c");
+    cluster.run(10_000);
+    assertFalse(hasEnded());
+    assertEquals(Map.of("migration-failed", "the backfill to version 1 cannot begin, because version 1 was reached"
+      + " without it, so a rollback could bring back handlers that do not write the new value: deploy this code with"
+      + " Service.version(2)"), conditions());
+
+    deploy(NEW, "a", "b", "c");
+    cluster.run(10_000);
+    assertTrue(hasEnded());
+    assertEquals(Map.of(), conditions());
+  }
+
+  @Test
+  void aNewClusterEndsTheBackfillAtOnce() {
+    cluster.machines(SAME_VERSION::newMachine).start("a", "b", "c").run(5_000);
     assertTrue(hasEnded());
     assertEquals(Map.of(), conditions());
   }

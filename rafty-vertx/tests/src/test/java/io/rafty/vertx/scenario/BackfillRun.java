@@ -114,7 +114,7 @@ final class BackfillRun {
     random = cluster.world().split("backfill");
     callsPerFailure = 8 + random.nextInt(30);
     clears = random.nextInt(4) == 0;
-    service = Service.create("items", State.class, Integer.class).keepChanges(1000).index(BY_COPY)
+    service = Service.create("items", State.class, Integer.class).version(2).keepChanges(1000).index(BY_COPY)
       .backfill(1, State::items, this::visit)
       .command(Change.class, (state, change, step) -> {
         boolean ended = Service.isBackfilled(state.items, 1);

@@ -25,6 +25,11 @@ final class MigrationMessages {
 
   /** Describes the failure of a migration; empty if it has not failed. */
   static Optional<String> failure(MigrationState migration) {
+    Optional<BackfillState> refused = migration.backfill().filter(BackfillState::needsNewVersion);
+    if (refused.isPresent()) {
+      return migration.failure()
+        .map(why -> name(migration) + " cannot begin, because " + why + laterLocks(refused.get()));
+    }
     String advice = migration.backfill()
       .map(backfill -> "Correct the data with a command, or deploy a corrected backfill, which resumes at that step"
         + laterLocks(backfill))

@@ -52,9 +52,10 @@ public record PendingBackgroundWork(List<ConsumerState> consumers, Optional<Migr
    * The details of a migration that is a backfill.
    *
    * @param pause why it cannot go on now, although it has not failed
+   * @param needsNewVersion true if its failure is that it cannot begin, and not that of a step
    * @param lockingVersion the version of the first later migration, whose locks last through the backfill; 0 if there
    *     is none
    */
-  public record BackfillState(Optional<String> pause, int lockingVersion) {
+  public record BackfillState(Optional<String> pause, boolean needsNewVersion, int lockingVersion) {
   }
 }

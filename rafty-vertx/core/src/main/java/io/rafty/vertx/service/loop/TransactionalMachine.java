@@ -36,7 +36,7 @@ public interface TransactionalMachine extends LeaderExecutedStateMachine, Measur
 
   /**
    * Makes transactions warn about a mutable value that a handler changes without putting it back, and about a backfill
-   * that changes something when it visits an entry again. These checks are slow.
+   * that would change an entry which it has visited, or which a handler has written. These checks are slow.
    */
   void detectLikelyMistakes();
 

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -152,11 +153,16 @@ public final class CollectionTraversal {
   /**
    * Continues a backfill after one key, up to and including another key. Neither key needs to exist any more. The keys
    * may have gained a field meanwhile, which does not change their order. A backfill has a recorded schema, and that
-   * rejects code with any other change to the fields of a key.
+   * rejects code with any other change to the fields of a key. A changed {@code compareTo} is noticed only if it swaps
+   * these two keys, which would end the backfill at once.
    */
   public void resumeBackfill(String after, String last) {
     position = decodeKey(after);
     endAt(last);
+    if (map().serializer.order().compare(decodeKey(after), decodeKey(last)) >= 0) {
+      throw new UnstorableException("the order of the keys of " + field() + " has changed: deploy a version with the"
+        + " old order until the backfill has ended");
+    }
   }
 
   /** Ends a backfill at a key, which is JSON. */
@@ -210,12 +216,36 @@ public final class CollectionTraversal {
   }
 
   private boolean isWithinOtherEntry(StoredCollection nested, Object current) {
+    Object key = keyOfOwner(nested);
+    return key != null && !map().isSameSlot(key, current);
+  }
+
+  /** The key of the entry of this map that contains a collection, at any depth; null if there is none. */
+  private @Nullable Object keyOfOwner(StoredCollection nested) {
     for (StoredCollection each = nested; each.owner != null; each = each.owner) {
       if (each.owner == collection) {
-        return !map().isSameSlot(Objects.requireNonNull(each.slot), current);
+        return each.slot;
       }
     }
-    return false;
+    return null;
+  }
+
+  /** The keys of the entries of this map that were written since a mark, at any depth, and still exist. */
+  public List<Object> keysWrittenSince(int mark) {
+    Set<Object> keys = new TreeSet<>(map().serializer.order()::compare);
+    for (CollectionChange write : store.writesSince(mark)) {
+      boolean isPut = write.target() == collection && write.operation() == CollectionChange.Operation.PUT;
+      Object key = isPut ? write.key() : keyOfOwner(write.target());
+      if (key != null && map().entries().containsKey(key)) {
+        keys.add(key);
+      }
+    }
+    return List.copyOf(keys);
+  }
+
+  /** The element of a map with that key, which must exist. */
+  public @Nullable Object elementAt(Object key) {
+    return source.elementAt.apply(key);
   }
 
   /** Throws if the collection itself has been written since a mark, while the parts of an element were visited. */
