@@ -10,8 +10,9 @@ package io.rafty.vertx.message;
  *                      success: a bit for each voter to which the follower can open no connection, the lowest for the
  *                      first of {@code Configuration.everybody()} that votes; 0 if there is none, or it does not tell
  * @param conflictIndex on failure: the follower's first index in that term, or one past its last entry. With it, the
- *                      leader goes back a whole term at a time (end of section 5.3 of the Raft paper). On success: see
- *                      {@link #applyDelay()}
+ *                      leader goes back a whole term at a time (end of section 5.3 of the Raft paper). On success: the
+ *                      lower 32 bits are the {@link #applyDelay()}, and the upper 32 bits are 0 unless the follower
+ *                      asks not to be chosen as the next leader
  */
 public record AppendEntriesResponse(long term, boolean success, long matchIndex, long conflictTerm,
                                     long conflictIndex) {
@@ -26,6 +27,6 @@ public record AppendEntriesResponse(long term, boolean success, long matchIndex,
    * keeps up, or does not tell. This travels in a field that only a failure uses otherwise, so any version can read it.
    */
   public long applyDelay() {
-    return success ? Math.max(0, conflictIndex) : 0;
+    return success ? Math.max(0, conflictIndex) & 0xFFFF_FFFFL : 0;
   }
 }

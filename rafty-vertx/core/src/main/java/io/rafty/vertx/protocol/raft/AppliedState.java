@@ -42,7 +42,7 @@ public final class AppliedState {
   private Optional<String> refusalDetail = Optional.empty();
   private boolean owesRecord;
   private boolean awaitsState;
-  private boolean handsOver;
+  private LeaderFitness machineFitness = LeaderFitness.FIT;
   private boolean snapshotsToEmptyLogs;
   private long delay;
   private String trouble = "";
@@ -132,13 +132,21 @@ public final class AppliedState {
 
   /** How long a command would wait for this state machine; 0 if that is not worth mentioning. */
   long delay() {
-    long wait = handsOver ? Math.max(delay, replica.options().getMinElectionTimeout() + 1) : delay;
-    return unavailable() ? Integer.MAX_VALUE : wait > replica.options().getHeartbeatInterval() ? wait : 0;
+    return unavailable() ? Integer.MAX_VALUE : delay > replica.options().getHeartbeatInterval() ? delay : 0;
   }
 
-  /** Sets whether commands would wait for a handover if this server led. No leader then prefers it to itself. */
-  public void handsOverLeadership(boolean wouldHandOver) {
-    handsOver = wouldHandOver;
+  /** Sets how well the state machines could serve if this server led. */
+  public void machineFitness(LeaderFitness fitness) {
+    machineFitness = fitness;
+  }
+
+  /** A server reports its own divergence, because a new leader has not compared the replicas yet. */
+  LeaderFitness fitness() {
+    return hasDiverged(replica.selfId()) ? LeaderFitness.HANDS_OVER : machineFitness;
+  }
+
+  boolean isPreparing() {
+    return fitness() == LeaderFitness.PREPARING;
   }
 
   /** From now on, a follower with an empty log gets the newest snapshot, even if this log is not compacted. */

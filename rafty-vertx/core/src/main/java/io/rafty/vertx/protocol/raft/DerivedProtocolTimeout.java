@@ -16,6 +16,8 @@ public enum DerivedProtocolTimeout {
   PROOF(4),
   /** The pause before leadership is offered to the same voter again, because each attempt delays requests. */
   OFFER_PAUSE(20),
+  /** The shorter pause of a leader that is preparing, and therefore rejects some requests between the attempts. */
+  URGENT_OFFER_PAUSE(5),
   /**
    * How long a server must have been the leader before it transfers leadership because of a slow disk. The next
    * leader's disk may be just as slow.

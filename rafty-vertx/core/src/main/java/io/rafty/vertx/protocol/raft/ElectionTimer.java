@@ -138,7 +138,7 @@ public final class ElectionTimer {
     questions = QUESTIONS;
     long earliest = replica.options().isLeaseReads()
       ? heardFromLeader + times * replica.options().getMinElectionTimeout() : replica.now();
-    if (replica.applied().farBehind()) {
+    if (replica.applied().farBehind() || replica.applied().isPreparing()) {
       // after all questions of the others
       earliest += QUESTIONS * turn() * successors().size();
     }

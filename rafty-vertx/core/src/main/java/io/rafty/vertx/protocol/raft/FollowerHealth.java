@@ -89,6 +89,11 @@ public final class FollowerHealth {
     return followers.progress(id).map(Progress::applyDelay).orElse(0L);
   }
 
+  /** How well a member could lead, according to its last response. */
+  LeaderFitness fitness(String id) {
+    return followers.progress(id).map(Progress::fitness).orElse(LeaderFitness.FIT);
+  }
+
   /** True if a command would wait longer for a member's state machine than for an election. */
   boolean appliesSlowly(String id) {
     return applyDelay(id) > options.getMaxElectionTimeout();

@@ -53,8 +53,9 @@ public final class Following {
   /** A heartbeat does not wait for the disk: its answer acknowledges only what is durable already. */
   private void acknowledge(long call, AppendEntries request, long matching) {
     long match = request.entries().isEmpty() ? Math.min(matching, replica.log().durableIndex()) : matching;
+    long fitnessAndDelay = replica.applied().fitness().encodeWith(replica.applied().delay());
     replica.replyWhenDurable(match, new Ready.AppendReply(call,
-      new AppendEntriesResponse(replica.term(), true, match, uncallableVoters(), replica.applied().delay())));
+      new AppendEntriesResponse(replica.term(), true, match, uncallableVoters(), fitnessAndDelay)));
   }
 
   private long uncallableVoters() {

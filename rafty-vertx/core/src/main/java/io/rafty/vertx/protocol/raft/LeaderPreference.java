@@ -38,6 +38,8 @@ public final class LeaderPreference {
     SLOW_DISK,
     /** The leader is far behind in applying entries, and the voter would respond much sooner. */
     SLOW_APPLY,
+    /** The leader rejects some requests until its state machine is prepared, and the voter could serve all of them. */
+    PREPARING,
     /** The voter is as healthy as the leader, and has a higher priority. */
     PRIORITY,
     /** The voter is as healthy as the leader and has the same priority, but its server leads fewer groups. */
@@ -45,7 +47,7 @@ public final class LeaderPreference {
   }
 
   private static final List<Reason> WHILE_SERVING = List.of(Reason.UNCALLABLE, Reason.DIVERGED, Reason.UNREADABLE,
-    Reason.SLOW_DISK, Reason.SLOW_APPLY, Reason.PRIORITY, Reason.BALANCE);
+    Reason.SLOW_DISK, Reason.SLOW_APPLY, Reason.PREPARING, Reason.PRIORITY, Reason.BALANCE);
 
   private record Offer(Member to, Reason reason) {
   }
@@ -76,12 +78,36 @@ public final class LeaderPreference {
     return voters().filter(voter -> health.isAlive(voter.id())).max(rank()).map(Member::id);
   }
 
-  /** Prefers healthy voters to diverged, unreachable and slow ones; then up-to-date voters; then higher priority. */
+  /**
+   * The successor of a leader that cannot wait for a voter to catch up. If the best voter lacks entries, it cannot win
+   * against a preparing voter that has them all, so that voter may as well lead at once.
+   */
+  Optional<String> bestWithWholeLog() {
+    return best().filter(this::hasWholeLog).or(() -> voters()
+      .filter(voter -> health.isAlive(voter.id()) && hasWholeLog(voter.id())
+        && health.fitness(voter.id()) == LeaderFitness.PREPARING)
+      .max(rank()).map(Member::id));
+  }
+
+  private boolean hasWholeLog(String id) {
+    return leader.matchIndex(id) == replica.log().lastIndex();
+  }
+
+  /** True if the voter is preparing, and would return the leadership to this leader for that reason. */
+  boolean wouldHandBack(String id) {
+    return health.fitness(id) == LeaderFitness.PREPARING && replica.applied().fitness() == LeaderFitness.FIT
+      && !replica.applied().awaitsChoice() && !replica.applied().unavailable() && !options.isWitness();
+  }
+
+  /**
+   * Prefers healthy voters to diverged, unreachable, slow and unfit ones; then up-to-date voters; then higher priority.
+   */
   private Comparator<Member> rank() {
     return Comparator.<Member, Boolean>comparing(voter -> health.isHealthy(voter.id()))
       .thenComparing(voter -> !replica.applied().hasDiverged(voter.id()))
       .thenComparing(voter -> canBeCalled(voter.id()))
       .thenComparing(voter -> health.appliesSlowly(voter.id()) ? -health.applyDelay(voter.id()) : 0)
+      .thenComparing(voter -> health.fitness(voter.id()), Comparator.reverseOrder())
       .thenComparing(voter -> leader.matchIndex(voter.id()) >= replica.commitIndex())
       .thenComparing(Member::priority).thenComparing(voter -> leader.matchIndex(voter.id()));
   }
@@ -152,6 +178,8 @@ public final class LeaderPreference {
         && leader.matchIndex(id) > replica.log().durableIndex() && !health.appliesSlowly(id) && !own.hasDiverged(id);
       case SLOW_APPLY -> own.farBehind() && health.isHealthy(id)
         && health.applyDelay(id) < own.delay() / APPLY_DELAY_DIVISOR && !own.hasDiverged(id);
+      case PREPARING -> own.isPreparing() && isFit(id) && health.isHealthy(id) && appliesPromptly(id)
+        && isConnected(id);
       case PRIORITY -> voter.priority() > ownPriority() && isAsHealthy(id);
       case BALANCE -> id.equals(lessBusy) && voter.priority() == ownPriority() && isAsHealthy(id)
         && !health.isUnreachable(id);
@@ -160,14 +188,31 @@ public final class LeaderPreference {
 
   private boolean isAsHealthy(String id) {
     return health.lag(id) < options.getHeartbeatInterval() && health.applyDelay(id) <= options.getMinElectionTimeout()
-      && !replica.applied().hasDiverged(id) && !replica.applied().awaitsChoice();
+      && isFit(id);
   }
 
-  /** An unreachable voter would hand leadership back to a leader that is merely slower, or has a lower priority. */
+  private boolean isFit(String id) {
+    return health.fitness(id) == LeaderFitness.FIT && !replica.applied().hasDiverged(id)
+      && !replica.applied().awaitsChoice();
+  }
+
+  /**
+   * A voter of an earlier release that would hand the leadership back reports a delay just above its minimum election
+   * timeout. The limit is therefore the configured timeout, even if this server has stretched its own.
+   */
+  private boolean appliesPromptly(String id) {
+    return health.applyDelay(id) * replica.stretched() <= options.getMinElectionTimeout();
+  }
+
+  /**
+   * An unreachable or less fit voter would hand leadership back to a leader that is merely slower, or has a lower
+   * priority.
+   */
   private boolean wouldStay(Member voter, Reason reason) {
     return switch (reason) {
       case WITNESS, UNAVAILABLE, UNCALLABLE, DIVERGED -> true;
-      case UNREADABLE, SLOW_DISK, SLOW_APPLY, PRIORITY, BALANCE -> canBeCalled(voter.id());
+      case UNREADABLE, SLOW_DISK, SLOW_APPLY, PREPARING, PRIORITY, BALANCE -> canBeCalled(voter.id())
+        && !health.fitness(voter.id()).isWorseThan(replica.applied().fitness());
     };
   }
 
@@ -193,7 +238,8 @@ public final class LeaderPreference {
       case UNCALLABLE -> DerivedProtocolTimeout.UNCALLABLE.millis(options);
       case SLOW_DISK -> options.getMinElectionTimeout() / 2;
       case SLOW_APPLY -> options.getMinElectionTimeout();
-      case PRIORITY -> options.getMaxElectionTimeout();
+      // by then, a new leader has compared the replicas, and a voter has reported a slow restore or replay
+      case PREPARING, PRIORITY -> options.getMaxElectionTimeout();
       case UNREADABLE -> DerivedProtocolTimeout.MENDED.millis(options);
     };
   }
@@ -207,6 +253,7 @@ public final class LeaderPreference {
         + options.getMinElectionTimeout();
       // retry at once, because on a saturated link the voter catches up only while a transfer holds commands back
       case SLOW_DISK, SLOW_APPLY -> 0;
+      case PREPARING -> DerivedProtocolTimeout.URGENT_OFFER_PAUSE.millis(options);
       case UNAVAILABLE, UNCALLABLE, DIVERGED, UNREADABLE, PRIORITY,
         BALANCE -> DerivedProtocolTimeout.OFFER_PAUSE.millis(options);
     };

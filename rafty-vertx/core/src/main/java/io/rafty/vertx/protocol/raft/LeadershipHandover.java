@@ -56,6 +56,10 @@ public final class LeadershipHandover {
       throw new RejectedException(Reason.TRANSFER_FAILED, "server '" + id + "' needs about " + delay + " ms to apply"
         + " its log, and could not respond to requests until then: retry when it has caught up", replica.selfId());
     }
+    if (leader.preference().wouldHandBack(id)) {
+      throw new RejectedException(Reason.TRANSFER_FAILED, "server '" + id + "' cannot serve all requests yet, as its"
+        + " status explains, and would hand the leadership back: retry when it is ready", replica.selfId());
+    }
     return id;
   }
 
@@ -81,8 +85,7 @@ public final class LeadershipHandover {
    * @return true if a successor was asked to take over
    */
   public boolean nameSuccessor(Leadership leader) {
-    Optional<String> successor = leader.preference().best()
-      .filter(id -> leader.matchIndex(id) == replica.log().lastIndex());
+    Optional<String> successor = leader.preference().bestWithWholeLog();
     successor.ifPresent(id -> {
       leader.transfer(new Transfer(replica, id));
       leader.replicate();

@@ -73,6 +73,7 @@ public final class Progress {
   private int timeoutFactor = 1;
   private boolean failing;
   private long applyDelay;
+  private LeaderFitness fitness = LeaderFitness.FIT;
   private long uncallable;
 
   Progress(ServerId server, RaftOptions options, long nextIndex, boolean probing, long now) {
@@ -273,6 +274,15 @@ public final class Progress {
 
   void applyDelay(long answered) {
     applyDelay = answered;
+  }
+
+  /** How well the follower could lead, by its last answer. */
+  LeaderFitness fitness() {
+    return fitness;
+  }
+
+  void fitness(LeaderFitness answered) {
+    fitness = answered;
   }
 
   /** The voters that the follower cannot call, by its last answer: see {@link Membership#bit}. */

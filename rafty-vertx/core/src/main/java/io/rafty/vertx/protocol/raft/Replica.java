@@ -345,10 +345,10 @@ public final class Replica {
 
   /**
    * A random election timeout, drawn anew each time so that votes seldom split (Raft paper, section 5.2). A server
-   * whose state is unavailable or far behind waits longer than all others, and a witness longer still.
+   * whose state is unavailable, far behind or being prepared waits longer than all others, and a witness longer still.
    */
   long electionTimeout() {
-    boolean late = applied.unavailable() || applied.farBehind();
+    boolean late = applied.unavailable() || applied.farBehind() || applied.isPreparing();
     long others = (options.isWitness() ? 2 : late ? 1 : 0) * options.getMaxElectionTimeout();
     return others + random.nextLong(options.getMinElectionTimeout(), options.getMaxElectionTimeout() + 1);
   }

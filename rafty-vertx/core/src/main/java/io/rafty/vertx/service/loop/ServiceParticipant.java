@@ -4,6 +4,8 @@ import io.rafty.vertx.node.machine.NodeParts;
 import io.rafty.vertx.node.machine.StateMachineParticipant;
 import io.rafty.vertx.node.machine.UpgradeSurvey;
 import io.rafty.vertx.node.snapshots.SnapshotCoordinator;
+import io.rafty.vertx.protocol.raft.AppliedState;
+import io.rafty.vertx.protocol.raft.LeaderFitness;
 import io.rafty.vertx.protocol.raft.Ready;
 import io.rafty.vertx.report.MemberReport;
 import io.rafty.vertx.transaction.CommandHandlerOutcome;
@@ -25,6 +27,7 @@ final class ServiceParticipant implements StateMachineParticipant {
   private final SchemaRecovery schemaRecovery;
   private final UnsavableStateCheck saveCheck;
   private final SnapshotCoordinator snapshots;
+  private final AppliedState appliedState;
 
   ServiceParticipant(NodeParts node) {
     SortedMap<String, TransactionalMachine> machines = TransactionalMachine.among(node.context().machines());
@@ -40,6 +43,7 @@ final class ServiceParticipant implements StateMachineParticipant {
     this.schemaRecovery = new SchemaRecovery(node, machines, schemas::isRecording);
     this.saveCheck = new UnsavableStateCheck(node.context(), node.snapshots());
     this.snapshots = node.snapshots();
+    this.appliedState = node.core().appliedState();
   }
 
   @Override
@@ -57,7 +61,24 @@ final class ServiceParticipant implements StateMachineParticipant {
     events.dropExcess();
     storedData.applied();
     indexes.forEach(IndexMaintainer::look);
+    reportFitness();
     tasks.forEach(BackgroundWorkDriver::look);
+  }
+
+  /** Tells the protocol how well the services could serve if this server led. */
+  private void reportFitness() {
+    appliedState.machineFitness(storedData.hasChangedSchema() ? LeaderFitness.HANDS_OVER
+      : isBuildingIndexes() ? LeaderFitness.PREPARING : LeaderFitness.FIT);
+  }
+
+  /** Called for each batch of entries, so it allocates nothing. */
+  private boolean isBuildingIndexes() {
+    for (int i = 0; i < indexes.size(); i++) {
+      if (!indexes.get(i).status().building().isEmpty()) {
+        return true;
+      }
+    }
+    return false;
   }
 
   @Override
@@ -110,8 +131,10 @@ final class ServiceParticipant implements StateMachineParticipant {
     return schemaRecovery.answer(question);
   }
 
+  /** A build ends in a task of its own, which then causes a turn. */
   @Override
   public void turn(Ready ready) {
+    reportFitness();
   }
 
   @Override
@@ -128,6 +151,7 @@ final class ServiceParticipant implements StateMachineParticipant {
     tasks.forEach(BackgroundWorkDriver::look);
     storedData.tick();
     indexes.forEach(IndexMaintainer::look);
+    reportFitness();
     failures.tick(now);
     handlers.tick(now);
     events.tick(now);

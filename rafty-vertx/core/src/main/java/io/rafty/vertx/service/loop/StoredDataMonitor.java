@@ -74,6 +74,11 @@ final class StoredDataMonitor {
     return hasReplayed() && !core.isLeader();
   }
 
+  /** True if this code can write what the recorded code cannot read, so that it must not serve as the leader. */
+  boolean hasChangedSchema() {
+    return conditions.has(HealthConditionKind.SCHEMA_CHANGED);
+  }
+
   /** Called after entries were applied, so that a scripted deployment sees a condition as soon as it has caught up. */
   @SuppressWarnings("ReferenceEquality") // a change creates a new status
   void applied() {
@@ -81,7 +86,6 @@ final class StoredDataMonitor {
       SchemaStatus status = own(names.get(i));
       if (reported.put(names.get(i), status) != status) {
         report(HealthConditionKind.SCHEMA_CHANGED, names.get(i), describe(status));
-        core.appliedState().handsOverLeadership(conditions.has(HealthConditionKind.SCHEMA_CHANGED));
         search();
       }
     }

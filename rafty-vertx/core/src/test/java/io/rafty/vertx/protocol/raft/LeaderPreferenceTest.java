@@ -15,6 +15,7 @@ import io.rafty.vertx.spi.SnapshotMeta;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -273,5 +274,85 @@ class LeaderPreferenceTest {
     leads(voter("b", 9), voter("c", 0), voter("d", 1), voter("e", 0));
     List.of("c", "d", "e").forEach(follower -> leader.cannotCall(follower, A | B));
     assertEquals("d after 4100", successor(10 * TIMEOUT, "b", "c", "d", "e"));
+  }
+
+  private void leadsWhilePreparing(Member... others) {
+    leads(others);
+    leader.core().appliedState().machineFitness(LeaderFitness.PREPARING);
+  }
+
+  @Test
+  void aPreparingLeaderHandsOverToAFitVoterWhateverItsPriority() {
+    leadsWhilePreparing(voter("b", 9), voter("c", 9), voter("d", 0));
+    leader.reports("b", LeaderFitness.PREPARING.encodeWith(0));
+    leader.reports("c", LeaderFitness.HANDS_OVER.encodeWith(0));
+    assertEquals("d after 1100", successor(5 * TIMEOUT, "b", "c", "d"));
+    leader.leads(TIMEOUT, "b", "c", "d");
+    assertEquals("d after 4000", successor(25 * TIMEOUT, "b", "c", "d"), "a failed transfer is soon repeated");
+  }
+
+  @Test
+  void aPreparingLeaderDoesNotHandOverToADivergedUnreachableOrSlowVoter() {
+    leadsWhilePreparing(voter("b", 0), voter("c", 0), voter("d", 0));
+    leader.core().appliedState().compared(Map.of("a", false, "b", true));
+    List.of("b", "d").forEach(follower -> leader.cannotCall(follower, C));
+    leader.reports("d", LeaderFitness.FIT.encodeWith(TIMEOUT));
+    assertEquals("nobody", successor(10 * TIMEOUT, "b", "c", "d"));
+  }
+
+  @Test
+  void aPreparingLeaderStaysWhileAnOperatorChoosesTheStateToKeep() {
+    leadsWhilePreparing(voter("b", 0), voter("c", 0));
+    leader.core().appliedState().comparedWithoutMajority();
+    assertEquals("nobody", successor(5 * TIMEOUT, "b", "c"));
+  }
+
+  @Test
+  void anOperatorMayChooseTheStateOfAPreparingVoter() {
+    leads(voter("b", 0), voter("c", 0));
+    leader.reports("b", LeaderFitness.PREPARING.encodeWith(0));
+    leader.followedBy("b", "c").core().appliedState().comparedWithoutMajority();
+    leader.request(CommandRequest.Kind.TRANSFER, Buffer.buffer("b"));
+    assertEquals("b after 0", successor(0));
+  }
+
+  /** That is how a voter of an earlier release says that it would hand the leadership back. */
+  @Test
+  void stretchedTimeoutsDoNotHideADelayJustAboveTheConfiguredTimeout() {
+    leads(options -> options.setMinElectionTimeout(1_000).setMaxElectionTimeout(2_000), voter("a", 1), voter("b", 0),
+      voter("c", 0));
+    leader.core().stretched(leader.now(), 2);
+    leader.core().appliedState().machineFitness(LeaderFitness.PREPARING);
+    leader.reports("b", 501);
+    assertEquals("nobody", successor(10 * TIMEOUT, "b"));
+  }
+
+  /** The voter would hand the leadership back as soon as the leader has caught up. */
+  @Test
+  void aSlowLeaderHandsOverToAPreparingVoterOnlyIfItIsPreparingToo() {
+    leads(voter("b", 0), voter("c", 0));
+    leader.reports("b", LeaderFitness.PREPARING.encodeWith(0));
+    leader.core().appliedState().delay(10 * TIMEOUT);
+    assertEquals("nobody", successor(5 * TIMEOUT, "b"));
+    leader.core().appliedState().machineFitness(LeaderFitness.PREPARING);
+    assertTrue(successor(5 * TIMEOUT, "b").startsWith("b after"));
+  }
+
+  @Test
+  void aLeaderThatCannotServeHandsOverToAPreparingVoter() {
+    leads(voter("b", 0), voter("c", 0));
+    leader.reports("b", LeaderFitness.PREPARING.encodeWith(0));
+    leader.core().appliedState().compared(Map.of("a", true, "b", false));
+    assertEquals("b after 100", successor(TIMEOUT, "b"));
+  }
+
+  @Test
+  void aLeaderThatCannotWaitNamesAPreparingVoterIfTheFitVoterLacksEntries() {
+    leads(voter("b", 0), voter("c", 0));
+    leader.reports("b", LeaderFitness.PREPARING.encodeWith(0));
+    leader.followedBy("b", "c").propose(Buffer.buffer("x"));
+    LeaderPreference preference = leader.followedBy("b").leadership().preference();
+    assertEquals(Optional.of("c"), preference.best());
+    assertEquals(Optional.of("b"), preference.bestWithWholeLog());
   }
 }
