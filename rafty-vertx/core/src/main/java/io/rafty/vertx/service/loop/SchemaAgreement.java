@@ -1,6 +1,7 @@
 package io.rafty.vertx.service.loop;
 
 import io.rafty.vertx.MemberRole;
+import io.rafty.vertx.conditions.HealthConditionKind;
 import io.rafty.vertx.message.CommandRequest;
 import io.rafty.vertx.node.NodeContext;
 import io.rafty.vertx.node.commands.CommandRouter;
@@ -12,6 +13,7 @@ import io.rafty.vertx.report.MemberReport;
 import io.rafty.vertx.report.MemberReport.Schema;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -118,7 +120,7 @@ final class SchemaAgreement {
     List<Response> voters = responses.stream()
       .filter(each -> each.member().role() == MemberRole.VOTER && !each.member().readReplica()).toList();
     List<String> successors = voters.stream().filter(each -> each.report().filter(this::canTakeOver).isPresent())
-      .map(each -> each.member().id()).toList();
+      .sorted(Comparator.comparing(SchemaAgreement::isBuildingIndexes)).map(each -> each.member().id()).toList();
     if (!successors.isEmpty()) {
       // a failed handover is tried again after the next survey
       commands.perform(context.now(), CommandRequest.Kind.TRANSFER,
@@ -129,6 +131,12 @@ final class SchemaAgreement {
     }
     postponements++;
     return true;
+  }
+
+  /** Such a voter would pass the leadership on to a voter that has its indexes, so it is asked last. */
+  private static boolean isBuildingIndexes(Response voter) {
+    return voter.report().flatMap(MemberReport::conditions).orElse(List.of()).stream()
+      .anyMatch(each -> HealthConditionKind.INDEX_BUILDING.is(each.condition()));
   }
 
   private boolean canTakeOver(MemberReport report) {
