@@ -5,6 +5,7 @@ import io.rafty.vertx.NodeState;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.RejectedException.Reason;
+import io.rafty.vertx.conditions.HealthConditionKind;
 import io.rafty.vertx.groups.GroupRegistryEntry.Kind;
 import io.rafty.vertx.groups.RegistryMessages.Request;
 import io.rafty.vertx.groups.RegistryMessages.Response;
@@ -203,6 +204,15 @@ public final class GroupCoordinator {
       && leaderless <= Math.max(1, groups / GROUPS_PER_LEADERLESS);
   }
 
+  /**
+   * True if other servers may offer their leaderships. A leader does not transfer its group to a server that builds
+   * that group's indexes, and each such offer would lengthen the balancer's backoff far beyond the end of the build.
+   */
+  private boolean acceptsLeaderships() {
+    return canBalance() && deployedGroups.values().stream().flatMap(group -> group.node().conditions().stream())
+      .noneMatch(HealthConditionKind.INDEX_BUILDING::is);
+  }
+
   private void vouch(DeployedGroup group) {
     if (!group.clusterId().isEmpty()) {
       waiting.remove(group.name());
@@ -233,8 +243,8 @@ public final class GroupCoordinator {
     Optional.ofNullable(deployedGroups.get(request.about())).ifPresent(lifecycle::observe);
     count();
     List<GroupRegistryEntry> entries = registry.from(from, RegistryMessages.MAX_ENTRIES_PER_MESSAGE);
-    return new Response(options.getNodeId(), options.isReadReplica(), peers, canBalance() ? leads : -1, process,
-      from + entries.size(), from + entries.size() < registry.size(), entries);
+    return new Response(options.getNodeId(), options.isReadReplica(), peers, acceptsLeaderships() ? leads : -1,
+      process, from + entries.size(), from + entries.size() < registry.size(), entries);
   }
 
   /**
