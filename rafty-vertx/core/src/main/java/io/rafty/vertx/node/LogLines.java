@@ -99,6 +99,11 @@ public final class LogLines {
     env.log(Level.WARNING, line("Trouble", new JsonObject().put("what", what)), Optional.of(cause));
   }
 
+  /** Tells what a node is doing while it starts, and therefore has no note in its state yet. */
+  public void inform(String what) {
+    write(unlessQuiet(Level.INFO), "Note", new JsonObject().put("note", what));
+  }
+
   /** Names a mistake of the application. */
   public void advise(String what) {
     write(unlessQuiet(Level.WARNING), "Advice", new JsonObject().put("what", what));

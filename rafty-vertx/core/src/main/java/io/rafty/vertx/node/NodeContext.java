@@ -13,6 +13,7 @@ import io.vertx.core.Completable;
 import io.vertx.core.Future;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -202,8 +203,13 @@ public final class NodeContext {
 
   /** Notes that the node waits for the answer of a method, which is named if that is overdue. */
   public <T> Future<T> watch(String method, Future<T> answer) {
+    return watch(method, answer, PendingCallTracker.NO_PROGRESS);
+  }
+
+  /** The same for a long call, which is overdue only if the time of its last progress is too long ago. */
+  public <T> Future<T> watch(String method, Future<T> answer, LongSupplier lastProgress) {
     if (!answer.isComplete()) {
-      openCalls.add(method, answer, env.now());
+      openCalls.add(method, answer, env.now(), lastProgress);
     }
     return answer;
   }

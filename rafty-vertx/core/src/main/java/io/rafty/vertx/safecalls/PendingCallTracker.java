@@ -5,6 +5,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.LongSupplier;
 
 /**
  * Tracks the calls that a node is waiting for. The node cannot time them out: a slow call may still complete, and code
@@ -13,17 +14,20 @@ import java.util.Optional;
  */
 public final class PendingCallTracker {
 
-  private record Call(String method, Future<?> answer, long since) {
+  /** For a call whose progress cannot be observed. */
+  public static final LongSupplier NO_PROGRESS = () -> Long.MIN_VALUE;
+
+  private record Call(String method, Future<?> answer, long since, LongSupplier lastProgress) {
   }
 
   /** For each method, the oldest call that may still be open. */
   private final Map<String, Call> calls = new HashMap<>();
 
-  /** A call has returned this Future. */
-  public void add(String method, Future<?> answer, long now) {
+  /** A call has returned this Future. {@code lastProgress} gives the time at which it was last seen to advance. */
+  public void add(String method, Future<?> answer, long now, LongSupplier lastProgress) {
     Call older = calls.get(method);
     if (older == null || older.answer.isComplete()) {
-      calls.put(method, new Call(method, answer, now));
+      calls.put(method, new Call(method, answer, now, lastProgress));
     }
   }
 
@@ -32,14 +36,15 @@ public final class PendingCallTracker {
     return Future.join(calls.values().stream().map(Call::answer).toList()).otherwiseEmpty();
   }
 
-  /** The methods of the calls that began before that time and are still open, the oldest first. */
+  /** The methods of the calls that have been open without progress since that time, the oldest first. */
   public Optional<String> openSince(long time) {
     if (calls.isEmpty()) {
       return Optional.empty();
     }
     // a Future holds its result, which may be large
     calls.values().removeIf(call -> call.answer.isComplete());
-    return calls.values().stream().filter(call -> call.since <= time).sorted(Comparator.comparingLong(Call::since))
-      .map(Call::method).reduce((older, newer) -> older + " and of " + newer);
+    return calls.values().stream().filter(call -> call.since <= time && call.lastProgress.getAsLong() <= time)
+      .sorted(Comparator.comparingLong(Call::since)).map(Call::method)
+      .reduce((older, newer) -> older + " and of " + newer);
   }
 }

@@ -211,7 +211,8 @@ final class NodeStartup {
       }
       return snapshot.isEmpty() ? Future.succeededFuture(0L) : repair.beforeRestore().compose(intact -> {
         hasState = true;
-        return Future.<Long>future(restored -> Restore.run(context, restored::succeed, restored::fail));
+        return Future.<Long>future(restored -> Restore.run(context,
+          progress -> context.lines().inform("restoring a snapshot: " + progress), restored::succeed, restored::fail));
       });
     }).compose(index -> step("Log.compact()", replaceLog)
       .compose(replaced -> step("Log.readAppliedMark()", context.log()::readAppliedMark).otherwise(Optional.empty()))

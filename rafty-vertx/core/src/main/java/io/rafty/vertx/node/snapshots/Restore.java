@@ -4,39 +4,55 @@ import io.rafty.vertx.ChunkSource;
 import io.rafty.vertx.CorruptLogException;
 import io.rafty.vertx.NodeFailedException;
 import io.rafty.vertx.node.NodeContext;
+import io.rafty.vertx.options.StateQuotaSizes;
+import io.rafty.vertx.safecalls.ExceptionSafeCalls;
 import io.rafty.vertx.spi.SnapshotStore;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Restores the state machine from the newest snapshot, which it reads from beginning to end. */
+/**
+ * Restores the state machine from the newest snapshot, which it reads from beginning to end. A restore counts as
+ * healthy for as long as the state machine keeps reading, which it may do on any thread.
+ */
 public final class Restore implements ChunkSource {
 
   private static final String RESTORE = "restore() of the state machine (or of a query or snapshot before it)";
 
+  private final NodeContext context;
   private final SnapshotStore.Reader reader;
+  private final Consumer<String> progress;
   private final int chunkBytes;
   private long offset;
+  private long reportedAt;
+  private volatile long lastReadAt;
 
-  private Restore(SnapshotStore.Reader reader, int chunkBytes) {
+  private Restore(NodeContext context, SnapshotStore.Reader reader, Consumer<String> progress) {
+    this.context = context;
     this.reader = reader;
-    this.chunkBytes = chunkBytes;
+    this.progress = progress;
+    this.chunkBytes = context.options().getSnapshots().getChunkBytes();
+    this.reportedAt = context.now();
+    this.lastReadAt = reportedAt;
   }
 
   /**
    * Restores the snapshot.
    *
-   * @param success called with the last index that the restored state contains
+   * @param progress told how much has been read, once per {@link NodeContext#callTimeout()}
+   * @param success  called with the last index that the restored state contains
    */
-  public static void run(NodeContext context, Consumer<Long> success, Consumer<Throwable> failure) {
+  public static void run(NodeContext context, Consumer<String> progress, Consumer<Long> success,
+                         Consumer<Throwable> failure) {
     Consumer<Throwable> failed = cause -> failure.accept(cause instanceof CorruptLogException ? cause
       : new NodeFailedException("the snapshot cannot be restored: " + cause.getMessage(), cause));
     context.ask("SnapshotStore.newest()", context.store()::newest, found -> {
       SnapshotStore.Reader reader = found.orElseThrow(() -> new IllegalStateException("the snapshot is gone"));
-      Restore chunks = new Restore(reader, context.options().getSnapshots().getChunkBytes());
+      Restore chunks = new Restore(context, reader, progress);
       long index = reader.meta().lastIncludedIndex();
-      context.ask(RESTORE, () -> context.machine().restore(index, chunks), restored -> {
+      Future<Void> restoring = ExceptionSafeCalls.call(RESTORE, () -> context.machine().restore(index, chunks));
+      context.back(context.watch(RESTORE, restoring, () -> chunks.lastReadAt), restored -> {
         context.machine().restored(reader.size());
         chunks.close();
         success.accept(index);
@@ -47,7 +63,7 @@ public final class Restore implements ChunkSource {
   /** Reads the newest snapshot to its end, without a state machine. */
   public static Future<Void> verify(NodeContext context) {
     return context.store().newest().compose(found -> {
-      Restore chunks = new Restore(found.orElseThrow(), context.options().getSnapshots().getChunkBytes());
+      Restore chunks = new Restore(context, found.orElseThrow(), unused -> { });
       return chunks.forEach(unused -> { }).andThen(end -> chunks.close());
     });
   }
@@ -59,8 +75,19 @@ public final class Restore implements ChunkSource {
     }
     return reader.read(offset, chunkBytes).map(chunk -> {
       offset += chunk.length();
+      recordProgress();
       return Optional.of(chunk);
     });
+  }
+
+  private void recordProgress() {
+    long now = context.now();
+    lastReadAt = now;
+    if (now - reportedAt >= context.callTimeout()) {
+      reportedAt = now;
+      String read = 100 * offset / reader.size() + " % of " + StateQuotaSizes.mebibytes(reader.size()) + " read";
+      context.later(() -> progress.accept(read));
+    }
   }
 
   @Override

@@ -280,7 +280,10 @@ public final class SnapshotCoordinator implements NodeLoopParticipant {
 
   /** Restores the state machine from the newest snapshot; {@code done} gets the last entry in that state. */
   public void restore(LongConsumer done) {
-    Restore.run(context, index -> {
+    Restore.run(context, progress -> {
+      core.appliedState().restoreProgress(progress);
+      context.wake();
+    }, index -> {
       taker.stored(context.machine().restoredBytes(), true);
       context.demand("recording the stage of a repair", afterRestore, noted -> {
         done.accept(index);

@@ -33,6 +33,7 @@ public final class AppliedState {
   private final SkippedEntryTracker skipped;
   private long restoredTo;
   private long restoreBegan;
+  private String restoreProgress = "";
   private long lastApplied;
   private long failedAt;
   private long failedUpTo;
@@ -64,6 +65,12 @@ public final class AppliedState {
     skipped.restored(meta);
     restoredTo = meta.lastIncludedIndex();
     restoreBegan = replica.now();
+    restoreProgress = "";
+  }
+
+  /** Sets how far a long restore has come, in words for the operator. */
+  public void restoreProgress(String progress) {
+    restoreProgress = progress;
   }
 
   /** Before the first input: the state machine has the state of an earlier life, to which no entry must be applied. */
@@ -322,7 +329,7 @@ public final class AppliedState {
       conditions.set(HealthConditionKind.STATE_MACHINE_FAILED, entries, trouble);
     }
     conditions.set(HealthConditionKind.RESTORING_SNAPSHOT, restoresSlowly() && failedAt == 0
-      ? "restoring the leader's snapshot"
+      ? "restoring the leader's snapshot" + (restoreProgress.isEmpty() ? "" : ": " + restoreProgress)
       : awaitsState && !replica.leaderId().isEmpty() ? "waiting for the leader's snapshot, to replace the state that"
         + " this server has quarantined. A leader of an earlier release may not send a snapshot: in that case, choose"
         + " another leader with rafty lead"
