@@ -144,6 +144,17 @@ class IndexBuildLeadershipTest {
     assertEquals(1, leadersWithin(10_000).size());
   }
 
+  /** The leader hands over as soon as it finds its divergence, so its successor has not heard of that yet. */
+  @Test
+  void aBuildingServerDoesNotReturnTheLeadershipToADivergedLeader() {
+    sim.servers().forEach(server -> cluster.start(server, server == a ? Code.DIVERGED : Code.INDEXED,
+      server == a ? 0 : BUILD_MILLIS));
+    assertEquals(a, cluster.leader());
+    sim.await(cluster.write());
+    assertEquals(2, leadersWithin(15_000).size());
+    assertTrue(isBuilding(cluster.leader()));
+  }
+
   @Test
   void aLeaderWithAChangedSchemaHandsOverToTheVoterThatHasItsIndexes() {
     restartThePreferredServer();
