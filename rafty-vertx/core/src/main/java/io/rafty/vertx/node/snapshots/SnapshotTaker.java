@@ -40,6 +40,7 @@ final class SnapshotTaker {
   private Future<Optional<ChunkSource>> source = Future.succeededFuture(Optional.empty());
   private Future<?> reading = Future.succeededFuture();
   private final Spacing spacing;
+  private final SnapshotStagger stagger;
   /** Schedules whole snapshots for witnesses, if ordinary snapshots omit a state that lives on disk. */
   private final Spacing copies;
   private boolean whole;
@@ -57,6 +58,7 @@ final class SnapshotTaker {
     this.writers = writers;
     this.owner = owner;
     this.spacing = new Spacing(context);
+    this.stagger = new SnapshotStagger(context.options().getNodeId(), () -> core.state().configuration());
     this.copies = new Spacing(context);
     this.startedAt = context.now();
     this.able = context.store() != SnapshotStore.none();
@@ -135,7 +137,7 @@ final class SnapshotTaker {
     if (!able) {
       refuse(appliedBytes);
     } else if (writers.state() == State.FREE
-      && (spacing.due(appliedBytes) || requested() || isNoteDue() || isIntervalOver(appliedBytes))) {
+      && (isDueBySize(appliedBytes) || requested() || isNoteDue() || isIntervalOver(appliedBytes))) {
       writers.take();
       List<Long> listed = core.snapshots().next().configuration().skipped();
       skips = core.appliedState().decided().stream().filter(index -> !listed.contains(index)).toList();
@@ -167,6 +169,11 @@ final class SnapshotTaker {
     }
   }
 
+  private boolean isDueBySize(long appliedBytes) {
+    return spacing.due(appliedBytes) || (spacing.logBytes > 0
+      && stagger.isOwnTurn(core.lastApplied(), appliedBytes - spacing.bytesAtLast, spacing.distance()));
+  }
+
   private Future<Optional<ChunkSource>> capture() {
     return context.watch((whole ? "snapshot()" : "sync()") + " of the state machine", ExceptionSafeCalls.call(() ->
       context.machine().snapshot(core.lastApplied(), whole, skips, core.appliedState().commitIndex())));
@@ -196,6 +203,7 @@ final class SnapshotTaker {
     }
     if (!isWhole || !context.machines().syncs()) {
       spacing.stored(bytes);
+      stagger.stored(spacing.lastSize);
     }
   }
 
@@ -307,7 +315,11 @@ final class SnapshotTaker {
     }
 
     boolean due(long appliedBytes) {
-      return logBytes > 0 && appliedBytes - bytesAtLast >= Math.max(logBytes, lastSize);
+      return logBytes > 0 && appliedBytes - bytesAtLast >= distance();
+    }
+
+    long distance() {
+      return Math.max(logBytes, lastSize);
     }
 
     /** Whether the log has grown to twice the size at which a snapshot was due. */
