@@ -4,16 +4,14 @@ import static io.rafty.vertx.scenario.IndexBuildCluster.has;
 import static io.rafty.vertx.scenario.IndexBuildCluster.isBuilding;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.rafty.vertx.RejectedException;
+import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.Simulated;
 import io.rafty.vertx.node.loop.LocalNode;
 import io.rafty.vertx.scenario.IndexBuildCluster.Code;
 import io.rafty.vertx.sim.SimCluster;
 import io.rafty.vertx.sim.SimServer;
-import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -89,6 +87,19 @@ class IndexBuildLeadershipTest {
     assertEquals(List.of("c"), leadersWithin(5_000));
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aLeaderThatStopsOrLeavesHandsOverAtOnceEvenIfAllOthersAreBuilding(boolean leaves) {
+    restartThePreferredServer();
+    cluster.start(c, Code.INDEXED, BUILD_MILLIS);
+    sim.run(2_000);
+    long began = sim.world().millis();
+    sim.await(leaves ? b.leave(5_000) : b.stop());
+    assertTrue(isBuilding(cluster.leader()));
+    assertTrue(sim.world().millis() - began < RaftOptions.DEFAULT_MIN_ELECTION_TIMEOUT);
+    assertEquals(1, leadersWithin(10_000).size());
+  }
+
   @Test
   void aGracefulStopPrefersABuildingServerToAChangedSchema() {
     restartThePreferredServer();
@@ -100,13 +111,12 @@ class IndexBuildLeadershipTest {
   }
 
   @Test
-  void anOperatorIsToldWhyABuildingServerCannotLead() {
+  void anOperatorMayChooseABuildingServerWhichThenHandsOver() {
     restartThePreferredServer();
-    Future<String> transfer = b.node().transferLeadership("a");
-    sim.run(100);
-    RejectedException rejection = assertInstanceOf(RejectedException.class, transfer.cause());
-    assertEquals(RejectedException.Reason.TRANSFER_FAILED, rejection.reason());
-    assertTrue(rejection.getMessage().contains("retry when it is ready"), rejection::getMessage);
+    assertEquals("a", sim.await(b.node().transferLeadership("a")));
+    List<String> leaders = leadersWithin(15_000);
+    assertEquals(2, leaders.size(), leaders::toString);
+    assertFalse(isBuilding(cluster.leader()));
   }
 
   @Test

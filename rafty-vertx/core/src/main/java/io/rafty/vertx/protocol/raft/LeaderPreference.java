@@ -93,12 +93,6 @@ public final class LeaderPreference {
     return leader.matchIndex(id) == replica.log().lastIndex();
   }
 
-  /** True if the voter is preparing, and would return the leadership to this leader for that reason. */
-  boolean wouldHandBack(String id) {
-    return health.fitness(id) == LeaderFitness.PREPARING && replica.applied().fitness() == LeaderFitness.FIT
-      && !replica.applied().awaitsChoice() && !replica.applied().unavailable() && !options.isWitness();
-  }
-
   /**
    * Prefers healthy voters to diverged, unreachable, slow and unfit ones; then up-to-date voters; then higher priority.
    */

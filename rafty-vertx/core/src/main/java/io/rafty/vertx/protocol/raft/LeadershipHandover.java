@@ -56,10 +56,6 @@ public final class LeadershipHandover {
       throw new RejectedException(Reason.TRANSFER_FAILED, "server '" + id + "' needs about " + delay + " ms to apply"
         + " its log, and could not respond to requests until then: retry when it has caught up", replica.selfId());
     }
-    if (leader.preference().wouldHandBack(id)) {
-      throw new RejectedException(Reason.TRANSFER_FAILED, "server '" + id + "' cannot serve all requests yet, as its"
-        + " status explains, and would hand the leadership back: retry when it is ready", replica.selfId());
-    }
     return id;
   }
 
