@@ -78,19 +78,10 @@ public final class LeaderPreference {
     return voters().filter(voter -> health.isAlive(voter.id())).max(rank()).map(Member::id);
   }
 
-  /**
-   * The successor of a leader that cannot wait for a voter to catch up. If the best voter lacks entries, it cannot win
-   * against a preparing voter that has them all, so that voter may as well lead at once.
-   */
+  /** The successor of a leader that cannot wait: a better voter that lacks entries could not win the election. */
   Optional<String> bestWithWholeLog() {
-    return best().filter(this::hasWholeLog).or(() -> voters()
-      .filter(voter -> health.isAlive(voter.id()) && hasWholeLog(voter.id())
-        && health.fitness(voter.id()) == LeaderFitness.PREPARING)
-      .max(rank()).map(Member::id));
-  }
-
-  private boolean hasWholeLog(String id) {
-    return leader.matchIndex(id) == replica.log().lastIndex();
+    return voters().filter(voter -> health.isAlive(voter.id())
+      && leader.matchIndex(voter.id()) == replica.log().lastIndex()).max(rank()).map(Member::id);
   }
 
   /**

@@ -19,6 +19,8 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** To which server the leader 'a', of priority 1, hands over. */
 class LeaderPreferenceTest {
@@ -346,10 +348,11 @@ class LeaderPreferenceTest {
     assertEquals("b after 100", successor(TIMEOUT, "b"));
   }
 
-  @Test
-  void aLeaderThatCannotWaitNamesAPreparingVoterIfTheFitVoterLacksEntries() {
+  @ParameterizedTest
+  @EnumSource(names = {"PREPARING", "HANDS_OVER"})
+  void aLeaderThatCannotWaitNamesAnUnfitVoterIfTheFitVoterLacksEntries(LeaderFitness fitness) {
     leads(voter("b", 0), voter("c", 0));
-    leader.reports("b", LeaderFitness.PREPARING.encodeWith(0));
+    leader.reports("b", fitness.encodeWith(0));
     leader.followedBy("b", "c").propose(Buffer.buffer("x"));
     LeaderPreference preference = leader.followedBy("b").leadership().preference();
     assertEquals(Optional.of("c"), preference.best());
