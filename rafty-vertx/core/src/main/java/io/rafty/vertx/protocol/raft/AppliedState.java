@@ -147,9 +147,12 @@ public final class AppliedState {
     machineFitness = fitness;
   }
 
-  /** A server reports its own divergence, because a new leader has not compared the replicas yet. */
+  /**
+   * A server reports its own divergence, because a new leader has not compared the replicas yet. An unavailable state
+   * must have the worst fitness too, or a leader of an earlier release would prefer it to a preparing server.
+   */
   LeaderFitness fitness() {
-    return hasDiverged(replica.selfId()) ? LeaderFitness.HANDS_OVER : machineFitness;
+    return unavailable() || hasDiverged(replica.selfId()) ? LeaderFitness.HANDS_OVER : machineFitness;
   }
 
   boolean isPreparing() {

@@ -7,7 +7,7 @@ import io.rafty.vertx.message.AppendEntriesResponse;
  *
  * <p>The ordinal travels in the upper half of the field whose lower half is the apply delay. An earlier release reads
  * the whole field as a very long delay. It therefore treats the follower like a server whose state is unavailable: it
- * prefers all other voters, whatever its timeouts are, but still carries out a transfer that names the follower.
+ * prefers the fitter voters, whatever its timeouts are, but still carries out a transfer that names the follower.
  */
 public enum LeaderFitness {
 

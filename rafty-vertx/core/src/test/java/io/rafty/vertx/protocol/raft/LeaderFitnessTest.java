@@ -1,6 +1,7 @@
 package io.rafty.vertx.protocol.raft;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.message.AppendEntriesResponse;
 import io.rafty.vertx.protocol.CoreBench;
@@ -32,6 +33,15 @@ class LeaderFitnessTest {
   @Test
   void anUnknownValueIsTheWorstCase() {
     assertEquals(LeaderFitness.HANDS_OVER, LeaderFitness.of(new AppendEntriesResponse(1, true, 1, 0, 7L << 32)));
+  }
+
+  /** A leader of an earlier release hands over to the voter with the smallest value, and a failed voter refuses. */
+  @Test
+  void aFailedFollowerReportsALargerValueThanAPreparingFollower() {
+    CoreBench follower = CoreBench.of(List.of("a", "b", "c"), 1, 1, 1);
+    follower.core().appliedState().fail(follower.now(), 2, 2, "a bug");
+    long call = follower.append(1, "b", 2, 1, 2);
+    assertTrue(follower.sync().appendAnswer(call).conflictIndex() > LeaderFitness.PREPARING.encodeWith(0));
   }
 
   @Test
