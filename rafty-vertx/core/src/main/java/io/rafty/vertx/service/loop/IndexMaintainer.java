@@ -37,11 +37,6 @@ final class IndexMaintainer {
     this.machine = machine;
   }
 
-  /** The status that the conditions reflect. */
-  IndexStatus status() {
-    return reported;
-  }
-
   /** Called after entries were applied, and at each tick. */
   void look() {
     if (core.appliedState().failedAt() > 0) {

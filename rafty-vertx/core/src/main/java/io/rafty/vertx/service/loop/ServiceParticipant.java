@@ -1,5 +1,7 @@
 package io.rafty.vertx.service.loop;
 
+import io.rafty.vertx.conditions.HealthConditionKind;
+import io.rafty.vertx.conditions.HealthConditions;
 import io.rafty.vertx.node.machine.NodeParts;
 import io.rafty.vertx.node.machine.StateMachineParticipant;
 import io.rafty.vertx.node.machine.UpgradeSurvey;
@@ -28,6 +30,7 @@ final class ServiceParticipant implements StateMachineParticipant {
   private final UnsavableStateCheck saveCheck;
   private final SnapshotCoordinator snapshots;
   private final AppliedState appliedState;
+  private final HealthConditions conditions;
 
   ServiceParticipant(NodeParts node) {
     SortedMap<String, TransactionalMachine> machines = TransactionalMachine.among(node.context().machines());
@@ -44,6 +47,7 @@ final class ServiceParticipant implements StateMachineParticipant {
     this.saveCheck = new UnsavableStateCheck(node.context(), node.snapshots());
     this.snapshots = node.snapshots();
     this.appliedState = node.core().appliedState();
+    this.conditions = node.conditions();
   }
 
   @Override
@@ -61,24 +65,7 @@ final class ServiceParticipant implements StateMachineParticipant {
     events.dropExcess();
     storedData.applied();
     indexes.forEach(IndexMaintainer::look);
-    reportFitness();
     tasks.forEach(BackgroundWorkDriver::look);
-  }
-
-  /** Tells the protocol how well the services could serve if this server led. */
-  private void reportFitness() {
-    appliedState.machineFitness(storedData.hasChangedSchema() ? LeaderFitness.HANDS_OVER
-      : isBuildingIndexes() ? LeaderFitness.PREPARING : LeaderFitness.FIT);
-  }
-
-  /** Called for each batch of entries, so it allocates nothing. */
-  private boolean isBuildingIndexes() {
-    for (int i = 0; i < indexes.size(); i++) {
-      if (!indexes.get(i).status().building().isEmpty()) {
-        return true;
-      }
-    }
-    return false;
   }
 
   @Override
@@ -131,10 +118,11 @@ final class ServiceParticipant implements StateMachineParticipant {
     return schemaRecovery.answer(question);
   }
 
-  /** A build ends in a task of its own, which then causes a turn. */
+  /** Tells the protocol how well the services could serve if this server led. Each changed condition causes a turn. */
   @Override
   public void turn(Ready ready) {
-    reportFitness();
+    appliedState.machineFitness(conditions.has(HealthConditionKind.SCHEMA_CHANGED) ? LeaderFitness.HANDS_OVER
+      : conditions.has(HealthConditionKind.INDEX_BUILDING) ? LeaderFitness.PREPARING : LeaderFitness.FIT);
   }
 
   @Override
@@ -151,7 +139,6 @@ final class ServiceParticipant implements StateMachineParticipant {
     tasks.forEach(BackgroundWorkDriver::look);
     storedData.tick();
     indexes.forEach(IndexMaintainer::look);
-    reportFitness();
     failures.tick(now);
     handlers.tick(now);
     events.tick(now);

@@ -74,11 +74,6 @@ final class StoredDataMonitor {
     return hasReplayed() && !core.isLeader();
   }
 
-  /** True if this code can write what the recorded code cannot read, so that it must not serve as the leader. */
-  boolean hasChangedSchema() {
-    return conditions.has(HealthConditionKind.SCHEMA_CHANGED);
-  }
-
   /** Called after entries were applied, so that a scripted deployment sees a condition as soon as it has caught up. */
   @SuppressWarnings("ReferenceEquality") // a change creates a new status
   void applied() {
