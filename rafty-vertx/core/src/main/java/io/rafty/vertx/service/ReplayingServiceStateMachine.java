@@ -185,19 +185,14 @@ final class ReplayingServiceStateMachine<S, E> extends AbstractServiceStateMachi
 
   @Override
   public Future<Void> restore(long index, ChunkSource chunks) {
-    Optional<Context> context = Optional.ofNullable(Vertx.currentContext());
-    List<byte[]> all = new ArrayList<>();
-    return chunks.forEach(chunk -> all.add(chunk.getBytes()))
-      .compose(read -> {
-        // release the old state first, because the heap may not have room for both states
-        state = service.newState();
-        return onWorker(context, () -> (Image) Objects.requireNonNull(Json.read(all, this::image)));
-      }).map(image -> {
-        metadata = image.metadata();
-        state = image.state();
-        unreadSnapshot = Optional.empty();
-        return image;
-      }).<Void>mapEmpty().recover(this::restoreFailed);
+    // release the old state first, because the heap may not have room for both states
+    state = service.newState();
+    return StreamingSnapshotParser.read(chunks, this::image).map(Image.class::cast).map(image -> {
+      metadata = image.metadata();
+      state = image.state();
+      unreadSnapshot = Optional.empty();
+      return image;
+    }).<Void>mapEmpty().recover(this::restoreFailed);
   }
 
   private Image image(JsonParser in) throws IOException {
