@@ -49,6 +49,11 @@ final class TimedLog implements Log {
   }
 
   @Override
+  public Future<Void> eraseOnCompaction() {
+    return log.eraseOnCompaction();
+  }
+
+  @Override
   public Future<Void> close() {
     return log.close();
   }

@@ -204,6 +204,11 @@ public final class FileLog implements Log, BuiltInMarker {
       .compose(removed -> removed);
   }
 
+  @Override
+  public Future<Void> eraseOnCompaction() {
+    return change(open -> remove(open.eraseOnCompaction())).compose(removed -> removed);
+  }
+
   /** Removes files in parallel with appends: one large file may take the file system as long as a hundred appends. */
   private Future<Void> remove(List<String> names) {
     if (names.isEmpty()) {

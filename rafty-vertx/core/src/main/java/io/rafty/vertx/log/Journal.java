@@ -82,6 +82,7 @@ public final class Journal {
   private volatile long oldestNeeded;
   private volatile FileLog files;
   private volatile boolean closed;
+  private volatile boolean erases;
 
   /** Oldest first. This and the fields below are only used within work on the files. */
   private final Map<Long, Beginning> tickets = new LinkedHashMap<>();
@@ -236,9 +237,24 @@ public final class Journal {
     }).compose(this::end);
   }
 
+  /**
+   * From now on, a record leaves the files by the second call of {@link #checkpoint} after it. The first call ends its
+   * segment and its ticket, and the second call removes that segment.
+   */
+  void eraseAtCheckpoints() {
+    erases = true;
+  }
+
   /** Call at intervals. Asks all groups for a checkpoint, unless the journal fills fast enough to see to that. */
   public void checkpoint() {
     period.incrementAndGet();
+    if (erases && opened.get().succeeded()) {
+      files.change(storage -> {
+        Storage.remove(disk, storage.eraseOnCompaction());
+        compact(storage);
+        return true;
+      });
+    }
     if (accepted.get() > oldestNeeded) {
       files.change(storage -> {
         dueBefore = written - periodBeganAt < limit ? written : dueBefore;

@@ -207,6 +207,13 @@ final class JournaledLog implements Log, BuiltInMarker {
     })).compose(removed -> removed.recover(cause -> change(() -> Future.failedFuture(cause))));
   }
 
+  /** The backlog goes to the files first, or the next segment would get the present entries. */
+  @Override
+  public Future<Void> eraseOnCompaction() {
+    journal.eraseAtCheckpoints();
+    return change(() -> leaveJournal().compose(left -> files.eraseOnCompaction()));
+  }
+
   @Override
   public Future<Void> writeAppliedMark(AppliedMark mark) {
     return files.writeAppliedMark(mark);

@@ -51,6 +51,9 @@
  * entry, as if a tail were replaced: the head of a record has the number of its write, and no record written up to then
  * counts.
  *
+ * <p><b>Erasure.</b> {@link io.rafty.vertx.spi.Log#eraseOnCompaction} ends the newest segment before it is full, and
+ * stops the reuse of files until the log is closed. Neither is stored, and recovery needs no rule for them.
+ *
  * <p><b>The hard state</b> is written to both files, which are made durable at the same time, and reported as durable
  * only then. Each file has two slots, and a new record replaces the older one. So whatever a crash leaves, the last
  * reported record is intact in both files, or in the remaining one if the other is damaged or lost. It also names an

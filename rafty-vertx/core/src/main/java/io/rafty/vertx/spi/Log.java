@@ -86,6 +86,19 @@ public interface Log {
   Future<Void> compact(long index, long term);
 
   /**
+   * Makes sure that no file keeps the present entries once {@link #compact} has covered them all. A log of files must
+   * therefore put later entries into a new file, and must not reuse old files. With the option {@code eraseWithin}, the
+   * node calls this for each snapshot, also while an {@link #append} is in progress.
+   *
+   * @return by default, fails with an {@link UnsupportedOperationException} unless the log is {@link #inMemory()}. The
+   *     node reports a failure as the condition {@code erasure-delayed}, and continues
+   */
+  default Future<Void> eraseOnCompaction() {
+    return inMemory() ? Future.succeededFuture() : Future.failedFuture(
+      new UnsupportedOperationException(getClass().getName() + " does not implement Log.eraseOnCompaction"));
+  }
+
+  /**
    * Replaces the stored mark. The node calls this every few seconds and before {@link #close}, also while an {@link
    * #append} is in progress. The mark needs no sync, and a failure is harmless. By default nothing is stored: a server
    * that restarts without a leader then serves local reads from its snapshot.

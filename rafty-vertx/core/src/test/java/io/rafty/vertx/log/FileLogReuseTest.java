@@ -211,4 +211,29 @@ class FileLogReuseTest {
     assertEquals(33, killed());
     assertEquals(List.of("other"), read(33));
   }
+
+  @Test
+  void erasureRemovesTheSpareFilesAndKeepsNoMore() throws IOException {
+    compactTwoOfFourFiles();
+    append(41, 42);
+    now(log.eraseOnCompaction());
+    append(43, 44);
+    assertEquals(List.of(21L, 31L, 41L, 43L), segments(), "the reused file takes no more entries");
+    now(log.compact(42, 1));
+    assertEquals(List.of(43L), segments());
+    assertEquals(44, killed());
+    assertEquals(List.of("#43", "#44"), read(43));
+  }
+
+  @Test
+  void theFilesOfAQuietGroupDoNotGrowWithEachErasure() throws IOException {
+    now(log.close());
+    log = FileLog.ofMany(FolderDisk.of(folder), 64 << 20);
+    now(log.open());
+    for (int index = 1; index <= 5; index++) {
+      append(index, index);
+      now(log.eraseOnCompaction());
+    }
+    assertEquals(Files.size(file(1)), Files.size(file(5)));
+  }
 }

@@ -31,6 +31,9 @@ import java.util.stream.IntStream;
 final class CrashHistory {
 
   private final SplittableRandom random;
+  /** Separate, so that the histories without erasure stay as they are. */
+  private final SplittableRandom erasure;
+  private final boolean erases;
   private final VirtualTime time = new VirtualTime();
   private final UnaryOperator<Disk> bug;
   private final Map<String, Integer> counts;
@@ -89,6 +92,8 @@ final class CrashHistory {
 
   CrashHistory(long seed, UnaryOperator<Disk> bug, Map<String, Integer> counts) {
     random = new SplittableRandom(seed);
+    erasure = new SplittableRandom(~seed);
+    erases = erasure.nextInt(4) == 0;
     this.bug = bug;
     this.counts = counts;
     segmentBytes = 512 + random.nextInt(3) * 512;
@@ -197,6 +202,11 @@ final class CrashHistory {
   }
 
   private Future<Void> startChange() {
+    if (erases && erasure.nextInt(4) == 0) {
+      report("ended a segment early");
+      // it changes no entry, and its failure also fails the change after it
+      log.eraseOnCompaction();
+    }
     return switch (random.nextInt(8)) {
       case 0 -> startCompaction();
       case 1 -> Future.join(startAppend(), startCompaction()).mapEmpty();

@@ -35,7 +35,7 @@ class FileLogCrashTest {
       for (String event : List.of("power cut", "killed", "closed", "disk full", "sync failed", "failed to open",
         "append was lost", "append was kept", "only the cut was kept", "compaction was lost", "compaction was kept",
         "reset was lost", "reset was kept", "used a file again", "noticed a changed bit",
-        "lost a file of the hard state", "damaged the hard state")) {
+        "lost a file of the hard state", "damaged the hard state", "ended a segment early")) {
         assertTrue(counts.getOrDefault(event, 0) > 0, "never happened: " + event + " in " + counts);
       }
     }

@@ -22,7 +22,7 @@ class JournalCrashTest {
       events.addAll(history.events);
     }
     assertEquals(Set.of("a group failed", "a group was made anew", "entries were parked", "the journal failed",
-      "the journal was full"), events);
+      "the journal was full", "a segment was ended early"), events);
   }
 
   @Test

@@ -50,6 +50,9 @@ public final class JournalHistory implements Runnable {
   final Set<String> events = new TreeSet<>();
   private final long seed;
   private final SplittableRandom random;
+  /** Separate, so that the histories without erasure stay as they are. */
+  private final SplittableRandom erasure;
+  private final boolean erases;
   private final VirtualTime time = new VirtualTime();
   private final List<Group> groups = new ArrayList<>();
   /** How the parked files of deleted folders begin. */
@@ -60,6 +63,8 @@ public final class JournalHistory implements Runnable {
   public JournalHistory(long seed) {
     this.seed = seed;
     random = new SplittableRandom(seed);
+    erasure = new SplittableRandom(~seed);
+    erases = erasure.nextInt(3) == 0;
     shared = emptyDisk();
     Stream.of("a", "a.b", "c").forEach(name -> groups.add(new Group(name)));
   }
@@ -221,6 +226,8 @@ public final class JournalHistory implements Runnable {
         open();
       } else if (operation.failed() || oneIn(150)) {
         await(log.get().close(), closed -> log = Optional.empty());
+      } else if (erases && erasure.nextInt(40) == 0) {
+        await(log.get().eraseOnCompaction(), done -> events.add("a segment was ended early"));
       } else if (oneIn(60)) {
         compact(possible.get(0));
       } else if (oneIn(10)) {

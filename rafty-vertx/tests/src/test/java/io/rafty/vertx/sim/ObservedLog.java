@@ -200,6 +200,11 @@ final class ObservedLog implements Log, BuiltInMarker {
   }
 
   @Override
+  public Future<Void> eraseOnCompaction() {
+    return log.eraseOnCompaction();
+  }
+
+  @Override
   public Future<Void> close() {
     return log.close().onSuccess(closed -> server.localReads().logClosed());
   }

@@ -39,6 +39,7 @@ public final class Segment {
   private long lastWrite;
   private long lastWriteFrom = SegmentHeader.SIZE;
   private boolean damaged;
+  private boolean endedEarly;
 
   Segment(Disk disk, long first, Disk.DiskFile file, SegmentHeader.Rest rest) throws IOException {
     this.disk = disk;
@@ -133,9 +134,19 @@ public final class Segment {
     return true;
   }
 
-  /** A damaged file takes no more entries, so that compaction can remove it. */
+  /** A file that is damaged or was ended early takes no more entries, so that compaction can remove it. */
   long room() {
-    return damaged ? 0 : limit - end;
+    return damaged || endedEarly ? 0 : limit - end;
+  }
+
+  /** Only allowed in a segment with entries, because the next segment would have the name of an empty one. */
+  void endEarly() {
+    endedEarly = true;
+  }
+
+  /** The size that the log has needed here. A log with few entries must not get larger files at each early end. */
+  long usedLimit() {
+    return endedEarly ? end : limit;
   }
 
   /** A read has failed. */

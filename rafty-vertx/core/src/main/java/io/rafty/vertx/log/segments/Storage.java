@@ -44,6 +44,7 @@ public final class Storage {
   private long lastIndex;
   private long lastTerm;
   private long lastWrite;
+  private boolean reusesFiles = true;
   private ByteBuffer buffer = ByteBuffer.allocate(4 << 10);
 
   private Storage(Disk disk, int segmentBytes, int firstSegmentBytes, HardStateFile stateFile, Scan found) {
@@ -133,6 +134,21 @@ public final class Storage {
     return List.of();
   }
 
+  /**
+   * Ends the newest segment, and stops the reuse of files, whose remains could outlast any number of compactions.
+   *
+   * @return the files that were kept for reuse; the caller must {@link #remove} them
+   */
+  public List<String> eraseOnCompaction() {
+    reusesFiles = false;
+    if (!segments.isEmpty()) {
+      segments.lastEntry().getValue().endEarly();
+    }
+    List<String> unused = List.copyOf(spares);
+    spares.clear();
+    return unused;
+  }
+
   private void forgetTerms(long fromIndex) {
     terms.tailMap(fromIndex).clear();
     lastTerm = 0;
@@ -151,7 +167,7 @@ public final class Storage {
 
   /** Keeps some files for reuse: writing to an existing file takes half the time, without new metadata. */
   private List<String> withoutSpares(List<Segment> dropped) {
-    int most = Math.min(MOST_SPARES, Math.max(1, SPARE_BYTES / segmentBytes));
+    int most = reusesFiles ? Math.min(MOST_SPARES, Math.max(1, SPARE_BYTES / segmentBytes)) : 0;
     List<String> names = new ArrayList<>();
     for (Segment segment : dropped) {
       (segment.limit() == segmentBytes && !segment.isDamaged() && spares.size() < most ? spares : names)
@@ -267,7 +283,7 @@ public final class Storage {
       return segments.lastEntry().getValue();
     }
     long wanted = segments.isEmpty() ? firstSegmentBytes
-      : Math.min(segmentBytes, 2 * segments.lastEntry().getValue().limit());
+      : Math.min(segmentBytes, 2 * segments.lastEntry().getValue().usedLimit());
     int limit = (int) Math.max(Math.max(wanted, firstSegmentBytes), SegmentHeader.SIZE + size);
     Segment segment = limit == segmentBytes && !spares.isEmpty()
       ? Segment.reuse(disk, spares.remove(), index) : Segment.create(disk, index, limit);

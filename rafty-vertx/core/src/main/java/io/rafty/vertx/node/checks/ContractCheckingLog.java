@@ -215,6 +215,11 @@ public final class ContractCheckingLog implements Log, BuiltInMarker {
   }
 
   @Override
+  public Future<Void> eraseOnCompaction() {
+    return calls.run("Log.eraseOnCompaction()", log::eraseOnCompaction);
+  }
+
+  @Override
   public Future<Void> close() {
     return calls.run("Log.close()", log::close);
   }

@@ -19,7 +19,8 @@ class JournalMutationTrial {
     return List.of(
       new Edit(LOG, "return leaveJournal().compose(left -> files", "return toFiles(hardState, EncodedEntryList.NONE)"
         + ".compose(left -> files"),
-      new Edit(LOG, "change(() -> leaveJournal()", "change(() -> toFiles(hardState, EncodedEntryList.NONE)"),
+      new Edit(LOG, "leaveJournal().compose(left -> {",
+        "toFiles(hardState, EncodedEntryList.NONE).compose(left -> {"),
       new Edit(LOG, " || !next.equals(hardState)", ""),
       new Edit(LOG, "journal.add(record).map(", "Future.succeededFuture(journal.add(record)).map("),
       new Edit(LOG, FLUSH, "storage.ticket(StateRecord.NO_TICKET);" + FLUSH),
