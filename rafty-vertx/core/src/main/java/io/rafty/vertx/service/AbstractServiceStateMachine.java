@@ -24,6 +24,7 @@ import io.rafty.vertx.transaction.RemovedNames;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -55,6 +56,8 @@ abstract sealed class AbstractServiceStateMachine<S, E>
    * about a millisecond.
    */
   Optional<LaterVersionException> unreadSnapshot = Optional.empty();
+  /** True after the first {@link #eraseHistory}. A restore replaces the metadata, which must then be told again. */
+  private boolean erases;
 
   AbstractServiceStateMachine(Service<S, E> service) {
     this.service = service;
@@ -171,6 +174,19 @@ abstract sealed class AbstractServiceStateMachine<S, E>
   }
 
   @Override
+  public void eraseHistory() {
+    erases = true;
+    metadata.eraseOldEvents();
+  }
+
+  @Override
+  public Optional<String> whyHistoryRemains() {
+    List<String> consumers = metadata.consumersThatDelayErasure();
+    return consumers.isEmpty() ? Optional.empty() : Optional.of("the consumers " + consumers + " of '" + service.name()
+      + "' still need old events: see 'rafty consumers'");
+  }
+
+  @Override
   public Future<ChangePage> changesAfter(long number) {
     return Future.succeededFuture(metadata.after(number));
   }
@@ -230,6 +246,9 @@ abstract sealed class AbstractServiceStateMachine<S, E>
         + ": upgrade rafty-vertx on this server");
     }
     requireVersion(read.version());
+    if (erases) {
+      read.eraseOldEvents();
+    }
     return read;
   }
 

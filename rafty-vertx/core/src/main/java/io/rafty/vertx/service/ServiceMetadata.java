@@ -96,6 +96,10 @@ final class ServiceMetadata {
   private transient long timerHash;
   private transient long timerBytes;
   private transient Optional<Frozen> frozen = Optional.empty();
+  private transient boolean omitsHandledEvents;
+  /** The last event that {@link #eraseOldEvents} should have dropped, and the last event that its next call drops. */
+  private transient long erasureDue;
+  private transient long nextErasureDue;
 
   /** The metadata as it was when a snapshot began; {@code numbers} has neither timers nor events. */
   record Frozen(ServiceMetadata numbers, FrozenMapReader<String, Timer> timers,
@@ -134,8 +138,17 @@ final class ServiceMetadata {
     numbers.origins = Stream.concat(origins.stream().filter(origin -> !origin.cluster.equals(cluster)),
         Stream.of(new Origin(cluster, lastChange)))
       .filter(origin -> !origin.cluster.isEmpty() && origin.lastEvent > consumedByAll()).toList();
-    frozen = Optional.of(new Frozen(numbers, new FrozenMapReader<>(timers), events.copy()));
+    RetainedEventBuffer saved = events.copy();
+    for (int i = omittedEvents(); i > 0; i--) {
+      saved.removeOldest();
+    }
+    frozen = Optional.of(new Frozen(numbers, new FrozenMapReader<>(timers), saved));
     return frozen.get();
+  }
+
+  /** How many of the oldest events a snapshot leaves out. */
+  private int omittedEvents() {
+    return omitsHandledEvents ? Math.toIntExact(Math.max(0, consumedByAll() - firstKept() + 1)) : 0;
   }
 
   /** Called when a snapshot has ended, so that old timers are no longer saved for it. */
@@ -145,7 +158,7 @@ final class ServiceMetadata {
 
   /** Puts the events into the copy of this metadata for a snapshot of {@code Service.of}. */
   void copyEventsTo(ServiceMetadata copy) {
-    for (int i = 0; i < events.size(); i++) {
+    for (int i = omittedEvents(); i < events.size(); i++) {
       copy.changes.put(firstKept() + i, events.get(i));
     }
   }
@@ -388,10 +401,33 @@ final class ServiceMetadata {
     long consumed = consumedByAll();
     while ((changeBytes > keptBytes || eventHeapBytes > keptHeapBytes) && events.size() > 1
       && firstKept() <= consumed) {
-      changeBytes -= EVENT_OVERHEAD_BYTES + events.oldestLength();
-      eventHeapBytes -= events.heapSize(0);
-      events.removeOldest();
+      dropOldestEvent();
     }
+  }
+
+  /**
+   * Drops the handled events that already existed at the previous call, even the latest event. From the first call on,
+   * snapshots contain only the events that a consumer needs.
+   */
+  void eraseOldEvents() {
+    omitsHandledEvents = true;
+    erasureDue = nextErasureDue;
+    nextErasureDue = lastChange;
+    long last = Math.min(erasureDue, consumedByAll());
+    while (events.size() > 0 && firstKept() <= last) {
+      dropOldestEvent();
+    }
+  }
+
+  List<String> consumersThatDelayErasure() {
+    return positions.consumers().entrySet().stream().filter(position -> position.getValue() < erasureDue)
+      .map(Map.Entry::getKey).toList();
+  }
+
+  private void dropOldestEvent() {
+    changeBytes -= EVENT_OVERHEAD_BYTES + events.oldestLength();
+    eventHeapBytes -= events.heapSize(0);
+    events.removeOldest();
   }
 
   /** An estimate of the heap that an event takes. */

@@ -4,6 +4,7 @@ import io.rafty.vertx.Alarm;
 import io.rafty.vertx.ChunkSource;
 import io.rafty.vertx.StateMachine;
 import io.rafty.vertx.log.InMemorySnapshots;
+import io.rafty.vertx.safecalls.ErasableHistory;
 import io.rafty.vertx.safecalls.ThreadSafeUrgency;
 import io.rafty.vertx.shared.MapChange.Kind;
 import io.rafty.vertx.shared.access.StateAccess;
@@ -39,7 +40,7 @@ import java.util.Optional;
  * <p>On a Vert.x context, long work is done in slices of a few milliseconds, so that the node keeps answering
  * heartbeats: a snapshot, a restore, and a command that removes many entries or concerns many watchers.
  */
-public final class SharedStateMachine implements StateMachine, ThreadSafeUrgency {
+public final class SharedStateMachine implements StateMachine, ThreadSafeUrgency, ErasableHistory {
 
   /** A snapshot that keeps less than this, or than a quarter of the state, is not worth replacing. */
   private static final long NEGLIGIBLE_BYTES = 4 << 20;
@@ -61,6 +62,7 @@ public final class SharedStateMachine implements StateMachine, ThreadSafeUrgency
   private State state;
   /** The most heap that the latest snapshot and the state may have taken together since that snapshot. */
   private long peakBytes;
+  private boolean savesHistory = true;
 
   private SharedStateMachine(WorkSlicer pace) {
     this.pace = pace;
@@ -211,12 +213,23 @@ public final class SharedStateMachine implements StateMachine, ThreadSafeUrgency
     return peakBytes - now > Math.max(NEGLIGIBLE_BYTES, now / 4);
   }
 
+  /**
+   * Not part of the API.
+   *
+   * @hidden
+   */
+  @Override
+  public void eraseHistory() {
+    savesHistory = false;
+    state.maps().eraseHistory();
+  }
+
   /** Taken immediately, without a copy: the state consists of trees that never change. */
   @Override
   public Future<Optional<ChunkSource>> snapshot() {
     peakBytes = state.common().heapBytes();
     snapshotPace = pace.newSlicer();
-    return Future.succeededFuture(Optional.of(SharedSnapshot.of(state, snapshotPace)));
+    return Future.succeededFuture(Optional.of(SharedSnapshot.of(state, snapshotPace, savesHistory)));
   }
 
   /**

@@ -1,9 +1,10 @@
 package io.rafty.vertx.service.loop;
 
+import io.rafty.vertx.safecalls.ErasableHistory;
 import java.util.Set;
 
 /** A state machine that keeps events on the heap. Called on the node's thread, and never during a command. */
-public interface EventRetainingStateMachine {
+public interface EventRetainingStateMachine extends ErasableHistory {
 
   /** An estimate of the heap that its events take. It takes constant time. */
   long eventBytes();

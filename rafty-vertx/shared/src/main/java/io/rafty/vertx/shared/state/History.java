@@ -29,20 +29,38 @@ final class History {
   private long droppedOfAll;
   private long dropped;
   private long bytes;
+  private long nextErasureDue;
 
   void add(Change change) {
     changes.put(change.revision(), change);
     bytes += change.size();
     while (changes.size() > Limits.CHANGES || bytes > Limits.CHANGE_BYTES) {
-      Change oldest = changes.pollFirstEntry().getValue();
-      bytes -= oldest.size();
-      dropped = oldest.revision();
-      droppedOf.remove(oldest.map());
-      droppedOf.put(oldest.map(), dropped);
-      if (droppedOf.size() > MOST_MAPS) {
-        droppedOfAll = droppedOf.remove(droppedOf.keySet().iterator().next());
-      }
+      dropOldest();
     }
+  }
+
+  /** Drops the changes that already existed at the previous call. */
+  void erase() {
+    while (!changes.isEmpty() && changes.firstKey() <= nextErasureDue) {
+      dropOldest();
+    }
+    nextErasureDue = latest();
+  }
+
+  private void dropOldest() {
+    Change oldest = changes.pollFirstEntry().getValue();
+    bytes -= oldest.size();
+    dropped = oldest.revision();
+    droppedOf.remove(oldest.map());
+    droppedOf.put(oldest.map(), dropped);
+    if (droppedOf.size() > MOST_MAPS) {
+      droppedOfAll = droppedOf.remove(droppedOf.keySet().iterator().next());
+    }
+  }
+
+  /** The revision of the latest change, whether it is kept or not. */
+  long latest() {
+    return changes.isEmpty() ? dropped : changes.lastKey();
   }
 
   Collection<Change> changes() {

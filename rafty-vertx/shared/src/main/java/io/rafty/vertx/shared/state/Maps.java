@@ -53,6 +53,11 @@ public final class Maps {
     return history;
   }
 
+  /** Drops the recent changes that already existed at the previous call. */
+  public void eraseHistory() {
+    history.erase();
+  }
+
   /** The entries of all maps, as they are now. */
   public ImmutableSortedTree<Entry> all() {
     return entries;

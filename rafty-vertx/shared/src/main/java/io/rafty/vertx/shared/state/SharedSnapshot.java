@@ -20,7 +20,7 @@ import java.util.function.ToLongFunction;
 
 /**
  * Writes and reads snapshots: a byte for the format; then parts, each with its length in 4 bytes and its kind in one;
- * at the end -1 and the number of parts. Servers with the same state write the same bytes.
+ * at the end -1 and the number of parts. Servers with the same state and history write the same bytes.
  */
 public final class SharedSnapshot {
 
@@ -41,12 +41,15 @@ public final class SharedSnapshot {
   /**
    * Writes the state as it is now, whatever later commands do. The chunks can be made again from the items, which they
    * share with the state: so a store in memory needs no copy.
+   *
+   * @param withHistory false to write the recent changes as dropped
    */
-  public static ChunkSource of(State state, WorkSlicer pace) {
+  public static ChunkSource of(State state, WorkSlicer pace, boolean withHistory) {
     Writer writer = new Writer(pace);
     long time = state.common().time();
     long revision = state.common().revision();
-    long dropped = state.maps().history().dropped();
+    History history = state.maps().history();
+    long dropped = withHistory ? history.dropped() : history.latest();
     writer.add(HEAD, List.of(time), 1, head -> 0,
       (head, out) -> out.appendLong(head).appendLong(revision).appendLong(dropped));
     writer.add(LEASE, state.leases().all(), (lease, out) -> out.appendLong(lease.id()).appendLong(lease.ttl())
@@ -55,7 +58,7 @@ public final class SharedSnapshot {
       (counter, out) -> Bytes.text(out, counter.name()).appendLong(counter.value()));
     writer.add(CLAIM, state.semaphores().all(), Semaphores.Claim::append);
     writer.add(ENTRY, state.maps().all(), Entry::append);
-    List<Change> changes = new ArrayList<>(state.maps().history().changes());
+    List<Change> changes = withHistory ? new ArrayList<>(history.changes()) : List.of();
     writer.add(CHANGE, changes, changes.size(), Change::size, Change::append);
     return writer;
   }

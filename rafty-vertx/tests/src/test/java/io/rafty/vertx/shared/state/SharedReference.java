@@ -76,7 +76,7 @@ public final class SharedReference {
 
   /** The bytes of a snapshot of the expected state. */
   public Buffer snapshot() {
-    return Shared.all(SharedSnapshot.of(state, pace));
+    return Shared.all(SharedSnapshot.of(state, pace, true));
   }
 
   /** Checks the keys that a map had at a revision. */
