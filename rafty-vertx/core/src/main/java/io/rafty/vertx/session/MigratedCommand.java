@@ -40,6 +40,11 @@ public record MigratedCommand(Optional<Key> key, Optional<Buffer> command) {
     return new Envelope.Writer(MACHINE).plain(Buffer.buffer(new byte[1]));
   }
 
+  /** True for an envelope of {@link #onlyTime}. It is the only kind of migrated command that a server may forward. */
+  public static boolean isOnlyTime(Envelope envelope) {
+    return envelope.isPlain() && envelope.machine().equals(MACHINE) && envelope.command().equals(onlyTime().command());
+  }
+
   /** The data of a log entry. */
   public Buffer envelope(long time) {
     Buffer body = Buffer.buffer(1 + KEY_BYTES + command.map(Buffer::length).orElse(0))

@@ -21,6 +21,7 @@ import io.rafty.vertx.protocol.raft.Ready;
 import io.rafty.vertx.session.Answer;
 import io.rafty.vertx.session.ClusterTime;
 import io.rafty.vertx.session.Envelope;
+import io.rafty.vertx.session.MigratedCommand;
 import io.rafty.vertx.session.SessionMachine;
 import io.vertx.core.Completable;
 import io.vertx.core.Future;
@@ -148,7 +149,7 @@ public final class CommandRouter implements NodeLoopParticipant, RequestTable.Pe
     if (request.kind() == Kind.COMMAND) {
       Envelope envelope = Envelope.read(body).orElseThrow(() -> new RejectedException(Reason.MALFORMED,
         "a forwarded command cannot be read: run the same version on all servers of the cluster", core.leaderId()));
-      if (!context.machines().canApply(envelope.machine())) {
+      if (!context.machines().canApply(envelope.machine()) && !MigratedCommand.isOnlyTime(envelope)) {
         throw unknownMachine(envelope.machine());
       }
       limits.admit(envelope, body);
