@@ -13,6 +13,7 @@ import io.rafty.vertx.node.Env;
 import io.rafty.vertx.node.admission.SharedHeapBudgets;
 import io.rafty.vertx.node.loop.HostSettings;
 import io.rafty.vertx.node.loop.LocalNode;
+import io.rafty.vertx.options.FixedLimits;
 import io.rafty.vertx.options.HeapShare;
 import io.rafty.vertx.safecalls.ExceptionSafeCalls;
 import io.rafty.vertx.server.DamagedJournalHandler;
@@ -230,7 +231,9 @@ public final class RaftGroups extends VerticleBase {
       Env env = Env.of(vertx);
       Journal journal = Journal.create(threads("journal", 1), bound.getDataFolder() + "/" + Journal.FOLDER,
         JOURNAL_BYTES, env.random());
-      vertx.setPeriodic(CHECKPOINT_MILLIS, due -> journal.checkpoint());
+      long round = bound.getEraseWithin() / FixedLimits.ERASURE_ROUNDS;
+      long period = round == 0 ? CHECKPOINT_MILLIS : Math.min(round, CHECKPOINT_MILLIS);
+      vertx.setPeriodic(period, due -> journal.checkpoint());
       HttpPeers peers = HttpPeers.create(vertx, bound, ports.security());
       uptime = since(env);
       repeat(peers.pulse(this::wakeGroupsOf));

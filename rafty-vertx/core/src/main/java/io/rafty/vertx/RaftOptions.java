@@ -52,6 +52,7 @@ public final class RaftOptions {
   /** Of {@link #isCompareReplicas()}. */ public static final boolean DEFAULT_COMPARE_REPLICAS = true;
   /** Of {@link #getMaxClockDrift()}. */ public static final double DEFAULT_MAX_CLOCK_DRIFT = 0.1;
   /** Of {@link #getSessionTimeout()}. */ public static final long DEFAULT_SESSION_TIMEOUT = 600_000;
+  /** Of {@link #getEraseWithin()}. */ public static final long DEFAULT_ERASE_WITHIN = 0;
   private String nodeId = "";
   private String host = DEFAULT_HOST;
   private int port = DEFAULT_PORT;
@@ -88,6 +89,7 @@ public final class RaftOptions {
   private double maxClockDrift = DEFAULT_MAX_CLOCK_DRIFT;
   private SnapshotOptions snapshots = new SnapshotOptions();
   private long sessionTimeout = DEFAULT_SESSION_TIMEOUT;
+  private long eraseWithin = DEFAULT_ERASE_WITHIN;
   private SecurityOptions security = new SecurityOptions();
 
   /** Options with every default. Only {@link #setNodeId} must be called. */
@@ -122,6 +124,9 @@ public final class RaftOptions {
     require(maxVoters == 0 || maxVoters % 2 == 1, "maxVoters", maxVoters, "an odd number, or 0");
     require(Member.isZone(zone), "zone", "'" + zone + "'", Member.ZONES);
     require(!(readReplica && witness), "readReplica", readReplica, "false for a witness, which has no state to read");
+    long fastestErasure = Math.max(1000, 2 * sessionTimeout);
+    require(eraseWithin == 0 || eraseWithin >= fastestErasure, "eraseWithin", eraseWithin,
+      "0, or at least " + fastestErasure + ", because results are stored for a sessionTimeout of " + sessionTimeout);
     snapshots.table().check();
     SecurityRules.check(security, port);
     return this;
@@ -177,6 +182,7 @@ public final class RaftOptions {
     snapshots = table.nested("snapshots", from.snapshots, SnapshotOptions::new, SnapshotOptions::new,
       SnapshotOptions::toJson);
     sessionTimeout = table.millis("sessionTimeout", from.sessionTimeout, 0, (1L << 32) - 1);
+    eraseWithin = table.millis("eraseWithin", from.eraseWithin, 0, 1L << 40);
     security = table.nested("security", from.security, SecurityOptions::new, SecurityOptions::new,
       SecurityOptions::toJson);
     return table.end();
@@ -627,6 +633,19 @@ public final class RaftOptions {
   /** Sets {@link #getSessionTimeout()}. */
   public RaftOptions setSessionTimeout(long sessionTimeout) {
     this.sessionTimeout = sessionTimeout;
+    return this;
+  }
+
+  /**
+   * Deleted data leaves the log and the snapshots within so many milliseconds; 0 for no limit. It must be at least 1 s
+   * and twice {@link #getSessionTimeout()}. A server whose state changes takes five snapshots in this time.
+   */
+  public long getEraseWithin() {
+    return eraseWithin;
+  }
+  /** Sets {@link #getEraseWithin()}. */
+  public RaftOptions setEraseWithin(long eraseWithin) {
+    this.eraseWithin = eraseWithin;
     return this;
   }
 

@@ -48,6 +48,14 @@ class RaftOptionsTest {
   }
 
   @Test
+  void erasureCannotBeFasterThanStoredResultsExpire() {
+    assertEquals(1_200_000, new RaftOptions(read("eraseWithin", "20m")).validate().getEraseWithin());
+    assertEquals("option 'eraseWithin' is 60000; allowed: 0, or at least 1200000, because results are stored for a"
+      + " sessionTimeout of 600000", assertThrows(IllegalArgumentException.class, read("eraseWithin", "1m")::validate)
+      .getMessage());
+  }
+
+  @Test
   void optionsSurviveJsonAndCopies() {
     RaftOptions options = new RaftOptions().setNodeId("a").setHost("h").setPort(1).setPeers(List.of("b:1", "c:2"))
       .setDataFolder("f").setMinElectionTimeout(300).setWitness(true).setLeaseReads(true).setMaxClockDrift(0.2)

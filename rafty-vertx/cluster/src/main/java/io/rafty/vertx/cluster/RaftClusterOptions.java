@@ -48,6 +48,9 @@ public final class RaftClusterOptions {
   /** Default of {@link #getOnLostMajority()}. */
   public static final OnLostMajority DEFAULT_ON_LOST_MAJORITY = OnLostMajority.WAIT;
 
+  /** Default of {@link #getEraseWithin()}. */
+  public static final long DEFAULT_ERASE_WITHIN = 0;
+
   private static final String NAME = "[\\w.-]*";
   private static final String IPV6 = "(\\p{XDigit}*:){2,7}[\\p{XDigit}.]*";
 
@@ -68,6 +71,7 @@ public final class RaftClusterOptions {
   private long leaveTimeout = DEFAULT_LEAVE_TIMEOUT;
   private OnLostMajority onLostMajority = DEFAULT_ON_LOST_MAJORITY;
   private String dataFolder = "";
+  private long eraseWithin = DEFAULT_ERASE_WITHIN;
   private SharedDataOptions sharedData = new SharedDataOptions();
   private SecurityOptions security = new SecurityOptions();
 
@@ -114,7 +118,7 @@ public final class RaftClusterOptions {
     sharedData.validate();
     // what the Raft nodes get as it is
     new RaftOptions().setNodeId("any").setHost(host).setPort(port).setSecurity(security).setMaxVoters(maxVoters)
-      .setZone(zone)
+      .setZone(zone).setEraseWithin(eraseWithin)
       .validate();
     return this;
   }
@@ -143,6 +147,7 @@ public final class RaftClusterOptions {
     leaveTimeout = table.millis("leaveTimeout", from.leaveTimeout, 10, 3_600_000);
     onLostMajority = table.choice("onLostMajority", from.onLostMajority, List.of(OnLostMajority.values()));
     dataFolder = table.text("dataFolder", from.dataFolder);
+    eraseWithin = table.millis("eraseWithin", from.eraseWithin, 0, 1L << 40);
     peers = table.texts("peers", from.peers);
     deadNodes = table.texts("deadNodes", from.deadNodes);
     sharedData = table.nested("sharedData", from.sharedData, SharedDataOptions::new, SharedDataOptions::new,
@@ -374,6 +379,17 @@ public final class RaftClusterOptions {
   /** Sets {@link #getDataFolder()}. */
   public RaftClusterOptions setDataFolder(String dataFolder) {
     this.dataFolder = Objects.requireNonNull(dataFolder, "dataFolder");
+    return this;
+  }
+
+  /** Milliseconds within which deleted values leave the data folder, at least 20 minutes; 0 for no limit. */
+  public long getEraseWithin() {
+    return eraseWithin;
+  }
+
+  /** Sets {@link #getEraseWithin()}. */
+  public RaftClusterOptions setEraseWithin(long eraseWithin) {
+    this.eraseWithin = eraseWithin;
     return this;
   }
 

@@ -31,7 +31,7 @@ class RaftClusterOptionsTest {
        "publicPort": 2, "deadNodes": ["0b5c-41"],
        "loopbackPorts": 2, "expectedNodes": 2, "maxVoters": 7, "nodeTimeout": "9s", "joinTimeout": "2m",
        "leaveTimeout": 700, "onLostMajority": "CONTINUE", "dataFolder": "data", "sharedData": {"maxItems": 5000},
-       "zone": "eu-1a", "security": {"secretPath": "secret"}}"""));
+       "zone": "eu-1a", "eraseWithin": "1d", "security": {"secretPath": "secret"}}"""));
     JsonObject json = options.toJson();
     new RaftClusterOptions().toJson().forEach(standard ->
       assertNotEquals(standard.getValue(), json.getValue(standard.getKey()), standard.getKey()));
@@ -59,6 +59,7 @@ class RaftClusterOptionsTest {
     {"peers": ["a:1"], "expectedNodes": 2} | option 'expectedNodes' is 2; allowed: 0 to 1
     {"host": "0.0.0.0:7700"}               | option 'host' is '0.0.0.0:7700'; allowed: a host name or IP address
     {"publicHost": "0.0.0.0"}              | option 'publicHost' is '0.0.0.0'
+    {"eraseWithin": "1m"}                  | option 'eraseWithin' is 60000; allowed: 0, or at least 1200000
     {"maxVoters": 4}                       | option 'maxVoters' is 4; allowed: an odd number
     {"nodeTimeout": 5}                     | option 'nodeTimeout' is 5; allowed: 500 to
     {"onLostMajority": "continue"}         | option 'onLostMajority' is 'continue'; allowed: WAIT or CONTINUE

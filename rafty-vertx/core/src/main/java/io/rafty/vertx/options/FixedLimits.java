@@ -33,6 +33,12 @@ public final class FixedLimits {
   /** The prefix of the message for a result that exceeds its limit. Clients do not retry such a command. */
   public static final String RESULT_TOO_LARGE = "the command was applied, but its result is too large";
 
+  /**
+   * The rounds of erasure within the option {@code eraseWithin}. Data needs at most three rounds to leave the log, and
+   * a stored result needs half of the option and two rounds. The rest is time for the snapshots themselves.
+   */
+  public static final int ERASURE_ROUNDS = 5;
+
   private FixedLimits() {
   }
 

@@ -106,6 +106,11 @@ public final class SessionMachine implements StateMachine {
     return Math.max(table.time(), restoredTime);
   }
 
+  /** True if an entry with that time would remove stored results. */
+  public boolean hasExpiredSessionsAt(long clusterMillis) {
+    return table.hasExpiredAt(clusterMillis);
+  }
+
   /**
    * Sets which entries operators have decided to skip. They never reach the state machine. Each is answered as if the
    * state machine had rejected it, so a caller that repeats the command gets the same answer.

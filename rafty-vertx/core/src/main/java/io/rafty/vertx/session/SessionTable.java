@@ -83,6 +83,11 @@ final class SessionTable {
     }
   }
 
+  /** True if an entry with that time would drop a session. */
+  boolean hasExpiredAt(long entryTime) {
+    return !sessions.isEmpty() && sessions.values().iterator().next().expiredAt(entryTime);
+  }
+
   /** Drops a session, if it is known. */
   void forget(SessionId id) {
     Optional.ofNullable(sessions.remove(id)).ifPresent(this::dropped);

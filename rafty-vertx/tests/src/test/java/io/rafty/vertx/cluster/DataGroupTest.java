@@ -2,6 +2,7 @@ package io.rafty.vertx.cluster;
 
 import static io.rafty.vertx.Waiting.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -10,10 +11,14 @@ import io.rafty.vertx.NodeState;
 import io.rafty.vertx.Simulated;
 import io.rafty.vertx.cluster.ClusterException.Reason;
 import io.rafty.vertx.cluster.internal.directory.Directory;
+import io.rafty.vertx.cluster.internal.group.Storage;
 import io.rafty.vertx.cluster.internal.shared.DataGroup;
 import io.rafty.vertx.sim.PeerRequestType;
+import io.rafty.vertx.spi.SnapshotStore;
 import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
 import io.vertx.core.shareddata.Counter;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -69,6 +74,29 @@ class DataGroupTest {
 
   private void pass(int nodeTimeouts) {
     fleet.run(nodeTimeouts * Fleet.NODE_TIMEOUT);
+  }
+
+  @Test
+  @Tag("full")
+  void aRemovedValueLeavesAllDataFoldersInTime() {
+    long limit = 20 * 60_000;
+    fleet = new Fleet(0);
+    fleet.options.setDataFolder("data").setEraseWithin(limit);
+    List<SimNode> nodes = start(2);
+    nodes.get(0).await(on -> on.manager.sharedData().compose(data -> data.getAsyncMap("names"))
+      .compose(map -> map.put("kept", Buffer.buffer("survivor"))
+        .compose(put -> map.put("name", Buffer.buffer("zebulon"))).compose(put -> map.remove("name")))).await();
+    fleet.run(limit);
+    for (SimNode node : nodes) {
+      Storage folder = fleet.folder(node.address);
+      SnapshotStore.Reader snapshot = folder.snapshots().newest().await().orElseThrow();
+      String stored = snapshot.read(0, 1 << 20).await().toString(StandardCharsets.ISO_8859_1);
+      assertTrue(stored.contains("survivor") && !stored.contains("zebulon"), stored);
+      for (long index = 1; index <= snapshot.meta().lastIncludedIndex(); index++) {
+        assertFalse(folder.log().read(index, 1, 1).await().stream()
+          .anyMatch(entry -> entry.data().toString(StandardCharsets.ISO_8859_1).contains("zebulon")));
+      }
+    }
   }
 
   @Test

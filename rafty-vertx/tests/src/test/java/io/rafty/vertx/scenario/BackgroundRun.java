@@ -76,8 +76,11 @@ public final class BackgroundRun {
   private int version;
 
   private BackgroundRun(long seed, Plant plant) {
-    cluster = SimCluster.of(seed).plant(plant).unwrapped()
-      .limits(options -> options.setTailBytes(0).setSnapshots(options.getSnapshots().setLogBytes(20_000)));
+    cluster = SimCluster.of(seed).plant(plant).unwrapped();
+    // a planted bug has a recorded seed, whose run must not change
+    boolean erases = plant == Plant.NONE && cluster.world().split("erasure").nextInt(3) == 0;
+    cluster.limits(options -> options.setTailBytes(0).setSnapshots(options.getSnapshots().setLogBytes(20_000))
+      .setEraseWithin(erases ? 2_000 : 0));
     dice = cluster.world().split("background");
     cluster.machines(() -> service(version).newMachine());
   }

@@ -20,7 +20,9 @@ enum Feature {
   /** Disks fill up, besides failing and stalling. */
   FULL_DISKS,
   /** A repair cannot move the snapshots into the folder of the log. */
-  TWO_FILE_SYSTEMS;
+  TWO_FILE_SYSTEMS,
+  /** Most servers have the option eraseWithin. */
+  ERASURE;
 
   /** The name of each pair of these features, as {@link Coverage} counts it. */
   static List<String> pairs(Set<Feature> features) {

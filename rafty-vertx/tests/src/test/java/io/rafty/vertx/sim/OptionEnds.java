@@ -28,6 +28,8 @@ record OptionEnds(SortedMap<String, Number> values) {
   private static final Set<String> TIMERS = Set.of("heartbeatInterval", "minElectionTimeout", "maxElectionTimeout");
   /** These are drawn apart, so that recorded seeds keep their other options. */
   private static final List<String> ADDED = List.of("removeUnreachableAfter", "snapshots.interval");
+  /** Its range depends on sessionTimeout, so {@link SimRun} draws it as a feature. */
+  private static final String ERASURE = "eraseWithin";
   /** A file has its whole size from the beginning, and the simulated ones are in memory. */
   private static final long LARGEST_FILE = 1 << 18;
   private static final SortedMap<String, Range> RANGES = ranges();
@@ -46,7 +48,7 @@ record OptionEnds(SortedMap<String, Number> values) {
     defaults.getJsonObject(SNAPSHOTS).forEach(each -> all.put(SNAPSHOTS + "." + each.getKey(), each.getValue()));
     SortedMap<String, Range> ranges = new TreeMap<>();
     all.forEach((name, value) -> {
-      if (value instanceof Number) {
+      if (value instanceof Number && !name.equals(ERASURE)) {
         ranges.put(name, rangeOf(name));
       }
     });

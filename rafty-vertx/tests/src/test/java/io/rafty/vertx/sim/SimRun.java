@@ -3,6 +3,7 @@ package io.rafty.vertx.sim;
 import io.rafty.vertx.Configuration;
 import io.rafty.vertx.Member;
 import io.rafty.vertx.MemberRole;
+import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.SnapshotOptions;
 import io.rafty.vertx.kv.KeyValueStateMachine;
 import io.rafty.vertx.kv.KvCommand;
@@ -49,6 +50,8 @@ public final class SimRun {
     "removeUnreachableAfter", "snapshots.chunkBytes", "snapshots.maxBytesPerSecond");
   /** One of so many seeds is a group. */
   private static final int GROUPS = 4;
+  /** One of so many seeds erases deleted data. */
+  private static final int ERASING = 5;
   /** The server that is down while a group is bootstrapped. */
   private static final String ABSENT = "3";
   private static final String[] FIVE = {"1", "2", "3", "4", "5"};
@@ -79,7 +82,7 @@ public final class SimRun {
     features = features(seed, plant);
     RandomGenerator ofEnds = cluster.world().split("ends");
     ends = ofEnds.nextInt(AT_THE_ENDS) == 0 ? OptionEnds.draw(ofEnds, KEPT) : OptionEnds.NONE;
-    cluster.limits(options -> ends.applyTo(options.setMaxEntriesPerAppend(mix.entriesPerBatch())
+    cluster.limits(options -> withErasure(ends.applyTo(options.setMaxEntriesPerAppend(mix.entriesPerBatch())
       .setMaxAppendsInFlight(mix.window())
       .setTailBytes(mix.tailBytes()).setSegmentBytes(mix.segmentBytes())
       .setMaxPendingBytes(mix.pendingBytes()).setMaxCommandBytes(256)
@@ -90,7 +93,7 @@ public final class SimRun {
       .setPriority(mix.preferences() ? Math.floorMod(options.getNodeId().hashCode(), 3) : 0)
       .setWitness(mix.witness() && witnesses(seed).contains(options.getNodeId()))
       .setZone(has(Feature.ZONES) ? "z" + Math.floorMod(options.getNodeId().hashCode(), 3) : "")
-      .setReadReplica(has(Feature.READ_REPLICA) && options.getNodeId().equals("2"))));
+      .setReadReplica(has(Feature.READ_REPLICA) && options.getNodeId().equals("2")))));
     cluster.slowCommands(rarities.late());
     setUpFeatures(seed);
     LongSupplier latency = () -> random.nextDouble() < mix.slowDisks() && !faultsOver && !bootstrapping
@@ -131,8 +134,19 @@ public final class SimRun {
     drawn.put(Feature.IDLE, isMostlyIdle(seed));
     drawn.put(Feature.FULL_DISKS, mix.disks() > 0);
     drawn.put(Feature.TWO_FILE_SYSTEMS, random.nextBoolean() && repairs);
+    drawn.put(Feature.ERASURE, cluster.world().split("eraseWithin").nextInt(ERASING) == 0 && plain);
     drawn.values().removeIf(on -> !on);
     return drawn.keySet();
+  }
+
+  /** Each server has its own limit, and some have none, as during a deployment. */
+  private RaftOptions withErasure(RaftOptions options) {
+    RandomGenerator random = cluster.world().split("erasure on " + options.getNodeId());
+    if (!has(Feature.ERASURE) || random.nextInt(5) == 0) {
+      return options;
+    }
+    long limit = random.nextLong(2_000, 30_000);
+    return options.setEraseWithin(limit).setSessionTimeout(Math.min(options.getSessionTimeout(), limit / 2));
   }
 
   private boolean has(Feature feature) {
@@ -149,6 +163,9 @@ public final class SimRun {
     }
     if (has(Feature.GROUP) || Math.floorMod(seed, JOURNALS) == JOURNALS - 1) {
       cluster.withJournals().coverage().count("clusters with journals");
+    }
+    if (has(Feature.ERASURE)) {
+      cluster.coverage().count("clusters that erase");
     }
     if (has(Feature.VERSIONS)) {
       cluster.withVersion();

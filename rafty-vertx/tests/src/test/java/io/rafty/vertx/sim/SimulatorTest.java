@@ -40,7 +40,7 @@ class SimulatorTest {
    * Seeds that together cover all required events; they run first. If a change alters their runs, the batch continues
    * until all events have happened, and prints the seeds to write here.
    */
-  private static final List<Long> RICHEST = List.of(1133L, 311L, 671L, 1L, 5L, 6L, 47L, 54L, 109L, 131L);
+  private static final List<Long> RICHEST = List.of(1133L, 311L, 671L, 1L, 5L, 6L, 47L, 54L, 109L, 131L, 3L);
 
   /** An event that has not happened in this many seeds never happens: fewer have always been enough. */
   private static final long NEVER = 3_000;
@@ -77,7 +77,7 @@ class SimulatorTest {
     "folders set aside by their server",
     "damaged hard states", "destroyed entries", "addresses of another cluster", "messages of another cluster",
     "servers that left", "clusters with journals", "reads at deposed leaders", "clusters over HTTP",
-    "clusters behind a proxy", "exchanges of a leader broken", "clean restarts after a read");
+    "clusters behind a proxy", "exchanges of a leader broken", "clean restarts after a read", "clusters that erase");
 
   /** The deeper levels run these seeds as part of the batch that must cover all events. */
   static List<Long> quickSeeds() {

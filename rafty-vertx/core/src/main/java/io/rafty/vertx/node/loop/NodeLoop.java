@@ -106,7 +106,8 @@ final class NodeLoop {
     StateQuota quota = new StateQuota(context, core, announcer.conditions(), instrumentation, inspection, heap);
     this.commands = new CommandRouter(context, core, limits, stopwatch, replies, peers, hosting.busyLeaders(), quota);
     this.reads = new Reads(context, core, limits, commands);
-    this.snapshots = new SnapshotCoordinator(context, core, replies, peers, events, beginning.snapshot());
+    this.snapshots = new SnapshotCoordinator(context, core, replies, peers, events, commands, announcer.conditions(),
+      beginning.snapshot());
     this.repair = new DiskDamageRepair(context, core, snapshots, reads, announcer, beginning.repair());
     StateMachineParticipant machines = ParticipatingStateMachine.among(context.machines()).join(new NodeParts(context,
       core, commands, snapshots, quota, heap, announcer.conditions(), instrumentation, inspection));

@@ -35,6 +35,8 @@ final class Compaction {
   private final LongSupplier appliedBytes;
   private final Deque<Taken> snapshots = new ArrayDeque<>();
   private final boolean keepsAllEntries;
+  private Optional<SnapshotMeta> newestMeta = Optional.empty();
+  private Optional<String> eraseFailure = Optional.empty();
   private long sentBytes;
   /** As measured after the previous snapshot. */
   private long freeBytes = Long.MAX_VALUE;
@@ -56,6 +58,20 @@ final class Compaction {
 
   private void add(SnapshotMeta meta) {
     snapshots.add(new Taken(meta.lastIncludedIndex(), appliedBytes.getAsLong()));
+    newestMeta = Optional.of(meta);
+    if (context.options().getEraseWithin() > 0) {
+      context.ask("Log.eraseOnCompaction()", context.log()::eraseOnCompaction, done -> eraseFailure = Optional.empty(),
+        cause -> eraseFailure = Optional.of(String.valueOf(cause.getMessage())));
+    }
+  }
+
+  /** Why the log may keep compacted entries in its files, despite the option {@code eraseWithin}. */
+  Optional<String> eraseFailure() {
+    return keepsAllEntries ? Optional.of("the snapshots are not durable") : eraseFailure;
+  }
+
+  Optional<SnapshotMeta> newestMeta() {
+    return newestMeta;
   }
 
   /** The last entry that the newest snapshot covers, 0 if there is none. */
@@ -85,7 +101,7 @@ final class Compaction {
     add(meta);
     Optional<SnapshotTransfer> underWay = sender.oldest();
     underWay.ifPresent(transfer -> sentBytes = transfer.ofBytes());
-    long needed = Math.min(core.laggard(), underWay.map(SnapshotTransfer::index).orElse(Long.MAX_VALUE));
+    long needed = neededAfter();
     boolean diskIsFull = freeBytes < ROOM * (growth + sentBytes);
     long upTo = Math.min(last, needed);
     while (snapshots.size() > MOST_KEPT && (snapshots.element().index() <= needed || diskIsFull || tooLong())) {
@@ -96,6 +112,16 @@ final class Compaction {
       context.ask(context.log()::usage, usage -> usage.ifPresent(known -> freeBytes = known.freeBytes()),
         unknown -> { });
     }
+  }
+
+  /** No follower that responds or receives a snapshot needs the entries up to this index. */
+  private long neededAfter() {
+    return Math.min(core.laggard(), sender.oldest().map(SnapshotTransfer::index).orElse(Long.MAX_VALUE));
+  }
+
+  /** Removes the applied entries up to an index without waiting for the next snapshot, as far as nobody needs them. */
+  void compactUnneededTo(long index) {
+    compactTo(keepsAllEntries ? 0 : Math.min(Math.min(index, newest()), neededAfter()));
   }
 
   /** Removes the entries up to an index, which a durable snapshot must cover. */

@@ -4,11 +4,13 @@ import io.rafty.vertx.NodeFailedException;
 import io.rafty.vertx.NodeVitals.SnapshotTransfer;
 import io.rafty.vertx.OverloadCause;
 import io.rafty.vertx.RejectedException;
+import io.rafty.vertx.conditions.HealthConditions;
 import io.rafty.vertx.message.InstallSnapshot;
 import io.rafty.vertx.message.InstallSnapshotResponse;
 import io.rafty.vertx.node.NodeContext;
 import io.rafty.vertx.node.NodeLoopParticipant;
 import io.rafty.vertx.node.PendingReplies;
+import io.rafty.vertx.node.commands.CommandRouter;
 import io.rafty.vertx.node.events.NodeEventPublisher;
 import io.rafty.vertx.node.peers.Peers;
 import io.rafty.vertx.protocol.RaftCore;
@@ -38,6 +40,7 @@ public final class SnapshotCoordinator implements NodeLoopParticipant {
   private final SnapshotTaker taker;
   private final SnapshotSender sender;
   private final SnapshotReceiver receiver;
+  private final Erasure erasure;
   private long appliedBytes;
   /** The last entry in the newest snapshot that is whole: see {@link SnapshotTaker}. */
   private long wholeAt;
@@ -47,7 +50,8 @@ public final class SnapshotCoordinator implements NodeLoopParticipant {
   private BiConsumer<SnapshotMeta, Throwable> unreadable = (meta, cause) -> { };
 
   public SnapshotCoordinator(NodeContext context, RaftCore core, PendingReplies replies, Peers peers,
-                             NodeEventPublisher events, Optional<SnapshotMeta> newest) {
+                             NodeEventPublisher events, CommandRouter commands, HealthConditions conditions,
+                             Optional<SnapshotMeta> newest) {
     this.context = context;
     this.core = core;
     this.replies = replies;
@@ -57,6 +61,7 @@ public final class SnapshotCoordinator implements NodeLoopParticipant {
     this.sender = new SnapshotSender(context, core, peers, taker, this);
     this.receiver = new SnapshotReceiver(context, core, writers, this);
     this.compaction = new Compaction(context, core, newest, sender, () -> appliedBytes);
+    this.erasure = new Erasure(context, core, commands, conditions, compaction, this);
     if (compaction.keepsAllEntries()) {
       events.snapshotsNotDurable();
     }
@@ -112,6 +117,23 @@ public final class SnapshotCoordinator implements NodeLoopParticipant {
     }
     context.wake();
     events.snapshotStored(meta.lastIncludedIndex(), false);
+  }
+
+  /**
+   * Works toward a snapshot that covers an entry, on this server and on its witnesses.
+   *
+   * @return false if that needs a new snapshot, but no entry was applied since the newest snapshot
+   */
+  boolean renewUpTo(long index) {
+    List<Ready.Install> witnesses = compaction.newestMeta().map(core.snapshots()::witnesses).orElse(List.of());
+    boolean copyIsDue = sender.expireCopiesBefore(index, witnesses);
+    boolean isOutdated = compaction.newest() < index || (copyIsDue && !isWhole(compaction.newest()));
+    boolean hasNewEntries = core.lastApplied() > compaction.newest();
+    taker.dueForErasure(isOutdated && hasNewEntries, copyIsDue);
+    if (copyIsDue && !isOutdated) {
+      sender.copy(witnesses, appliedBytes);
+    }
+    return !isOutdated || hasNewEntries;
   }
 
   /** A leader's snapshot is durable. */
@@ -197,6 +219,7 @@ public final class SnapshotCoordinator implements NodeLoopParticipant {
    */
   public Future<?> takeIfDue(long bytes) {
     appliedBytes = bytes;
+    erasure.eraseHistoryIfDue();
     boolean possible = core.snapshots().possible() || (taker.isNoteDue() && core.snapshots().possibleHere());
     if (possible && core.lastApplied() > compaction.newest()) {
       taker.consider(appliedBytes, false);
@@ -218,9 +241,9 @@ public final class SnapshotCoordinator implements NodeLoopParticipant {
     return taker.requested();
   }
 
-  /** True if a snapshot should begin although no command is applied. */
+  /** True if {@link #takeIfDue} has work although no command is applied. */
   public boolean isDue() {
-    return isNeeded() || taker.isIntervalOver(appliedBytes);
+    return isNeeded() || erasure.isHistoryDue() || taker.isIntervalOver(appliedBytes);
   }
 
   /** True if a caller or a skipped entry waits for a snapshot. */
@@ -261,6 +284,7 @@ public final class SnapshotCoordinator implements NodeLoopParticipant {
   public void abandon(String why) {
     failRequests(new RejectedException(RejectedException.Reason.STOPPED, why));
     ExceptionSafeCalls.run(taker::close);
+    erasure.close();
   }
 
   /** Snapshots that this server is sending or receiving. */

@@ -23,6 +23,10 @@ import java.util.stream.Stream;
  */
 final class SnapshotSender {
 
+  /** The last snapshot that a witness has received, and the bytes that this server had applied by then. */
+  private record Copy(long index, long appliedBytes) {
+  }
+
   private final NodeContext context;
   private final RaftOptions options;
   private final RaftCore core;
@@ -32,7 +36,7 @@ final class SnapshotSender {
   private final SnapshotCoordinator owner;
   private final List<OutgoingSnapshotTransfer> deliveries = new ArrayList<>();
   private final List<OutgoingSnapshotTransfer> copies = new ArrayList<>();
-  private final Map<ServerId, Long> copiedAt = new HashMap<>();
+  private final Map<ServerId, Copy> copiedAt = new HashMap<>();
 
   SnapshotSender(NodeContext context, RaftCore core, Peers peers, SnapshotTaker taker, SnapshotCoordinator owner) {
     this.context = context;
@@ -54,15 +58,26 @@ final class SnapshotSender {
     for (Ready.Install witness : witnesses) {
       if (all().noneMatch(delivery -> delivery.to().equals(witness.to()))) {
         context.demand("SnapshotStore.newest()", store::newest, found -> found.ifPresent(reader -> {
-          Long last = copiedAt.get(witness.to());
-          if (last != null && appliedBytes - last < reader.size()) {
+          Copy last = copiedAt.get(witness.to());
+          if (last != null && appliedBytes - last.appliedBytes() < reader.size()) {
             reader.close();
           } else {
-            deliver(copies, witness, reader, () -> copiedAt.put(witness.to(), appliedBytes));
+            Copy copy = new Copy(reader.meta().lastIncludedIndex(), appliedBytes);
+            deliver(copies, witness, reader, () -> copiedAt.put(witness.to(), copy));
           }
         }), OutgoingSnapshotTransfer.UNREADABLE);
       }
     }
+  }
+
+  /**
+   * Lets each witness whose copy ends before an entry get the next copy, however few bytes were applied since.
+   *
+   * @return true if one of these witnesses lacks a newer copy
+   */
+  boolean expireCopiesBefore(long index, List<Ready.Install> witnesses) {
+    copiedAt.values().removeIf(copy -> copy.index() < index);
+    return witnesses.stream().anyMatch(witness -> !copiedAt.containsKey(witness.to()));
   }
 
   /** Begins to send the newest snapshot to a follower. */

@@ -47,6 +47,9 @@ final class SnapshotTaker {
   private boolean replaces;
   private long size;
   private boolean warned;
+  /** Whether {@link Erasure} waits for a snapshot to begin, and whether that snapshot must be whole. */
+  private boolean erasing;
+  private boolean erasingWhole;
   /** The skipped entries that the last snapshot records. */
   private List<Long> skips = List.of();
   private long begunAt = Long.MIN_VALUE / 2;
@@ -91,11 +94,17 @@ final class SnapshotTaker {
       && (!skips.containsAll(unnoted) || context.now() - begunAt >= context.options().getMaxElectionTimeout());
   }
 
-  /** True if the option {@code interval} asks for a snapshot. */
+  /** Sets whether the option {@code eraseWithin} asks for a snapshot. A snapshot in progress is awaited first. */
+  void dueForErasure(boolean due, boolean mustBeWhole) {
+    erasing = due && able && writers.state() == State.FREE;
+    erasingWhole = erasing && mustBeWhole;
+  }
+
+  /** True if the option {@code interval} or {@code eraseWithin} asks for a snapshot. */
   boolean isIntervalOver(long appliedBytes) {
     long interval = context.options().getSnapshots().getInterval();
-    return interval > 0 && able && appliedBytes > spacing.bytesAtLast
-      && context.now() - Math.max(startedAt, begunAt) >= interval;
+    return erasing || (interval > 0 && able && appliedBytes > spacing.bytesAtLast
+      && context.now() - Math.max(startedAt, begunAt) >= interval);
   }
 
   /** Answers all requests with the newest snapshot, which already contains everything that they need. */
@@ -142,8 +151,9 @@ final class SnapshotTaker {
       List<Long> listed = core.snapshots().next().configuration().skipped();
       skips = core.appliedState().decided().stream().filter(index -> !listed.contains(index)).toList();
       begunAt = context.now();
-      whole = core.snapshots().possible() && (requested() || !context.machines().syncs()
+      whole = core.snapshots().possible() && (requested() || erasingWhole || !context.machines().syncs()
         || (copies.due(appliedBytes) && !core.snapshots().witnesses(core.snapshots().next()).isEmpty()));
+      dueForErasure(false, false);
       replaces = again;
       size = 0;
       spacing.begun(appliedBytes);

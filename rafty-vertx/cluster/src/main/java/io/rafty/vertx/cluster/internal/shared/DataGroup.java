@@ -569,7 +569,7 @@ public final class DataGroup implements Group.Owner<SharedStateMachine> {
   public void tune(RaftOptions options) {
     long logBytes = Math.max(options.getSnapshots().getLogBytes(),
       CompactionTrigger.logBytes(self.options().getSharedData()));
-    options.setSnapshots(new SnapshotOptions().setLogBytes(logBytes));
+    options.setSnapshots(new SnapshotOptions().setLogBytes(logBytes)).setEraseWithin(self.options().getEraseWithin());
   }
 
   @Override

@@ -1,0 +1,127 @@
+package io.rafty.vertx.node.snapshots;
+
+import io.rafty.vertx.conditions.HealthConditionKind;
+import io.rafty.vertx.conditions.HealthConditions;
+import io.rafty.vertx.node.Env;
+import io.rafty.vertx.node.NodeContext;
+import io.rafty.vertx.node.commands.CommandRouter;
+import io.rafty.vertx.options.FixedLimits;
+import io.rafty.vertx.protocol.RaftCore;
+import io.rafty.vertx.safecalls.ErasableHistory;
+import io.rafty.vertx.session.MigratedCommand;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Sets the deadlines of the option {@code eraseWithin}, and reports what misses them. Each server works in rounds of
+ * its own. A snapshot must cover the entries that were applied when a round began, and the next round removes them from
+ * the log. A segment ends with each snapshot, so it is deleted at most three rounds after its first entry.
+ *
+ * <p>Stored results are replicated, so only an entry can remove them. If no command comes, a server sends an entry that
+ * contains only the cluster time. An idle cluster stops once no result is overdue and its logs are empty.
+ */
+final class Erasure {
+
+  /**
+   * The work of a round is checked and repeated at least this often. A round may last for days, and a server that is
+   * restarted daily must still make progress.
+   */
+  private static final long MAX_CHECK_MILLIS = 60_000;
+
+  private final NodeContext context;
+  private final RaftCore core;
+  private final CommandRouter commands;
+  private final HealthConditions conditions;
+  private final Compaction compaction;
+  private final SnapshotCoordinator snapshots;
+  private final long roundMillis;
+  private final List<ErasableHistory> histories;
+  private Env.Timer timer = () -> { };
+  private long nextRoundAt;
+  private boolean isHistoryDue;
+  /** The last entry that was applied when this round began, and the same for the two rounds before it. */
+  private long snapshotUpTo;
+  private long compactUpTo;
+  private long overdueUpTo;
+
+  Erasure(NodeContext context, RaftCore core, CommandRouter commands, HealthConditions conditions,
+          Compaction compaction, SnapshotCoordinator snapshots) {
+    this.context = context;
+    this.core = core;
+    this.commands = commands;
+    this.conditions = conditions;
+    this.compaction = compaction;
+    this.snapshots = snapshots;
+    this.roundMillis = context.options().getEraseWithin() / FixedLimits.ERASURE_ROUNDS;
+    this.histories = context.machines().names().stream().map(context.machines()::named)
+      .filter(ErasableHistory.class::isInstance).map(ErasableHistory.class::cast).toList();
+    if (roundMillis > 0) {
+      // The stored snapshot has an unknown age, and may date from before the option, so the first round replaces it.
+      snapshotUpTo = compaction.newest() + 1;
+      isHistoryDue = true;
+      nextRoundAt = context.now() + roundMillis;
+      scheduleCheck();
+    }
+  }
+
+  private void scheduleCheck() {
+    timer = context.after(Math.max(1, Math.min(MAX_CHECK_MILLIS, nextRoundAt - context.now())), this::check);
+  }
+
+  private void check() {
+    if (context.now() >= nextRoundAt) {
+      nextRoundAt = context.now() + roundMillis;
+      overdueUpTo = compactUpTo;
+      compactUpTo = Math.min(snapshotUpTo, core.lastApplied());
+      snapshotUpTo = Math.max(snapshotUpTo, core.lastApplied());
+      isHistoryDue = true;
+    }
+    if (!snapshots.isDamaged()) {
+      compaction.compactUnneededTo(compactUpTo);
+    }
+    if (!snapshots.renewUpTo(snapshotUpTo) || context.machine().hasExpiredSessionsAt(commands.timeForQueries())) {
+      sendTime();
+    }
+    conditions.set(HealthConditionKind.ERASURE_DELAYED, delays());
+    context.wake();
+    scheduleCheck();
+  }
+
+  /** Only a server that is up to date knows that the entry is needed. After a failure, the next check tries again. */
+  private void sendTime() {
+    if (core.lastApplied() > 0 && commands.hasAppliedAllCommitted() && core.appliedState().failedAt() == 0) {
+      commands.perform(context.now(), MigratedCommand.onlyTime(), (answer, failure) -> { });
+    }
+  }
+
+  boolean isHistoryDue() {
+    return isHistoryDue;
+  }
+
+  /** Called between two commands, and before each snapshot. */
+  void eraseHistoryIfDue() {
+    if (isHistoryDue) {
+      isHistoryDue = false;
+      histories.forEach(ErasableHistory::eraseHistory);
+    }
+  }
+
+  private String delays() {
+    List<String> causes = new ArrayList<>();
+    if (compaction.newest() < overdueUpTo) {
+      causes.add(context.options().isWitness() ? "this witness has received no recent snapshot: check that the leader"
+        + " has the option too" : "this server has completed no recent snapshot: check its other conditions, and that"
+        + " a snapshot takes less than " + roundMillis + " ms");
+    }
+    compaction.eraseFailure().ifPresent(why -> causes.add("the log keeps old entries, because " + why));
+    histories.forEach(history -> history.whyHistoryRemains().ifPresent(causes::add));
+    core.followers().stream().filter(follower -> !follower.alive() || follower.matchIndex() < overdueUpTo)
+      .forEach(follower -> causes.add("server '" + follower.id() + "' is down or behind, and must catch up"));
+    return causes.isEmpty() ? "" : "deleted data may remain for longer than option eraseWithin allows: "
+      + String.join("; ", causes);
+  }
+
+  void close() {
+    timer.cancel();
+  }
+}

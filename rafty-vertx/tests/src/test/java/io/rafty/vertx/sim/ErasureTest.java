@@ -1,0 +1,415 @@
+package io.rafty.vertx.sim;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.rafty.vertx.ChangesLostException;
+import io.rafty.vertx.NodeCondition;
+import io.rafty.vertx.RaftOptions;
+import io.rafty.vertx.Simulated;
+import io.rafty.vertx.SnapshotOptions;
+import io.rafty.vertx.StateMachine;
+import io.rafty.vertx.conditions.HealthConditionKind;
+import io.rafty.vertx.kv.KeyValueStateMachine;
+import io.rafty.vertx.kv.KvCommand;
+import io.rafty.vertx.log.Disk;
+import io.rafty.vertx.log.ForwardingLog;
+import io.rafty.vertx.service.Command;
+import io.rafty.vertx.service.Service;
+import io.rafty.vertx.service.ServiceNode;
+import io.rafty.vertx.shared.RaftMap;
+import io.rafty.vertx.shared.RaftSharedData;
+import io.rafty.vertx.shared.SharedDataException;
+import io.rafty.vertx.shared.SharedDataOptions;
+import io.rafty.vertx.shared.SharedStateMachine;
+import io.rafty.vertx.shared.Watch;
+import io.rafty.vertx.spi.Log;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.buffer.Buffer;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The option {@code eraseWithin}: each test searches all files of all servers when the stated time is over. */
+@Simulated
+class ErasureTest {
+
+  private static final long LIMIT = 60_000;
+  private static final String SECRET = "zebulon";
+  private static final List<String> IDS = List.of("a", "b", "c");
+
+  enum Store {
+    SERVICE, REPLAYING_SERVICE, KEY_VALUE, DATABASE, SHARED_DATA
+  }
+
+  record People(Map<String, String> names) {
+  }
+
+  record Put(String key, String name) implements Command<String> {
+  }
+
+  record Remove(String key) implements Command<String> {
+  }
+
+  private final SimCluster cluster = SimCluster.of(3);
+  private final Set<String> handled = new TreeSet<>();
+  private final SnapshotOptions snapshots = new SnapshotOptions();
+  private Store store = Store.SERVICE;
+  private boolean consumerFails;
+  private int requests;
+
+  /** A name is in the state, in an event, and in the results of both commands. */
+  @SuppressWarnings("deprecation")
+  private Service<People, String> service() {
+    Service<People, String> service = (store == Store.SERVICE ? Service.create("people", People.class, String.class)
+      : Service.of("people", People.class, String.class))
+      .command(Put.class, (people, put, step) -> {
+        people.names.put(put.key, put.name);
+        step.emit(put.name);
+        return put.name;
+      })
+      .command(Remove.class, (people, remove, step) -> people.names.remove(remove.key));
+    return store != Store.SERVICE ? service : service.consumer("mail", (event, key) ->
+      consumerFails ? Future.failedFuture("the mail server is down") : Future.succeededFuture(handled.add(event)));
+  }
+
+  private StateMachine newMachine() {
+    return switch (store) {
+      case SERVICE, REPLAYING_SERVICE -> service().newMachine();
+      case KEY_VALUE, DATABASE -> KeyValueStateMachine.create();
+      case SHARED_DATA -> SharedStateMachine.create();
+    };
+  }
+
+  /** Starts three servers, of which 'c' may have other options. */
+  private void start(long limit, UnaryOperator<RaftOptions> ofThird) {
+    (store == Store.DATABASE ? cluster.onDatabases() : cluster.unwrapped()).machines(this::newMachine)
+      .limits(options -> options.setSessionTimeout(LIMIT / 2).setEraseWithin(limit).setIdleSlowdown(10)
+        .setSnapshots(snapshots).setPriority(options.getNodeId().equals("a") ? 1 : 0));
+    IDS.forEach(id -> cluster.add(id, IDS));
+    cluster.server("c").options(ofThird);
+    cluster.servers().forEach(SimServer::start);
+    cluster.runUntil("'a' leads", 60_000, () -> cluster.leader().filter(first()::equals).isPresent());
+    cluster.run(5_000);
+  }
+
+  private void start() {
+    start(LIMIT, UnaryOperator.identity());
+  }
+
+  private SimServer first() {
+    return cluster.server("a");
+  }
+
+  private ServiceNode<String> people() {
+    return service().on(first().node());
+  }
+
+  private <T> T onSharedMap(Function<RaftMap<String, Buffer>, Future<T>> call) {
+    return cluster.await(RaftSharedData.create(first().surroundings(), first().node(), new SharedDataOptions())
+      .getAsyncMap("names").compose(call));
+  }
+
+  private Future<?> send(KvCommand command) {
+    return first().node().request("request" + requests++, KvCommand.CODEC.encode(command));
+  }
+
+  private void put(String key, String name) {
+    switch (store) {
+      case SERVICE, REPLAYING_SERVICE -> cluster.await(people().request("request" + requests++, new Put(key, name)));
+      case KEY_VALUE, DATABASE -> cluster.await(send(KvCommand.put(key, Buffer.buffer(name), KvCommand.ANY)));
+      case SHARED_DATA -> onSharedMap(map -> map.put(key, Buffer.buffer(name)));
+    }
+  }
+
+  /** Leaves the secret in the snapshots and in the logs. */
+  private void putAndRemoveSecret() {
+    put("kept", "survivor");
+    put(SECRET, SECRET);
+    cluster.run(LIMIT / 4);
+    put(SECRET, SECRET);
+    switch (store) {
+      case SERVICE, REPLAYING_SERVICE -> cluster.await(people().request(new Remove(SECRET)));
+      case KEY_VALUE, DATABASE -> cluster.await(send(KvCommand.delete(SECRET, KvCommand.ANY)));
+      case SHARED_DATA -> onSharedMap(map -> map.remove(SECRET));
+    }
+    assertFalse(filesWith(SECRET).isEmpty());
+  }
+
+  private List<String> filesWith(String text) {
+    return cluster.servers().stream().flatMap(server ->
+      Stream.of(server.disks().log(), server.disks().journal(), server.disks().snapshots()).flatMap(disk ->
+        disk.list().stream().filter(name -> content(disk, name).contains(text)).map(name -> server.id() + "/" + name)))
+      .toList();
+  }
+
+  private static String content(SimDisk disk, String name) {
+    try (Disk.DiskFile file = disk.open(name)) {
+      ByteBuffer bytes = ByteBuffer.allocate((int) file.size());
+      file.read(0, bytes);
+      return new String(bytes.array(), StandardCharsets.ISO_8859_1);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private void assertErased() {
+    assertEquals(List.of(), filesWith(SECRET));
+    cluster.servers().forEach(server -> assertEquals("", delay(server)));
+  }
+
+  private static String delay(SimServer server) {
+    return server.node().conditions().stream().filter(HealthConditionKind.ERASURE_DELAYED::is)
+      .map(NodeCondition::detail).collect(Collectors.joining());
+  }
+
+  private void assertBecomesIdle() {
+    cluster.run(LIMIT);
+    Supplier<List<String>> work = () -> cluster.servers().stream()
+      .map(server -> server.state().lastIndex() + " " + server.disks().snapshots().list()).toList();
+    List<String> before = work.get();
+    cluster.run(2 * LIMIT);
+    assertEquals(before, work.get());
+  }
+
+  private void restart(SimServer server, long limit) {
+    cluster.await(server.stop());
+    server.options(options -> options.setEraseWithin(limit));
+    cluster.await(server.start());
+    cluster.run(5_000);
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void anIdleClusterErasesInTimeAndBecomesIdleAgain(Store kind) {
+    store = kind;
+    start();
+    putAndRemoveSecret();
+    cluster.run(LIMIT);
+    assertErased();
+    assertBecomesIdle();
+    assertEquals(kind == Store.DATABASE ? 0 : IDS.size(), filesWith("survivor").size());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"SERVICE,false", "SERVICE,true", "KEY_VALUE,true", "SHARED_DATA,false"})
+  @Tag("full")
+  void aBusyClusterErasesInTime(Store kind, boolean journals) {
+    store = kind;
+    if (journals) {
+      cluster.withJournals();
+    }
+    start();
+    Runnable work = () -> {
+      put("visitor", "visitor" + requests);
+      cluster.run(200);
+    };
+    Stream.generate(() -> work).limit(20).forEach(Runnable::run);
+    putAndRemoveSecret();
+    assertEquals(journals, !cluster.server("b").disks().journal().list().isEmpty());
+    for (long end = cluster.world().millis() + LIMIT - 200; cluster.world().millis() < end; ) {
+      work.run();
+    }
+    assertErased();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"SERVICE,true", "DATABASE,true", "SERVICE,false"})
+  void witnessesAndReadReplicasErase(Store kind, boolean witness) {
+    store = kind;
+    start(LIMIT, options -> options.setWitness(witness).setReadReplica(!witness));
+    put("large", "x".repeat(10_000));
+    putAndRemoveSecret();
+    cluster.run(LIMIT);
+    assertErased();
+    assertBecomesIdle();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"SERVICE,false", "SERVICE,true", "DATABASE,true", "SHARED_DATA,false"})
+  void aServerThatWasDownIsReportedAndErasesAfterItsReturn(Store kind, boolean witness) {
+    store = kind;
+    start(LIMIT, options -> options.setWitness(witness));
+    putAndRemoveSecret();
+    cluster.server("c").crash();
+    // the leader's attempt to send a snapshot keeps that file for up to ten election timeouts
+    cluster.run(LIMIT + 10 * first().options().getMaxElectionTimeout());
+    assertEquals(Set.of('c'), filesWith(SECRET).stream().map(file -> file.charAt(0)).collect(Collectors.toSet()));
+    assertTrue(delay(first()).contains("server 'c' is down"), delay(first()));
+    cluster.server("c").start();
+    cluster.run(LIMIT);
+    assertErased();
+    assertBecomesIdle();
+  }
+
+  @Test
+  void aSnapshotThatWasReceivedOnlyInPartIsErased() {
+    snapshots.setMaxBytesPerSecond(1_000);
+    start();
+    cluster.server("c").crash();
+    put("large", "x".repeat(50_000));
+    cluster.run(LIMIT);
+    cluster.server("c").start();
+    cluster.run(10_000);
+    cluster.isolate("c");
+    assertTrue(cluster.server("c").snapshotDisk().list().toString().contains(".part"));
+    cluster.run(LIMIT);
+    assertFalse(cluster.server("c").snapshotDisk().list().toString().contains(".part"));
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"SERVICE", "SHARED_DATA"})
+  void aFollowerErasesItsOldFilesWhileTheLeaderLacksTheOption(Store kind) {
+    store = kind;
+    start(0, UnaryOperator.identity());
+    putAndRemoveSecret();
+    cluster.run(LIMIT);
+    put("other", "other");
+    SimServer follower = cluster.server("b");
+    cluster.await(follower.node().snapshot().compose(reader -> reader.close()));
+    assertTrue(filesWith(SECRET).stream().anyMatch(file -> file.matches("b/.*snapshot")));
+    restart(follower, LIMIT);
+    cluster.run(LIMIT - 5_000);
+    assertEquals(Set.of('a', 'c'), filesWith(SECRET).stream().map(file -> file.charAt(0)).collect(Collectors.toSet()));
+    assertBecomesIdle();
+  }
+
+  @Test
+  @Tag("full")
+  void restartsWithinEachRoundDoNotPreventErasure() {
+    long month = 30 * 86_400_000L;
+    start(month, UnaryOperator.identity());
+    putAndRemoveSecret();
+    for (int deployment = 0; deployment < 4; deployment++) {
+      cluster.servers().forEach(server -> restart(server, month));
+      cluster.run(150_000);
+    }
+    assertErased();
+  }
+
+  @Test
+  void aStuckConsumerKeepsItsEventsAndIsReported() {
+    start();
+    consumerFails = true;
+    putAndRemoveSecret();
+    cluster.run(LIMIT);
+    cluster.servers().forEach(server -> assertTrue(delay(server).contains("[mail]"), delay(server)));
+    cluster.servers().forEach(server -> restart(server, LIMIT));
+    consumerFails = false;
+    cluster.runUntil("the consumer has its events", LIMIT, () -> handled.equals(Set.of("survivor", SECRET)));
+    cluster.run(LIMIT);
+    assertErased();
+  }
+
+  @Test
+  void failingSnapshotsAreReportedAndRepeatedWithoutFurtherCommands() {
+    start();
+    cluster.server("b").snapshotDisk().failWrites(true);
+    putAndRemoveSecret();
+    cluster.run(2 * LIMIT);
+    assertTrue(delay(cluster.server("b")).contains("no recent snapshot"), delay(cluster.server("b")));
+    cluster.server("b").snapshotDisk().failWrites(false);
+    cluster.run(LIMIT);
+    assertErased();
+  }
+
+  @Test
+  void aLogThatCannotEraseIsReportedAndKeepsWorking() {
+    cluster.plant(new Plant() {
+      @Override
+      public Log log(String server, Log log) {
+        return new ForwardingLog(log) {
+          @Override
+          public Future<Void> eraseOnCompaction() {
+            return Future.failedFuture(new UnsupportedOperationException("it cannot erase"));
+          }
+        };
+      }
+    });
+    start();
+    cluster.run(LIMIT / 2);
+    put("kept", "survivor");
+    assertTrue(delay(first()).endsWith("the log keeps old entries, because it cannot erase"), delay(first()));
+  }
+
+  /** Reads the events after a number, until the stream fails. */
+  private Future<Void> read(long after, List<String> events) {
+    Promise<Void> ended = Promise.promise();
+    people().changes(after).exceptionHandler(ended::fail).handler(change -> events.add(change.event()));
+    cluster.run(1_000);
+    return ended.future();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aReaderOfErasedEventsGetsAnErrorAndOtherReadersContinue(boolean restarts) {
+    start();
+    List<String> live = new ArrayList<>();
+    put("first", "first");
+    cluster.run(LIMIT / 5 - 2_000);
+    read(0, live);
+    assertEquals(List.of("first"), live, "an event stays for a round");
+    cluster.run(restarts ? 5_000 : LIMIT / 4);
+    if (restarts) {
+      restart(first(), LIMIT);
+      read(1, live);
+    }
+    assertInstanceOf(ChangesLostException.class, read(0, live).cause());
+    put("second", "second");
+    cluster.run(1_000);
+    assertEquals(List.of("first", "second"), live);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aWatcherOfErasedChangesGetsAnErrorAndOtherWatchersContinue(boolean restarts) {
+    store = Store.SHARED_DATA;
+    start();
+    put("first", "first");
+    long revision = onSharedMap(RaftMap::state).revision();
+    cluster.run(restarts ? LIMIT / 4 : LIMIT / 2);
+    if (restarts) {
+      restart(first(), LIMIT);
+    }
+    List<String> keys = new ArrayList<>();
+    Watch late = onSharedMap(map -> Future.succeededFuture(map.watchAll(0, change -> keys.add(change.key()))));
+    onSharedMap(map -> Future.succeededFuture(map.watchAll(revision, change -> keys.add(change.key()))));
+    cluster.run(LIMIT);
+    put("second", "second");
+    cluster.run(1_000);
+    assertEquals(SharedDataException.Reason.WATCHER_LAGS,
+      assertInstanceOf(SharedDataException.class, late.ended().cause()).reason());
+    assertEquals(List.of("second"), keys);
+  }
+
+  @Test
+  void theEntriesOfAnIdleClusterNeverReachTheApplication() {
+    cluster.limits(options -> options.setSessionTimeout(LIMIT / 2).setEraseWithin(LIMIT)).start("a", "b", "c")
+      .run(5_000);
+    cluster.await(cluster.request("a", "command"));
+    long last = cluster.leader().orElseThrow().state().lastIndex();
+    cluster.run(LIMIT);
+    assertTrue(cluster.leader().orElseThrow().state().lastIndex() > last);
+    IDS.forEach(id -> assertEquals(List.of("command"), cluster.journal(id)));
+  }
+}
