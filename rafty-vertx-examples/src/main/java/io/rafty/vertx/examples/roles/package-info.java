@@ -1,0 +1,2 @@
+/** Roles for the callers of a server, as a handler for {@code authenticate}. */
+package io.rafty.vertx.examples.roles;

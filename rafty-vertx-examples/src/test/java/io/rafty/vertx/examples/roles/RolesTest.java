@@ -1,0 +1,255 @@
+package io.rafty.vertx.examples.roles;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import io.rafty.vertx.FreePorts;
+import io.rafty.vertx.RaftGroups;
+import io.rafty.vertx.RaftOptions;
+import io.rafty.vertx.RaftVerticle;
+import io.rafty.vertx.RejectedException;
+import io.rafty.vertx.client.RaftClient;
+import io.rafty.vertx.client.RaftClientOptions;
+import io.rafty.vertx.client.ServiceClient;
+import io.rafty.vertx.http.MachineName;
+import io.rafty.vertx.http.RouteExchange;
+import io.rafty.vertx.http.WireCodec;
+import io.rafty.vertx.kv.KeyValueStateMachine;
+import io.rafty.vertx.kv.KvRoutes;
+import io.rafty.vertx.service.Command;
+import io.rafty.vertx.service.Query;
+import io.rafty.vertx.service.Service;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.core.json.JsonObject;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The example of roles allows what it lists, and nothing else. */
+@Tag("full")
+class RolesTest {
+
+  record Book(List<String> names) { }
+
+  record Add(String name) implements Command<Void> { }
+
+  record Count() implements Query<Integer> { }
+
+  private static final Service<Book, Void> BOOK = Service.create("book", Book.class)
+    .command(Add.class, (book, add, step) -> {
+      book.names().add(add.name());
+      return null;
+    })
+    .query(Count.class, (book, count, now) -> book.names().size());
+
+  private static final String HOST = "127.0.0.1";
+  private static final long TIMEOUT_MILLIS = 120_000;
+  private static final List<String> RESTRICTED = List.of("shop", "reports", "team");
+  private static final String ADD = BOOK.commands().encode(new Add("ann")).toString();
+  private static final String COUNT = BOOK.queries().encode(new Count()).toString();
+  private static final String STREAM = "Content-Type: " + RouteExchange.CONTENT_TYPE;
+  private static final String OF_SERVER = "Content-Type: " + WireCodec.CONTENT_TYPE;
+  private static final String SETTINGS = MachineName.HEADER + ": settings";
+
+  private final Vertx vertx = Vertx.vertx();
+  private int port;
+
+  @TempDir
+  private Path folder;
+
+  @AfterEach
+  void close() {
+    vertx.close().await();
+  }
+
+  @Test
+  void onlyAKnownTokenIsAccepted() throws IOException {
+    start(options());
+    String admin = token("admin");
+    for (String wrong : List.of("", "Bearer", "Bearer " + admin + "x", "Bearer " + admin.substring(1), "Basic " + admin,
+      admin, "Bearer " + Roles.digest(admin))) {
+      assertEquals(401, send("GET /status", "", wrong.isEmpty() ? "Accept: */*" : "Authorization: " + wrong), wrong);
+    }
+    assertEquals(200, send("GET /status", "", "Authorization: bearer " + admin));
+    assertEquals("ba7816bf8f01cfea414140de5dae2223b00361a396177a9cb410ff61f20015ad", Roles.digest("abc"));
+    assertThrows(IllegalArgumentException.class, () -> new Roles(Map.of(admin, Role.operator())));
+  }
+
+  @Test
+  void everyRequestThatIsNotListedNeedsAnOperator() throws IOException {
+    start(options());
+    for (String caller : RESTRICTED) {
+      for (String request : List.of("GET /backup", "HEAD /backup", "GET /members", "POST /members",
+        "DELETE /members/a", "POST /leader", "POST /snapshot", "POST /skip", "POST /repair", "GET /status/cluster",
+        "GET /", "GET /unknown", "GET /query", "PUT /command", "POST /status", "OPTIONS /query", "POST /query/",
+        "POST //query", "POST /%71uery", "POST /query/../command", "POST /query/%2e%2e/command", "POST /query;/command",
+        "GET /status/../backup", "GET /backup?/status", "GET /kv/team%2Fa/../../backup", "POST /groups/a/query")) {
+        expect(403, caller, request, "");
+      }
+    }
+    expect(200, "admin", "GET /backup", "");
+    expect(200, "admin", "GET /members", "");
+  }
+
+  @Test
+  void readersAndWritersAreLimitedToTheirRoutesAndStateMachine() throws IOException {
+    RaftVerticle server = start(options());
+    expect(200, "shop", "POST /command", ADD);
+    expect(200, "reports", "POST /query?consistency=local", COUNT);
+    expect(403, "reports", "POST /command", ADD);
+    expect(403, "reports", "POST /command", "", STREAM);
+    expect(422, "reports", "POST /query", ADD);
+    for (String caller : RESTRICTED) {
+      for (String request : List.of("POST /command", "POST /query")) {
+        expect(403, caller, request, "", SETTINGS);
+        expect(403, caller, request, "", SETTINGS, STREAM);
+      }
+    }
+    expect(403, "shop", "GET /kv/team%2Fa", "");
+    expect(403, "team", "POST /command", ADD);
+    expect(403, "team", "POST /query", COUNT);
+    assertEquals(1, BOOK.on(server.node()).read(new Count()).await());
+  }
+
+  @Test
+  void aBusyClientHasTheRightsOfItsRole() throws IOException {
+    start(options());
+    ServiceClient writer = client("shop", new RaftClientOptions());
+    ServiceClient reader = client("reports", new RaftClientOptions());
+
+    Future.all(Stream.generate(() -> writer.request(new Add("ann"))).limit(50).toList()).await();
+    for (Future<Void> denied : Stream.generate(() -> reader.request(new Add("bob"))).limit(50).toList()) {
+      assertEquals(RejectedException.Reason.NOT_ALLOWED, assertThrows(RejectedException.class, denied::await).reason());
+    }
+
+    Stream.generate(() -> reader.read(new Count())).limit(50).toList().forEach(read -> assertEquals(50, read.await()));
+  }
+
+  @Test
+  void aPrefixIsComparedWithTheKeyThatTheRouteUses() throws IOException {
+    start(options());
+    expect(201, "team", "PUT /kv/team%2Fa+b", "1", "Idempotency-Key: first");
+    expect(201, "admin", "PUT /kv/other", "2", "Idempotency-Key: first");
+    expect(200, "team", "GET /kv/%74eam%2fa%2Bb", "");
+    // dots after an encoded slash are a part of the key
+    expect(404, "team", "GET /kv/team%2F..%2Fother", "");
+    for (String key : List.of("other", "team", "teams", "Team%2Fa", "team/a", "team%252Fa", "other%2F..%2Fteam%2Fa",
+      "team%2Fa/../other", "team%2Fa/%2e%2e/other", "other/../team%2Fa", "team%2Fa/", "other?key=team%2Fa", "..", "")) {
+      for (String method : Role.READ_WRITE) {
+        expect(403, "team", method + " /kv/" + key, "");
+      }
+    }
+    for (String key : List.of("team%2F%FF", "team%C0%AFa", "team%2F%", "team%2F%zz", "team%2F%+1", "team%2F%-0")) {
+      expect(400, "team", "GET /kv/" + key, "");
+    }
+    expect(403, "team", "POST /kv/team%2Fa+b", "");
+    expect(204, "team", "DELETE /kv/team%2Fa+b", "");
+  }
+
+  @Test
+  void noTokenOpensTheRoutesForServers() throws IOException {
+    start(options());
+    for (String caller : List.of("admin", "shop", "reports", "team")) {
+      for (String path : List.of("/exchange", "/batch", "/appendentries", "/requestvote", "/installsnapshot", "/join",
+        "/command")) {
+        expect(401, caller, "POST " + path, "", OF_SERVER);
+      }
+    }
+  }
+
+  @Test
+  void aClientPortHasNoRoutesForServers() throws IOException {
+    RaftOptions options = options();
+    options.getSecurity().setClientPort(FreePorts.take(1).get(0));
+    start(options);
+    expect(403, "shop", "POST /exchange", "", OF_SERVER);
+    expect(403, "reports", "POST /command", "", OF_SERVER);
+    expect(404, "shop", "POST /command", "", OF_SERVER);
+  }
+
+  @Test
+  void aRoleAppliesToOneGroup() throws IOException {
+    RaftGroups groups = RaftGroups.create(options()).authenticate(new Roles(Map.of(
+      Roles.digest(token("shop")), Role.writer("/groups/a", ""),
+      Roles.digest(token("team")), Role.keys("/groups/a", "", Role.READ),
+      Roles.digest(""), Role.operator())));
+    vertx.deployVerticle(groups).await();
+    for (String name : List.of("a", "ab")) {
+      vertx.deployVerticle(groups.verticle(name, BOOK.newMachine()).machine("settings", KeyValueStateMachine.create())
+        .routes((router, node) -> KvRoutes.mount(router, node.machine("settings"), 100))).await();
+    }
+    port = groups.actualClientPort();
+
+    client("shop", new RaftClientOptions().setGroup("a")).request(new Add("ann")).await();
+    expect(404, "team", "GET /groups/a/kv/key", "");
+    for (String caller : List.of("shop", "team")) {
+      for (String request : List.of("GET /groups", "GET /groups/a", "GET /groups/a/backup", "POST /command",
+        "POST /groups/ab/command", "POST /groups/a/../ab/command", "GET /groups/ab/kv/key",
+        "GET /groups/a/kv/..", "GET /groups/a/kv/%2e", "PUT /groups/a/kv/key")) {
+        expect(403, caller, request, "");
+      }
+      // on a shared port, the server reports an unknown group before it calls the handler
+      expect(404, caller, "POST /groups/a%2F..%2Fab/command", "");
+      expect(401, caller, "POST /groups/a/command", "", OF_SERVER);
+      expect(401, caller, "POST /exchange", "", OF_SERVER);
+    }
+    assertEquals(401, send("GET /groups/a/backup", "", "Authorization: Bearer "));
+  }
+
+  private static String token(String caller) {
+    return caller + "-" + "x".repeat(32);
+  }
+
+  private RaftOptions options() throws IOException {
+    RaftOptions options = new RaftOptions().setNodeId("a").setHost(HOST).setPort(0).setRequestTimeout(TIMEOUT_MILLIS)
+      .setDataFolder(folder.resolve("a").toString());
+    options.getSecurity().setSecretPath(Files.writeString(folder.resolve("servers"), token("servers")).toString());
+    return options;
+  }
+
+  private RaftVerticle start(RaftOptions options) {
+    JsonObject digests = new JsonObject();
+    List.of("admin", "shop", "reports", "team").forEach(caller -> digests.put(caller, Roles.digest(token(caller))));
+    RaftVerticle server = ServerWithRoles.create(options, BOOK.newMachine(), digests);
+    vertx.deployVerticle(server).await();
+    BOOK.on(server.node()).read(new Count()).await();
+    port = server.actualClientPort();
+    return server;
+  }
+
+  private ServiceClient client(String caller, RaftClientOptions options) {
+    return RaftClient.create(vertx, options.setServers(List.of(HOST + ":" + port)).setBearerToken(token(caller))
+      .setRequestTimeout(TIMEOUT_MILLIS)).service(BOOK);
+  }
+
+  private void expect(int status, String caller, String request, String body, String... headers) throws IOException {
+    String[] all = Stream.concat(Stream.of("Authorization: Bearer " + token(caller)), Stream.of(headers))
+      .toArray(String[]::new);
+    assertEquals(status, send(request, body, all), caller + ": " + request + " " + List.of(headers));
+  }
+
+  /** Uses a socket, because an HTTP client would reject or correct some of the paths. */
+  private int send(String request, String body, String... headers) throws IOException {
+    try (Socket socket = new Socket(HOST, port)) {
+      socket.getOutputStream().write((request + " HTTP/1.1\r\nHost: " + HOST + "\r\nContent-Length: " + body.length()
+        + Stream.of(headers).map("\r\n"::concat).collect(Collectors.joining()) + "\r\n\r\n" + body)
+        .getBytes(StandardCharsets.UTF_8));
+      String line = new BufferedReader(new InputStreamReader(socket.getInputStream(), StandardCharsets.UTF_8))
+        .readLine();
+      return Integer.parseInt(line.split(" ")[1]);
+    }
+  }
+}
