@@ -1,0 +1,2 @@
+/** One service on several groups. */
+package io.rafty.vertx.examples.shards;
