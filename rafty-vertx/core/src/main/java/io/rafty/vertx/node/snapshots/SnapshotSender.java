@@ -56,7 +56,7 @@ final class SnapshotSender {
   void copy(List<Ready.Install> witnesses, long appliedBytes) {
     copiedAt.keySet().retainAll(witnesses.stream().map(Ready.Install::to).toList());
     for (Ready.Install witness : witnesses) {
-      if (all().noneMatch(delivery -> delivery.to().equals(witness.to()))) {
+      if (!isSendingTo(witness.to())) {
         context.demand("SnapshotStore.newest()", store::newest, found -> found.ifPresent(reader -> {
           Copy last = copiedAt.get(witness.to());
           if (last != null && appliedBytes - last.appliedBytes() < reader.size()) {
@@ -73,11 +73,15 @@ final class SnapshotSender {
   /**
    * Lets each witness whose copy ends before an entry get the next copy, however few bytes were applied since.
    *
-   * @return true if one of these witnesses lacks a newer copy
+   * @return true if one of these witnesses lacks a newer copy, and is not busy receiving a snapshot
    */
   boolean expireCopiesBefore(long index, List<Ready.Install> witnesses) {
     copiedAt.values().removeIf(copy -> copy.index() < index);
-    return witnesses.stream().anyMatch(witness -> !copiedAt.containsKey(witness.to()));
+    return witnesses.stream().anyMatch(witness -> !copiedAt.containsKey(witness.to()) && !isSendingTo(witness.to()));
+  }
+
+  private boolean isSendingTo(ServerId server) {
+    return all().anyMatch(delivery -> delivery.to().equals(server));
   }
 
   /** Begins to send the newest snapshot to a follower. */
