@@ -111,6 +111,11 @@ public final class SessionMachine implements StateMachine {
     return table.hasExpiredAt(clusterMillis);
   }
 
+  /** True if results are still stored that were last used before that time. */
+  public boolean hasSessionsUnusedSince(long clusterMillis) {
+    return table.hasUnusedSince(clusterMillis);
+  }
+
   /**
    * Sets which entries operators have decided to skip. They never reach the state machine. Each is answered as if the
    * state machine had rejected it, so a caller that repeats the command gets the same answer.

@@ -88,6 +88,11 @@ final class SessionTable {
     return !sessions.isEmpty() && sessions.values().iterator().next().expiredAt(entryTime);
   }
 
+  /** True if a session was last used before that time, whatever its timeout. */
+  boolean hasUnusedSince(long clusterMillis) {
+    return !sessions.isEmpty() && sessions.values().iterator().next().lastUsed() < clusterMillis;
+  }
+
   /** Drops a session, if it is known. */
   void forget(SessionId id) {
     Optional.ofNullable(sessions.remove(id)).ifPresent(this::dropped);

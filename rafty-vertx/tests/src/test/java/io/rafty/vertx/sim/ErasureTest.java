@@ -334,6 +334,80 @@ class ErasureTest {
   }
 
   @Test
+  void resultsThatOutliveTheLimitAreReported() {
+    start(0, UnaryOperator.identity());
+    first().options(options -> options.setSessionTimeout(3 * LIMIT));
+    restart(first(), 0);
+    put("older", "older");
+    first().options(options -> options.setSessionTimeout(LIMIT / 2));
+    cluster.servers().forEach(server -> restart(server, LIMIT));
+    // results expire in the order of their last use, so the older result holds up the newer results
+    putAndRemoveSecret();
+    cluster.run(LIMIT);
+    assertFalse(filesWith(SECRET).isEmpty());
+    cluster.servers().forEach(server -> assertTrue(delay(server).contains("stored results"), delay(server)));
+    cluster.run(3 * LIMIT);
+    assertErased();
+    assertBecomesIdle();
+  }
+
+  @Test
+  void aServerThatNoLongerAppliesEntriesIsReported() {
+    Application application = new Application();
+    String poison = application.poison();
+    cluster.machines(application::machine).limits(options -> options.setSessionTimeout(0).setEraseWithin(LIMIT)
+      .setPriority(options.getNodeId().equals("c") ? 0 : 1)).start("a", "b", "c").run(5_000);
+    application.fix();
+    restart(first(), LIMIT);
+    restart(cluster.server("b"), LIMIT);
+    cluster.request("a", poison);
+    cluster.run(1_000);
+    cluster.await(cluster.request("a", SECRET));
+    cluster.run(LIMIT);
+    assertTrue(filesWith(SECRET).stream().anyMatch(file -> file.matches("c/.*log")));
+    assertTrue(delay(cluster.server("c")).contains("has not applied"), delay(cluster.server("c")));
+  }
+
+  @Test
+  void aSnapshotFromBeforeTheOptionIsReportedUntilItIsReplaced() {
+    start(0, UnaryOperator.identity());
+    putAndRemoveSecret();
+    SimServer follower = cluster.server("b");
+    cluster.run(1_000);
+    cluster.await(follower.node().snapshot().compose(reader -> reader.close()));
+    cluster.isolate("b");
+    restart(follower, LIMIT);
+    cluster.run(LIMIT);
+    assertTrue(delay(follower).contains("no recent snapshot"), delay(follower));
+    cluster.heal();
+    cluster.run(LIMIT);
+    assertEquals("", delay(follower));
+  }
+
+  @Test
+  @Tag("full")
+  void aDatabaseIsNotCopiedAgainWhileAWitnessStillReceivesIt() {
+    long round = 10 * LIMIT;
+    int valueBytes = 400_000;
+    store = Store.DATABASE;
+    snapshots.setLogBytes(4_096).setMaxBytesPerSecond(4_000);
+    start(5 * round, options -> options.setWitness(true));
+    IDS.forEach(key -> put(key, "x".repeat(valueBytes)));
+    cluster.run(2 * round - LIMIT);
+    Set<String> copies = new TreeSet<>();
+    SimDisk disk = first().snapshotDisk();
+    for (long end = cluster.world().millis() + round; cluster.world().millis() < end; ) {
+      put("visitor", "y".repeat(5_000));
+      for (int second = 0; second < 20; second++) {
+        cluster.run(1_000);
+        disk.list().stream().filter(name -> name.endsWith(".snapshot") && !copies.contains(name))
+          .filter(name -> content(disk, name).length() > valueBytes).forEach(copies::add);
+      }
+    }
+    assertEquals(1, copies.size(), copies::toString);
+  }
+
+  @Test
   void aLogThatCannotEraseIsReportedAndKeepsWorking() {
     cluster.plant(new Plant() {
       @Override

@@ -43,6 +43,9 @@ final class Erasure {
   private long snapshotUpTo;
   private long compactUpTo;
   private long overdueUpTo;
+  /** The last entry that was committed when this round began, and the same for the round before it. */
+  private long committedUpTo;
+  private long applyUpTo;
 
   Erasure(NodeContext context, RaftCore core, CommandRouter commands, HealthConditions conditions,
           Compaction compaction, SnapshotCoordinator snapshots) {
@@ -72,12 +75,15 @@ final class Erasure {
     if (context.now() >= nextRoundAt) {
       nextRoundAt = context.now() + roundMillis;
       overdueUpTo = compactUpTo;
-      compactUpTo = Math.min(snapshotUpTo, core.lastApplied());
+      // a server that has applied nothing has no snapshot to replace
+      compactUpTo = core.lastApplied() == 0 ? 0 : snapshotUpTo;
       snapshotUpTo = Math.max(snapshotUpTo, core.lastApplied());
+      applyUpTo = committedUpTo;
+      committedUpTo = core.appliedState().commitIndex();
       isHistoryDue = true;
     }
     if (!snapshots.isDamaged()) {
-      compaction.compactUnneededTo(compactUpTo);
+      compaction.compactUnneededTo(Math.min(compactUpTo, core.lastApplied()));
     }
     if (!snapshots.renewUpTo(snapshotUpTo) || context.machine().hasExpiredSessionsAt(commands.timeForQueries())) {
       sendTime();
@@ -110,8 +116,17 @@ final class Erasure {
     List<String> causes = new ArrayList<>();
     if (compaction.newest() < overdueUpTo) {
       causes.add(context.options().isWitness() ? "this witness has received no recent snapshot: check that the leader"
-        + " has the option too" : "this server has completed no recent snapshot: check its other conditions, and that"
-        + " a snapshot takes less than " + roundMillis + " ms");
+        + " has the option too" : "this server has completed no recent snapshot: check its other conditions, that the"
+        + " leader has the option too, and that a snapshot takes less than " + roundMillis + " ms");
+    }
+    if (core.lastApplied() < applyUpTo) {
+      causes.add("this server has not applied old entries: check its other conditions");
+    }
+    // after its expiry, a result needs up to one more round to leave the snapshots
+    long longestUnused = context.options().getEraseWithin() - roundMillis;
+    if (context.machine().hasSessionsUnusedSince(commands.timeForQueries() - longestUnused)) {
+      causes.add("stored results have not expired: check that all servers have this option and the same"
+        + " sessionTimeout, and wait until any earlier, longer sessionTimeout has passed");
     }
     compaction.eraseFailure().ifPresent(why -> causes.add("the log keeps old entries, because " + why));
     histories.forEach(history -> history.whyHistoryRemains().ifPresent(causes::add));
