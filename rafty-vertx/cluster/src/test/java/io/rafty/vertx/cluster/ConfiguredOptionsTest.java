@@ -54,6 +54,16 @@ class ConfiguredOptionsTest {
   }
 
   @Test
+  void erasureIsSetByAVariableOrAProperty() {
+    environment.put("RAFTY_CLUSTER_ERASE_WITHIN", "30d");
+    assertEquals(30 * 86_400_000L, read().validate().getEraseWithin());
+
+    properties.setProperty("rafty.cluster.eraseWithin", "19m");
+    String message = assertThrows(IllegalArgumentException.class, () -> read().validate()).getMessage();
+    assertTrue(message.contains("eraseWithin") && message.contains("at least 1200000"), message);
+  }
+
+  @Test
   void textTakesTheTypeOfItsOption() {
     properties.putAll(Map.of("rafty.cluster.peers", "a:1, b:2", "rafty.cluster.clusterName", "17",
       "rafty.cluster.sharedData.maxClockDrift", "0.25"));
