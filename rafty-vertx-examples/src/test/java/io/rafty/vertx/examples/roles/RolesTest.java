@@ -201,12 +201,12 @@ class RolesTest {
         "GET /groups/a/kv/..", "GET /groups/a/kv/%2e", "PUT /groups/a/kv/key")) {
         expect(403, caller, request, "");
       }
-      // on a shared port, the server reports an unknown group before it calls the handler
-      expect(404, caller, "POST /groups/a%2F..%2Fab/command", "");
+      expect(403, caller, "POST /groups/a%2F..%2Fab/command", "");
       expect(401, caller, "POST /groups/a/command", "", OF_SERVER);
       expect(401, caller, "POST /exchange", "", OF_SERVER);
     }
     assertEquals(401, send("GET /groups/a/backup", "", "Authorization: Bearer "));
+    assertEquals(401, send("GET /groups/unknown/status", "", "Authorization: Bearer "));
   }
 
   private static String token(String caller) {

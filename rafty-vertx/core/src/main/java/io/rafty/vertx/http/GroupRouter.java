@@ -59,6 +59,8 @@ public final class GroupRouter {
   }
 
   private static final int MOST_MISSED = 16_384;
+  /** The key in a router's metadata that shows that it has the routes for clients. */
+  private static final String SERVES_CLIENTS = "io.rafty.vertx.groups.clients";
 
   private final String nodeId;
   private final Vertx vertx;
@@ -113,13 +115,20 @@ public final class GroupRouter {
   public void mountPeers(Router router) {
     RaftRouter.mountExchanges(router, gate, new GroupService(), limits);
     PausedBody.reserveAhead(router.route(GroupName.ROOT + "/*"), this::keepsBody);
-    router.route(GroupName.ROOT + "/:group/*").handler(context -> route(context, Group::peers,
-      missing -> clients.accepts(missing.request()) || gate.allows(missing)));
+    router.route(GroupName.ROOT + "/:group/*").handler(context -> route(context, Group::peers, missing -> {
+      if (router.getMetadata(SERVES_CLIENTS) != null && !gate.hasSecret(missing.request())) {
+        // a client must pass the application's authentication before it learns that a group does not exist
+        missing.next();
+        return false;
+      }
+      return clients.accepts(missing.request()) || gate.allows(missing);
+    }));
   }
 
   /** Mounts only the routes for clients and operators, including those of each group. */
   public void mountClients(Router router) {
     gate.mountingClients(router);
+    router.putMetadata(SERVES_CLIENTS, true);
     PausedBody.reserveAhead(router.route(GroupName.ROOT + "/*"), this::keepsBody);
     Routes.reading(router, GroupName.ROOT).handler(clients).handler(context -> {
       Context own = vertx.getOrCreateContext();
@@ -243,7 +252,7 @@ public final class GroupRouter {
   }
 
   /**
-   * The group in the path. If it does not exist, the request has been answered.
+   * The group in the path. If it does not exist, the request has been answered or passed on.
    *
    * @param access guards the response for a missing group; the routes of a group guard themselves
    */

@@ -125,6 +125,11 @@ final class PeerAccessRule {
     return secret.allows(context);
   }
 
+  /** True if the request has the cluster secret, or there is none. */
+  boolean hasSecret(HttpServerRequest request) {
+    return secret.accepts(request);
+  }
+
   private static boolean refuse(RoutingContext context, String message) {
     Statuses.fail(context, new HttpException(403, message));
     return false;
