@@ -115,7 +115,7 @@ class IndexDeployTest {
     SimServer small = cluster.servers().stream().filter(server -> !server.equals(leader())).findFirst().orElseThrow();
     cluster.machines(NEW::newMachine);
     small.kill();
-    small.options(options -> options.setMaxStateBytes(RECORDS * 60L));
+    small.options(options -> options.setMaxStateBytes(RECORDS * 40L));
     small.start();
     cluster.run(10_000);
     assertTrue(building(small).contains("has stopped"), building(small));

@@ -59,6 +59,11 @@ final class IndexKeys implements Comparator<Object> {
     return ValueSizes.of(typeOf(key).serializer, key, (type, container) -> 0);
   }
 
+  /** The comparator for a tree of these keys, or null for their natural order. A key must have appeared. */
+  @Nullable Comparator<Object> treeOrder() {
+    return Objects.requireNonNull(known).order.comparator();
+  }
+
   /** Compares two keys, both of which must have been returned by {@link #isolated}. */
   @Override
   public int compare(Object one, Object other) {

@@ -4,15 +4,12 @@ import io.rafty.vertx.options.ObjectSizes;
 import io.rafty.vertx.service.json.KeyOrder;
 import java.util.Arrays;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.IdentityHashMap;
-import java.util.Iterator;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -24,16 +21,7 @@ final class IndexTree {
 
   static final Object[] NO_KEYS = {};
 
-  private static final long ENTRY = ObjectSizes.object(5, 1);
-  private static final long BUCKET = ObjectSizes.object(1, 0) + ObjectSizes.object(7, 8);
-
-  /** The primary keys for an index key that several entries have. */
-  private static final class Bucket extends TreeSet<Object> {
-
-    private Bucket(@Nullable Comparator<Object> order) {
-      super(order);
-    }
-  }
+  private static final long BUCKET = BTreeMap.EMPTY_BYTES + BTreeMap.LEAF_BYTES;
 
   /** The index keys of an entry that has more than one key. */
   @SuppressWarnings("ArrayRecordComponent") // it is never compared
@@ -42,10 +30,10 @@ final class IndexTree {
 
   private final IndexKeys keys;
   private final KeyOrder primaryOrder;
-  /** Each value is a primary key or a {@link Bucket}. */
-  private final TreeMap<Object, Object> entriesByKey;
+  /** Each value is a primary key or, if several entries have the index key, a bucket: a tree of their primary keys. */
+  private BTreeMap entriesByKey;
   /** Each value is an index key or {@link Several}. */
-  private final TreeMap<Object, Object> keysByEntry;
+  private final BTreeMap keysByEntry;
   /** Null unless the index is unique. */
   private final @Nullable NavigableSet<Object> duplicates;
   private long bytes;
@@ -53,8 +41,8 @@ final class IndexTree {
   IndexTree(IndexKeys keys, KeyOrder primaryOrder, boolean unique) {
     this.keys = keys;
     this.primaryOrder = primaryOrder;
-    this.entriesByKey = new TreeMap<>(keys);
-    this.keysByEntry = new TreeMap<>(primaryOrder.comparator());
+    this.entriesByKey = new BTreeMap(keys);
+    this.keysByEntry = new BTreeMap(primaryOrder.comparator());
     this.duplicates = unique ? new TreeSet<>(keys) : null;
   }
 
@@ -88,7 +76,7 @@ final class IndexTree {
     } else {
       keysByEntry.put(primary, next.length == 1 ? next[0] : new Several(next));
     }
-    bytes += bytesOfKeys(next.length) - bytesOfKeys(old.length);
+    bytes += bytesOfKeys(primary, next.length) - bytesOfKeys(primary, old.length);
     return old;
   }
 
@@ -97,23 +85,15 @@ final class IndexTree {
    * not compare index keys.
    */
   void purge(Object primary) {
-    bytes -= bytesOfKeys(keysOf(primary).length);
+    bytes -= bytesOfKeys(primary, keysOf(primary).length);
     keysByEntry.remove(primary);
     Set<Object> noLongerShared = Collections.newSetFromMap(new IdentityHashMap<>());
-    for (Iterator<Map.Entry<Object, Object>> all = entriesByKey.entrySet().iterator(); all.hasNext(); ) {
-      Map.Entry<Object, Object> entry = all.next();
-      if (!(entry.getValue() instanceof Bucket bucket)) {
-        if (primaryOrder.compare(entry.getValue(), primary) == 0) {
-          bytes -= ENTRY + keys.bytes(entry.getKey());
-          all.remove();
-        }
-      } else if (bucket.remove(primary)) {
-        bytes -= ENTRY;
-        if (bucket.size() == 1) {
-          entry.setValue(bucket.first());
-          bytes -= BUCKET + ENTRY;
-          noLongerShared.add(entry.getKey());
-        }
+    for (int position = entriesByKey.size() - 1; position >= 0; position--) {
+      Map.Entry<Object, @Nullable Object> entry = entriesByKey.entryAt(position);
+      Object primaries = Objects.requireNonNull(entry.getValue());
+      if ((primaries instanceof BTreeMap || primaryOrder.compare(primaries, primary) == 0)
+        && removeAt(position, primary)) {
+        noLongerShared.add(entry.getKey());
       }
     }
     if (duplicates != null) {
@@ -121,9 +101,9 @@ final class IndexTree {
     }
   }
 
-  private static long bytesOfKeys(int count) {
-    return count <= 1 ? count * ENTRY
-      : ENTRY + ObjectSizes.object(1, 0) + ObjectSizes.array((long) count * ObjectSizes.REFERENCE);
+  private static long bytesOfKeys(Object primary, int count) {
+    return count == 0 ? 0 : BTreeMap.entryBytes(primary)
+      + (count == 1 ? 0 : ObjectSizes.object(1, 0) + ObjectSizes.array((long) count * ObjectSizes.REFERENCE));
   }
 
   /**
@@ -131,41 +111,57 @@ final class IndexTree {
    * can share it.
    */
   private Object add(Object key, Object primary) {
-    Object present = entriesByKey.putIfAbsent(key, primary);
-    bytes += ENTRY;
-    if (present == null) {
-      bytes += keys.bytes(key);
+    if (entriesByKey.isEmpty()) {
+      // the class of the keys is known now, and a tree is faster if it knows that they have their natural order
+      entriesByKey = new BTreeMap(keys.treeOrder());
+    }
+    int position = entriesByKey.positionOf(key);
+    if (position < 0) {
+      entriesByKey.insertAt(-position - 1, key, primary);
+      bytes += BTreeMap.entryBytes(key) + keys.bytes(key);
       return key;
     }
-    Object shared = entriesByKey.floorKey(key);
-    if (present instanceof Bucket bucket) {
-      bucket.add(primary);
-      return shared;
+    Map.Entry<Object, @Nullable Object> present = entriesByKey.entryAt(position);
+    if (present.getValue() instanceof BTreeMap bucket) {
+      bucket.put(primary, StoredMap.PRESENT);
+      bytes += BTreeMap.entryBytes(primary);
+      return present.getKey();
     }
-    Bucket bucket = new Bucket(primaryOrder.comparator());
-    bucket.add(present);
-    bucket.add(primary);
-    entriesByKey.put(shared, bucket);
-    bytes += BUCKET + ENTRY;
+    BTreeMap bucket = new BTreeMap(primaryOrder.comparator());
+    bucket.put(Objects.requireNonNull(present.getValue()), StoredMap.PRESENT);
+    bucket.put(primary, StoredMap.PRESENT);
+    entriesByKey.replaceAt(position, bucket);
+    bytes += BUCKET + 2 * BTreeMap.entryBytes(primary);
     if (duplicates != null) {
-      duplicates.add(shared);
+      duplicates.add(present.getKey());
     }
-    return shared;
+    return present.getKey();
   }
 
   private void remove(Object key, Object primary) {
-    Object present = entriesByKey.get(key);
-    bytes -= ENTRY;
-    if (!(present instanceof Bucket bucket)) {
-      entriesByKey.remove(key);
-      bytes -= keys.bytes(key);
-    } else if (bucket.remove(primary) && bucket.size() == 1) {
-      entriesByKey.put(key, bucket.first());
-      bytes -= BUCKET + ENTRY;
-      if (duplicates != null) {
-        duplicates.remove(key);
-      }
+    int position = entriesByKey.positionOf(key);
+    // only an inconsistent compareTo can miss the key
+    if (position >= 0 && removeAt(position, primary) && duplicates != null) {
+      duplicates.remove(key);
     }
+  }
+
+  /** Removes an entry from the index key at a position. Returns true if that leaves the key with a single entry. */
+  private boolean removeAt(int position, Object primary) {
+    Map.Entry<Object, @Nullable Object> entry = entriesByKey.entryAt(position);
+    if (!(entry.getValue() instanceof BTreeMap bucket)) {
+      entriesByKey.removeAt(position);
+      bytes -= BTreeMap.entryBytes(entry.getKey()) + keys.bytes(entry.getKey());
+      return false;
+    } else if (bucket.remove(primary) == null) {
+      return false;
+    } else if (bucket.size() > 1) {
+      bytes -= BTreeMap.entryBytes(primary);
+      return false;
+    }
+    entriesByKey.replaceAt(position, bucket.firstKey());
+    bytes -= BUCKET + 2 * BTreeMap.entryBytes(primary);
+    return true;
   }
 
   /** Maps each index key to its primary keys, in a form that can be passed to {@link #size} and {@link #next}. */
@@ -180,11 +176,11 @@ final class IndexTree {
 
   /** The primary keys of the entries that share a key. */
   Set<Object> entriesWith(Object duplicate) {
-    return (Bucket) Objects.requireNonNull(entriesByKey.get(duplicate));
+    return ((BTreeMap) Objects.requireNonNull(entriesByKey.get(duplicate))).keySet();
   }
 
   static int size(Object primaries) {
-    return primaries instanceof Bucket bucket ? bucket.size() : 1;
+    return primaries instanceof BTreeMap bucket ? bucket.size() : 1;
   }
 
   /**
@@ -192,9 +188,9 @@ final class IndexTree {
    * at the end.
    */
   @Nullable Object next(Object primaries, @Nullable Object after, boolean descending) {
-    if (primaries instanceof Bucket bucket) {
-      return after == null ? (descending ? bucket.last() : bucket.first())
-        : descending ? bucket.lower(after) : bucket.higher(after);
+    if (primaries instanceof BTreeMap bucket) {
+      return after == null ? (descending ? bucket.lastKey() : bucket.firstKey())
+        : descending ? bucket.lowerKey(after) : bucket.higherKey(after);
     }
     return after == null || (descending ? primaryOrder.compare(primaries, after) < 0
       : primaryOrder.compare(primaries, after) > 0) ? primaries : null;

@@ -111,7 +111,7 @@ final class StateCollectionSerializer implements TypeSerializer {
   }
 
   NavigableMap<Object, @Nullable Object> newTree() {
-    return new TreeMap<>(order().comparator());
+    return new BTreeMap(order().comparator());
   }
 
   boolean isOfKotlin() {
@@ -152,7 +152,7 @@ final class StateCollectionSerializer implements TypeSerializer {
     } else if (kind == Kind.LIST) {
       return ((List<?>) value).stream().<@Nullable Object>map(this::isolatedElement).toList();
     }
-    NavigableMap<Object, @Nullable Object> tree = newTree();
+    NavigableMap<Object, @Nullable Object> tree = new TreeMap<>(order().comparator());
     if (kind == Kind.SET) {
       ((Set<?>) value).forEach(each -> tree.put(key.isolate(each), true));
     } else {
@@ -221,12 +221,13 @@ final class StateCollectionSerializer implements TypeSerializer {
   }
 
   /** Creates a collection with the content of a new JDK collection, or with the value of a cell. */
-  @SuppressWarnings("unchecked") // the plain serializer has created the content with this type
   StoredCollection create(long id, @Nullable Object content) {
     if (kind == Kind.CELL) {
       return new StoredSequence(this, id, Collections.singleton(content));
     } else if (kind == Kind.MAP) {
-      return new StoredMap(this, id, (NavigableMap<Object, @Nullable Object>) Objects.requireNonNull(content));
+      NavigableMap<Object, @Nullable Object> entries = newTree();
+      entries.putAll((Map<?, ?>) Objects.requireNonNull(content));
+      return new StoredMap(this, id, entries);
     }
     Collection<?> elements = (Collection<?>) Objects.requireNonNull(content);
     if (kind == Kind.SET) {

@@ -21,11 +21,14 @@ import org.jspecify.annotations.Nullable;
  */
 final class StateSize {
 
-  private static final long ENTRY = ObjectSizes.object(5, 1);
+  /** An entry of a map of the JDK, which is also about the size of an undo record. */
+  private static final long JDK_ENTRY = ObjectSizes.object(5, 1);
   /** The heap per element of a list. The ring buffer grows by half, so it has a quarter of spare slots on average. */
   private static final long SLOT = ObjectSizes.REFERENCE * 5L / 4;
   private static final long ID = ObjectSizes.REFERENCE + 2L;
-  private static final long MAP = ID + ObjectSizes.object(5, 32) + ObjectSizes.object(7, 8) + ObjectSizes.object(4, 0);
+  /** An empty map has no leaf, and any other map has at least one, so half a leaf keeps the error small for both. */
+  private static final long MAP = ID + ObjectSizes.object(5, 32) + ObjectSizes.object(4, 0) + BTreeMap.EMPTY_BYTES
+    + BTreeMap.LEAF_BYTES / 2;
   private static final long SET = MAP + ObjectSizes.object(1, 1);
   private static final long LIST = ID + ObjectSizes.object(5, 44) + ObjectSizes.array(0) + ObjectSizes.object(1, 4);
   /**
@@ -91,7 +94,7 @@ final class StateSize {
     StateCollectionSerializer serializer = write.target().serializer;
     return switch (write.operation()) {
       case PUT -> deltaOfPut(serializer, write.key(), write.value(), write.old());
-      case REMOVE -> -ENTRY - ofKey(serializer, write.key()) - ofElement(serializer, write.old());
+      case REMOVE -> -ofEntry(serializer, write.key(), write.old());
       case SET -> ofReplacement(serializer, write.value(), write.old());
       case INSERT -> SLOT + ofElement(serializer, write.value());
       case DELETE, DELETE_ALL -> {
@@ -107,8 +110,11 @@ final class StateSize {
 
   private long deltaOfPut(StateCollectionSerializer serializer, Object key, @Nullable Object value,
     @Nullable Object old) {
-    return old == CollectionChange.ABSENT ? ENTRY + ofKey(serializer, key) + ofElement(serializer, value)
-      : ofReplacement(serializer, value, old);
+    return old == CollectionChange.ABSENT ? ofEntry(serializer, key, value) : ofReplacement(serializer, value, old);
+  }
+
+  private long ofEntry(StateCollectionSerializer serializer, Object key, @Nullable Object value) {
+    return BTreeMap.entryBytes(key) + ofKey(serializer, key) + ofElement(serializer, value);
   }
 
   private long ofReplacement(StateCollectionSerializer serializer, @Nullable Object element, @Nullable Object old) {
@@ -169,7 +175,7 @@ final class StateSize {
         bytes += map.keySet().stream().mapToLong(key -> ofKey(serializer, key)).sum();
       }
       for (Object element : serializer.elementsOf(container)) {
-        bytes += (container instanceof List ? SLOT : ENTRY / 2) + (inKey || container instanceof Set
+        bytes += (container instanceof List ? SLOT : JDK_ENTRY / 2) + (inKey || container instanceof Set
           ? ValueSizes.of(serializer.element(), element, (nested, inner) -> ofContent(nested, inner, true))
           : ofElement(serializer, element));
       }
@@ -183,7 +189,7 @@ final class StateSize {
    */
   static long ofUndoRecord(CollectionChange write) {
     StateCollectionSerializer serializer = write.target().serializer;
-    long bytes = 2 * ENTRY;
+    long bytes = 2 * JDK_ENTRY;
     if (write.operation() == CollectionChange.Operation.PUT && write.old() == CollectionChange.ABSENT) {
       bytes += ValueSizes.of(serializer.key(), write.key(), (nested, container) -> 0);
     }

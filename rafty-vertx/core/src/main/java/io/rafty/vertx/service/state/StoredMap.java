@@ -99,8 +99,8 @@ final class StoredMap extends StoredCollection {
   }
 
   /**
-   * Rebuilds the tree after an error within a write. Its size or balance may be wrong, but it still has all other
-   * entries in order, and undoing the write restores the key that was being written.
+   * Replaces the tree after an error within a write. The tree itself is valid, but the error may have interrupted the
+   * marking of the entry in an index, and the indexes of a new tree are built again.
    */
   void repair() {
     NavigableMap<Object, @Nullable Object> intact = serializer.newTree();
