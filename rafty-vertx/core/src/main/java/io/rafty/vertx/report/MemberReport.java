@@ -69,6 +69,14 @@ public record MemberReport(Optional<GroupCounts> groups, Optional<Long> certific
 
   /** The retained events of all services, and the schema of each service by name. */
   public record Services(Optional<QuotaUsage> backlog, Optional<Map<String, Schema>> schemas) {
+
+    /**
+     * True for release 080440d2, the only release that reports schemas without a backlog. Its maps and indexes take up
+     * to twice the heap that they take now.
+     */
+    public boolean needsMoreHeap() {
+      return schemas.isPresent() && backlog.isEmpty();
+    }
   }
 
   /** The hash of a service's types, and whether they can write what the recorded types cannot read. */

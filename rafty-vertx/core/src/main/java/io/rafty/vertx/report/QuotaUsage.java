@@ -40,6 +40,14 @@ public record QuotaUsage(long nodeBytes, long processBytes, long limitBytes, lon
     return neededCommands.isEmpty() ? json : json.put(NEEDED, new JsonArray(neededCommands.stream().sorted().toList()));
   }
 
+  /**
+   * For a server that needs more heap than the leader for the same state. Whatever exceeds the leader's estimate counts
+   * as other data of its process, so that {@link #headroom} does not replace it by the leader's smaller figure.
+   */
+  public QuotaUsage keepingExcessOver(long leaderBytes) {
+    return new QuotaUsage(Math.min(nodeBytes, leaderBytes), processBytes, limitBytes, reserveBytes, neededCommands);
+  }
+
   /** What will be left on that server once its node has the leader's state, which takes so many bytes. */
   public long headroom(long leaderBytes, int reserves) {
     return limitBytes == 0 ? Long.MAX_VALUE

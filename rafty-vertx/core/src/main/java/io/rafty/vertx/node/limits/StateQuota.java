@@ -17,6 +17,7 @@ import io.rafty.vertx.options.HeapUsage;
 import io.rafty.vertx.options.StateQuotaSizes;
 import io.rafty.vertx.protocol.RaftCore;
 import io.rafty.vertx.protocol.raft.Ready;
+import io.rafty.vertx.report.MemberReport;
 import io.rafty.vertx.report.QuotaUsage;
 import io.rafty.vertx.session.Envelope;
 import io.rafty.vertx.transaction.MeasuredStateMachine;
@@ -65,7 +66,7 @@ public final class StateQuota implements NodeLoopParticipant {
     this.limit = option != RaftOptions.DEFAULT_MAX_STATE_BYTES ? option
       : Math.min(option, StateQuotaSizes.byDefault(heap.heap()));
     this.reserve = StateQuotaSizes.reserve(heap.heap(), limit);
-    this.voters = new VoterQuotas(context, core, inspection, report -> report.features().quota());
+    this.voters = new VoterQuotas(context, core, inspection, this::usageOfVoter);
     this.release = new BulkWork(context.env());
     if (!measured.isEmpty()) {
       warnIfBeyondHeap();
@@ -94,6 +95,11 @@ public final class StateQuota implements NodeLoopParticipant {
   private QuotaUsage usage() {
     count();
     return new QuotaUsage(own, heap.stateBytes() + heap.events().backlogInQuota(limit), limit, reserve, Set.of());
+  }
+
+  private Optional<QuotaUsage> usageOfVoter(MemberReport report) {
+    MemberReport.Features features = report.features();
+    return features.quota().map(usage -> features.services().needsMoreHeap() ? usage.keepingExcessOver(own) : usage);
   }
 
   /** Empty if this node measures no state. */
