@@ -55,6 +55,7 @@ public final class ApplyStopwatch {
   private final int largestBatch;
   private final long blockMillis;
   private final Consumer<String> warn;
+  private final String advice;
   private final Sample[] samples = new Sample[RECENT_SAMPLES];
   private long taken;
   private boolean working;
@@ -69,7 +70,10 @@ public final class ApplyStopwatch {
   private double millisPerCall;
   private long nextWarning = Long.MIN_VALUE;
 
-  public ApplyStopwatch(Env env, RaftOptions options, Consumer<String> warn) {
+  /** {@code canOffload} is false for a service, whose handlers must run on the node's thread. */
+  public ApplyStopwatch(Env env, RaftOptions options, boolean canOffload, Consumer<String> warn) {
+    this.advice = canOffload ? "move slow work to executeBlocking, unless the whole process was paused"
+      : "look for long pauses of the garbage collector, and otherwise split large commands into several";
     this.env = env;
     this.warn = warn;
     this.blockMillis = Math.max(MIN_BLOCK_MILLIS, options.getMinElectionTimeout() / 2);
@@ -117,8 +121,8 @@ public final class ApplyStopwatch {
     if (now - began >= blockMillis && now >= nextWarning) {
       nextWarning = now + WARNING_INTERVAL_MILLIS;
       warn.accept("apply of " + (first >= last ? "entry " + first : "entries " + first + " to " + last)
-        + " blocked the event loop for " + (now - began) + " ms, which delays heartbeats and can cause elections: move"
-        + " slow work to executeBlocking, unless the whole process was paused");
+        + " blocked the event loop for " + (now - began) + " ms, which delays heartbeats and can cause elections: "
+        + advice);
     }
   }
 

@@ -20,7 +20,7 @@ class ApplyStopwatchTest {
   private final World world = new World(1);
   private final List<String> warnings = new ArrayList<>();
   private final ApplyStopwatch stopwatch = new ApplyStopwatch(
-    new SimEnv(world, world.split(), new SimClock(world, 1), () -> { }), new RaftOptions(), warnings::add);
+    new SimEnv(world, world.split(), new SimClock(world, 1), () -> { }), new RaftOptions(), true, warnings::add);
   private long applied;
 
   private void pass(long millis) {

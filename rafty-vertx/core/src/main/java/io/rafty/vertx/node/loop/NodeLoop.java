@@ -96,7 +96,8 @@ final class NodeLoop {
     this.marks = new AppliedIndexPersister(context, core, beginning.appliedMark());
     context.machine().started();
     core.appliedState().openWith(context.machine().commandCheck().firstEntryData());
-    ApplyStopwatch stopwatch = new ApplyStopwatch(env, context.options(), context.lines()::advise);
+    ApplyStopwatch stopwatch = new ApplyStopwatch(env, context.options(), context.machines().names().stream()
+      .map(context.machines()::named).noneMatch(ParticipatingStateMachine.class::isInstance), context.lines()::advise);
     this.limits = limits;
     this.replies = new PendingReplies(context, core);
     this.peers = new Peers(context, core, peerCache, instrumentation, announcer.conditions(), hosting.idleLeaders(),

@@ -60,7 +60,7 @@ class ReadsTest {
     core.appliedState().wasCommitted(1);
     core.appliedState().appliedTo(1);
     return new Reads(context, core, limits, new CommandRouter(context, core, limits,
-      new ApplyStopwatch(turns, options, warning -> { }), new PendingReplies(context, core), null,
+      new ApplyStopwatch(turns, options, true, warning -> { }), new PendingReplies(context, core), null,
       new AtomicInteger(), null));
   }
 
