@@ -1,6 +1,6 @@
 package io.rafty.vertx.options;
 
-/** Measures a heap. All figures are in bytes. */
+/** Measures a heap. All sizes are in bytes. */
 public interface HeapMeter {
 
   /** A heap that is never measured, as in a simulation. */
@@ -29,4 +29,9 @@ public interface HeapMeter {
 
   /** What was in use after the latest collection of the old generation, which may have been long ago. */
   long survivedMajorCollection();
+
+  /** For how many milliseconds the garbage collector has paused the process since its start. */
+  default long pausedMillis() {
+    return 0;
+  }
 }

@@ -69,6 +69,11 @@ public final class HeapUsage {
     return meter.survivedMajorCollection();
   }
 
+  /** See {@link HeapMeter#pausedMillis}. */
+  public long pausedMillis() {
+    return meter.pausedMillis();
+  }
+
   /** Adds to the estimate for the states. A negative value subtracts. */
   public void addState(long bytes) {
     if (bytes != 0) {

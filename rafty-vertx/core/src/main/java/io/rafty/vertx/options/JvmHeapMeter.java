@@ -1,5 +1,6 @@
 package io.rafty.vertx.options;
 
+import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryPoolMXBean;
 import java.lang.management.MemoryType;
@@ -13,6 +14,9 @@ final class JvmHeapMeter implements HeapMeter {
   private static final class Pools {
     private static final List<MemoryPoolMXBean> ALL = ManagementFactory.getMemoryPoolMXBeans().stream()
       .filter(pool -> pool.getType() == MemoryType.HEAP).toList();
+    /** ZGC and Shenandoah report their concurrent work, which pauses nothing, as a separate collector of "Cycles". */
+    private static final List<GarbageCollectorMXBean> PAUSING = ManagementFactory.getGarbageCollectorMXBeans().stream()
+      .filter(collector -> !collector.getName().endsWith("Cycles")).toList();
   }
 
   @Override
@@ -30,6 +34,11 @@ final class JvmHeapMeter implements HeapMeter {
   @Override
   public long survivedMajorCollection() {
     return Pools.ALL.stream().mapToLong(JvmHeapMeter::collected).sum();
+  }
+
+  @Override
+  public long pausedMillis() {
+    return Pools.PAUSING.stream().mapToLong(collector -> Math.max(0, collector.getCollectionTime())).sum();
   }
 
   private static boolean isOldGeneration(MemoryPoolMXBean pool) {
