@@ -70,7 +70,7 @@ final class HandlerRunner {
       }
     }
     limits.began(name, began);
-    limit.begin(limits::now, began, service.statementMillis().orElseGet(limits::maxMillis), limits.maxWriteBytes());
+    begin(limit, began);
     T result;
     try {
       result = handler.get();
@@ -82,11 +82,31 @@ final class HandlerRunner {
     return result;
   }
 
+  /** Runs the upkeep of indexes between two handlers. It is not a request, so it is never remembered as stopped. */
+  <T> T runUpkeep(StatementLimit limit, Supplier<T> upkeep) {
+    long began = limits.now();
+    limits.upkeepBegan(began);
+    begin(limit, began);
+    try {
+      return upkeep.get();
+    } finally {
+      limit.end();
+      limits.upkeepEnded(limit.upkeepMillis());
+    }
+  }
+
+  private void begin(StatementLimit limit, long now) {
+    limit.begin(limits::now, now, service.statementMillis().orElseGet(limits::maxMillis), limits.maxWriteBytes());
+  }
+
   private void end(StatementLimit limit, String name, boolean isTimer, Supplier<Buffer> request, long began) {
     StatementLimitError error = limit.end();
     long now = limits.now();
     lastMillis = now - began;
-    limits.ended(name, lastMillis);
+    limits.ended(name, lastMillis - limit.upkeepMillis());
+    if (limit.upkeepMillis() > 0) {
+      limits.upkeepEnded(limit.upkeepMillis());
+    }
     if (error == null) {
       return;
     }

@@ -107,13 +107,13 @@ final class LeaderCommandExecutor<S, E> {
       return IndexStatus.READY;
     }
     try {
-      return handlers.run(store.statementLimit(), "the indexes", false, Buffer::buffer, () -> {
+      return handlers.runUpkeep(store.statementLimit(), () -> {
         indexes.maintain(mayBuild);
         return new IndexStatus(indexes.building(), indexes.isBehind(), indexes.problem().map(failure -> failure));
       });
     } catch (StatementLimitError | UnreadableValueException e) {
-      return new IndexStatus(List.of(), false, Optional.of(new IllegalStateException("the indexes cannot be updated: "
-        + indexes.describeStop().filter(any -> e instanceof StatementLimitError).orElse(e.getMessage()), e)));
+      return new IndexStatus(List.of(), false,
+        Optional.of(new IllegalStateException("the indexes cannot be updated: " + e.getMessage(), e)));
     }
   }
 

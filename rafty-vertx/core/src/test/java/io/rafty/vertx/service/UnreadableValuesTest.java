@@ -93,6 +93,18 @@ class UnreadableValuesTest {
     });
   }
 
+  @Test
+  void bothConditionsSayThatTheValueDisablesTheIndexesOfItsMap() {
+    fill();
+    EXPIRED.get().add("old");
+    Replica<Hotel> server = new Replica<>(hotel.service.index(Index.on("room", Hotel::bookings, Booking::room)));
+    hotel.log.forEach(server::apply);
+    String unreadable = server.machine.findUnreadable(() -> true).found().orElseThrow().getMessage();
+    assertTrue(unreadable.contains("it disables the indexes [room] of that map"), unreadable);
+    String failed = server.machine.maintainIndexes(() -> true).problem().orElseThrow().getMessage();
+    assertTrue(failed.contains("cannot read") && failed.contains("the index is disabled"), failed);
+  }
+
   private Replica<Hotel> replayed() {
     Replica<Hotel> server = new Replica<>(hotel.service);
     hotel.log.forEach(server::apply);

@@ -39,8 +39,16 @@ public interface HandlerLimits {
   default void began(String name, long now) {
   }
 
-  /** Called when a handler has ended, with its name and its duration. */
+  /** Called when a handler has ended, with its name and its duration without the upkeep of indexes. */
   default void ended(String name, long millis) {
+  }
+
+  /** Called when the upkeep of indexes begins between two handlers. */
+  default void upkeepBegan(long now) {
+  }
+
+  /** Called with the duration of the upkeep of indexes, after the upkeep or after the handler that needed it. */
+  default void upkeepEnded(long millis) {
   }
 
   /**

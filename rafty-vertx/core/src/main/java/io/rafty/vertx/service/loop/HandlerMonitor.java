@@ -7,6 +7,7 @@ import io.rafty.vertx.node.NodeContext;
 import io.rafty.vertx.node.events.Instrumentation;
 import io.rafty.vertx.node.limits.StateQuota;
 import io.rafty.vertx.node.machine.NodeParts;
+import io.rafty.vertx.options.HeapUsage;
 import io.rafty.vertx.options.StateQuotaSizes;
 import io.rafty.vertx.protocol.RaftCore;
 import java.util.HashMap;
@@ -32,6 +33,8 @@ final class HandlerMonitor implements HandlerLimits {
   private static final long STILL_RUNNING_MILLIS = 2000;
   /** A timer is reported if it is still late after this time, so a jump of the clock is not reported. */
   private static final long CONFIRM_LATE_MILLIS = 1000;
+  /** Takes the place of a handler's name during the upkeep of indexes. */
+  private static final String UPKEEP = "the upkeep of the indexes";
 
   private final NodeContext context;
   private final RaftCore core;
@@ -43,10 +46,17 @@ final class HandlerMonitor implements HandlerLimits {
   private final LongSupplier clusterTime;
   private final long slowMillis;
   private final long heap;
+  private final HeapUsage heapUsage;
   private final Env.Timer watch;
   /** Null unless a handler runs. The watchdog reads these two. */
   private final AtomicReference<@Nullable String> running = new AtomicReference<>();
   private final AtomicLong runningSince = new AtomicLong();
+  /**
+   * The total pause time of the garbage collector at some moment before the running handler began. Reading it for each
+   * handler would be too slow, so the watchdog updates it, and it may excuse a handler for an earlier pause. It is also
+   * updated after each slow handler, so a handler that is slow repeatedly is always reported.
+   */
+  private final AtomicLong pausedBefore = new AtomicLong();
   /** Used only by the watchdog. */
   private long reportedSince = Long.MIN_VALUE;
   private final Map<String, Long> warnedAt = new HashMap<>();
@@ -64,6 +74,7 @@ final class HandlerMonitor implements HandlerLimits {
     this.clusterTime = node.commands()::timeForQueries;
     this.slowMillis = Math.max(MIN_SLOW_MILLIS, context.options().getHeartbeatInterval());
     this.heap = context.env().heap();
+    this.heapUsage = node.heap();
     this.watch = machines.isEmpty() ? () -> { } : context.env().watch(this::reportIfStuck);
     machines.values().forEach(machine -> machine.useLimits(this));
   }
@@ -111,27 +122,63 @@ final class HandlerMonitor implements HandlerLimits {
 
   @Override
   public void ended(String name, long millis) {
-    running.lazySet(null);
-    if (millis <= (++handlers <= COLD_HANDLERS ? Math.max(COLD_SLOW_MILLIS, slowMillis) : slowMillis)) {
-      return;
-    }
-    long now = context.now();
-    if (now - warnedAt.getOrDefault(name, now - WARNING_INTERVAL_MILLIS) >= WARNING_INTERVAL_MILLIS) {
-      warnedAt.put(name, now);
+    if (endsWithWarning(name, millis)) {
       context.lines().advise("the handler of " + name + " blocked the event loop for " + millis + " ms, which delays"
         + " all requests and can cause elections. Unless the whole process was paused, let it read less of the state:"
         + " use a map with the right key, return one page at a time, or split a command into several");
     }
   }
 
+  @Override
+  public void upkeepBegan(long now) {
+    began(UPKEEP, now);
+  }
+
+  @Override
+  public void upkeepEnded(long millis) {
+    if (endsWithWarning(UPKEEP, millis)) {
+      context.lines().advise(UPKEEP + " blocked the event loop for " + millis + " ms, which delays all requests and can"
+        + " cause elections. Unless the whole process was paused, make the functions of the indexes faster, or change"
+        + " fewer indexed entries at a time");
+    }
+  }
+
+  /** Ends the running work. Returns true if it was slow apart from garbage collections, and was not reported lately. */
+  private boolean endsWithWarning(String name, long millis) {
+    long allowed = ++handlers <= COLD_HANDLERS ? Math.max(COLD_SLOW_MILLIS, slowMillis) : slowMillis;
+    boolean isSlow = millis > allowed && millis - takePausedMillis() > allowed;
+    running.lazySet(null);
+    if (!isSlow) {
+      return false;
+    }
+    long now = context.now();
+    boolean isDue = now - warnedAt.getOrDefault(name, now - WARNING_INTERVAL_MILLIS) >= WARNING_INTERVAL_MILLIS;
+    if (isDue) {
+      warnedAt.put(name, now);
+    }
+    return isDue;
+  }
+
+  private long takePausedMillis() {
+    long paused = heapUsage.pausedMillis();
+    return paused - pausedBefore.getAndSet(paused);
+  }
+
   /** Called by the watchdog. A loop that never uses the state cannot be stopped, and logs nothing else. */
   private void reportIfStuck() {
+    // the order matters: a pause after these readings must neither become the baseline nor count as running time
+    long now = context.now();
+    long paused = heapUsage.pausedMillis();
     String name = running.get();
     long since = runningSince.get();
-    if (name != null && since != reportedSince && context.now() - since >= STILL_RUNNING_MILLIS) {
+    if (name == null) {
+      pausedBefore.set(paused);
+    } else if (since != reportedSince && now - since - (paused - pausedBefore.get()) >= STILL_RUNNING_MILLIS) {
       reportedSince = since;
-      context.lines().adviseFromOtherThread("the handler of " + name + " is still running after "
-        + (context.now() - since) + " ms, and blocks this server. If it does not end, correct its code");
+      boolean isUpkeep = name.equals(UPKEEP);
+      context.lines().adviseFromOtherThread((isUpkeep ? UPKEEP : "the handler of " + name) + " is still running after "
+        + (now - since) + " ms, and blocks this server. If it does not end, correct "
+        + (isUpkeep ? "the functions of the indexes" : "its code"));
     }
   }
 

@@ -11,7 +11,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +24,15 @@ import org.jspecify.annotations.Nullable;
 final class IndexContent {
 
   private static final int MAX_SHOWN_CHARS = 80;
+  /**
+   * Once the statement limit has stopped the function for a stored entry, the index is not updated for this long. Each
+   * further attempt could block the server for the whole limit again.
+   */
+  private static final long SUSPENSION_MINUTES = 10;
+
+  /** The statement limit has stopped the function for the entry {@code primary}, at the time {@code at}. */
+  private record Stop(Object primary, StatementLimitError error, long at) {
+  }
 
   final StoredMap map;
   final NavigableMap<Object, @Nullable Object> source;
@@ -29,6 +40,10 @@ final class IndexContent {
 
   private final IndexDefinition definition;
   private final IndexKeys keys;
+  /** The fields of the nested collections that the function has read, for any entry. */
+  private final Set<StateCollectionSerializer> readFields;
+  /** Tells whether the running handler has written an entry. */
+  private final Predicate<Object> isWritten;
   private final NavigableSet<Object> marked;
   /**
    * The entries for which the index function has failed. Failures outside a command share the exception of the first
@@ -37,14 +52,17 @@ final class IndexContent {
   private final NavigableMap<Object, Throwable> failed;
   /** The last entry that the build has visited. */
   private @Nullable Object builtUpTo;
-  /** The last entry at which the statement limit has stopped the function. */
-  private @Nullable Object stoppedAt;
+  /** Null unless the updates of the index are suspended. */
+  private @Nullable Stop stop;
   private boolean built;
   private long keysIndexed;
 
-  IndexContent(IndexDefinition definition, IndexKeys keys, StoredMap map) {
+  IndexContent(IndexDefinition definition, IndexKeys keys, Set<StateCollectionSerializer> readFields,
+               Predicate<Object> isWritten, StoredMap map) {
     this.definition = definition;
     this.keys = keys;
+    this.readFields = readFields;
+    this.isWritten = isWritten;
     this.map = map;
     this.source = map.entries();
     this.tree = new IndexTree(keys, map.serializer.order(), definition.unique());
@@ -54,7 +72,10 @@ final class IndexContent {
   }
 
   void mark(Object primary) {
-    marked.add(primary);
+    // as long as nothing is indexed, the build will find each entry as it is then
+    if (built || keysIndexed > 0) {
+      marked.add(primary);
+    }
   }
 
   void unmark(Object primary) {
@@ -73,6 +94,19 @@ final class IndexContent {
 
   int markedEntries() {
     return marked.size();
+  }
+
+  /** True if the index must not be updated, because its function was recently stopped for an existing entry. */
+  boolean isSuspended() {
+    if (stop != null && (!source.containsKey(stop.primary)
+      || limit().now() - stop.at > TimeUnit.MINUTES.toMillis(SUSPENSION_MINUTES))) {
+      stop = null;
+    }
+    return stop != null;
+  }
+
+  private StatementLimit limit() {
+    return map.serializer.store().statementLimit();
   }
 
   /**
@@ -112,10 +146,13 @@ final class IndexContent {
   private Object[] index(Object primary, @Nullable Object value) {
     Object[] next = IndexTree.NO_KEYS;
     try {
-      next = value == null ? next : map.serializer.store().readOnly(() -> keysOf(value));
+      next = value == null ? next : callFunction(value);
       failed.remove(primary);
     } catch (StatementLimitError stopped) {
-      stoppedAt = primary;
+      // otherwise the running handler has caused the stop, and fails
+      if (limit().isInUpkeep() && !isWritten.test(primary)) {
+        stop = new Stop(primary, stopped, limit().now());
+      }
       throw stopped;
     } catch (Throwable thrown) {
       fail(primary, thrown);
@@ -136,6 +173,18 @@ final class IndexContent {
   private void fail(Object primary, Throwable thrown) {
     boolean isNew = map.serializer.store().indexes().isWriting() || failed.isEmpty();
     failed.put(primary, isNew ? thrown : failed.firstEntry().getValue());
+  }
+
+  private Object[] callFunction(Object value) {
+    StateStore store = map.serializer.store();
+    limit().beginIndexFunction();
+    try {
+      store.indexes().readFields = readFields;
+      return store.readOnly(() -> keysOf(value));
+    } finally {
+      store.indexes().readFields = null;
+      limit().requireNotStopped();
+    }
   }
 
   private Object[] keysOf(Object value) {
@@ -171,14 +220,18 @@ final class IndexContent {
     return new IndexFailedException("the index '" + definition.name() + "' fails for the entry " + shown(primary)
       + " of " + map.serializer.field() + ", because " + (cause instanceof UnstorableException ? cause.getMessage()
       : "its function or the comparison of its key throws " + cause.getClass().getName())
-      + (stored ? ". Deploy a corrected function, or replace or remove that entry" : ""), cause, stored);
+      + (!stored ? "" : cause instanceof UnreadableValueException
+        ? ". Until then, the index is disabled: lookups fail, and a unique index accepts no new keys"
+        : ". Deploy a corrected function, or replace or remove that entry"), cause, stored);
   }
 
-  /** Says where the statement limit has last stopped the function, and what to do. */
-  Optional<String> describeStop() {
-    return Optional.ofNullable(stoppedAt).map(primary -> "the function of the index '" + definition.name()
-      + "' was stopped at the entry " + shown(primary) + " of " + map.serializer.field() + ", because it took too long."
-      + " Deploy code without an endless loop in that function, or without that index");
+  /** If the index is suspended, says where the statement limit has stopped the function, and what to do. */
+  Optional<IndexFailedException> suspension() {
+    return Optional.ofNullable(isSuspended() ? stop : null).map(last -> new IndexFailedException("the function of the"
+      + " index '" + definition.name() + "' was stopped at the entry " + shown(last.primary) + " of "
+      + map.serializer.field() + ", because it took too long. Deploy code without an endless loop in that function, or"
+      + " without that index. This server tries again after " + SUSPENSION_MINUTES + " minutes, or when that entry is"
+      + " removed", last.error, true));
   }
 
   IndexFailedException duplicate(Object key) {

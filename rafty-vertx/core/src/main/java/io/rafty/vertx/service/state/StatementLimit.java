@@ -3,7 +3,10 @@ package io.rafty.vertx.service.state;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Counts the calls that a handler or query makes on the state, and stops it if it takes too much time or memory. */
+/**
+ * Counts the calls that a handler or query makes on the state, and stops it if it takes too much time or memory. The
+ * upkeep of indexes does not count toward a handler's time. Instead, each call of an index function has the same limit.
+ */
 public final class StatementLimit {
 
   private static final int MIN_CALLS_PER_CHECK = 16;
@@ -15,20 +18,41 @@ public final class StatementLimit {
   private static final long MAX_CALLS_PER_MILLI = 500_000;
   /** The memory of a handler's first writes is not measured, which spares ordinary commands that cost. */
   private static final int FREE_WRITES = 64;
+  /** An index function is timed from its first check. Most calls end before that, and so never read the clock. */
+  private static final long AT_FIRST_CHECK = Long.MIN_VALUE;
+
+  /** The time and the calls of a handler, or of one call of an index function. */
+  private static final class Usage {
+    private @Nullable StatementLimitError stopped;
+    private int countdown = Integer.MAX_VALUE;
+    private int callsPerCheck;
+    private long calls;
+    private long beganAt;
+    private long checkedAt;
+    /**
+     * The longest time between two checks. It does not count toward the limit, because the process may have been
+     * paused.
+     */
+    private long longestInterval;
+
+    private void begin(long now) {
+      stopped = null;
+      callsPerCheck = MIN_CALLS_PER_CHECK;
+      countdown = callsPerCheck;
+      calls = 0;
+      beganAt = now;
+      checkedAt = now;
+      longestInterval = 0;
+    }
+  }
 
   private final LongSupplier compaction;
+  private final Usage ofHandler = new Usage();
+  private final Usage ofIndexFunction = new Usage();
+  private Usage current = ofHandler;
   /** Null while no handler runs. */
   private @Nullable LongSupplier clock;
-  private @Nullable StatementLimitError stopped;
-  private int countdown = Integer.MAX_VALUE;
-  private int callsPerCheck;
-  private long calls;
-  private long beganAt;
-  private long checkedAt;
-  /**
-   * The longest time between two checks. It does not count toward the limit, because the process may have been paused.
-   */
-  private long longestInterval;
+  private long upkeepMillis;
   private long maxMillis;
   private long writes;
   private long maxBytes;
@@ -45,13 +69,8 @@ public final class StatementLimit {
   /** Called before a handler, which begins at {@code now} on that clock. */
   public void begin(LongSupplier millis, long now, long limitMillis, long limitBytes) {
     clock = millis;
-    stopped = null;
-    callsPerCheck = MIN_CALLS_PER_CHECK;
-    countdown = callsPerCheck;
-    calls = 0;
-    beganAt = now;
-    checkedAt = now;
-    longestInterval = 0;
+    ofHandler.begin(now);
+    upkeepMillis = 0;
     maxMillis = limitMillis;
     writes = 0;
     maxBytes = limitBytes;
@@ -63,35 +82,87 @@ public final class StatementLimit {
    * null.
    */
   public @Nullable StatementLimitError end() {
-    StatementLimitError error = stopped;
+    StatementLimitError error = ofHandler.stopped;
     clock = null;
-    stopped = null;
-    countdown = Integer.MAX_VALUE;
+    ofHandler.stopped = null;
+    ofHandler.countdown = Integer.MAX_VALUE;
     return error;
+  }
+
+  /** How much of the last handler's time was the upkeep of indexes. */
+  public long upkeepMillis() {
+    return upkeepMillis;
+  }
+
+  /** The time on the clock of the running handler, or 0 if no handler runs. */
+  long now() {
+    return clock == null ? 0 : clock.getAsLong();
+  }
+
+  /**
+   * Runs work on indexes while the time of the handler stands still. If the work lets a {@link StatementLimitError}
+   * escape, that error stops the handler too.
+   */
+  void upkeep(Runnable work) {
+    long began = now();
+    ofIndexFunction.begin(AT_FIRST_CHECK);
+    try {
+      current = ofIndexFunction;
+      work.run();
+    } catch (StatementLimitError error) {
+      current = ofHandler;
+      throw stop(error);
+    } finally {
+      current = ofHandler;
+      long millis = now() - began;
+      upkeepMillis += millis;
+      ofHandler.beganAt += millis;
+      ofHandler.checkedAt += millis;
+    }
+  }
+
+  boolean isInUpkeep() {
+    return current == ofIndexFunction;
+  }
+
+  /** Called before an index function. During {@link #upkeep}, the function gets the whole limit for itself. */
+  void beginIndexFunction() {
+    ofIndexFunction.begin(AT_FIRST_CHECK);
+  }
+
+  /** Throws if the running code was stopped, because that code may have caught the error. */
+  void requireNotStopped() {
+    if (current.stopped != null) {
+      throw current.stopped;
+    }
   }
 
   /** Counts one call of the handler. */
   public void count() {
-    if (--countdown < 0) {
-      check();
+    if (--current.countdown < 0) {
+      check(current);
     }
   }
 
-  private void check() {
+  private void check(Usage usage) {
     LongSupplier millis = clock;
     if (millis == null) {
-      countdown = Integer.MAX_VALUE;
+      usage.countdown = Integer.MAX_VALUE;
       return;
-    } else if (stopped != null) {
-      throw stop(stopped);
+    } else if (usage.stopped != null) {
+      throw stop(usage.stopped);
     }
     long now = millis.getAsLong();
-    calls += callsPerCheck;
-    longestInterval = Math.max(longestInterval, now - checkedAt);
-    callsPerCheck = now - checkedAt > 1 ? MIN_CALLS_PER_CHECK : Math.min(MAX_CALLS_PER_CHECK, 2 * callsPerCheck);
-    countdown = callsPerCheck;
-    checkedAt = now;
-    if (Math.max(now - beganAt - longestInterval, calls / MAX_CALLS_PER_MILLI) > maxMillis) {
+    if (usage.beganAt == AT_FIRST_CHECK) {
+      usage.begin(now);
+    }
+    long interval = now - usage.checkedAt;
+    usage.calls += usage.callsPerCheck;
+    usage.longestInterval = Math.max(usage.longestInterval, interval);
+    usage.callsPerCheck = interval > 1 ? MIN_CALLS_PER_CHECK : Math.min(MAX_CALLS_PER_CHECK, 2 * usage.callsPerCheck);
+    usage.countdown = usage.callsPerCheck;
+    usage.checkedAt = now;
+    if (Math.max(now - usage.beganAt - usage.longestInterval, usage.calls / MAX_CALLS_PER_MILLI) > maxMillis) {
       throw stop(new StatementLimitError("it was stopped after " + maxMillis + " ms: look for an endless loop, or split"
         + " the work into several requests. Service.statementLimit changes this limit", true));
     }
@@ -109,7 +180,7 @@ public final class StatementLimit {
     if (bytesLeft >= 0 || clock == null) {
       return;
     }
-    bytesLeft += stopped == null ? compaction.getAsLong() : 0;
+    bytesLeft += current.stopped == null ? compaction.getAsLong() : 0;
     // fail unless merging has freed a quarter of the limit, because it would otherwise soon have to be repeated
     if (bytesLeft < maxBytes / 4) {
       throw stop(new StatementLimitError("it was stopped because its writes, events and timers take too much memory:"
@@ -118,9 +189,9 @@ public final class StatementLimit {
   }
 
   private StatementLimitError stop(StatementLimitError error) {
-    StatementLimitError first = stopped == null ? error : stopped;
-    stopped = first;
-    countdown = 0;
+    StatementLimitError first = current.stopped == null ? error : current.stopped;
+    current.stopped = first;
+    current.countdown = 0;
     return first;
   }
 }

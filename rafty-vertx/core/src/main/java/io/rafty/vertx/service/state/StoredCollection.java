@@ -83,6 +83,7 @@ abstract sealed class StoredCollection permits StoredMap, StoredSequence {
 
   final void requireReadable() {
     serializer.store().statementLimit().count();
+    serializer.store().indexes().reading(this);
     if (access != Access.OPEN) {
       serializer.store().locks().touched(this);
     }

@@ -2,12 +2,15 @@ package io.rafty.vertx.service.state;
 
 import io.rafty.vertx.CommandFailedException;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** One index on one server. It decides whether a lookup can be answered, and checks what a command has written. */
@@ -23,6 +26,7 @@ final class StoredIndex {
    * background build.
    */
   private static final int MAX_KEYS_BUILT_PER_REQUEST = 32_768;
+  private static final int KEYS_PER_BUILD_STEP = 128;
   private static final long UNMEASURED = -1;
 
   /** An entry that the running handler has changed. */
@@ -42,6 +46,11 @@ final class StoredIndex {
   final IndexKeys keys;
 
   private final StateStore store;
+  /**
+   * The fields of the nested collections that the function has ever read. A write to any other nested collection cannot
+   * change the keys of an entry.
+   */
+  private final Set<StateCollectionSerializer> readFields = new HashSet<>();
   private IndexContent content;
   /** The index content of the map's tree before a clear. It is kept because an undo may bring that tree back. */
   private @Nullable IndexContent cleared;
@@ -49,6 +58,8 @@ final class StoredIndex {
   /** The written entries that contain collections which do not report their changes. */
   private final NavigableSet<Object> unwatched;
   private long additions;
+  /** True if the running handler has used the index. */
+  private boolean hasLookedUp;
   /** True if the index was up to date when the running handler began. Known only for a unique index. */
   private boolean wasCurrent;
   private long bytesBefore = UNMEASURED;
@@ -57,13 +68,19 @@ final class StoredIndex {
     this.store = store;
     this.definition = definition;
     this.keys = keys;
-    this.content = new IndexContent(definition, keys, definition.mapIn(store.state()));
-    this.written = new TreeMap<>(content.map.serializer.order().comparator());
-    this.unwatched = new TreeSet<>(content.map.serializer.order().comparator());
+    StoredMap map = definition.mapIn(store.state());
+    this.written = new TreeMap<>(map.serializer.order().comparator());
+    this.unwatched = new TreeSet<>(map.serializer.order().comparator());
+    this.content = new IndexContent(definition, keys, readFields, written::containsKey, map);
   }
 
   long bytes() {
     return content.tree.bytes();
+  }
+
+  /** Runs no code of the application, so it also works if the state's own record is unreadable. */
+  boolean isOn(StoredCollection collection) {
+    return content.map.serializer == collection.serializer;
   }
 
   /** The content for the current tree of the map, which may be out of date. */
@@ -77,7 +94,7 @@ final class StoredIndex {
       content = cleared;
       cleared = null;
     } else {
-      content = new IndexContent(definition, keys, map);
+      content = new IndexContent(definition, keys, readFields, written::containsKey, map);
       cleared = cleared != null && cleared.source.size() > old.source.size() ? cleared : old;
       if (store.indexes().isWriting()) {
         // the map was cleared, so the running handler has written all of its entries
@@ -88,13 +105,57 @@ final class StoredIndex {
     return content;
   }
 
-  /** Called when nothing can be undone any more. */
-  void forgetCleared() {
-    cleared = null;
+  /** Called between handlers. Indexes changed entries, and continues the build while {@code mayBuild} returns true. */
+  void maintain(BooleanSupplier mayBuild) {
+    IndexContent current = content();
+    if (hasWork()) {
+      upkeep(() -> {
+        current.indexMarked(MAX_ENTRIES_PER_LOOKUP, (primary, previous) -> { });
+        while (!current.isBuilt() && mayBuild.getAsBoolean()) {
+          current.build(KEYS_PER_BUILD_STEP);
+        }
+      });
+    }
+    if (!store.hasUncommittedWrites()) {
+      cleared = null;
+    }
   }
 
-  /** An entry of a top-level map, or a collection within the entry, is about to change. */
-  void mark(StoredMap map, Object primary, boolean isUnwatched) {
+  private boolean hasWork() {
+    return (!content.isBuilt() || content.markedEntries() > 0) && !content.isSuspended();
+  }
+
+  /** Runs work outside the time of the handler. If the function is stopped for a stored entry, the handler goes on. */
+  private void upkeep(Runnable work) {
+    store.statementLimit().upkeep(() -> {
+      try {
+        work.run();
+      } catch (StatementLimitError stopped) {
+        if (!content.isSuspended()) {
+          throw stopped;
+        }
+      }
+    });
+  }
+
+  /** True if changed entries are waiting for {@link #maintain}. */
+  boolean isBehind() {
+    return content().markedEntries() > 0 && !content.isSuspended();
+  }
+
+  /** True if lookups must wait for {@link #maintain}, because the index is not built yet or is far behind its map. */
+  boolean isBuilding() {
+    return (!content().isBuilt() || content.markedEntries() > MAX_ENTRIES_PER_LOOKUP) && !content.isSuspended();
+  }
+
+  /** The collection {@code target} is about to change. It is a top-level map, or is within an entry of that map. */
+  void mark(StoredMap map, Object primary, StoredCollection target, boolean isUnwatched) {
+    if (isUnwatched && content.map == map) {
+      unwatched.add(primary);
+    }
+    if (target != map && !readFields.contains(target.serializer)) {
+      return;
+    }
     if (cleared != null && cleared.map == map) {
       cleared.mark(primary);
     }
@@ -105,21 +166,18 @@ final class StoredIndex {
     if (store.indexes().isWriting()) {
       written.computeIfAbsent(primary, first -> new Written(
         definition.unique() ? content.tree.keysOf(primary) : IndexTree.NO_KEYS, content.hasFailed(primary)));
-      if (isUnwatched) {
-        unwatched.add(primary);
-      }
     }
   }
 
   /** Called before the handler of a command runs. Brings a unique index up to date, if that is possible. */
   void prepare() {
     content();
-    wasCurrent = definition.unique() && update(MAX_ENTRIES_PER_LOOKUP);
+    wasCurrent = definition.unique() && update(MAX_ENTRIES_PER_LOOKUP, true);
   }
 
   /** Called after {@link #prepare}, if the {@link #growth} is needed. */
   void measure() {
-    bytesBefore = update(MAX_ENTRIES_PER_LOOKUP) ? bytes() : UNMEASURED;
+    bytesBefore = update(MAX_ENTRIES_PER_LOOKUP, true) ? bytes() : UNMEASURED;
   }
 
   /** The bytes that the running command has added, complete after {@link #checkWrites}; 0 unless measured. */
@@ -131,19 +189,31 @@ final class StoredIndex {
   void forgetWrites() {
     written.clear();
     unwatched.clear();
+    hasLookedUp = false;
     bytesBefore = UNMEASURED;
   }
 
-  /** Indexes at most {@code maxEntries} marked entries, and returns true if the index is then up to date. */
-  private boolean update(long maxEntries) {
+  /**
+   * Indexes at most {@code maxEntries} marked entries, and returns true if the index is then up to date.
+   *
+   * @param isUpkeep false if the work counts toward the time of the handler
+   */
+  private boolean update(long maxEntries, boolean isUpkeep) {
     IndexContent current = content();
-    if (current.markedEntries() > maxEntries) {
-      return false;
-    } else if (!current.isBuilt() && current.source.size() <= MAX_ENTRIES_PER_LOOKUP) {
-      current.build(MAX_KEYS_BUILT_PER_REQUEST);
+    if (hasWork() && current.markedEntries() <= maxEntries) {
+      Runnable work = () -> {
+        if (current.source.size() <= MAX_ENTRIES_PER_LOOKUP) {
+          current.build(MAX_KEYS_BUILT_PER_REQUEST);
+        }
+        current.indexMarked(maxEntries, this::recordAdditions);
+      };
+      if (isUpkeep) {
+        upkeep(work);
+      } else {
+        work.run();
+      }
     }
-    current.indexMarked(maxEntries, this::recordAdditions);
-    return current.isBuilt();
+    return current.isBuilt() && current.markedEntries() == 0;
   }
 
   private void recordAdditions(Object primary, Object[] previous) {
@@ -182,14 +252,22 @@ final class StoredIndex {
     store.indexes().requireHandler(definition);
     store.statementLimit().count();
     content();
-    if (!update(MAX_ENTRIES_PER_LOOKUP + (long) written.size())) {
-      throw store.indexes().notReady(definition);
+    // later updates repeat work for the handler's own writes. They count as its time, or an endless loop of writes and
+    // lookups could run far beyond the limit
+    boolean isUpkeep = !hasLookedUp;
+    hasLookedUp = true;
+    if (!update(MAX_ENTRIES_PER_LOOKUP + (long) written.size(), isUpkeep)) {
+      throw notCurrent();
     }
     Optional<Object> failed = content.firstFailed();
     if (failed.isPresent()) {
       throw content.failure(failed.get(), !written.containsKey(failed.get()));
     }
     return content;
+  }
+
+  private RuntimeException notCurrent() {
+    return content.suspension().map(RuntimeException.class::cast).orElseGet(() -> store.indexes().notReady(definition));
   }
 
   /** True if an entry that the tree lists under a key already had that key when the lookup began, and still has it. */
@@ -233,7 +311,7 @@ final class StoredIndex {
   private void checkUnique(Object primary, Written entry) {
     for (Object key : content.tree.keysOf(primary)) {
       if (!wasCurrent) {
-        throw store.indexes().notReady(definition);
+        throw notCurrent();
       } else if (!hasAdded(primary, key)) {
         continue;
       } else if (content.tree.duplicates().contains(key)) {
@@ -251,7 +329,7 @@ final class StoredIndex {
   /** Returns a failure of the function or a duplicate key, which an operator must correct. */
   Optional<IndexFailedException> problem() {
     IndexContent current = content;
-    return current.firstFailed().map(primary -> current.failure(primary, true))
+    return current.suspension().or(() -> current.firstFailed().map(primary -> current.failure(primary, true)))
       .or(() -> current.tree.duplicates().stream().findFirst().map(current::duplicate));
   }
 }

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -14,7 +15,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class StoredIndexes {
 
-  private static final int KEYS_PER_BUILD_STEP = 128;
+  /** While an index function runs, the set to which the fields that it reads are added; otherwise null. */
+  @Nullable Set<StateCollectionSerializer> readFields;
 
   private final StateStore store;
   private final List<StoredIndex> all = new ArrayList<>(0);
@@ -26,8 +28,6 @@ public final class StoredIndexes {
    * catches it must still fail.
    */
   private @Nullable IndexNotReadyException notReady;
-  /** The index content at which the last {@link #maintain} was interrupted; null if that call completed. */
-  private @Nullable IndexContent interrupted;
 
   StoredIndexes(StateStore store) {
     this.store = store;
@@ -61,6 +61,19 @@ public final class StoredIndexes {
     return bytes;
   }
 
+  /** Called before each read of a collection. */
+  void reading(StoredCollection collection) {
+    Set<StateCollectionSerializer> fields = readFields;
+    if (fields != null) {
+      fields.add(collection.serializer);
+    }
+  }
+
+  /** The names of the indexes of a collection. */
+  List<String> namesOn(StoredCollection collection) {
+    return all.stream().filter(index -> index.isOn(collection)).map(index -> index.definition.name()).toList();
+  }
+
   /** Marks the top-level entry that a write or its undo changes. It runs no code of an index. */
   void changing(StoredCollection target, Object key, @Nullable Object value) {
     if (all.isEmpty()) {
@@ -75,7 +88,7 @@ public final class StoredIndexes {
     if (top instanceof StoredMap map) {
       boolean unwatched = writing && value != null && target.serializer.isNesting() && isUnwatched(target, key, value);
       for (int i = 0; i < all.size(); i++) {
-        all.get(i).mark(map, primary, unwatched);
+        all.get(i).mark(map, primary, target, unwatched);
       }
     }
   }
@@ -117,7 +130,7 @@ public final class StoredIndexes {
 
   /** Checks the entry that is being evaluated: see {@link StoredIndex#checkWrites}. */
   public void checkWrites() {
-    all.forEach(StoredIndex::checkWrites);
+    store.statementLimit().upkeep(() -> all.forEach(StoredIndex::checkWrites));
   }
 
   /** Called before the first write of a command whose {@link #growth} is needed. */
@@ -166,35 +179,18 @@ public final class StoredIndexes {
   /** Indexes the entries that have changed, and continues the builds while {@code mayBuild} returns true. */
   public void maintain(BooleanSupplier mayBuild) {
     for (StoredIndex index : all) {
-      IndexContent content = index.content();
-      interrupted = content;
-      content.indexMarked(StoredIndex.MAX_ENTRIES_PER_LOOKUP, (primary, previous) -> { });
-      while (!content.isBuilt() && mayBuild.getAsBoolean()) {
-        content.build(KEYS_PER_BUILD_STEP);
-      }
-      if (!store.hasUncommittedWrites()) {
-        index.forgetCleared();
-      }
+      index.maintain(mayBuild);
     }
-    interrupted = null;
-  }
-
-  /**
-   * If the statement limit stopped the last {@link #maintain} within an index function, describes the entry and the
-   * remedy.
-   */
-  public Optional<String> describeStop() {
-    return Optional.ofNullable(interrupted).flatMap(IndexContent::describeStop);
   }
 
   /** True if changed entries are still waiting for {@link #maintain} to index them. */
   public boolean isBehind() {
-    return all.stream().anyMatch(index -> index.content().markedEntries() > 0);
+    return all.stream().anyMatch(StoredIndex::isBehind);
   }
 
-  /** The names of the indexes that are not built yet. */
+  /** The names of the indexes that are not built yet, or are too far behind their maps for a lookup. */
   public List<String> building() {
-    return all.stream().filter(index -> !index.content().isBuilt()).map(index -> index.definition.name()).toList();
+    return all.stream().filter(StoredIndex::isBuilding).map(index -> index.definition.name()).toList();
   }
 
   /** The first failure of a function, or the first duplicate in a unique index. */

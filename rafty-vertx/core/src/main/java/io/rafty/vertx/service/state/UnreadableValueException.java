@@ -1,13 +1,21 @@
 package io.rafty.vertx.service.state;
 
+import java.util.List;
+
 /** A handler has read a stored value that its constructor or codec rejects. */
 public final class UnreadableValueException extends UnstorableException {
 
   private final boolean reported;
 
   UnreadableValueException(String field, String reason, Throwable cause, boolean reported) {
+    this(field, reason, cause, reported, List.of());
+  }
+
+  /** Creates the exception for a value of a map that has these indexes. */
+  UnreadableValueException(String field, String reason, Throwable cause, boolean reported, List<String> indexes) {
     super(field + " has a value that this code cannot read, because " + reason + ". The value is kept: deploy code that"
-      + " accepts it, or remove or replace it with a command that does not read it");
+      + " accepts it, or remove or replace it with a command that does not read it"
+      + (indexes.isEmpty() ? "" : ". Until then, it disables the indexes " + indexes + " of that map"));
     initCause(cause);
     this.reported = reported;
   }

@@ -125,8 +125,9 @@ public final class UnreadableValues implements ValueHooks {
       Map.Entry<StoredCollection, Count> next = all.next();
       if (next.getKey().isLive()) {
         UnreadableValue value = next.getValue().first;
-        return Optional.of(new UnreadableValueException(next.getKey().serializer.field(), value.reason(), value.cause(),
-          true));
+        StateCollectionSerializer serializer = next.getKey().serializer;
+        return Optional.of(new UnreadableValueException(serializer.field(), value.reason(), value.cause(), true,
+          serializer.store().indexes().namesOn(next.getKey())));
       }
       all.remove();
     }
