@@ -14,6 +14,13 @@ final class IndexMaintainer {
 
   /** A step of the build counts as so many items of bulk work. */
   private static final int ITEMS_PER_STEP = 64;
+  /**
+   * A build waits for a replay of more entries than this, because it would index many records twice. A shorter rest
+   * costs little, and may be the uncommitted end of the log.
+   */
+  private static final int MAX_ENTRIES_BEFORE_BUILD = 8192;
+  /** A build no longer waits if no entry was applied for this long, for example because there is no leader. */
+  private static final long STALLED_REPLAY_MILLIS = 5000;
 
   private final NodeContext context;
   private final RaftCore core;
@@ -26,6 +33,13 @@ final class IndexMaintainer {
   private IndexStatus reported = IndexStatus.READY;
   private boolean mayBegin;
   private boolean inSlice;
+  /**
+   * The end of the log when the current build became necessary. Later entries do not delay the build, so a follower
+   * that always lags still finishes it. It is 0 once the build no longer waits.
+   */
+  private long replayEnd;
+  private long lastApplied;
+  private long lastAppliedAt;
 
   IndexMaintainer(NodeParts node, String name, TransactionalMachine machine) {
     this.context = node.context();
@@ -44,7 +58,8 @@ final class IndexMaintainer {
     }
     // the quota asks the state machine for its size, which must not happen within a call of that machine
     boolean isFull = !reported.building().isEmpty() && !quota.hasRoomInReserve();
-    mayBegin = !work.isWaiting() && !isFull;
+    boolean waits = waitsForReplay();
+    mayBegin = !work.isWaiting() && !isFull && !waits;
     inSlice = false;
     IndexStatus status = machine.maintainIndexes(mayBuild);
     if (status.equals(IndexStatus.READY) && reported.equals(IndexStatus.READY)) {
@@ -64,9 +79,24 @@ final class IndexMaintainer {
       // thousands of changed entries were indexed
       work.spend(0, BulkWork.BYTES_PER_PASS);
     }
-    if (status.behind() || (!status.building().isEmpty() && !stuck)) {
+    if (status.behind() || (!status.building().isEmpty() && !stuck && !waits)) {
       context.pause(work, this::look);
     }
+  }
+
+  /** True while a build should wait, because many entries of the log will change the maps first. */
+  private boolean waitsForReplay() {
+    boolean isNewBuild = reported.building().isEmpty();
+    replayEnd = isNewBuild ? core.lastIndex() : Math.min(replayEnd, core.lastIndex());
+    if (replayEnd - core.lastApplied() <= MAX_ENTRIES_BEFORE_BUILD) {
+      replayEnd = 0;
+    } else if (isNewBuild || core.lastApplied() != lastApplied) {
+      lastApplied = core.lastApplied();
+      lastAppliedAt = context.now();
+    } else if (context.now() - lastAppliedAt >= STALLED_REPLAY_MILLIS) {
+      replayEnd = 0;
+    }
+    return replayEnd != 0;
   }
 
   /** Called before each step. A service whose indexes are up to date does not even read the clock. */
