@@ -129,16 +129,23 @@ final class BTreeMap extends BTreeView {
     return root.hasRanks() && key.getClass() == root.key(0).getClass();
   }
 
+  /** Like {@code Arrays.binarySearch}. If {@code byRank}, it compares only the keys that have the same rank. */
   private int search(BTreeNode node, Object key, boolean byRank, long rank) {
-    boolean rankDecides = byRank && KeyRanks.isExact(key);
     int low = 0;
     int high = node.size() - 1;
+    if (byRank) {
+      low = node.firstSlotFrom(rank);
+      high = low - 1;
+      while (high + 1 < node.size() && node.rank(high + 1) == rank) {
+        high++;
+      }
+      if (low == high && KeyRanks.isExact(key)) {
+        return low;
+      }
+    }
     while (low <= high) {
       int middle = (low + high) >>> 1;
-      int sign = byRank ? Long.compare(rank, node.rank(middle)) : 0;
-      if (sign == 0 && !rankDecides) {
-        sign = compare(key, node.key(middle));
-      }
+      int sign = compare(key, node.key(middle));
       if (sign == 0) {
         return middle;
       } else if (sign > 0) {

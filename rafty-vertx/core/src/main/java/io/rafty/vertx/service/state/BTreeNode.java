@@ -101,6 +101,19 @@ final class BTreeNode {
     return ranks == null ? 0 : ranks[slot];
   }
 
+  /**
+   * The first slot with at least that rank, or the size if there is no such slot. A scan is faster than a binary
+   * search, because the CPU then fetches all cache lines at once, instead of one after the other.
+   */
+  int firstSlotFrom(long rank) {
+    long[] all = Objects.requireNonNull(ranks);
+    int slot = 0;
+    while (slot < size && all[slot] < rank) {
+      slot++;
+    }
+    return slot;
+  }
+
   /** Only for a leaf that is the root. */
   void addRanks() {
     long[] computed = new long[capacity()];
