@@ -4,10 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.rafty.vertx.OverloadCause;
 import io.rafty.vertx.RaftException;
+import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.service.loop.IndexStatus;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -54,7 +57,7 @@ class IndexUpkeepTest {
   }
 
   private static Room room(int member) {
-    return new Room(Set.of(member), new ArrayList<>(), Cell.of(false));
+    return new Room(new HashSet<>(Set.of(member)), new ArrayList<>(), Cell.of(false));
   }
 
   private static void fill(Chat chat, int rooms) {
@@ -163,15 +166,88 @@ class IndexUpkeepTest {
   @Test
   @Tag("full")
   void anIndexThatIsTooFarBehindForALookupCountsAsBuilding() {
-    ScriptedService<IndexTest.Tagged, Void> tags = new ScriptedService<>(Service.create("tags", IndexTest.Tagged.class)
-      .index(Index.on("size", IndexTest.Tagged::tags, List::size)));
+    Index<IndexTest.Tagged, Integer, Integer, List<String>> bySize =
+      Index.on("size", IndexTest.Tagged::tags, List::size);
+    ScriptedService<IndexTest.Tagged, Void> tags =
+      new ScriptedService<>(Service.create("tags", IndexTest.Tagged.class).index(bySize));
     tags.run(state -> state.tags().put(0, List.of()));
     assertEquals(IndexStatus.READY, tags.follower.machine.maintainIndexes(() -> true));
     for (int part = 0; part < 4; part++) {
       tags.run(state -> IntStream.range(0, 9000).forEach(each -> state.tags().put(state.tags().size(), List.of())));
     }
-    assertEquals(List.of("size"), tags.follower.machine.maintainIndexes(() -> true).building());
-    assertEquals(List.of(), tags.follower.machine.maintainIndexes(() -> true).building());
+    assertEquals(List.of("size"), tags.follower.machine.maintainIndexes(() -> false).building());
+    assertEquals(List.of(), tags.follower.machine.maintainIndexes(() -> false).building());
+    assertEquals("36001", tags.read(tags.follower, state -> bySize.all(state).count()));
+  }
+
+  @Test
+  void theUpkeepPausesWhenItsTimeIsUp() {
+    applyFromOldLeader(chat -> fill(chat, 1));
+    maintain();
+    applyFromOldLeader(chat -> fill(chat, ROOMS));
+    calls = 0;
+    IndexStatus status = service.leader.machine.maintainIndexes(() -> false);
+    assertEquals(new IndexStatus(List.of(), true, Optional.empty()), status);
+    assertTrue(calls > 0 && calls < ROOMS / 2, calls + " calls");
+    assertEquals(IndexStatus.READY, maintain());
+    assertEquals(ROOMS, calls);
+  }
+
+  @Test
+  @Tag("full")
+  void aUniqueIndexThatWaitsForItsBuildAcceptsNoWriteWithinAnEntry() {
+    for (int part = 0; part < 4; part++) {
+      old.run(chat -> IntStream.range(0, 4200).forEach(each -> chat.rooms.put(chat.rooms.size(), room(each))));
+    }
+    service.leader.restore(old.leader.snapshot());
+    service.script((chat, step) -> chat.rooms.get(5000).members.add(1));
+    assertEquals(Optional.of(OverloadCause.INDEX),
+      service.leader.commit(new ScriptedService.Run()).rejection().map(RejectedException::overloadCause));
+  }
+
+  @Test
+  void aSuspendedUniqueIndexAcceptsNoWriteWithinAnEntryThatItHasNotSeen() {
+    Index<Chat, Integer, Integer, Room> loopsEarly = Index.onEach("member", Chat::rooms, (Room room) -> {
+      while (room.listsReactions.get()) {
+        limits.now++;
+      }
+      return room.members;
+    }).unique();
+    old.run(chat -> fill(chat, 3));
+    old.run(chat -> chat.rooms.get(0).listsReactions.set(true));
+    ScriptedService<Chat, Void> suspended = new ScriptedService<>(WITHOUT.index(loopsEarly));
+    suspended.leader.machine.useLimits(limits);
+    old.log.forEach(entry -> suspended.follower.apply(suspended.leader.apply(entry)));
+    suspended.assertFails((chat, step) -> chat.rooms.get(1).members.add(2), "stopped at the entry 0");
+  }
+
+  @Test
+  void aWriteWithinAnEntryThatWaitsForTheUpkeepMustNotMakeTheFunctionFail() {
+    ScriptedService<Chat, Void> strict = new ScriptedService<>(WITHOUT.index(
+      Index.on("first", Chat::rooms, room -> room.listsReactions.get() ? room.members.iterator().next() : null)));
+    strict.follower.apply(strict.leader.apply(old.run(chat -> fill(chat, 1))));
+    assertEquals(IndexStatus.READY, strict.leader.machine.maintainIndexes(() -> true));
+    strict.follower.apply(strict.leader.apply(old.run(chat -> chat.rooms.get(0).listsReactions.set(true))));
+    strict.assertFails((chat, step) -> chat.rooms.get(0).members.clear(), "NoSuchElementException");
+  }
+
+  @Test
+  @Tag("full")
+  void aSuspendedIndexForgetsTheEntriesThatComeAndGo() {
+    applyFromOldLeader(chat -> chat.rooms.putAll(Map.of(0, room(0), 1, room(LOOPING))));
+    assertTrue(maintain().problem().isPresent());
+    for (int part = 1; part <= 4; part++) {
+      int first = 5000 * part;
+      service.leader.apply(old.run(chat -> IntStream.range(first, first + 5000)
+        .forEach(each -> chat.rooms.put(each, null))));
+      service.leader.apply(old.run(chat -> IntStream.range(first, first + 5000).forEach(chat.rooms::remove)));
+      assertTrue(maintain().problem().isPresent());
+    }
+    assertEquals(2, calls);
+
+    service.leader.apply(old.run(chat -> chat.rooms.remove(1)));
+    // an index that had kept the keys of all those entries would be too far behind for a lookup
+    assertEquals("1", count());
   }
 
   @Test

@@ -12,7 +12,7 @@ import java.util.function.BooleanSupplier;
 /** Builds the indexes of a service in slices, keeps them up to date, and reports on them. */
 final class IndexMaintainer {
 
-  /** A step of the build counts as so many items of bulk work. */
+  /** A step of the build or of the upkeep counts as so many items of bulk work. */
   private static final int ITEMS_PER_STEP = 64;
   /**
    * A build waits for a replay of more entries than this, because it would index many records twice. A shorter rest
@@ -76,7 +76,7 @@ final class IndexMaintainer {
         .ifPresent(problem -> context.lines().trouble(String.valueOf(problem.getMessage()), problem));
     }
     if (status.behind() && !work.isWaiting()) {
-      // thousands of changed entries were indexed
+      // the upkeep continues in the next pass. It may have done work that mayBuild has not reported
       work.spend(0, BulkWork.BYTES_PER_PASS);
     }
     if (status.behind() || (!status.building().isEmpty() && !stuck && !waits)) {

@@ -55,7 +55,7 @@ public interface TransactionalMachine extends LeaderExecutedStateMachine, Measur
   /** Continues the search for data that this code cannot read. */
   UnreadableData findUnreadable(BooleanSupplier hasTime);
 
-  /** Updates the indexes, and continues to build them while {@code mayBuild} returns true. */
+  /** Updates and builds the indexes while {@code mayBuild} returns true. Some updates take place regardless. */
   IndexStatus maintainIndexes(BooleanSupplier mayBuild);
 
   /** Sets the source of the current cluster id, which snapshots store with the events that consumers still need. */

@@ -92,6 +92,11 @@ final class IndexContent {
     return built;
   }
 
+  /** True if the index certainly has the keys of an entry as it is now. */
+  boolean isCurrent(Object primary) {
+    return built && !marked.contains(primary);
+  }
+
   int markedEntries() {
     return marked.size();
   }
@@ -103,6 +108,13 @@ final class IndexContent {
       stop = null;
     }
     return stop != null;
+  }
+
+  /** Returns a content that must be built again, and that is suspended like this content. */
+  IndexContent emptied() {
+    IndexContent empty = new IndexContent(definition, keys, readFields, isWritten, map);
+    empty.stop = stop;
+    return empty;
   }
 
   private StatementLimit limit() {
@@ -117,6 +129,14 @@ final class IndexContent {
     for (long left = maxEntries; left > 0 && !marked.isEmpty(); left--) {
       Object primary = marked.first();
       indexed.accept(primary, index(primary));
+      marked.pollFirst();
+    }
+  }
+
+  /** Indexes marked entries until it has indexed {@code maxKeys} more keys, which are counted as in a build. */
+  void catchUp(int maxKeys) {
+    for (long end = keysIndexed + maxKeys; keysIndexed < end && !marked.isEmpty(); ) {
+      index(marked.first());
       marked.pollFirst();
     }
   }

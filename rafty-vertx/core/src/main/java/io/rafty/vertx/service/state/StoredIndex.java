@@ -26,7 +26,12 @@ final class StoredIndex {
    * background build.
    */
   private static final int MAX_KEYS_BUILT_PER_REQUEST = 32_768;
-  private static final int KEYS_PER_BUILD_STEP = 128;
+  /**
+   * When its time is up, the upkeep leaves at most this many marked entries for later. Beyond that it goes on, which
+   * slows down the applying of entries. Otherwise a follower could fall so far behind that it rejects lookups.
+   */
+  private static final int MAX_DEFERRED_ENTRIES = MAX_ENTRIES_PER_LOOKUP / 4;
+  private static final int KEYS_PER_STEP = 128;
   private static final long UNMEASURED = -1;
 
   /** An entry that the running handler has changed. */
@@ -48,7 +53,7 @@ final class StoredIndex {
   private final StateStore store;
   /**
    * The fields of the nested collections that the function has ever read. A write to any other nested collection cannot
-   * change the keys of an entry.
+   * change the keys of an entry that the function has seen in its current form.
    */
   private final Set<StateCollectionSerializer> readFields = new HashSet<>();
   private IndexContent content;
@@ -105,16 +110,24 @@ final class StoredIndex {
     return content;
   }
 
-  /** Called between handlers. Indexes changed entries, and continues the build while {@code mayBuild} returns true. */
+  /** Called between handlers. Indexes changed entries and continues the build, while {@code mayBuild} returns true. */
   void maintain(BooleanSupplier mayBuild) {
     IndexContent current = content();
     if (hasWork()) {
       upkeep(() -> {
-        current.indexMarked(MAX_ENTRIES_PER_LOOKUP, (primary, previous) -> { });
+        int overdue = current.markedEntries() - MAX_DEFERRED_ENTRIES;
+        current.indexMarked(Math.min(overdue, MAX_ENTRIES_PER_LOOKUP), (primary, previous) -> { });
+        do {
+          current.catchUp(KEYS_PER_STEP);
+        } while (current.markedEntries() > 0 && mayBuild.getAsBoolean());
         while (!current.isBuilt() && mayBuild.getAsBoolean()) {
-          current.build(KEYS_PER_BUILD_STEP);
+          current.build(KEYS_PER_STEP);
         }
       });
+    }
+    if (current.markedEntries() > current.source.size() + MAX_ENTRIES_PER_LOOKUP && current.isSuspended()) {
+      // the marks of removed entries would otherwise fill the heap
+      content = current.emptied();
     }
     if (!store.hasUncommittedWrites()) {
       cleared = null;
@@ -153,7 +166,8 @@ final class StoredIndex {
     if (isUnwatched && content.map == map) {
       unwatched.add(primary);
     }
-    if (target != map && !readFields.contains(target.serializer)) {
+    // for an entry that is not current, nobody knows yet what the function reads, so a command's write must be checked
+    if (target != map && !readFields.contains(target.serializer) && content.map == map && content.isCurrent(primary)) {
       return;
     }
     if (cleared != null && cleared.map == map) {

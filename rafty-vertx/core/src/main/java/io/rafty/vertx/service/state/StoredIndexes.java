@@ -176,7 +176,7 @@ public final class StoredIndexes {
 
   // Between handlers
 
-  /** Indexes the entries that have changed, and continues the builds while {@code mayBuild} returns true. */
+  /** Indexes the entries that have changed and continues the builds, while {@code mayBuild} returns true. */
   public void maintain(BooleanSupplier mayBuild) {
     for (StoredIndex index : all) {
       index.maintain(mayBuild);
