@@ -63,7 +63,8 @@ class LeaderCommandsTest {
   private final Peers peers =
     new Peers(context, core, new PeerCache(context, null, null), null, null, Optional.empty(), () -> { });
   private final CommandRouter router = new CommandRouter(context, core, limits,
-    new ApplyStopwatch(time, options, warning -> { }), new PendingReplies(context, core), peers, new AtomicInteger(),
+    new ApplyStopwatch(time, options, false, warning -> { }), new PendingReplies(context, core), peers,
+    new AtomicInteger(),
     new StateQuota(context, core, null, null, null, new HeapUsage(1 << 30, HeapMeter.NONE)));
 
   /** A turn follows only if the router asks for it. */
