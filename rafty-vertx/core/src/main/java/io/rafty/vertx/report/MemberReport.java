@@ -57,13 +57,13 @@ public record MemberReport(Optional<GroupCounts> groups, Optional<Long> certific
   public record Versions(Optional<String> library, Optional<Map<String, Integer>> machines,
                          Optional<Map<String, Integer>> reached) {
 
-    /** The version of a state machine; 0 if the member names none. */
+    /** Returns the version of a state machine, or 0 if the member reports no version for it. */
     public int ofMachine(String name) {
       return machines.orElse(Map.of()).getOrDefault(name, 0);
     }
   }
 
-  /** The parts that only a running node reports, each from the feature that owns it. */
+  /** The parts of a report that only a running node provides. Each part comes from a different feature. */
   public record Features(Optional<QuotaUsage> quota, Services services, Machine machine, Protocol protocol) {
   }
 
@@ -71,15 +71,15 @@ public record MemberReport(Optional<GroupCounts> groups, Optional<Long> certific
   public record Services(Optional<QuotaUsage> backlog, Optional<Map<String, Schema>> schemas) {
 
     /**
-     * True for release 080440d2, the only release that reports schemas without a backlog. Its maps and indexes take up
-     * to twice the heap that they take now.
+     * True for release 080440d2, the only release that reports schemas without a backlog. In that release, maps and
+     * indexes take up to twice as much heap as in this release.
      */
     public boolean needsMoreHeap() {
       return schemas.isPresent() && backlog.isEmpty();
     }
   }
 
-  /** The hash of a service's types, and whether they can write what the recorded types cannot read. */
+  /** The hash of a service's types, and whether its code can write data that the recorded types cannot read. */
   public record Schema(Optional<String> id, boolean unversioned) {
   }
 
@@ -97,7 +97,7 @@ public record MemberReport(Optional<GroupCounts> groups, Optional<Long> certific
   }
 
   /**
-   * What the protocol knows beyond the vitals.
+   * The protocol's details that are not part of the {@link Vitals}.
    *
    * @param lagging the members for which a leader has waited over an election timeout to store committed entries
    * @param setBack the members that lack entries which they had acknowledged to this leader
@@ -108,7 +108,7 @@ public record MemberReport(Optional<GroupCounts> groups, Optional<Long> certific
                          Optional<Long> failedUpTo, Optional<List<Rival>> otherClusters) {
   }
 
-  /** Another cluster that should be the same cluster as this member's, and whether it has a leader. */
+  /** A separate cluster that was meant to be this member's cluster. {@code led} is true if it has a leader. */
   public record Rival(String address, String clusterId, boolean led) {
   }
 
@@ -116,7 +116,7 @@ public record MemberReport(Optional<GroupCounts> groups, Optional<Long> certific
    * The reported part of the {@link NodeVitals}.
    *
    * @param healthMalformed true if the member has sent {@code failedAt}, {@code caughtUp} or a follower in an
-   *     unreadable form. Their defaults for old releases could then hide a failure
+   *   unreadable form. The defaults that are assumed for old releases could then hide a failure
    */
   public record Vitals(Optional<Long> failedAt, Optional<Integer> maxVoters, Optional<Boolean> caughtUp,
                        Optional<Long> leaderCommit, Optional<Boolean> diskStalled, Optional<String> snapshotTrouble,
@@ -147,7 +147,10 @@ public record MemberReport(Optional<GroupCounts> groups, Optional<Long> certific
                         Optional<Map<String, Sighting>> lastSeen) {
   }
 
-  /** The sizes that are known, and whether the data folder was deleted or moved while the server was running. */
+  /**
+   * The known sizes of the stored data and the disk. {@code lost} is true if the data folder was deleted or moved while
+   * the server was running.
+   */
   public record DiskSpace(Optional<Long> logBytes, Optional<Long> freeBytes, Optional<Long> totalBytes, boolean lost,
                           Optional<Long> snapshotBytes) {
 
@@ -168,7 +171,7 @@ public record MemberReport(Optional<GroupCounts> groups, Optional<Long> certific
       events, measured);
   }
 
-  /** The report as it is sent. */
+  /** Returns the report as the JSON that is sent to other members. */
   public JsonObject toJson() {
     Machine machine = features.machine;
     Protocol protocol = features.protocol;
@@ -251,7 +254,7 @@ public record MemberReport(Optional<GroupCounts> groups, Optional<Long> certific
       healthMalformed);
   }
 
-  /** Releases up to fdcaaf62 do not state the impact of a condition. */
+  /** Reads a condition. Its impact is derived from its kind if it is missing, as in releases up to fdcaaf62. */
   private static Optional<Condition> readCondition(JsonObject json) {
     return text(json, "kind").flatMap(kind -> text(json, "detail").map(detail ->
       new Condition(new NodeCondition(kind, text(json, "subject").orElse(""), detail),

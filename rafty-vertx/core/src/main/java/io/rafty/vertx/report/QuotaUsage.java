@@ -19,7 +19,7 @@ import java.util.stream.Collectors;
 public record QuotaUsage(long nodeBytes, long processBytes, long limitBytes, long reserveBytes,
                          Set<String> neededCommands) {
 
-  /** For a report without the field, as from an earlier release. */
+  /** The usage that is assumed if a report lacks the field, for example because it comes from an earlier release. */
   public static final QuotaUsage UNLIMITED = new QuotaUsage(0, 0, 0, 0, Set.of());
 
   private static final String NEEDED = "neededCommands";
@@ -41,14 +41,14 @@ public record QuotaUsage(long nodeBytes, long processBytes, long limitBytes, lon
   }
 
   /**
-   * For a server that needs more heap than the leader for the same state. Whatever exceeds the leader's estimate counts
-   * as other data of its process, so that {@link #headroom} does not replace it by the leader's smaller figure.
+   * Adjusts the usage of a server that needs more heap than the leader for the same state. The bytes above the leader's
+   * estimate count as other data of the server's process, so that {@link #headroom} still includes them.
    */
   public QuotaUsage keepingExcessOver(long leaderBytes) {
     return new QuotaUsage(Math.min(nodeBytes, leaderBytes), processBytes, limitBytes, reserveBytes, neededCommands);
   }
 
-  /** What will be left on that server once its node has the leader's state, which takes so many bytes. */
+  /** Returns how many bytes will be left on that server once it holds the leader's state of {@code leaderBytes}. */
   public long headroom(long leaderBytes, int reserves) {
     return limitBytes == 0 ? Long.MAX_VALUE
       : limitBytes + reserves * reserveBytes - (processBytes - nodeBytes + leaderBytes);

@@ -43,7 +43,10 @@ abstract sealed class AbstractServiceStateMachine<S, E>
   /** An empty request. As a command, it only advances the time. As a query, it returns the number of the last event. */
   static final Buffer NOTHING = Buffer.buffer(PendingBackgroundWork.NO_COMMAND);
 
-  /** The digest covers this much of the state's JSON. Commands wait while it is computed, for about a millisecond. */
+  /**
+   * The digest covers only this many bytes of the state's JSON, because commands wait while it is computed. That takes
+   * about a millisecond.
+   */
   private static final int DIGEST_BYTES = 128 << 10;
   private static final int MAX_SHOWN_CHARS = 200;
 
@@ -51,12 +54,9 @@ abstract sealed class AbstractServiceStateMachine<S, E>
   /** The codec for commands in the version that all members have reached. */
   final Codec<Command<?>> logged;
   ServiceMetadata metadata = new ServiceMetadata();
-  /**
-   * The digest covers only this many bytes of the state's JSON, because commands wait while it is computed. That takes
-   * about a millisecond.
-   */
+  /** The reason why the last snapshot was left unread; empty if the snapshot was read. */
   Optional<LaterVersionException> unreadSnapshot = Optional.empty();
-  /** True after the first {@link #eraseHistory}. A restore replaces the metadata, which must then be told again. */
+  /** True once {@link #eraseHistory} was called. A restore must then turn on erasure in the new metadata too. */
   private boolean erases;
 
   AbstractServiceStateMachine(Service<S, E> service) {
@@ -67,7 +67,7 @@ abstract sealed class AbstractServiceStateMachine<S, E>
   /** The application's state. */
   abstract Object state();
 
-  /** The reason why the last snapshot was left unread; empty if the snapshot was read. */
+  /** Applies a checksum function to the application's state and its serializer. */
   abstract long checksumOfState(ToLongBiFunction<TypeSerializer, Object> checksum);
 
   /** Decodes a command that a leader has accepted, or a handler has scheduled. */

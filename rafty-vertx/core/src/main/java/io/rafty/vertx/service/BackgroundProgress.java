@@ -25,9 +25,9 @@ record BackgroundProgress(Map<String, Long> consumers, Set<Integer> migrated, Op
   /**
    * A migration in progress.
    *
-   * @param source the path of the collection whose elements it visits
+   * @param source the path of the collection whose elements the migration visits
    * @param after the key or index of the last visited element, as JSON
-   * @param locked the paths of the collections that it has changed, or that are new in its version
+   * @param locked the paths of the collections that the migration has changed, or that are new in its version
    * @param afterPart the key or index of the last visited part of that element, if it has further parts
    * @param backfill empty for a migration with locks
    */
@@ -49,7 +49,7 @@ record BackgroundProgress(Map<String, Long> consumers, Set<Integer> migrated, Op
    *
    * @param lastKey the largest key of the map when the backfill began, as JSON
    * @param total the size of the map at that time
-   * @param visited the number of entries that it has visited
+   * @param visited the number of entries that the backfill has visited
    */
   record Backfill(String lastKey, long total, long visited) {
   }

@@ -82,7 +82,10 @@ final class HandlerRunner {
     return result;
   }
 
-  /** Runs the upkeep of indexes between two handlers. It is not a request, so it is never remembered as stopped. */
+  /**
+   * Runs the upkeep of indexes between two handlers. Unlike a request, the upkeep is not blocked for a while after a
+   * timeout.
+   */
   <T> T runUpkeep(StatementLimit limit, Supplier<T> upkeep) {
     long began = limits.now();
     limits.upkeepBegan(began);

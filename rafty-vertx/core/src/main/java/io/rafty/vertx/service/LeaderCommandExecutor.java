@@ -34,17 +34,17 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs command handlers on the leader, and turns their changes into the writes of log entries. Each transaction
- * joins the {@link UncommittedState}, so that the next handler sees it.
+ * Runs command handlers on the leader, and turns their changes into the writes of log entries. Each transaction joins
+ * the {@link UncommittedState}, so that the next handler sees it.
  *
- * <p>Commands, timers and the steps of migrations take the same way: {@link #begin}, {@link #handle}, and then {@link
- * #keep} or, after any exception, {@link #abort}. They differ only in their checks, and in what a failure means.
+ * <p>Commands, timers and the steps of migrations follow the same sequence: {@link #begin}, {@link #handle}, and then
+ * {@link #keep} or, after any exception, {@link #abort}. They differ only in their checks, and in what a failure means.
  */
 final class LeaderCommandExecutor<S, E> {
 
   private static final Buffer NO_RESULT = Buffer.buffer();
 
-  /** Who uses the collections. A migration is exempt from the locks, which are its own. */
+  /** The kind of work that uses the collections. A migration is exempt from the locks, because it holds them. */
   private enum Use { COMMAND, ENCODING, QUERY, MIGRATION }
 
   private final Service<S, E> service;
@@ -80,8 +80,9 @@ final class LeaderCommandExecutor<S, E> {
 
   /**
    * Ends a batch. During a migration, and while a stored value is unreadable, the uncommitted writes are undone,
-   * because the node's status then reads the collections. That also makes the next batch wait for the commit, which any
-   * step needs: the next batch begins with the committed position, and would otherwise repeat the step.
+   * because the node's status then reads the collections. Undoing them also makes the next batch wait for the commit.
+   * Every step of a migration needs that wait, because the next batch begins at the committed position, and would
+   * otherwise repeat the step.
    */
   void endBatch() {
     uncommitted.endBatch();
@@ -91,7 +92,7 @@ final class LeaderCommandExecutor<S, E> {
     migrating = false;
   }
 
-  /** The timer that must run at {@code now}, before a command that has arrived at {@code arrivedAt}. */
+  /** Returns the timer that must run at {@code now} before a command that arrived at {@code arrivedAt}, or null. */
   @Nullable Due nextTimer(long now, long arrivedAt) {
     admission.resumeTimers();
     return metadata.timerQueue().next(now, arrivedAt);
@@ -164,7 +165,7 @@ final class LeaderCommandExecutor<S, E> {
   }
 
   /**
-   * True if a failure would end with an upgrade or with corrected code. A timer is then postponed instead of dropped,
+   * True if an upgrade or corrected code would resolve the failure. A timer is then postponed instead of dropped,
    * because no caller could retry it.
    */
   private boolean needsOtherCode(Throwable thrown) {
@@ -205,13 +206,15 @@ final class LeaderCommandExecutor<S, E> {
     return metadata.version() < service.version();
   }
 
-  // The way of a transaction
+  // The stages of a transaction
 
   private Transaction begin(@Nullable Due timer) {
     return new Transaction(store.begin(), metadata.lastId(), timer, new ArrayList<>());
   }
 
-  /** Runs a handler under the statement limit, with the right to write. The transaction gets its effects. */
+  /**
+   * Runs a handler under the statement limit, and lets it write. The handler's effects are added to the transaction.
+   */
   private <T> T handle(Transaction transaction, String name, Supplier<Buffer> request, boolean isScheduled,
                        Function<Step<E>, T> handler) {
     Step<E> step = new Step<>(service, metadata, isScheduled, isUpgrading() ? store.warnings()::discarded : null,
@@ -233,7 +236,7 @@ final class LeaderCommandExecutor<S, E> {
    * nothing, the writes are replaced by their decoded form, so that the leader's state equals the state that every
    * server gets from the entry.
    *
-   * @param checks may reject the transaction once the state has the writes of its entry
+   * @param checks may reject the transaction after its writes were applied to the state
    */
   private CommandHandlerOutcome keep(Transaction transaction, String handler, Buffer result, int maxBytes,
                                      Use encoding, Runnable checks) {
@@ -254,14 +257,17 @@ final class LeaderCommandExecutor<S, E> {
     return outcome;
   }
 
-  /** Like {@link #keep}, for a transaction that has run no handler. Returns its writes. */
+  /** Like {@link #keep}, for a transaction that has run no handler. Returns the encoded writes. */
   private byte[] keepEffects(Transaction transaction, List<ServiceMetadataChange> effects) {
     byte[] writes = encode(transaction, effects, Integer.MAX_VALUE);
     uncommitted.add(writes, store.place(transaction.mark()), effects, false, false);
     return writes;
   }
 
-  /** Undoes a transaction. Throws if an invariant of the store is broken, which so never counts as a handler's bug. */
+  /**
+   * Undoes a transaction. If an invariant of the store is broken, this method throws, so that the failure is never
+   * mistaken for a bug in the handler.
+   */
   private void abort(Transaction transaction) {
     store.indexes().end();
     store.abort(transaction.mark());
@@ -327,8 +333,8 @@ final class LeaderCommandExecutor<S, E> {
   }
 
   /**
-   * Runs the work, and throws a rejection if it uses a collection that is being migrated, or reads a collection that a
-   * migration has not filled yet.
+   * Runs the work, and throws a rejection if the work uses a collection that is being migrated, or reads a collection
+   * that a migration has not filled yet.
    */
   private <T> T guarded(Use use, Supplier<T> work) {
     int version = migrations.firstLocking(metadata);
@@ -395,7 +401,10 @@ final class LeaderCommandExecutor<S, E> {
       Optional.of(new CommandHandlerOutcome.Bug(name + origin, thrown, timer.isPresent())));
   }
 
-  /** Evaluates the entry without a command: the positions of the consumers, and the next step of a migration. */
+  /**
+   * Evaluates an entry that has no command. Such an entry stores the positions of the consumers, and carries the next
+   * step of a migration.
+   */
   CommandHandlerOutcome background(int maxBytes, BooleanSupplier hasTime) {
     List<ServiceMetadataChange> progress = consumers.progress(metadata);
     Optional<CommandHandlerOutcome.Bug> bug = Optional.empty();
@@ -454,7 +463,7 @@ final class LeaderCommandExecutor<S, E> {
     return Buffer.buffer(metadata.positions().running().toString());
   }
 
-  /** The entry has the positions before the effects of the migration's function. */
+  /** Adds the positions to the transaction, ahead of the effects of the migration's function. */
   private static void addPositions(Transaction transaction, List<ServiceMetadataChange> ofConsumers,
                                    ServiceMetadataChange ofMigration) {
     transaction.effects().add(0, ofMigration);
@@ -462,9 +471,10 @@ final class LeaderCommandExecutor<S, E> {
   }
 
   /**
-   * Runs a step of a backfill, which must satisfy the indexes like a command. It leaves the reserve of the quota and
-   * most of the backlog to others, unless a later migration holds its locks. It then gets the room of a migration,
-   * because the consumers and commands that could make room may be waiting for those locks.
+   * Runs a step of a backfill, which must pass the same index checks as a command. The step normally leaves the reserve
+   * of the quota and most of the backlog to other work. While a later migration holds its locks, the step gets the
+   * higher limits of a migration instead, because the consumers and commands that could free memory may be waiting for
+   * those locks.
    */
   private CommandHandlerOutcome backfill(Transaction transaction, String name, List<ServiceMetadataChange> progress,
                                          int maxBytes, BooleanSupplier hasTime) {
@@ -489,7 +499,10 @@ final class LeaderCommandExecutor<S, E> {
 
   // The test kit's checks of a backfill
 
-  /** Adds a warning to the outcome of a step that was just kept, if the function does not leave its entries alone. */
+  /**
+   * Runs the backfill's function again on the entries of the step that was just kept. Adds a warning to the outcome if
+   * that second call changes anything.
+   */
   private CommandHandlerOutcome checkSecondCall(CommandHandlerOutcome outcome, String name, int version,
                                                 Optional<BackgroundProgress.Migration> before) {
     return withWarnings(outcome,
@@ -498,7 +511,10 @@ final class LeaderCommandExecutor<S, E> {
           + " have filled: let its function return at once if the entry has the new value"));
   }
 
-  /** Adds a warning to the outcome of a command that was just kept, if it has left an entry without the new value. */
+  /**
+   * Adds a warning to the outcome of a command that was just kept, if the command has written an entry that a backfill
+   * would still change.
+   */
   private CommandHandlerOutcome checkWrittenEntries(CommandHandlerOutcome outcome, String command,
                                                     Map<Integer, Consumer<Step<E>>> visits) {
     return withWarnings(outcome, visits.entrySet().stream().flatMap(visit -> findChange(visit.getValue()).stream()
@@ -512,7 +528,7 @@ final class LeaderCommandExecutor<S, E> {
       outcome.warnings().stream(), mistakes.map(text -> new CommandHandlerOutcome.Warning(text, false))).toList());
   }
 
-  /** Runs a handler, and rolls it back. Returns what it has done, unless that would have made no difference. */
+  /** Runs a handler, and rolls it back. Returns a description of its effect, or empty if it had no effect. */
   private Optional<String> findChange(Consumer<Step<E>> handler) {
     Transaction trial = begin(null);
     ChangedContent written;

@@ -18,10 +18,12 @@ final class MigrationCursor<S, E> {
   private final CollectionTraversal elements;
   private @Nullable Object element;
   private @Nullable CollectionTraversal parts;
-  /** The end and the counts of a backfill before this step; empty for a migration with locks, or for an empty map. */
+  /** The last key and the counts of a backfill before this step; empty for a migration with locks or an empty map. */
   private final Optional<BackgroundProgress.Backfill> backfill;
 
-  /** Begins after the stored position of a running migration, or else before the first element. */
+  /**
+   * Begins after the stored position of a running migration, or before the first element if no migration is running.
+   */
   MigrationCursor(StateStore store, StateMigrationRunner.Definition<S, E> migration, CollectionTraversal elements,
                   Optional<BackgroundProgress.Migration> running) {
     this.store = store;

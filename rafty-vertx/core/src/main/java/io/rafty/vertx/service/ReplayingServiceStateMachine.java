@@ -34,7 +34,7 @@ final class ReplayingServiceStateMachine<S, E> extends AbstractServiceStateMachi
   private static final int MAX_DUE_COMMANDS_PER_TURN = 1000;
   private static final String WORKERS = "rafty-service";
 
-  /** The two values of a snapshot. */
+  /** The content of a snapshot: the metadata and the application's state. */
   private record Image(ServiceMetadata metadata, Object state) {
   }
 
@@ -104,8 +104,8 @@ final class ReplayingServiceStateMachine<S, E> extends AbstractServiceStateMachi
   }
 
   /**
-   * Applies all due scheduled commands before the command, which must not see expired data. A timer lets the event loop
-   * read from the network between the batches.
+   * Applies all due scheduled commands before the command, which must not see expired data. The scheduled commands run
+   * in batches, with a short pause in which the event loop can read from the network.
    */
   private void catchUp(Vertx vertx, Command<?> command, Promise<Buffer> result) {
     vertx.timer(1).onComplete(later -> ExceptionSafeCalls.run(() -> {

@@ -69,7 +69,7 @@ final class SchemaCheck {
       Optional.of(() -> toJson(recorded.get(), recordedBackfills)));
   }
 
-  /** The status after a restore that has found a conflict. */
+  /** Returns the status for a restore that has found a conflict. */
   SchemaStatus refused(IncompatibleCodeException conflict) {
     return new SchemaStatus(id, "", Optional.of(conflict), Optional.empty(), false, Optional.empty());
   }

@@ -110,7 +110,8 @@ public final class Service<S, E> {
   public interface Migrator<S, T, E> {
 
     /**
-     * Changes the state. In the source collection, it may only replace this element, or remove it from a map or set.
+     * Changes the state. In the source collection, the function may only replace this element, or remove it from a map
+     * or set.
      */
     void migrate(S state, T element, Step<E> step);
   }
@@ -120,8 +121,8 @@ public final class Service<S, E> {
   public interface PartMigrator<S, T, P, E> {
 
     /**
-     * Changes the state. It must not replace or remove the element. Among the parts, it may only replace this part, or
-     * remove it from a map or set.
+     * Changes the state. The function must not replace or remove the element. Among the parts, it may only replace this
+     * part, or remove it from a map or set.
      */
     void migrate(S state, T element, P part, Step<E> step);
   }
@@ -193,7 +194,7 @@ public final class Service<S, E> {
    */
   public static <S, E> Service<S, E> create(String name, Class<S> state, Class<E> events, ValueCodec... codecs) {
     ServiceTypeMetadata declared = new ServiceTypeMetadata(false, List.of(codecs));
-    // rejects a state whose changes could not be replicated
+    // creating a store rejects a state whose changes could not be replicated
     declared.newStore(state);
     return empty(name, state, events, declared);
   }
@@ -227,7 +228,7 @@ public final class Service<S, E> {
       throw new IllegalArgumentException("the state type " + state.getName() + " is immutable or an interface, so"
         + " commands cannot change it: use a record with collections, or a final class with fields");
     }
-    // rejects an initial value that cannot be stored
+    // creating a state rejects an initial value that cannot be stored
     service.newState();
     return service;
   }
@@ -256,8 +257,8 @@ public final class Service<S, E> {
 
   /**
    * Returns a copy of this service with a consumer, which receives each event in order, at least once, on the leader.
-   * It begins with the first event that a leader with this code emits. After a leader change, recent events are
-   * redelivered, and a call on the old leader may overlap the calls on the new leader.
+   * The consumer begins with the first event that a leader with this code emits. After a leader change, recent events
+   * are redelivered, and a call on the old leader may overlap the calls on the new leader.
    *
    * <p>No event is dropped before all consumers have handled it. When unhandled events take eight times
    * {@link #keepChanges}, or those of all services fill their share of a voter's heap, commands that emit events are
@@ -282,8 +283,8 @@ public final class Service<S, E> {
   }
 
   /**
-   * Like {@link #consumer(String, EventHandler)}, with another time limit for one call than the default of a minute.
-   * After that time, the call's thread is interrupted, and the event is redelivered.
+   * Like {@link #consumer(String, EventHandler)}, but replaces the default time limit of one minute per call. After
+   * that time, the call's thread is interrupted, and the event is redelivered.
    *
    * @param timeLimit the time from the beginning of a call until its Future must be complete; at least 1 ms
    */
@@ -303,7 +304,7 @@ public final class Service<S, E> {
     if (tasks.indexes.stream().anyMatch(other -> other.name().equals(index.name()))) {
       throw new IllegalArgumentException("there are two indexes named '" + index.name() + "': rename the new index");
     }
-    // rejects an invalid map
+    // adding the index to a new store rejects an invalid map
     newStore().indexes().add(index.definition(), types.declared::newSerializers);
     return new Service<>(types, commands, queries, new Tasks<>(tasks.consumers, tasks.migrations,
       Stream.concat(tasks.indexes.stream(), Stream.of(index.definition())).toList()), version, limits, warnings);
@@ -348,11 +349,11 @@ public final class Service<S, E> {
    * backfill is a {@linkplain #migration(int, Function, Migrator) migration} of a map that locks nothing. Commands and
    * queries go on, and see entries with and without the new value until {@link #isBackfilled} returns true.
    *
-   * <p>The deployment that adds it must raise the version of the service. It begins when that version is reached, and
-   * ends at the largest key that the map had then. Each entry that exists throughout is visited exactly once, in its
-   * current form. An entry that is written meanwhile may or may not be visited afterwards, so handlers must write the
-   * new value, and the function must leave filled entries alone. Do not change the {@code compareTo} method or the
-   * constructor of the keys until the backfill has ended.
+   * <p>The deployment that adds a backfill must raise the version of the service. The backfill begins when that version
+   * is reached, and ends at the largest key that the map had then. Each entry that exists throughout is visited exactly
+   * once, in its current form. An entry that is written meanwhile may or may not be visited afterwards, so handlers
+   * must write the new value, and the function must leave filled entries alone. Do not change the {@code compareTo}
+   * method or the constructor of the keys until the backfill has ended.
    *
    * <p>A step that would duplicate a key of a unique index fails. A later migration waits for the backfill, and holds
    * its own locks meanwhile.
@@ -381,7 +382,7 @@ public final class Service<S, E> {
   private Service<S, E> with(StateMigrationRunner.Definition<S, E> migration) {
     requireTransactions("migrations");
     int inVersion = migration.version();
-    // rejects an invalid source
+    // starting a traversal rejects an invalid source
     migration.traverse(newStore(), this);
     SortedMap<Integer, StateMigrationRunner.Definition<S, E>> more = new TreeMap<>(tasks.migrations);
     if (inVersion < 1 || more.put(inVersion, migration) != null) {
@@ -427,11 +428,11 @@ public final class Service<S, E> {
   }
 
   /**
-   * Returns a copy of this service with a fixed limit for the JSON of a query's answer, and of a response that {@link
-   * ServiceNode} serves. A larger answer fails with {@link CommandFailedException#ANSWER_TOO_LARGE}.
+   * Returns a copy of this service with a fixed limit for the JSON of a query's answer, and of a response that
+   * {@link ServiceNode} serves. A larger answer fails with {@link CommandFailedException#ANSWER_TOO_LARGE}.
    *
-   * @param bytes the limit. By default, it is a third of the heap that the state leaves free. It is never more than two
-   *     thirds of that heap
+   * @param bytes the limit. The default is a third of the heap that the state leaves free, and the limit never exceeds
+   *   two thirds of that free heap
    */
   public Service<S, E> answerLimit(long bytes) {
     if (bytes < 1) {
@@ -459,13 +460,13 @@ public final class Service<S, E> {
   }
 
   /**
-   * Returns a copy of this service that treats an exception of that class or a subclass like the {@link
-   * CommandFailedException} that the function returns. This applies to the handlers of commands and queries, to the
-   * constructors of request bodies, and to the failures that {@link ServiceNode} serves. The nearest class wins. The
-   * function must not block.
+   * Returns a copy of this service that treats an exception of that class or a subclass like the
+   * {@link CommandFailedException} that the function returns. This applies to the handlers of commands and queries, to
+   * the constructors of request bodies, and to the failures that {@link ServiceNode} serves. If several mapped classes
+   * match, the most specific class applies. The function must not block.
    *
-   * @throws IllegalArgumentException if the class is mapped already, or if the library throws it too, as it does {@code
-   *     IllegalArgumentException}, {@code IllegalStateException} and their superclasses
+   * @throws IllegalArgumentException if the class is mapped already, or if the library throws it too, as it does
+   *   {@code IllegalArgumentException}, {@code IllegalStateException} and their superclasses
    * @throws IllegalStateException if the service was created with {@code Service.of}
    */
   public <X extends Exception> Service<S, E> rejectOn(Class<X> type,

@@ -20,9 +20,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a service replicates beside the application's state: the version, the scheduled commands, the latest events, and
- * the positions of consumers and migrations. It is the first value of each snapshot, so its field names are part of the
- * snapshot format.
+ * The data that a service replicates besides the application's state: the version, the scheduled commands, the latest
+ * events, and the positions of consumers and migrations. It is the first value of each snapshot, so its field names are
+ * part of the snapshot format.
  */
 final class ServiceMetadata {
 
@@ -56,7 +56,7 @@ final class ServiceMetadata {
    * because their number depends on a setting.
    */
   private long changeHash;
-  // not final, because a restore sets them by reflection
+  // the following fields are not final, because a restore sets them by reflection
   private NavigableMap<String, Timer> timers = new TreeMap<>();
   /**
    * The events in a snapshot of {@code Service.of}. The map is empty except while such a snapshot is written or
@@ -88,8 +88,8 @@ final class ServiceMetadata {
   private transient long backlogBytes;
   private transient long changeBytes;
   /**
-   * The estimated heap of the unhandled events and, in the next field, of all retained events. An event with characters
-   * outside Latin-1 takes about twice its {@link #weight}.
+   * The estimated heap of the unhandled events. The next field has the same estimate for all retained events. An event
+   * with characters outside Latin-1 takes about twice its {@link #weight}.
    */
   private transient long backlogHeapBytes;
   private transient long eventHeapBytes;
@@ -97,7 +97,10 @@ final class ServiceMetadata {
   private transient long timerBytes;
   private transient Optional<Frozen> frozen = Optional.empty();
   private transient boolean omitsHandledEvents;
-  /** The last event that {@link #eraseOldEvents} should have dropped, and the last event that its next call drops. */
+  /**
+   * {@code erasureDue} is the number of the last event that {@link #eraseOldEvents} should have dropped by now.
+   * {@code nextErasureDue} is the number of the last event that its next call drops.
+   */
   private transient long erasureDue;
   private transient long nextErasureDue;
 
@@ -146,7 +149,7 @@ final class ServiceMetadata {
     return frozen.get();
   }
 
-  /** How many of the oldest events a snapshot leaves out. */
+  /** Returns how many of the oldest events a snapshot leaves out. */
   private int omittedEvents() {
     return omitsHandledEvents ? Math.toIntExact(Math.max(0, consumedByAll() - firstKept() + 1)) : 0;
   }
@@ -163,7 +166,7 @@ final class ServiceMetadata {
     }
   }
 
-  /** Adds the next event of a snapshot. Its events are consecutive, and end with the latest event. */
+  /** Adds the next event of a snapshot. The events of a snapshot are consecutive, and end with the latest event. */
   void load(String event) {
     int heapSize = heapSize(event);
     events.add(event, heapSize);
@@ -186,7 +189,7 @@ final class ServiceMetadata {
     return schema;
   }
 
-  /** Records a schema. If its entry also reaches a version, that version is set afterwards. */
+  /** Records a schema. If the same log entry also reaches a version, the caller sets that version afterwards. */
   void schema(Schema recorded, List<Integer> recordedBackfills) {
     lateBackfills = recorded.version() > version ? List.of() : recordedBackfills.stream()
       .filter(each -> !positions.migrated().contains(each))
@@ -200,7 +203,9 @@ final class ServiceMetadata {
     return backfills;
   }
 
-  /** True if all members have the backfill of a version, and cannot be rolled back to code from before it. */
+  /**
+   * True if all members have the backfill of this version, and cannot be rolled back to code that lacks the backfill.
+   */
   boolean mayBegin(int backfill) {
     return backfills.contains(backfill) && !lateBackfills.contains(backfill)
       && schema.filter(recorded -> recorded.version() <= version).isPresent();

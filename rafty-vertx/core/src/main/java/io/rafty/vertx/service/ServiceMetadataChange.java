@@ -107,7 +107,7 @@ sealed interface ServiceMetadataChange {
     }
   }
 
-  /** A consumer has handled all events up to a number. */
+  /** Records that a consumer has handled all events up to this number. */
   record Consumed(String name, long number) implements ServiceMetadataChange {
 
     private static final String NAME = "consumed";
@@ -144,11 +144,14 @@ sealed interface ServiceMetadataChange {
   record Migrating(BackgroundProgress.Migration migration) implements ServiceMetadataChange {
 
     private static final String NAME = "migrating";
-    /** A backfill has its own operation, because earlier releases would ignore a new field in the position. */
+    /**
+     * The name of the operation for a backfill. A backfill has its own operation, because earlier releases would ignore
+     * a new field in the position.
+     */
     private static final String BACKFILL_NAME = "backfilling";
     /**
-     * The format of a backfill's position, which precedes that position. Earlier releases read it as the id of the root
-     * collection, and then stop with a message that names the unknown operation.
+     * The format number that is written before a backfill's position. Earlier releases read this number as the id of
+     * the root collection, and then stop with a message that names the unknown operation.
      */
     private static final int BACKFILL_FORMAT = 1;
 
@@ -179,7 +182,7 @@ sealed interface ServiceMetadataChange {
     }
   }
 
-  /** The migration of a version has finished. */
+  /** Records that the migration of a version has finished. */
   record Migrated(int version) implements ServiceMetadataChange {
 
     private static final String NAME = "migrated";

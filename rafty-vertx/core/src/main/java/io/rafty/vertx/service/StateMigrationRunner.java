@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 
 /**
  * Runs a service's migrations on one server: selects the next migration, locks its collections, and executes its steps.
- * A backfill is a migration without locks, which ends at a key that it has stored in its first step.
+ * A backfill is a migration without locks. Its first step stores the key at which the backfill ends.
  */
 final class StateMigrationRunner<S, E> {
 
@@ -41,10 +41,15 @@ final class StateMigrationRunner<S, E> {
    */
   private static final int SMALL_STEPS_PER_ENTRY = 8;
   private static final long RETRY_DELAY_MILLIS = 10_000;
-  /** The delay after a step of a backfill that has to wait for something that passes, such as the build of an index. */
+  /**
+   * The delay before a step of a backfill is retried, if the step has to wait for something temporary, such as the
+   * build of an index.
+   */
   private static final long PAUSE_MILLIS = 1000;
 
-  /** A migration as declared by the application. Without {@code parts}, each element is its own only part. */
+  /**
+   * A migration as declared by the application. Without {@code parts}, the element itself is treated as its only part.
+   */
   record Definition<S, E>(int version, Function<S, ? extends Collection<?>> source,
                           Optional<Function<Object, Collection<?>>> parts,
                           Service.PartMigrator<S, Object, Object, E> function, boolean isBackfill) {
@@ -73,7 +78,7 @@ final class StateMigrationRunner<S, E> {
   private record Counted(StateStore store, int version, String after, long elements) {
   }
 
-  /** A step that was rolled back. It is a pause if a backfill only has to wait, so that nothing must be corrected. */
+  /** A step that was rolled back. {@code isPause} is true if a backfill only has to wait, and nothing is wrong. */
   private record Failure(Optional<BackgroundProgress.Migration> at, int version, String why, long retryAt,
                          boolean isPause) {
   }
@@ -157,7 +162,7 @@ final class StateMigrationRunner<S, E> {
     } else if (isBackfill(metadata)) {
       return Optional.of(backfillState(metadata));
     }
-    // the next step reports why the source cannot be found
+    // a failure is ignored here, because the next step reports why the source cannot be found
     long total = ExceptionSafeCalls.value(() -> traverse(store, version).size(), 0);
     long done = ExceptionSafeCalls.value(() -> metadata.positions().running().map(running -> countDone(store, running))
       .orElse(0L), 0L);
@@ -165,7 +170,7 @@ final class StateMigrationRunner<S, E> {
       Math.max(0, total - done), total, Optional.empty()));
   }
 
-  /** Reads no collection, so the state may contain uncommitted writes. */
+  /** Returns the progress of a backfill. This reads no collection, so the state may contain uncommitted writes. */
   private PendingBackgroundWork.MigrationState backfillState(ServiceMetadata metadata) {
     Optional<BackgroundProgress.Backfill> counts =
       metadata.positions().running().flatMap(BackgroundProgress.Migration::backfill);
@@ -209,7 +214,8 @@ final class StateMigrationRunner<S, E> {
   }
 
   /**
-   * The paths of the collections that requests must not use. A new cluster has nothing to migrate, and locks none.
+   * The paths of the collections that requests must not use. A new cluster has nothing to migrate, so it locks no
+   * collection.
    *
    * @param readOnly true for a query, which may read a source that its migration has not changed
    */
@@ -239,7 +245,10 @@ final class StateMigrationRunner<S, E> {
     return paths;
   }
 
-  /** Passes the next elements to the function, within a handler, and returns the effect that stores the position. */
+  /**
+   * Passes the next elements to the migration's function, and returns the effect that stores the new position. Must be
+   * called within a handler.
+   */
   ServiceMetadataChange step(StateStore store, ServiceMetadata metadata, Step<E> step,
                              BooleanSupplier hasTime) {
     int version = current(metadata);
@@ -288,7 +297,10 @@ final class StateMigrationRunner<S, E> {
     return new ServiceMetadataChange.Migrated(current(metadata));
   }
 
-  /** From now on, steps are checked with {@link #repeat}, and commands with {@link #visitsOfWrittenEntries}. */
+  /**
+   * Turns on the checks of backfills. Steps are then checked with {@link #repeat}, and commands with
+   * {@link #visitsOfWrittenEntries}.
+   */
   void checkBackfills() {
     checksBackfills = true;
   }
@@ -298,7 +310,7 @@ final class StateMigrationRunner<S, E> {
   }
 
   /**
-   * Passes the entries that a step of a backfill has visited to the function again, within a handler.
+   * Calls the backfill's function again for the entries that a step has visited. Must be called within a handler.
    *
    * @param before the position before that step
    * @param after the position after that step; empty if the backfill has ended
@@ -318,7 +330,7 @@ final class StateMigrationRunner<S, E> {
    * Finds the entries that a handler has written since a mark, in the map of each backfill that has ended. A backfill
    * before a migration with locks is left out, because that migration may have given the entries another form.
    *
-   * @return by version, a handler that passes those entries to the function of the backfill
+   * @return for the version of each such backfill, a handler that passes those entries to the function of the backfill
    */
   @SuppressWarnings("NullAway") // the entries of a map are not null
   Map<Integer, Consumer<Step<E>>> visitsOfWrittenEntries(StateStore store, ServiceMetadata metadata, int mark) {
@@ -370,7 +382,10 @@ final class StateMigrationRunner<S, E> {
       retries ? metadata.time() + RETRY_DELAY_MILLIS : Long.MAX_VALUE, false));
   }
 
-  /** Only the library's own exception messages are kept, because any other message may contain application data. */
+  /**
+   * Describes a failure. Only the library's own exception messages are included, because any other message may contain
+   * application data.
+   */
   private static String describe(Throwable cause, boolean isBackfill) {
     if (cause instanceof EntryTooLargeException) {
       return "the writes for one element are too large for the option maxCommandBytes: " + (isBackfill

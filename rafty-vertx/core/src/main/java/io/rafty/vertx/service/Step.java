@@ -44,8 +44,8 @@ public final class Step<E> {
   private boolean ended;
 
   /**
-   * If {@code scheduled} is true, the commands that this step schedules are due after at least 1 ms. This prevents an
-   * endless loop of scheduled commands.
+   * Creates a step. If {@code scheduled} is true, the commands that this step schedules are due after at least 1 ms.
+   * This prevents an endless loop of scheduled commands.
    */
   Step(Service<?, E> service, ServiceMetadata metadata, boolean scheduled,
        @Nullable Consumer<String> discarded, @Nullable StatementLimit limit, List<ServiceMetadataChange> effects) {
@@ -79,7 +79,8 @@ public final class Step<E> {
   /**
    * Emits an event, which {@link ServiceNode#changes} streams. Later changes to the object have no effect.
    *
-   * @throws IllegalArgumentException if readers would not get the event as it is, which fails the command
+   * @throws IllegalArgumentException if the event would change when it is written as JSON and read back. The command
+   *   then fails
    */
   public void emit(E event) {
     stored(service.eventOutput().serializer(), Objects.requireNonNull(event, "event"), TypeSerializer.Use.OUTPUT)
@@ -125,7 +126,7 @@ public final class Step<E> {
       return Optional.empty();
     }
     if (service.isTransactional()) {
-      // check now that the JSON can be read back: when it is really read, the command can no longer fail
+      // check now that the JSON can be read back, because it is too late to fail the command when the JSON is used
       try {
         if (!ExceptionSafeCalls.value(() -> serializer.isUnchangedByJson(value, version()), false)) {
           Json.decode(serializer, Buffer.buffer(json), rules.with(ValueHooks.UNCHANGED));

@@ -48,8 +48,8 @@ final class TransactionAdmission {
   private final HandlerRunner handlers;
   private final UncommittedState uncommitted;
   /**
-   * The smallest size of this service's backlog since the commands of consumers used up their extra room in the heap
-   * share that all services use. {@link Long#MAX_VALUE} while they have room.
+   * The smallest size of this service's backlog since the heap share of all services ran out of extra room for the
+   * commands of consumers. It is {@link Long#MAX_VALUE} while extra room is left.
    */
   private long backlogAtFullShare = Long.MAX_VALUE;
 
@@ -154,9 +154,9 @@ final class TransactionAdmission {
   }
 
   /**
-   * Throws if a handler has overtaken waiting timers whose collections it uses. While the reserve is used up, this
-   * returns true for a command instead of throwing, so that a full cluster can still delete data. The caller must then
-   * call {@link #requireDeletion}.
+   * Throws if a handler has run ahead of waiting timers that use the same collections. While the reserve is used up,
+   * this returns true for a command instead of throwing, so that a full cluster can still delete data. The caller must
+   * then call {@link #requireDeletion}.
    */
   boolean checkOrder(Transaction transaction, Command<?> command) {
     boolean overtakes = overtakesTimers(transaction, command);
@@ -185,7 +185,7 @@ final class TransactionAdmission {
     }
     boolean byTimer = transaction.timer != null;
     boolean forConsumer = !byTimer && isNeeded(command);
-    // waiting timers may have filled the first extra backlog, so a consumer's command then gets a second
+    // waiting timers may have filled the first extra backlog, so a consumer's command then gets a second extra backlog
     int extraBacklogs = byTimer ? 1 : !forConsumer ? 0 : metadata.timerQueue().hasLimited() ? 2 : 1;
     if (isOwnLimitReached(extraBacklogs)) {
       throw atLimit(transaction, OverloadCause.CONSUMER, BACKLOG_FULL + ". The leader's condition consumer-behind shows"
@@ -209,7 +209,7 @@ final class TransactionAdmission {
     }
   }
 
-  /** True if the step of a backfill may go on after it has emitted events of that weight. */
+  /** True if a step of a backfill may continue after it has emitted events with a total weight of {@code stepBytes}. */
   boolean hasBacklogForBackfill(long stepBytes) {
     return stepBytes == 0 || !consumers.exist(metadata) || !isBacklogTooFullForBackfill(stepBytes);
   }
@@ -225,7 +225,8 @@ final class TransactionAdmission {
     long added = uncommitted.eventBytes() + stepBytes;
     long heapBytes = BACKFILL_BACKLOG_DIVISOR * (metadata.backlogHeapBytes() + added);
     BacklogLimit share = handlers.limits().backlog();
-    // this service may always use its minimum, and beyond it only a part of what the other services leave free
+    // this service may always use its minimum. Beyond the minimum, it may use only a part of the heap share that the
+    // other services leave free
     return consumers.isFull(BACKFILL_BACKLOG_DIVISOR * (metadata.backlogBytes() + added), 0, 0)
       || (heapBytes >= share.minimum() && heapBytes - metadata.backlogHeapBytes() >= share.headroom(0));
   }

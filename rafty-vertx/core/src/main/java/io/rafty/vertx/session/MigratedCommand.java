@@ -45,7 +45,7 @@ public record MigratedCommand(Optional<Key> key, Optional<Buffer> command) {
     return envelope.isPlain() && envelope.machine().equals(MACHINE) && envelope.command().equals(onlyTime().command());
   }
 
-  /** The data of a log entry. */
+  /** Encodes this command as the data of a log entry. */
   public Buffer envelope(long time) {
     Buffer body = Buffer.buffer(1 + KEY_BYTES + command.map(Buffer::length).orElse(0))
       .appendByte((byte) ((command.isPresent() ? APPLIED_FLAG : 0) | (key.isPresent() ? KEYED_FLAG : 0)));

@@ -16,8 +16,8 @@ public enum SnapshotLayout {
   WITHOUT_POSITIONS(2, Part.NEXT_COLLECTION, Part.TIMERS, Part.EVENTS),
   WITH_POSITIONS(3, Part.NEXT_COLLECTION, Part.TIMERS, Part.EVENTS, Part.POSITIONS),
   /**
-   * Written in place of {@link #WITH_POSITIONS} only while a backfill runs. Earlier releases would take its position
-   * for that of a migration with locks, so they must reject the snapshot.
+   * Written in place of {@link #WITH_POSITIONS} only while a backfill runs. Earlier releases would mistake the backfill
+   * for a migration with locks, so they must reject the snapshot.
    */
   WITH_BACKFILL(4, Part.NEXT_COLLECTION, Part.TIMERS, Part.EVENTS, Part.POSITIONS);
 
@@ -45,7 +45,7 @@ public enum SnapshotLayout {
     this.parts = List.of(parts);
   }
 
-  /** Empty for a format that this release does not know. */
+  /** Returns the layout with this format number, or empty if this release does not know the format. */
   public static Optional<SnapshotLayout> of(int format) {
     return Stream.of(values()).filter(layout -> layout.format == format).findFirst();
   }

@@ -23,7 +23,7 @@ final class BackgroundWorkDriver {
 
   /** How often to check whether a failed or paused migration may be retried. */
   private static final long MIGRATION_POLL_MILLIS = 1000;
-  /** Each new figure of a migration's progress is also logged. */
+  /** The time between two updates of a migration's progress. Each update is also logged. */
   private static final long PROGRESS_INTERVAL_MILLIS = 2000;
 
   private final NodeContext context;
@@ -41,7 +41,7 @@ final class BackgroundWorkDriver {
   private int progressVersion;
   private long progressAt;
 
-  /** Creates the tasks of the state machine with that name. */
+  /** Creates the driver for the state machine with this name. */
   BackgroundWorkDriver(NodeParts node, String name, TransactionalMachine machine) {
     this.context = node.context();
     this.core = node.core();
@@ -58,7 +58,10 @@ final class BackgroundWorkDriver {
       && core.appliedState().failedAt() == 0;
   }
 
-  /** Called after entries were applied, at each tick, and when a task has ended. */
+  /**
+   * Starts any work that is due, and updates the conditions. Called after entries were applied, at each tick, and when
+   * a task has ended.
+   */
   void look() {
     PendingBackgroundWork work = machine.backgroundWork(commands.timeForQueries());
     if (work.equals(PendingBackgroundWork.NONE) && reported.equals(PendingBackgroundWork.NONE)) {
@@ -84,13 +87,13 @@ final class BackgroundWorkDriver {
     }
   }
 
-  /** The node is about to stop, and the threads of its consumers must not go on without it. */
+  /** Stops the consumers, because their threads must not outlive the node. */
   void close() {
     consumers.values().forEach(EventConsumerDispatcher::close);
   }
 
   private EventConsumerDispatcher newDispatcher(String consumer) {
-    // numbers repeat in a restored backup, which has another cluster id
+    // the key includes the cluster id, because a cluster that is restored from a backup reuses event numbers
     return new EventConsumerDispatcher(context, machine, consumer,
       event -> machine.clusterOfEvent(event) + ":" + (name.isEmpty() ? "" : name + ":") + consumer + ":" + event,
       this::leads, this::look);
@@ -131,7 +134,10 @@ final class BackgroundWorkDriver {
     }
   }
 
-  /** One entry at a time, so that commands get their turn between the steps of a migration. */
+  /**
+   * Sends an entry without a command. Only one such entry is in flight at a time, so that commands get their turn
+   * between the steps of a migration.
+   */
   private void sendEntry() {
     entryUnderway = true;
     Runnable ended = () -> {

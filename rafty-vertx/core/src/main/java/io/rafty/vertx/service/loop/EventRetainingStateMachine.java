@@ -6,13 +6,16 @@ import java.util.Set;
 /** A state machine that keeps events on the heap. Called on the node's thread, and never during a command. */
 public interface EventRetainingStateMachine extends ErasableHistory {
 
-  /** An estimate of the heap that its events take. It takes constant time. */
+  /** Returns an estimate of the heap that the events take. The call takes constant time. */
   long eventBytes();
 
-  /** The part of those bytes that a consumer needs, according to the committed positions. */
+  /** The part of {@link #eventBytes} that consumers still need, according to their committed positions. */
   long backlogBytes();
 
-  /** The class names of the commands, of any service, whose rejection has made one of its consumers fail. */
+  /**
+   * The class names of the commands whose rejection has made a consumer of this state machine fail. The commands may
+   * belong to any service.
+   */
   default Set<String> neededCommands() {
     return Set.of();
   }

@@ -3,7 +3,7 @@ package io.rafty.vertx.service.loop;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.options.HeapShare;
 
-/** What a node allows the handlers of its services. All methods are called on the node's thread. */
+/** The limits that a node imposes on the handlers of its services. All methods are called on the node's thread. */
 public interface HandlerLimits {
 
   /** The limits of a state machine without a node. */
@@ -25,7 +25,10 @@ public interface HandlerLimits {
     return HeapShare.AMPLE_BYTES;
   }
 
-  /** How far timers, and then the commands of consumers, may each exceed the limit of the backlog. */
+  /**
+   * By how many bytes timers may exceed the limit of the backlog. The commands of consumers may exceed it by the same
+   * amount again.
+   */
   default long maxExtraBacklogBytes() {
     return HeapShare.AMPLE_BYTES;
   }
@@ -60,7 +63,7 @@ public interface HandlerLimits {
     return Long.MAX_VALUE;
   }
 
-  /** Says which voter is full, and what to do. */
+  /** Returns a message that says which voter is full, and what to do. */
   default String whyFull() {
     return "";
   }

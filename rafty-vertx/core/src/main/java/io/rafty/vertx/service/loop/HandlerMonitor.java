@@ -22,7 +22,10 @@ import org.jspecify.annotations.Nullable;
 final class HandlerMonitor implements HandlerLimits {
 
   private static final long MIN_SLOW_MILLIS = 100;
-  /** The first handlers of a process are slow because their code is being loaded. */
+  /**
+   * For this many handlers after the start, the threshold for a warning is higher, because their code is still being
+   * loaded.
+   */
   private static final int COLD_HANDLERS = 16;
   private static final long COLD_SLOW_MILLIS = 250;
   private static final long WARNING_INTERVAL_MILLIS = 10_000;
@@ -48,16 +51,17 @@ final class HandlerMonitor implements HandlerLimits {
   private final long heap;
   private final HeapUsage heapUsage;
   private final Env.Timer watch;
-  /** Null unless a handler runs. The watchdog reads these two. */
+  /** The name of the running handler, or null. The watchdog reads this field and {@link #runningSince}. */
   private final AtomicReference<@Nullable String> running = new AtomicReference<>();
   private final AtomicLong runningSince = new AtomicLong();
   /**
-   * The total pause time of the garbage collector at some moment before the running handler began. Reading it for each
-   * handler would be too slow, so the watchdog updates it, and it may excuse a handler for an earlier pause. It is also
-   * updated after each slow handler, so a handler that is slow repeatedly is always reported.
+   * The total pause time of the garbage collector at some moment before the running handler began. Reading the pause
+   * time for each handler would be too slow, so the watchdog updates this value. An earlier pause may therefore excuse
+   * a slow handler. The value is also updated after each slow handler, so a handler that is slow repeatedly is always
+   * reported.
    */
   private final AtomicLong pausedBefore = new AtomicLong();
-  /** Used only by the watchdog. */
+  /** The start time of the last handler that the watchdog has reported. Only the watchdog uses this field. */
   private long reportedSince = Long.MIN_VALUE;
   private final Map<String, Long> warnedAt = new HashMap<>();
   private final Map<String, Long> lateSince = new HashMap<>();
@@ -143,7 +147,10 @@ final class HandlerMonitor implements HandlerLimits {
     }
   }
 
-  /** Ends the running work. Returns true if it was slow apart from garbage collections, and was not reported lately. */
+  /**
+   * Marks the running handler or upkeep as ended. Returns true if it was slow even without the pauses of the garbage
+   * collector, and has not been reported recently.
+   */
   private boolean endsWithWarning(String name, long millis) {
     long allowed = ++handlers <= COLD_HANDLERS ? Math.max(COLD_SLOW_MILLIS, slowMillis) : slowMillis;
     boolean isSlow = millis > allowed && millis - takePausedMillis() > allowed;
@@ -164,7 +171,10 @@ final class HandlerMonitor implements HandlerLimits {
     return paused - pausedBefore.getAndSet(paused);
   }
 
-  /** Called by the watchdog. A loop that never uses the state cannot be stopped, and logs nothing else. */
+  /**
+   * Logs a handler that is still running. The watchdog calls this method, because a loop that never uses the state
+   * cannot be stopped, and would otherwise leave no trace in the log.
+   */
   private void reportIfStuck() {
     // the order matters: a pause after these readings must neither become the baseline nor count as running time
     long now = context.now();

@@ -12,11 +12,11 @@ import java.util.function.BooleanSupplier;
 /** Builds the indexes of a service in slices, keeps them up to date, and reports on them. */
 final class IndexMaintainer {
 
-  /** A step of the build or of the upkeep counts as so many items of bulk work. */
+  /** One step of the build or of the upkeep counts as this many items of {@link BulkWork}. */
   private static final int ITEMS_PER_STEP = 64;
   /**
-   * A build waits for a replay of more entries than this, because it would index many records twice. A shorter rest
-   * costs little, and may be the uncommitted end of the log.
+   * A build waits while more than this many entries remain to be replayed, because it would index many records twice.
+   * Fewer entries cost little, and may be the uncommitted end of the log.
    */
   private static final int MAX_ENTRIES_BEFORE_BUILD = 8192;
   /** A build no longer waits if no entry was applied for this long, for example because there is no leader. */
@@ -51,7 +51,7 @@ final class IndexMaintainer {
     this.machine = machine;
   }
 
-  /** Called after entries were applied, and at each tick. */
+  /** Continues the build and the upkeep of the indexes. Called after entries were applied, and at each tick. */
   void look() {
     if (core.appliedState().failedAt() > 0) {
       return;
@@ -76,7 +76,8 @@ final class IndexMaintainer {
         .ifPresent(problem -> context.lines().trouble(String.valueOf(problem.getMessage()), problem));
     }
     if (status.behind() && !work.isWaiting()) {
-      // the upkeep continues in the next pass. It may have done work that mayBuild has not reported
+      // use up this pass's budget, so that the upkeep continues in the next pass. The upkeep may have done work that
+      // mayBuild has not counted
       work.spend(0, BulkWork.BYTES_PER_PASS);
     }
     if (status.behind() || (!status.building().isEmpty() && !stuck && !waits)) {
@@ -99,7 +100,10 @@ final class IndexMaintainer {
     return replayEnd != 0;
   }
 
-  /** Called before each step. A service whose indexes are up to date does not even read the clock. */
+  /**
+   * Returns true if there is time for another step. It is called only before a step, so a service whose indexes are up
+   * to date never reads the clock.
+   */
   private boolean mayBuild() {
     if (!mayBegin) {
       return false;

@@ -12,12 +12,12 @@ import java.util.Optional;
 public record PendingBackgroundWork(List<ConsumerState> consumers, Optional<MigrationState> migration,
                                               boolean needsEntry) {
 
-  /** A service without consumers and migrations. */
+  /** The value for a service that has no consumers and no migrations. */
   public static final PendingBackgroundWork NONE =
     new PendingBackgroundWork(List.of(), Optional.empty(), false);
   /** A command without a handler. */
   public static final String NO_COMMAND = "{}";
-  /** The time limit for one call of a consumer, unless its service sets another. */
+  /** The time limit for one call of a consumer, unless its service sets another limit. */
   public static final long DEFAULT_CALL_MILLIS = 60_000;
 
   /** How much memory the unhandled events of a consumer take. */
@@ -51,10 +51,10 @@ public record PendingBackgroundWork(List<ConsumerState> consumers, Optional<Migr
   /**
    * The details of a migration that is a backfill.
    *
-   * @param pause why it cannot go on now, although it has not failed
-   * @param needsNewVersion true if its failure is that it cannot begin, and not that of a step
+   * @param pause why the backfill cannot continue now, although it has not failed
+   * @param needsNewVersion true if the backfill cannot begin without a new version, as opposed to having a failed step
    * @param lockingVersion the version of the first later migration, whose locks last through the backfill; 0 if there
-   *     is none
+   *   is none
    */
   public record BackfillState(Optional<String> pause, boolean needsNewVersion, int lockingVersion) {
   }

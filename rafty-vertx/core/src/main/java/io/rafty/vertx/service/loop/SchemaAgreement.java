@@ -24,9 +24,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Decides from the reports of the members whether a leader records the schemas of its code. It does so when all members
- * have the same schema. If its code can write what the recorded code cannot read, it must not serve before that. It
- * then hands leadership to a healthy voter with the recorded code or, if there is none, records its schema anyway.
+ * Decides from the reports of the members whether a leader records the schemas of its code. The leader records them
+ * when all members have the same schema. If the leader's code can write data that the recorded code cannot read, the
+ * leader must not serve until its schema is recorded. In that case, it hands leadership to a healthy voter that has the
+ * recorded code. If there is no such voter, it records its schema anyway.
  */
 final class SchemaAgreement {
 
@@ -41,7 +42,10 @@ final class SchemaAgreement {
   private long term;
   private int postponements;
   private long advisedTerm;
-  /** The term of the last entry in which this leader has recorded a schema, and the index before that entry. */
+  /**
+   * The term of the last entry in which this leader has recorded a schema. The next field has the index of the entry
+   * before it.
+   */
   private long recordedTerm;
   private long recordedAfter;
 
@@ -57,7 +61,7 @@ final class SchemaAgreement {
     return Objects.requireNonNull(machines.get(name)).schemaStatus();
   }
 
-  /** One text for the schemas of this server's code; empty without {@code Service.create}. */
+  /** The ids of the schemas of this server's code, joined into one string; empty without {@code Service.create}. */
   String ownIds() {
     return names.stream().map(name -> own(name).id()).collect(Collectors.joining(" "));
   }
@@ -133,7 +137,10 @@ final class SchemaAgreement {
     return true;
   }
 
-  /** Such a voter would pass the leadership on to a voter that has its indexes, so it is asked last. */
+  /**
+   * True if the voter is still building indexes. Such a voter is asked to take over last, because it would pass the
+   * leadership on to a voter whose indexes are ready.
+   */
   private static boolean isBuildingIndexes(Response voter) {
     return voter.report().flatMap(MemberReport::conditions).orElse(List.of()).stream()
       .anyMatch(each -> HealthConditionKind.INDEX_BUILDING.is(each.condition()));
@@ -148,7 +155,7 @@ final class SchemaAgreement {
       || (own(name).unversioned().isPresent() && hasOwnSchema(report, name)));
   }
 
-  /** The schemas to record, by name. */
+  /** Returns the schemas to record, by the name of their state machine. */
   private JsonObject toRecord(List<Response> responses, boolean ignoresSilent) {
     JsonObject schemas = new JsonObject();
     for (String name : names) {
@@ -163,7 +170,8 @@ final class SchemaAgreement {
 
   /**
    * True if the members with that version of a service do not have the same types. The recorded schema lacks what is
-   * new in the version, so nothing would stop one of them from misreading it once the version is reached.
+   * new in the version, so nothing would stop one of these members from misreading the new data once the version is
+   * reached.
    */
   private boolean disputes(String name, int version, List<Response> responses) {
     if (!names.contains(name) || own(name).recordedId().isEmpty()) {
@@ -186,7 +194,7 @@ final class SchemaAgreement {
     return schemaIn(report, name).id().equals(Optional.of(own(name).id()));
   }
 
-  /** The result has no id for a release without schemas. */
+  /** Returns the schema of a service in a report. The schema has no id if the member's release has no schemas. */
   private static Schema schemaIn(MemberReport report, String name) {
     return report.features().services().schemas().map(all -> all.get(name)).orElse(new Schema(Optional.empty(), false));
   }

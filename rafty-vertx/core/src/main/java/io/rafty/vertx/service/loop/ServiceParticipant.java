@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 
-/** Everything that the services of a node do besides their commands and queries, as one participant of its loop. */
+/** Runs all work of a node's services other than commands and queries, as one participant of the node's loop. */
 final class ServiceParticipant implements StateMachineParticipant {
 
   private final EventQuota events;
@@ -79,7 +79,10 @@ final class ServiceParticipant implements StateMachineParticipant {
     return storedData.mayFindSchema() || schemaRecovery.expectsSchema();
   }
 
-  /** True if a snapshot would prevent the rollback of this server. If that will last, requests for it are refused. */
+  /**
+   * True if a snapshot would prevent the rollback of this server. If that situation is going to last, this method also
+   * refuses the waiting requests for a snapshot.
+   */
   @Override
   public boolean objectsToSnapshots() {
     Optional<String> objection = storedData.objectionToSnapshots();
@@ -90,7 +93,7 @@ final class ServiceParticipant implements StateMachineParticipant {
     return objection.isPresent();
   }
 
-  /** The digest of a state depends on the types that it is written with. */
+  /** Returns the ids of the schemas, because the digest of a state depends on the types that it is written with. */
   @Override
   public String digestFormat() {
     return schemas.ownIds();
@@ -118,7 +121,10 @@ final class ServiceParticipant implements StateMachineParticipant {
     return schemaRecovery.answer(question);
   }
 
-  /** Tells the protocol how well the services could serve if this server led. Each changed condition causes a turn. */
+  /**
+   * Tells the protocol how well the services could serve if this server led. This stays up to date, because each change
+   * of a condition causes a turn.
+   */
   @Override
   public void turn(Ready ready) {
     appliedState.machineFitness(conditions.has(HealthConditionKind.SCHEMA_CHANGED) ? LeaderFitness.HANDS_OVER

@@ -13,7 +13,10 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 
-/** Reports where the code of this server's services does not match their stored data, but can still serve requests. */
+/**
+ * Reports mismatches between the code of this server's services and their stored data that do not stop the server from
+ * serving requests.
+ */
 final class StoredDataMonitor {
 
   private final NodeContext context;
@@ -24,7 +27,7 @@ final class StoredDataMonitor {
   private final long recoveredIndex;
   private final BulkWork searching;
 
-  /** The status of each service that the conditions reflect. */
+  /** For each service, the schema status that was last reported as a condition. */
   private final Map<String, SchemaStatus> reported = new HashMap<>();
   private boolean replayed;
 
@@ -43,7 +46,7 @@ final class StoredDataMonitor {
     return Objects.requireNonNull(machines.get(name)).schemaStatus();
   }
 
-  /** True once the log that this server has found at its start is applied. Until then, its data is outdated. */
+  /** True once this server has applied the log that it found when it started. Until then, its data is outdated. */
   private boolean hasReplayed() {
     replayed |= core.lastApplied() >= Math.min(recoveredIndex, core.lastIndex());
     return replayed;
@@ -58,7 +61,7 @@ final class StoredDataMonitor {
       && names.stream().anyMatch(name -> own(name).recordedId().isEmpty());
   }
 
-  /** The difference because of which a snapshot of this server would prevent its rollback, if there is one. */
+  /** Returns the schema difference, if any, that would make a snapshot prevent the rollback of this server. */
   Optional<String> objectionToSnapshots() {
     for (int i = 0; i < names.size(); i++) {
       SchemaStatus status = own(names.get(i));
@@ -69,13 +72,16 @@ final class StoredDataMonitor {
     return Optional.empty();
   }
 
-  /** True if the recorded schema will stay as it is for now: this server neither replays its log nor records one. */
+  /** True if the recorded schema will not change soon: this server has replayed its log, and is not the leader. */
   boolean isSettled() {
     return hasReplayed() && !core.isLeader();
   }
 
-  /** Called after entries were applied, so that a scripted deployment sees a condition as soon as it has caught up. */
-  @SuppressWarnings("ReferenceEquality") // a change creates a new status
+  /**
+   * Updates the conditions after entries were applied, so that a deployment script sees a condition as soon as the
+   * server has caught up.
+   */
+  @SuppressWarnings("ReferenceEquality") // each change creates a new status object
   void applied() {
     for (int i = 0; i < names.size() && hasReplayed(); i++) {
       SchemaStatus status = own(names.get(i));
@@ -131,7 +137,7 @@ final class StoredDataMonitor {
     return hasTime;
   }
 
-  /** Returns true if the condition has changed. */
+  /** Sets a condition, and returns true if it has changed. */
   private boolean report(HealthConditionKind kind, String name, String detail) {
     boolean changed = !conditions.detail(kind, name).equals(detail);
     if (changed) {

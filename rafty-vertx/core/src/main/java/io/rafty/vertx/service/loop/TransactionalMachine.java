@@ -13,11 +13,12 @@ import java.util.function.Supplier;
 
 /**
  * The state machine of {@code Service.create}, as the {@link ServiceParticipant} uses it. It is an interface because
- * the test kit puts a proxy between the two. All methods are called on the node's thread, and not during a batch.
+ * the test kit puts a proxy between the participant and the state machine. All methods are called on the node's thread,
+ * and not during a batch.
  */
 public interface TransactionalMachine extends LeaderExecutedStateMachine, MeasuredStateMachine, ServiceMachine {
 
-  /** Those of a node, by name. */
+  /** Returns those state machines of a node that implement this interface, by name. */
   static SortedMap<String, TransactionalMachine> among(Machines machines) {
     SortedMap<String, TransactionalMachine> all = new TreeMap<>();
     machines.transactional().forEach((name, machine) -> {
@@ -35,8 +36,9 @@ public interface TransactionalMachine extends LeaderExecutedStateMachine, Measur
   List<String> warnings();
 
   /**
-   * Makes transactions warn about a mutable value that a handler changes without putting it back, and about a backfill
-   * that would change an entry which it has visited, or which a handler has written. These checks are slow.
+   * Turns on slow checks that warn about two mistakes. The first is a handler that changes a mutable value without
+   * putting it back. The second is a backfill that would change an entry which it has already visited, or which a
+   * handler has written.
    */
   void detectLikelyMistakes();
 
@@ -64,7 +66,7 @@ public interface TransactionalMachine extends LeaderExecutedStateMachine, Measur
   /** The id of the cluster that has emitted an event. It is not the current id if the event was in a backup. */
   String clusterOfEvent(long number);
 
-  /** The state of its consumers and migrations. */
+  /** Returns the state of the service's consumers and migrations. */
   PendingBackgroundWork backgroundWork(long clusterMillis);
 
   /**
@@ -74,7 +76,7 @@ public interface TransactionalMachine extends LeaderExecutedStateMachine, Measur
   Future<?> consume(String consumer, long number, String idempotencyKey);
 
   /**
-   * Gives up the calls of that consumer that have not returned their Futures yet. Their threads are interrupted, and a
+   * Abandons the calls of that consumer that have not returned their Futures yet. Their threads are interrupted, and a
    * call that still waits for a thread is never made.
    */
   void interruptConsumer(String consumer);

@@ -24,7 +24,7 @@ final class BTreeMap extends BTreeView {
   /** The heap of a leaf without its slots. */
   static final long LEAF_BYTES = ObjectSizes.object(3, 4) + ObjectSizes.array(0);
 
-  /** A smaller tree has no ranks, because most nested collections are tiny and must take little heap. */
+  /** A tree with fewer entries has no ranks, because most nested collections are tiny and must take little heap. */
   private static final int MIN_SIZE_FOR_RANKS = 8;
 
   private record Slot(BTreeNode leaf, int index) {
@@ -74,7 +74,7 @@ final class BTreeMap extends BTreeView {
     return size == 0;
   }
 
-  // By key
+  // Access by key
 
   @Override
   public @Nullable Object getOrDefault(Object key, @Nullable Object otherwise) {
@@ -124,7 +124,10 @@ final class BTreeMap extends BTreeView {
     return slot < 0 ? slot - before : slot + before;
   }
 
-  /** A key of another class is compared itself, so that it fails as it does in a {@code TreeMap}. */
+  /**
+   * True if the key can be compared by its rank. A key of another class is compared directly, so that the comparison
+   * fails as it does in a {@code TreeMap}.
+   */
   private boolean isComparableByRank(Object key) {
     return root.hasRanks() && key.getClass() == root.key(0).getClass();
   }
@@ -157,7 +160,10 @@ final class BTreeMap extends BTreeView {
     return -low - 1;
   }
 
-  /** Converts the result of a search in a branch to the last child that does not begin after the key, or the first. */
+  /**
+   * Converts the result of a search in a branch to the slot of the child to descend into. That is the last child that
+   * does not begin after the key, or the first child if all children begin after the key.
+   */
   private static int childSlot(int found) {
     return found >= 0 ? found : Math.max(0, -found - 2);
   }
@@ -167,7 +173,7 @@ final class BTreeMap extends BTreeView {
     return order == null ? ((Comparable<Object>) one).compareTo(other) : order.compare(one, other);
   }
 
-  // By position
+  // Access by position
 
   private Slot slotAt(int position) {
     BTreeNode node = root;
@@ -187,7 +193,7 @@ final class BTreeMap extends BTreeView {
     return new SimpleImmutableEntry<>(slot.leaf.key(slot.index), slot.leaf.value(slot.index));
   }
 
-  /** Returns the previous value. Iterators stay valid. */
+  /** Replaces the value at a position, and returns the previous value. Iterators stay valid. */
   @Nullable Object replaceAt(int position, @Nullable Object value) {
     Slot slot = slotAt(position);
     Object old = slot.leaf.value(slot.index);

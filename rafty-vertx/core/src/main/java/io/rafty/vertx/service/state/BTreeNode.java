@@ -9,19 +9,24 @@ import org.jspecify.annotations.Nullable;
  * below that child, and the number of entries below it. So a branch never keeps a key that has been removed.
  *
  * <p>Entries are inserted and removed by their position, so no change compares keys. A handler can overflow the stack
- * or the heap at any call or allocation. Each change therefore does those first, and then only assigns variables, so
- * the tree is valid wherever it is interrupted.
+ * or the heap at any call or allocation. Each change therefore makes its calls and allocations first, and then only
+ * assigns variables, so the tree is valid wherever it is interrupted.
  */
 final class BTreeNode {
 
-  /** A larger node makes the tree flatter, but each insertion moves half of a leaf. */
+  /**
+   * The maximum number of slots in a node. A larger node makes the tree flatter, but each insertion moves half of a
+   * leaf.
+   */
   static final int MAX_SIZE = 64;
   /** The root of all empty trees. It is never changed. */
   static final BTreeNode EMPTY = new BTreeNode(0, false, false);
 
   /** A removal from a node of at most this size tries to merge the node with a neighbor. */
   private static final int SMALL_SIZE = MAX_SIZE / 4;
-  /** A merged node keeps some room, so that the next insertions do not split it again. */
+  /**
+   * The maximum size of a merged node. It leaves some room, so that the next insertions do not split the node again.
+   */
   private static final int MAX_MERGED_SIZE = MAX_SIZE * 3 / 4;
 
   /** The key of each slot, followed by its value or child. */
@@ -114,7 +119,7 @@ final class BTreeNode {
     return slot;
   }
 
-  /** Only for a leaf that is the root. */
+  /** Computes the ranks of the keys. This node must be a leaf and the root. */
   void addRanks() {
     long[] computed = new long[capacity()];
     for (int slot = 0; slot < size; slot++) {
@@ -123,7 +128,7 @@ final class BTreeNode {
     ranks = computed;
   }
 
-  /** Only for a leaf that is the root. */
+  /** Removes the ranks. This node must be a leaf and the root. */
   void dropRanks() {
     ranks = null;
   }
@@ -158,7 +163,10 @@ final class BTreeNode {
     }
   }
 
-  /** Splits a full child in the middle, or at its end if keys are appended, so that ascending keys fill their nodes. */
+  /**
+   * Splits a full child in the middle. If keys are being appended, the child is split at its end instead, so that
+   * ascending keys fill their nodes.
+   */
   @SuppressWarnings("NullAway") // a branch has counts
   private void split(int slot, boolean appends) {
     BTreeNode left = child(slot);
@@ -201,7 +209,9 @@ final class BTreeNode {
     }
   }
 
-  /** Merges two children, and returns false if there are no such children or they are too large. */
+  /**
+   * Merges the child at a slot with the next child. Returns false if either child is missing, or they are too large.
+   */
   @SuppressWarnings("NullAway") // a branch has counts
   private boolean mergeWithNext(int slot) {
     if (slot < 0 || slot + 1 == size || child(slot).size + child(slot + 1).size > MAX_MERGED_SIZE) {
@@ -262,7 +272,10 @@ final class BTreeNode {
     return items.length / 2;
   }
 
-  /** The arrays grow and shrink with their content, so the heap per entry hardly depends on the history of a tree. */
+  /**
+   * Returns the capacity for a number of slots. The arrays grow and shrink with their content, so the heap per entry
+   * hardly depends on the history of a tree.
+   */
   private static int capacityFor(int slots) {
     return Math.min(MAX_SIZE, slots + slots / 2);
   }

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * Implements {@link NavigableMap} for a whole {@link BTreeMap}, or for a range of it in either direction. It has no
  * fields, so that a small tree stays small.
  *
- * <p>Handlers use it only through {@link MapView}, which does not need these operations, so they are not supported:
+ * <p>Handlers use it only through {@link MapView}. The operations that {@link MapView} does not need are unsupported:
  * {@code put} on a range, {@code setValue} on an entry, polling, and the navigable sets of keys.
  */
 @SuppressWarnings("NullAway") // navigation returns null if there is no such entry
@@ -26,7 +26,7 @@ abstract class BTreeView extends AbstractMap<Object, @Nullable Object>
   record Bound(Object key, boolean inclusive) {
   }
 
-  /** The ends of a range in the order of the tree, each of which is null if the range is open at that end. */
+  /** The ends of a range, in the order of the tree. An end is null if the range is open there. */
   record Bounds(@Nullable Bound low, @Nullable Bound high, boolean descending) {
     static final Bounds NONE = new Bounds(null, null, false);
   }
@@ -67,7 +67,7 @@ abstract class BTreeView extends AbstractMap<Object, @Nullable Object>
     return high != null && tree().compare(key, high.key) > (high.inclusive || closed ? 0 : -1);
   }
 
-  /** The number of smaller keys in the whole tree, plus an equal key if {@code withEqual}. */
+  /** Counts the keys of the whole tree that are smaller than the key, and also an equal key if {@code withEqual}. */
   private int countUpTo(Object key, boolean withEqual) {
     int position = tree().positionOf(key);
     return position < 0 ? -position - 1 : position + (withEqual ? 1 : 0);

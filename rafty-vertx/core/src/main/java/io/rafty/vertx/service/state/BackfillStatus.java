@@ -3,7 +3,7 @@ package io.rafty.vertx.service.state;
 import java.util.Map;
 import java.util.function.IntPredicate;
 
-/** Tells a handler or query, which has only the collections of a state, whether a backfill has ended in that state. */
+/** Lets a handler or query find out from a map of the state whether a backfill has ended in that state. */
 public final class BackfillStatus {
 
   private IntPredicate hasEnded = version -> false;

@@ -15,11 +15,11 @@ import org.jspecify.annotations.Nullable;
 public final class ChangedContent {
 
   private static final TypeSerializer.Rules RULES = TypeSerializer.Rules.LENIENT;
-  /** Two collections with the same elements count as the same, whatever their ids. */
+  /** Writes collections without their ids, so that two collections with the same elements count as the same. */
   private static final NestedCollectionWriter WITHOUT_IDS =
     (out, serializer, value, rules) -> serializer.writeContent(out, StoredCollection.NO_ID, value, rules);
 
-  /** One entry of a map or set or, if the key is null, a whole collection. */
+  /** A place in the state: one entry of a map or set, or a whole collection if the key is null. */
   private record Place(StoredCollection collection, @Nullable Object key) {
   }
 

@@ -21,7 +21,9 @@ public final class CollectionAccessBlocker {
   private record Outermost(String path, int since, StoredCollection collection) {
   }
 
-  /** A handler may catch this exception, so {@link #guard} also checks a flag afterwards. */
+  /**
+   * Aborts a handler that uses a blocked collection. The handler may catch it, so {@link #guard} also checks a flag.
+   */
   private static final class LockedException extends RuntimeException {
 
     private LockedException() {
@@ -86,10 +88,11 @@ public final class CollectionAccessBlocker {
   }
 
   /**
-   * Runs a handler. If that uses a locked collection, or reads an unfilled collection, this throws a rejection instead.
+   * Runs a handler. If the handler uses a locked collection, or reads an unfilled collection, this method throws a
+   * rejection instead.
    *
    * @param rejection creates the exception; its argument is true for a locked collection, and false for an unfilled
-   *     collection
+   *   collection
    */
   public <T> T guard(Set<String> locked, Set<String> unfilled, Supplier<T> handler,
                      Function<Boolean, ? extends RuntimeException> rejection) {

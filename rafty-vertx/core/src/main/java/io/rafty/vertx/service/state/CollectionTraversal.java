@@ -31,15 +31,15 @@ public final class CollectionTraversal {
   /**
    * The elements of a view.
    *
-   * @param collection null if the view shows only a part of it, or another order
-   * @param elementAt  takes a key, or the index in a sequence
+   * @param collection the collection behind the view; null if the view shows only a part of it, or reorders it
+   * @param elementAt returns the element for a key, or for an index in a sequence
    */
   record Source(@Nullable StoredCollection collection, Function<Object, @Nullable Object> elementAt) {
   }
 
   private final StateStore store;
   private final Source source;
-  /** Null for a list that is not stored, such as the copy that a constructor has made. */
+  /** The stored collection; null for a list that is not stored, such as a copy that a constructor has made. */
   private final @Nullable StoredCollection collection;
   private final Collection<?> elements;
   /** The key or index of the last element that was visited. */
@@ -151,10 +151,10 @@ public final class CollectionTraversal {
   }
 
   /**
-   * Continues a backfill after one key, up to and including another key. Neither key needs to exist any more. The keys
-   * may have gained a field meanwhile, which does not change their order. A backfill has a recorded schema, and that
-   * rejects code with any other change to the fields of a key. A changed {@code compareTo} is noticed only if it swaps
-   * these two keys, which would end the backfill at once.
+   * Continues a backfill after the key {@code after}, up to and including the key {@code last}. Neither key needs to
+   * exist any more. The keys may have gained a field meanwhile, which does not change their order. A backfill has a
+   * recorded schema, and the schema check rejects code with any other change to the fields of a key. A changed
+   * {@code compareTo} is noticed only if it swaps these two keys, which would end the backfill at once.
    */
   public void resumeBackfill(String after, String last) {
     position = decodeKey(after);
@@ -165,7 +165,7 @@ public final class CollectionTraversal {
     }
   }
 
-  /** Ends a backfill at a key, which is JSON. */
+  /** Makes a backfill end at this key, which is given as JSON. */
   public void endAt(String last) {
     lastKey = decodeKey(last);
   }
@@ -220,7 +220,7 @@ public final class CollectionTraversal {
     return key != null && !map().isSameSlot(key, current);
   }
 
-  /** The key of the entry of this map that contains a collection, at any depth; null if there is none. */
+  /** Returns the key of this map's entry that contains the nested collection at any depth, or null if no entry does. */
   private @Nullable Object keyOfOwner(StoredCollection nested) {
     for (StoredCollection each = nested; each.owner != null; each = each.owner) {
       if (each.owner == collection) {

@@ -30,7 +30,9 @@ final class IndexContent {
    */
   private static final long SUSPENSION_MINUTES = 10;
 
-  /** The statement limit has stopped the function for the entry {@code primary}, at the time {@code at}. */
+  /**
+   * Records that the statement limit has stopped the function for the entry {@code primary}, at the time {@code at}.
+   */
   private record Stop(Object primary, StatementLimitError error, long at) {
   }
 
@@ -46,13 +48,13 @@ final class IndexContent {
   private final Predicate<Object> isWritten;
   private final NavigableSet<Object> marked;
   /**
-   * The entries for which the index function has failed. Failures outside a command share the exception of the first
-   * entry.
+   * The entries for which the index function has failed. A failure outside a command reuses the exception of the first
+   * failed entry.
    */
   private final NavigableMap<Object, Throwable> failed;
   /** The last entry that the build has visited. */
   private @Nullable Object builtUpTo;
-  /** Null unless the updates of the index are suspended. */
+  /** The stop that has suspended the updates of the index; null unless they are suspended. */
   private @Nullable Stop stop;
   private boolean built;
   private long keysIndexed;
@@ -110,7 +112,7 @@ final class IndexContent {
     return stop != null;
   }
 
-  /** Returns a content that must be built again, and that is suspended like this content. */
+  /** Returns an empty copy that must be built again. The copy is suspended if this index is suspended. */
   IndexContent emptied() {
     IndexContent empty = new IndexContent(definition, keys, readFields, isWritten, map);
     empty.stop = stop;
@@ -133,7 +135,7 @@ final class IndexContent {
     }
   }
 
-  /** Indexes marked entries until it has indexed {@code maxKeys} more keys, which are counted as in a build. */
+  /** Indexes marked entries until {@code maxKeys} more keys are indexed. An entry without keys counts as one key. */
   void catchUp(int maxKeys) {
     for (long end = keysIndexed + maxKeys; keysIndexed < end && !marked.isEmpty(); ) {
       index(marked.first());
@@ -169,7 +171,7 @@ final class IndexContent {
       next = value == null ? next : callFunction(value);
       failed.remove(primary);
     } catch (StatementLimitError stopped) {
-      // otherwise the running handler has caused the stop, and fails
+      // suspend the index only for a stored entry. In any other case the running handler is at fault, and fails
       if (limit().isInUpkeep() && !isWritten.test(primary)) {
         stop = new Stop(primary, stopped, limit().now());
       }

@@ -22,7 +22,7 @@ final class IndexKeys implements Comparator<Object> {
     this.serializers = serializers;
   }
 
-  /** Throws an {@link UnstorableException} if that cannot be a key of this index. */
+  /** Returns the type of a key. Throws an {@link UnstorableException} if the object cannot be a key of this index. */
   private KeyType typeOf(Object key) {
     Class<?> type = key instanceof Enum<?> constant ? constant.getDeclaringClass() : key.getClass();
     KeyType first = known;
@@ -50,7 +50,7 @@ final class IndexKeys implements Comparator<Object> {
     throw new UnstorableException(advice);
   }
 
-  /** A copy if the key could change, and otherwise the key itself. */
+  /** Returns a copy of the key if it is mutable, and otherwise the key itself. */
   Object isolated(Object key) {
     return typeOf(key).serializer.isolate(key);
   }
@@ -59,7 +59,7 @@ final class IndexKeys implements Comparator<Object> {
     return ValueSizes.of(typeOf(key).serializer, key, (type, container) -> 0);
   }
 
-  /** The comparator for a tree of these keys, or null for their natural order. A key must have appeared. */
+  /** The comparator for a tree of these keys, or null for their natural order. The index must have seen a key. */
   @Nullable Comparator<Object> treeOrder() {
     return Objects.requireNonNull(known).order.comparator();
   }

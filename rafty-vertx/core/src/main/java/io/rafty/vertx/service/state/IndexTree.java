@@ -24,17 +24,20 @@ final class IndexTree {
   private static final long BUCKET = BTreeMap.EMPTY_BYTES + BTreeMap.LEAF_BYTES;
 
   /** The index keys of an entry that has more than one key. */
-  @SuppressWarnings("ArrayRecordComponent") // it is never compared
+  @SuppressWarnings("ArrayRecordComponent") // the record is never compared
   private record Several(Object[] keys) {
   }
 
   private final IndexKeys keys;
   private final KeyOrder primaryOrder;
-  /** Each value is a primary key or, if several entries have the index key, a bucket: a tree of their primary keys. */
+  /**
+   * Maps each index key to a primary key. If several entries share the index key, the value is a bucket instead, which
+   * is a tree of their primary keys.
+   */
   private BTreeMap entriesByKey;
-  /** Each value is an index key or {@link Several}. */
+  /** Maps each primary key to its index key, or to {@link Several} if the entry has more than one index key. */
   private final BTreeMap keysByEntry;
-  /** Null unless the index is unique. */
+  /** The index keys that several entries share; null unless the index is unique. */
   private final @Nullable NavigableSet<Object> duplicates;
   private long bytes;
 

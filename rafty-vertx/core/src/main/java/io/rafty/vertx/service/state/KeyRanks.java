@@ -23,7 +23,7 @@ final class KeyRanks {
     return key instanceof Long || key instanceof Integer;
   }
 
-  /** Throws a {@link ClassCastException} unless the key is supported. */
+  /** Returns the rank of a key. Throws a {@link ClassCastException} if the key's class is not supported. */
   static long of(Object key) {
     if (key instanceof Long number) {
       return number;

@@ -55,13 +55,14 @@ final class StateCollectionSerializer implements TypeSerializer {
   private final TypeSerializer element;
   /** The serializer of the same type in the format of {@code Service.of}. */
   private final TypeSerializer plain;
-  /** Null unless it is a map or a set. */
+  /** The order of the keys; null unless the collection is a map or a set. */
   private final @Nullable KeyOrder order;
-  /** True if declared in a Kotlin class. Kotlin's default maps and sets keep insertion order. */
+  /** True if the field is declared in a Kotlin class. Kotlin's default maps and sets keep insertion order. */
   private final boolean ofKotlin;
   private final boolean warnsOfTies;
   /**
-   * Whether its keys or elements contain a mutable value; null until the first use, when all serializers are complete.
+   * Whether the keys or elements contain a mutable value. It is computed at the first use, because the serializers are
+   * not complete before then.
    */
   private @Nullable Boolean copiesValues;
   /**
@@ -257,7 +258,7 @@ final class StateCollectionSerializer implements TypeSerializer {
     plain.write(out, kind == Kind.CELL ? ((Supplier<?>) value).get() : value, rules);
   }
 
-  /** Writes all content of any object of this type at once. */
+  /** Writes the id and all elements of a collection at once. The value may be any object of this type. */
   void writeContent(JsonGenerator out, long id, Object value, Rules rules) throws IOException {
     out.writeStartArray();
     out.writeNumber(id);
@@ -378,9 +379,10 @@ final class StateCollectionSerializer implements TypeSerializer {
   }
 
   /**
-   * Passes each stored collection in an element of this collection, unless another stored collection contains it.
+   * Calls the action for each outermost stored collection within an element of this collection.
    *
-   * @param decoded true if the library has created the element: only a constructor can have added other collections
+   * @param decoded true if the library has created the element, so that any collection which is not stored must come
+   *   from a constructor
    */
   void forEachNested(Object value, boolean decoded, Consumer<StoredCollection> action) {
     element.forEachContainer(value, (serializer, container) -> {

@@ -21,12 +21,15 @@ import org.jspecify.annotations.Nullable;
  */
 final class StateSize {
 
-  /** An entry of a map of the JDK, which is also about the size of an undo record. */
+  /** The heap of an entry in a JDK map, which is also about the size of an undo record. */
   private static final long JDK_ENTRY = ObjectSizes.object(5, 1);
   /** The heap per element of a list. The ring buffer grows by half, so it has a quarter of spare slots on average. */
   private static final long SLOT = ObjectSizes.REFERENCE * 5L / 4;
   private static final long ID = ObjectSizes.REFERENCE + 2L;
-  /** An empty map has no leaf, and any other map has at least one, so half a leaf keeps the error small for both. */
+  /**
+   * The heap of a map without its entries. An empty map has no leaf, and any other map has at least one leaf, so
+   * counting half a leaf keeps the error small in both cases.
+   */
   private static final long MAP = ID + ObjectSizes.object(5, 32) + ObjectSizes.object(4, 0) + BTreeMap.EMPTY_BYTES
     + BTreeMap.LEAF_BYTES / 2;
   private static final long SET = MAP + ObjectSizes.object(1, 1);
@@ -206,8 +209,8 @@ final class StateSize {
   /**
    * Whether the writes of an uncommitted entry make the state larger.
    *
-   * @param otherBytes what the entry adds outside the collections
-   * @param exactly false if a replacement of about the same size is no growth
+   * @param otherBytes the bytes that the entry adds outside the collections
+   * @param exactly false if a replacement of about the same size does not count as growth
    */
   boolean grows(List<CollectionChange> writes, long otherBytes, boolean exactly) {
     long bytes = otherBytes;

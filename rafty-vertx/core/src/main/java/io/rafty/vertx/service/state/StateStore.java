@@ -65,7 +65,7 @@ public final class StateStore {
   private StoredSequence root;
   private long nextId = ROOT_ID + 1;
   private NestedCollectionWriter writer = NestedCollectionWriter.PLAIN;
-  /** Null unless a handler runs. */
+  /** The thread of the running handler; null if no handler is running. */
   private @Nullable Thread handlerThread;
   /**
    * The latest mark. Only the writes after it may be merged, because a migration takes further marks while its handler
@@ -120,7 +120,7 @@ public final class StateStore {
     return Objects.requireNonNull(root.get(0));
   }
 
-  /** Passes the state to a serializer, which may also meet unreadable values. */
+  /** Passes the state to a serializer, which must be able to handle unreadable values. */
   public <T> T serialize(Function<Object, T> serializer) {
     return transfer.directly(() -> serializer.apply(storedState()));
   }
@@ -129,7 +129,7 @@ public final class StateStore {
     return transfer;
   }
 
-  /** The committed values that their constructors reject. */
+  /** Returns the tracker of the committed values that are rejected by their constructors. */
   public UnreadableValues unreadable() {
     return unreadable;
   }
@@ -166,7 +166,10 @@ public final class StateStore {
     nextId = id;
   }
 
-  /** Never returns a removed collection, because each server releases it at a different time. */
+  /**
+   * Returns the collection with this id, or null. A removed collection is never returned, because each server releases
+   * it at a different time.
+   */
   private @Nullable StoredCollection find(long id) {
     StoredCollection found = ids.get(id);
     return found != null && found.isLive() ? found : null;
@@ -217,7 +220,7 @@ public final class StateStore {
     }
   }
 
-  /** Runs code of the application that must not write, even if a handler has called it. */
+  /** Runs application code with writes forbidden, even if a handler is running. */
   <T> T readOnly(Supplier<T> code) {
     if (!phase.is(Phase.HANDLING)) {
       return code.get();
@@ -289,7 +292,7 @@ public final class StateStore {
     return undoLog.mergeOverwrites(Math.min(lastMark, undoLog.mark()));
   }
 
-  /** Called before a write, which does not happen if this throws. */
+  /** Records a write before it is made. If this method throws, the write is not made. */
   void record(CollectionChange write) {
     if (phase.isCommitting()) {
       size.writing(write);
@@ -399,7 +402,7 @@ public final class StateStore {
     }
   }
 
-  /** The rules for reading the writes of an entry, whether that is committed or not. */
+  /** Returns the rules for reading the writes of an entry, whether or not the entry is committed. */
   public TypeSerializer.Rules forWrites(TypeSerializer.Rules rules) {
     phase.require(StorePhase.READING_ENTRY, "forWrites");
     return rules.with(phase.isCommitting() ? unreadable : UNCOMMITTED);
@@ -510,7 +513,10 @@ public final class StateStore {
     release(oldest, entryBytes);
   }
 
-  /** Releases what a committed entry has replaced. A larger entry releases more of the removed collections. */
+  /**
+   * Releases what a committed entry has replaced. The larger the entry is, the more of the removed collections are
+   * released.
+   */
   private void release(StateChange committed, int entryBytes) {
     undoLog.dropOldest(committed.undoRecords);
     committed.added.forEach(added -> size.added(added.collection(), added.bytes()));
@@ -526,8 +532,8 @@ public final class StateStore {
   }
 
   /**
-   * An estimate of the heap that the committed state retains. The node asks at each tick, so a broken invariant stops
-   * the node even if only a query has seen the exception.
+   * An estimate of the heap that the committed state retains. This method also throws if an invariant is broken. The
+   * node calls it at each tick, and therefore stops even if only a query has seen the original exception.
    */
   public long heapBytes() {
     phase.requireIntact();

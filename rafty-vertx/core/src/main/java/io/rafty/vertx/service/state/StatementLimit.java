@@ -5,20 +5,23 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Counts the calls that a handler or query makes on the state, and stops it if it takes too much time or memory. The
- * upkeep of indexes does not count toward a handler's time. Instead, each call of an index function has the same limit.
+ * upkeep of indexes does not count toward a handler's time. Instead, the limit applies separately to each call of an
+ * index function.
  */
 public final class StatementLimit {
 
   private static final int MIN_CALLS_PER_CHECK = 16;
   private static final int MAX_CALLS_PER_CHECK = 4096;
   /**
-   * No real handler makes more calls per millisecond. Counting calls as time stops an endless loop in a simulation,
-   * whose clock stands still.
+   * No real handler makes more than this many calls per millisecond. Counting calls as time stops an endless loop in a
+   * simulation, whose clock stands still.
    */
   private static final long MAX_CALLS_PER_MILLI = 500_000;
-  /** The memory of a handler's first writes is not measured, which spares ordinary commands that cost. */
+  /** The memory of this many first writes of a handler is not measured, so that ordinary commands avoid that cost. */
   private static final int FREE_WRITES = 64;
-  /** An index function is timed from its first check. Most calls end before that, and so never read the clock. */
+  /**
+   * Marks an index function whose timing starts at its first check. Most calls end sooner, and never read the clock.
+   */
   private static final long AT_FIRST_CHECK = Long.MIN_VALUE;
 
   /** The time and the calls of a handler, or of one call of an index function. */
@@ -50,7 +53,7 @@ public final class StatementLimit {
   private final Usage ofHandler = new Usage();
   private final Usage ofIndexFunction = new Usage();
   private Usage current = ofHandler;
-  /** Null while no handler runs. */
+  /** The clock of the running handler; null while no handler runs. */
   private @Nullable LongSupplier clock;
   private long upkeepMillis;
   private long maxMillis;
@@ -66,7 +69,7 @@ public final class StatementLimit {
     this.compaction = compaction;
   }
 
-  /** Called before a handler, which begins at {@code now} on that clock. */
+  /** Called before a handler runs. {@code now} is the current time on the clock {@code millis}. */
   public void begin(LongSupplier millis, long now, long limitMillis, long limitBytes) {
     clock = millis;
     ofHandler.begin(now);
@@ -89,7 +92,7 @@ public final class StatementLimit {
     return error;
   }
 
-  /** How much of the last handler's time was the upkeep of indexes. */
+  /** Returns how much of the last handler's time was spent on the upkeep of indexes. */
   public long upkeepMillis() {
     return upkeepMillis;
   }
@@ -137,7 +140,7 @@ public final class StatementLimit {
     }
   }
 
-  /** Counts one call of the handler. */
+  /** Counts one call that the handler makes on the state. */
   public void count() {
     if (--current.countdown < 0) {
       check(current);

@@ -33,22 +33,22 @@ abstract sealed class StoredCollection permits StoredMap, StoredSequence {
   /** A view of a collection. */
   interface View {
 
-    /** The collection; null if this view shows only a part of it, or another order. */
+    /** Returns the collection behind this view, or null if the view shows only a part of it, or reorders it. */
     @Nullable StoredCollection whole();
   }
 
   final StateCollectionSerializer serializer;
-  /** The same on all servers, and never reused. */
+  /** The id of this collection, which is the same on all servers and is never reused. */
   final long id;
-  /** The collection with the element that contains this collection; null for the root, and once it is removed. */
+  /** The collection whose element contains this collection; null for the root, and once this collection is removed. */
   @Nullable StoredCollection owner;
-  /** The key of that element if the owner is a map, and otherwise the element itself. */
+  /** The key of the containing element if the owner is a map, and otherwise that element itself. */
   @Nullable Object slot;
   /** The {@link #epoch} of the owner when this collection was attached to it. */
   int ownerEpoch;
   /** Counts how often this collection was cleared, which removes all nested collections without visiting them. */
   int epoch;
-  /** An upper bound of the levels of collections within this collection. */
+  /** An upper bound of the depth to which other collections are nested in this collection. */
   int height;
   /** The number of the last snapshot that has finished with this collection. */
   int doneInSnapshot;
@@ -117,7 +117,7 @@ abstract sealed class StoredCollection permits StoredMap, StoredSequence {
   /** Passes the slot and value of each non-null element. */
   abstract void forEachElement(BiConsumer<Object, Object> action);
 
-  /** The elements. The collection must not change any more. */
+  /** Returns an iterator over the elements. The collection must not change while the iterator is in use. */
   abstract Iterator<@Nullable Object> elements();
 
   /** The elements that a write has removed. */

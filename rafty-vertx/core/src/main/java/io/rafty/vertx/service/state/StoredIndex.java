@@ -27,8 +27,9 @@ final class StoredIndex {
    */
   private static final int MAX_KEYS_BUILT_PER_REQUEST = 32_768;
   /**
-   * When its time is up, the upkeep leaves at most this many marked entries for later. Beyond that it goes on, which
-   * slows down the applying of entries. Otherwise a follower could fall so far behind that it rejects lookups.
+   * When its time is up, the upkeep leaves at most this many marked entries for later. If more entries are marked, the
+   * upkeep continues, which slows down the applying of the log. Otherwise a follower could fall so far behind that it
+   * rejects lookups.
    */
   private static final int MAX_DEFERRED_ENTRIES = MAX_ENTRIES_PER_LOOKUP / 4;
   private static final int KEYS_PER_STEP = 128;
@@ -38,7 +39,7 @@ final class StoredIndex {
   private static final class Written {
     private final Object[] keysBefore;
     private final boolean failedBefore;
-    /** For each key that a lookup has found to be new, the number of {@link #additions} at that time. */
+    /** For each new index key that a lookup has found in this entry, the value of {@link #additions} at that time. */
     private @Nullable Map<Object, Long> addedAt;
 
     private Written(Object[] keysBefore, boolean failedBefore) {
@@ -83,12 +84,15 @@ final class StoredIndex {
     return content.tree.bytes();
   }
 
-  /** Runs no code of the application, so it also works if the state's own record is unreadable. */
+  /**
+   * True if this index is on the collection. This method runs no application code, so it also works if the state's own
+   * record is unreadable.
+   */
   boolean isOn(StoredCollection collection) {
     return content.map.serializer == collection.serializer;
   }
 
-  /** The content for the current tree of the map, which may be out of date. */
+  /** Returns the index content for the map's current tree. That content may be out of date. */
   IndexContent content() {
     StoredMap map = content.map.isLive() ? content.map : definition.mapIn(store.state());
     if (content.source == map.entries()) {
@@ -138,7 +142,10 @@ final class StoredIndex {
     return (!content.isBuilt() || content.markedEntries() > 0) && !content.isSuspended();
   }
 
-  /** Runs work outside the time of the handler. If the function is stopped for a stored entry, the handler goes on. */
+  /**
+   * Runs work that does not count toward the handler's time. If the statement limit stops the index function for a
+   * stored entry, the handler continues.
+   */
   private void upkeep(Runnable work) {
     store.statementLimit().upkeep(() -> {
       try {
@@ -161,12 +168,12 @@ final class StoredIndex {
     return (!content().isBuilt() || content.markedEntries() > MAX_ENTRIES_PER_LOOKUP) && !content.isSuspended();
   }
 
-  /** The collection {@code target} is about to change. It is a top-level map, or is within an entry of that map. */
+  /** Marks an entry before {@code target} changes. The target is a top-level map, or a collection within its entry. */
   void mark(StoredMap map, Object primary, StoredCollection target, boolean isUnwatched) {
     if (isUnwatched && content.map == map) {
       unwatched.add(primary);
     }
-    // for an entry that is not current, nobody knows yet what the function reads, so a command's write must be checked
+    // skip a write that the index function does not read. That is known only if the entry is up to date in the index
     if (target != map && !readFields.contains(target.serializer) && content.map == map && content.isCurrent(primary)) {
       return;
     }
@@ -189,12 +196,15 @@ final class StoredIndex {
     wasCurrent = definition.unique() && update(MAX_ENTRIES_PER_LOOKUP, true);
   }
 
-  /** Called after {@link #prepare}, if the {@link #growth} is needed. */
+  /** Records the size of the index. Called after {@link #prepare}, if the {@link #growth} is needed. */
   void measure() {
     bytesBefore = update(MAX_ENTRIES_PER_LOOKUP, true) ? bytes() : UNMEASURED;
   }
 
-  /** The bytes that the running command has added, complete after {@link #checkWrites}; 0 unless measured. */
+  /**
+   * The bytes that the running command has added to the index, or 0 if {@link #measure} was not called. The figure is
+   * complete after {@link #checkWrites}.
+   */
   long growth() {
     return bytesBefore == UNMEASURED ? 0 : bytes() - bytesBefore;
   }
@@ -266,8 +276,8 @@ final class StoredIndex {
     store.indexes().requireHandler(definition);
     store.statementLimit().count();
     content();
-    // later updates repeat work for the handler's own writes. They count as its time, or an endless loop of writes and
-    // lookups could run far beyond the limit
+    // only the first lookup counts as upkeep. Later updates index the handler's own writes, and count as its time.
+    // Otherwise an endless loop of writes and lookups could run far beyond the limit
     boolean isUpkeep = !hasLookedUp;
     hasLookedUp = true;
     if (!update(MAX_ENTRIES_PER_LOOKUP + (long) written.size(), isUpkeep)) {

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class StoredIndexes {
 
-  /** While an index function runs, the set to which the fields that it reads are added; otherwise null. */
+  /** The set that collects the fields which the running index function reads; null if no index function is running. */
   @Nullable Set<StateCollectionSerializer> readFields;
 
   private final StateStore store;
@@ -33,7 +33,7 @@ public final class StoredIndexes {
     this.store = store;
   }
 
-  /** Adds an index. Throws an {@link IllegalArgumentException} if its function returns no map of the state. */
+  /** Adds an index. Throws an {@link IllegalArgumentException} if the index is not on a map of the state. */
   public void add(IndexDefinition definition, Supplier<TypeSerializers> serializers) {
     all.add(new StoredIndex(store, definition, new IndexKeys(serializers)));
   }

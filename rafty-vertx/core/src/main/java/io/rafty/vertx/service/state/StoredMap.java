@@ -45,7 +45,7 @@ final class StoredMap extends StoredCollection {
     return old;
   }
 
-  /** A put that is never undone and moves no collection, and so needs neither an undo record nor the previous value. */
+  /** Puts a value permanently. The put is never undone and moves no collection, so it needs no undo record. */
   void putForGood(Object key, @Nullable Object value) {
     saveForSnapshot(key);
     serializer.store().indexes().changing(this, key, value);
@@ -99,8 +99,8 @@ final class StoredMap extends StoredCollection {
   }
 
   /**
-   * Replaces the tree after an error within a write. The tree itself is valid, but the error may have interrupted the
-   * marking of the entry in an index, and the indexes of a new tree are built again.
+   * Replaces the tree after an error within a write. The tree itself is valid, but the error may have kept the entry
+   * from being marked in an index. Replacing the tree causes its indexes to be built again.
    */
   void repair() {
     NavigableMap<Object, @Nullable Object> intact = serializer.newTree();

@@ -2,7 +2,7 @@ package io.rafty.vertx.service.state;
 
 import java.util.List;
 
-/** A handler has read a stored value that its constructor or codec rejects. */
+/** Thrown when a handler reads a stored value that the value's constructor or codec rejects. */
 public final class UnreadableValueException extends UnstorableException {
 
   private final boolean reported;
@@ -20,7 +20,10 @@ public final class UnreadableValueException extends UnstorableException {
     this.reported = reported;
   }
 
-  /** True if {@link UnreadableValues} knows the value. Otherwise only the copy for this handler has failed. */
+  /**
+   * True if the stored value itself is unreadable, so that {@link UnreadableValues} tracks it. False if only the copy
+   * for this handler could not be made.
+   */
   public boolean isReported() {
     return reported;
   }

@@ -90,7 +90,7 @@ public final class UnreadableValues implements ValueHooks {
     collection.elements().forEachRemaining(element -> count(collection, element, 1));
   }
 
-  /** Ends a committed entry with these writes, or a restore. */
+  /** Updates the counts after a committed entry with these writes, or after a restore. */
   void committed(List<CollectionChange> writes) {
     for (int i = 0; i < writes.size() && mayExist(); i++) {
       CollectionChange write = writes.get(i);
@@ -117,8 +117,8 @@ public final class UnreadableValues implements ValueHooks {
   }
 
   /**
-   * Describes an unreadable value of the state, if there is one. In that case, the state must contain no uncommitted
-   * entries.
+   * Describes an unreadable value of the state, if there is one. While such a value may exist, the caller must first
+   * undo the uncommitted entries.
    */
   public Optional<UnreadableValueException> find() {
     for (Iterator<Map.Entry<StoredCollection, Count>> all = counts.entrySet().iterator(); all.hasNext(); ) {
