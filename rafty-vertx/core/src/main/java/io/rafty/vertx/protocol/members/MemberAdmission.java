@@ -20,7 +20,7 @@ import java.util.TreeMap;
 /** Responds to join requests, and adds new servers and changed addresses to the configuration. */
 final class MemberAdmission {
 
-  /** The maximum number of waiting new servers. Any others retry. */
+  /** The maximum number of new servers that may wait to be added. Further servers must retry. */
   private static final int MAX_APPLICANTS = 256;
 
   private record Applicant(JoinRequest request, long askedAt) {
@@ -47,7 +47,7 @@ final class MemberAdmission {
     return !applicants.isEmpty();
   }
 
-  /** Called when this server is not the leader: the waiting servers must ask the leader. */
+  /** Forgets the waiting servers. Called when this server is not the leader, because they must then ask the leader. */
   void forgetApplicants() {
     applicants.clear();
   }
@@ -70,7 +70,10 @@ final class MemberAdmission {
         .orElse(!leaderId.equals(Member.NO_ID) && !leaderId.equals(server.name()));
   }
 
-  /** True if a server at another address has the leader's id, but does not lead: commands must not go to a copy. */
+  /**
+   * True if a server at another address has the leader's id, but does not lead. Such a server is a copy, and must not
+   * get commands.
+   */
   private boolean impersonatesLeader(String address, JoinResponse response, Optional<Leadership> leadership) {
     return leadership.isEmpty() && response.server().name().equals(replica.leaderId())
       && !address.equals(replica.leaderAddress())
@@ -141,7 +144,10 @@ final class MemberAdmission {
     return admitOrUpdate(request, leadership.get());
   }
 
-  /** Checks a new server's address even during another change, so that the next change can add all waiting servers. */
+  /**
+   * Remembers a new server and checks its address, even while another change is in progress. The next change can then
+   * add all waiting servers at once.
+   */
   private void remember(JoinRequest request, Leadership leadership) {
     applicants.remove(request.server().name());
     if (isAdmissible(request, leadership) && applicants.size() < MAX_APPLICANTS) {
@@ -156,7 +162,9 @@ final class MemberAdmission {
       && !inUse(request.address(), request.server().name(), leadership);
   }
 
-  /** Adds all new servers that were found at their addresses. Learners change no quorum, so one entry is enough. */
+  /**
+   * Adds all new servers whose addresses were verified. A single entry is enough, because learners change no quorum.
+   */
   void admit(Leadership leadership) {
     applicants.values().removeIf(each -> !replica.recent(each.askedAt()) || !isAdmissible(each.request(), leadership));
     Configuration next = replica.configuration();
@@ -172,8 +180,8 @@ final class MemberAdmission {
 
   /**
    * The response to a member that does not know yet that it is a member, and has never voted or stored an entry. Like
-   * all initial members, it can start from the first entry, if that entry is still the current configuration. It must
-   * not wait for a leader, because its vote may be needed to elect one.
+   * all initial members, that member can start from the first entry, if that entry is still the current configuration.
+   * It must not wait for a leader, because its vote may be needed to elect the leader.
    */
   private Standing listedStanding() {
     return replica.membership().index() == 1 ? Standing.FOUNDED : Standing.ACCEPTED;
@@ -242,19 +250,25 @@ final class MemberAdmission {
       && !(isNew && leadership.health().isUnreachable(other.id())));
   }
 
-  /** The member with the address, priority and witness flag that it reports. The leader decides whether it votes. */
+  /**
+   * Returns the member with the address, priority and witness flag that it has reported. Whether it votes stays
+   * unchanged, because the leader decides that.
+   */
   private static Member withReportedSettings(Member member, String address, int priority, boolean witness) {
     return new Member(member.id(), address, MemberRole.of(member.role().votes(), witness), priority,
       member.incarnation(), member.since());
   }
 
-  /** False if the member would become a witness while no other voter can lead: witnesses alone are useless. */
+  /** False if the member would become a witness while no other voter can lead. Witnesses alone cannot run a cluster. */
   private boolean mayBecome(Member member) {
     return member.role() != MemberRole.WITNESS || replica.configuration().members().stream()
       .anyMatch(other -> other.role() == MemberRole.VOTER && !other.readReplica() && !other.id().equals(member.id()));
   }
 
-  /** This server as a member, if its address, priority, role or zone differs from the log; otherwise empty. */
+  /**
+   * Returns this server's member with its current settings, if its address, priority, role or zone differs from the
+   * log. Otherwise returns empty.
+   */
   static Optional<Member> moved(Replica replica) {
     RaftOptions options = replica.options();
     // called in every turn of a server without a leader, so it allocates little

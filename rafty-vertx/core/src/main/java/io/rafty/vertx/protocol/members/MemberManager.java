@@ -78,7 +78,7 @@ public final class MemberManager {
     this.skipping = new Skipping(replica, rules, reconfiguration);
   }
 
-  /** The log with which a server starts: see {@link Founding#freshWithoutEntries}. */
+  /** Returns the log with which a server starts: see {@link Founding#freshWithoutEntries}. */
   public static RecoveredLog recover(RecoveredLog recovered) {
     return Founding.freshWithoutEntries(recovered);
   }
@@ -88,7 +88,7 @@ public final class MemberManager {
     return Buffer.buffer(Skipping.SKIP + index);
   }
 
-  /** A request that asks a server for its cluster, without asking to join. */
+  /** Creates a request that asks a server which cluster it belongs to, without asking to join. */
   public static JoinRequest anonymousRequest(RaftOptions options) {
     return ServerIdentityProber.asStranger(options);
   }
@@ -97,7 +97,7 @@ public final class MemberManager {
     return ServerIdentityProber.isOfStranger(request);
   }
 
-  /** The milliseconds within which any leader contacts a member that has started. */
+  /** The time in milliseconds within which any leader contacts a member that has just started. */
   public static long calledWithin(RaftOptions options) {
     return (SingleNodeBootstrap.WAIT_HEARTBEATS + options.getIdleSlowdown()) * options.getHeartbeatInterval();
   }
@@ -113,7 +113,7 @@ public final class MemberManager {
     greetings.begin();
   }
 
-  /** Discovery has returned these addresses. */
+  /** Called with the addresses that discovery has returned. */
   public void seeds(List<String> addresses) {
     restingIn = null;
     singleNode.discovered(addresses);
@@ -145,7 +145,10 @@ public final class MemberManager {
     return joinClient.isOutdatedCopy();
   }
 
-  /** True if this server accepts the leader's entries. A read replica does so only once it is registered as one. */
+  /**
+   * True if this server accepts the leader's entries. A read replica does so only after the cluster has registered it
+   * as a read replica.
+   */
   public boolean follows() {
     if (!replica.options().isReadReplica() || joinClient.isKnownAsReadReplica()) {
       return true;
@@ -159,7 +162,7 @@ public final class MemberManager {
     joinClient.encouraged();
   }
 
-  /** A leader or candidate of another cluster has sent a message for the member {@code to}. */
+  /** Called when a leader or candidate of another cluster has sent a message for the member {@code to}. */
   public void called(String clusterId, ServerId to) {
     singleNode.called(clusterId, to);
   }
@@ -172,7 +175,10 @@ public final class MemberManager {
     probes.ask(address, Purpose.INVITATION, joinClient.introduction());
   }
 
-  /** Asks the server at that address for its cluster. Rate-limited if that server's own message prompted the probe. */
+  /**
+   * Asks the server at that address which cluster it belongs to. The probe is rate-limited if a message from that
+   * server has prompted it.
+   */
   public void askForCluster(String address, boolean hasCalled) {
     if (hasCalled) {
       probes.ask(address, Purpose.CALLER, ServerIdentityProber.asStranger(replica.options()));
@@ -181,7 +187,7 @@ public final class MemberManager {
     }
   }
 
-  /** Stops this server from leading and campaigning until its restart, and shows the reason as its note. */
+  /** Stops this server from leading and campaigning until its restart, and shows the reason in its status note. */
   public void retire(HealthConditionKind kind, String why) {
     restingIn = null;
     replica.retire(kind, why);
@@ -250,7 +256,7 @@ public final class MemberManager {
     greetings.answered(address, response);
   }
 
-  /** An operator asks this leader to change the members, or to skip an entry. Throws if that is not possible. */
+  /** Handles an operator's request to change the members, or to skip an entry. Throws if that is not possible. */
   public void change(long call, Buffer request, Leadership leader) {
     restingIn = null;
     if (Skipping.isWish(request)) {
@@ -260,7 +266,7 @@ public final class MemberManager {
     }
   }
 
-  /** This server was removed, and has asked a successor to take over. */
+  /** Called when this server was removed, and has asked a successor to take over. */
   public void handingOver() {
     leaving.handingOver();
   }
@@ -272,19 +278,19 @@ public final class MemberManager {
     }
   }
 
-  /** A write is durable. */
+  /** Called when a write to the log has become durable. */
   public void persisted() {
     if (!resting()) {
       greetings.persisted();
     }
   }
 
-  /** This server has granted a pre-vote to another one. */
+  /** Called when this server has granted a pre-vote to another server. */
   public void onPreVoteGranted() {
     greetings.giveWay();
   }
 
-  /** The election timeout is over. */
+  /** Called when the election timeout has expired. */
   public void onElectionTimeout() {
     greetings.missLeader();
   }
@@ -301,7 +307,10 @@ public final class MemberManager {
     joinClient.tick(lonely);
   }
 
-  /** At each tick of a leader: records its new address, and has the next turn look for better voters. */
+  /**
+   * Called at each tick of a leader. Records the leader's address if that has changed, and makes the next turn look for
+   * a better set of voters.
+   */
   public void onLeaderTick(Leadership leader) {
     restingIn = null;
     news = true;
@@ -310,7 +319,7 @@ public final class MemberManager {
     }
   }
 
-  /** Continues the changes in progress, and begins those that do not wait for a tick. Called once a turn. */
+  /** Continues the changes in progress, and begins the changes that do not wait for a tick. Called once per turn. */
   public void advance(Optional<Leadership> leadership) {
     if (!resting() || (leadership.isPresent() && leadership.get().hasNews())) {
       work(leadership);
@@ -334,7 +343,10 @@ public final class MemberManager {
     restingPriority = replica.priority();
   }
 
-  /** The order is: remove departing servers, then improve the set of voters, then add new servers. */
+  /**
+   * Begins the most urgent change. Removing departing servers comes first, then improving the set of voters, and then
+   * adding new servers.
+   */
   private void beginChange(Leadership leader) {
     List<ServerId> strangers = departures.neverAdmitted();
     if (!strangers.isEmpty()) {

@@ -25,7 +25,10 @@ final class MembershipChangeRules {
   private final Replica replica;
   /** The roll call counts only responses to messages that were sent at this time or later. */
   private long calledAt = Progress.NEVER;
-  /** The entry that a voter must store to show that its disk works, and when it was appended. */
+  /**
+   * The index of the entry that a voter must store to show that its disk works. The next field has the time at which
+   * that entry was appended.
+   */
   private long proof;
   private long proofAppendedAt = Progress.NEVER;
 
@@ -74,9 +77,10 @@ final class MembershipChangeRules {
 
   /**
    * Runs a roll call of the voters among these members, because a server that responded a moment ago may have failed
-   * since. True once a majority of them has responded, including every learner that is being promoted. Half of the
-   * current voters must respond too: an unresponsive majority can still elect another leader, but not after it has
-   * received a change that makes it depend on this leader. The future voters must also show that their disks work.
+   * since. Returns true once a majority of those voters has responded, including every learner that is being promoted.
+   * Half of the current voters must respond too: an unresponsive majority can still elect another leader, but not after
+   * it has received a change that makes it depend on this leader. The future voters must also show that their disks
+   * work.
    */
   boolean answerRollCall(List<Member> members, Leadership leader) {
     leader.wake();
@@ -96,9 +100,9 @@ final class MembershipChangeRules {
   }
 
   /**
-   * The entry that these voters must store to show that their disks work. It is appended if necessary: in an idle
-   * cluster, a disk may have stalled long ago unnoticed. Returns 0 if the change adds no dependency on a follower's
-   * disk.
+   * Returns the entry that these voters must store to show that their disks work. A new entry is appended if necessary,
+   * because in an idle cluster, a disk may have stalled long ago unnoticed. Returns 0 if the change adds no dependency
+   * on a follower's disk.
    */
   private long proofFor(List<String> voters, Leadership leader) {
     if (voters.equals(replica.configuration().voters()) || voters.equals(List.of(replica.selfId()))) {
@@ -141,13 +145,16 @@ final class MembershipChangeRules {
     calledAt = Progress.NEVER;
   }
 
-  /** The next proposal needs new responses and a new disk test entry. */
+  /** Ends the roll call, so that the next proposal needs new responses and a new disk test entry. */
   void endRollCall() {
     calledAt = Progress.NEVER;
     proofAppendedAt = Progress.NEVER;
   }
 
-  /** Changes in one step if any two majorities overlap (dissertation, section 4.1), otherwise by joint consensus. */
+  /**
+   * Changes the members in one step if any old and any new majority overlap (dissertation, section 4.1). Otherwise the
+   * change uses joint consensus.
+   */
   long changeTo(List<Member> members, Leadership leadership) {
     Configuration joint = replica.configuration().jointWith(members);
     List<String> before = joint.outgoingVoters();

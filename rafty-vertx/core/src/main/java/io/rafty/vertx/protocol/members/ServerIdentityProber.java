@@ -23,30 +23,36 @@ import java.util.function.Predicate;
  */
 final class ServerIdentityProber {
 
-  /** Marks an anonymous request, which only returns the cluster. A member's request could change the configuration. */
+  /**
+   * The cluster id that marks an anonymous request, which only asks for the recipient's cluster. A request in the name
+   * of a member could change the configuration.
+   */
   private static final String NO_SUCH_CLUSTER = "?";
-  /** The maximum probes per purpose that other servers can trigger: a flood of addresses must not open connections. */
+  /**
+   * The maximum number of probes per purpose that other servers can trigger. Without it, a flood of addresses would
+   * open a flood of connections.
+   */
   private static final int MAX_PROMPTED_PROBES = 64;
 
   /** Why an address is probed. */
   enum Purpose {
-    /** A new server sends join requests in rounds. These responses are kept until they are replaced. */
+    /** A new server sends join requests in rounds. The responses to these requests are kept until they are replaced. */
     ROUND,
-    /** This server's admission is in progress, which takes a few round trips. */
+    /** This server is being admitted, and repeats its join request, because admission takes a few round trips. */
     FOLLOW_UP,
-    /** A peer has sent a join request as a new server, so it is up. */
+    /** A peer has just sent a join request as a new server, which shows that it is running. */
     STARTED,
-    /** A peer has sent a join request as a member, so it has bootstrapped the cluster. */
+    /** A peer has just sent a join request as a member, which shows that it has bootstrapped the cluster. */
     FOUNDED,
     /** A leader sends its address to a member that has lost its disk. */
     INVITATION,
     /** This server looks for another process with its identity. */
     OWN_IDENTITY,
-    /** A server claims to be at the address. */
+    /** A server claims to be at the address, and the probe verifies that claim. */
     CLAIMED_ADDRESS,
-    /** A server of another cluster has contacted this server. Sent anonymously. */
+    /** A server of another cluster has contacted this server, which probes that caller anonymously. */
     CALLER,
-    /** A voter of that cluster may know that the caller is out of date. Sent anonymously. */
+    /** This server anonymously asks a voter of the caller's cluster, which may know that the caller is out of date. */
     VOTER_OF_CALLER
   }
 
@@ -55,7 +61,7 @@ final class ServerIdentityProber {
 
     final String address;
     private final Purpose purpose;
-    /** The server that is looked for, if it is a particular one. */
+    /** The server that the probe looks for; {@link ServerId#NONE} if it looks for no particular server. */
     final ServerId about;
     final long since;
     private long askedAt = Progress.NEVER;
@@ -94,7 +100,7 @@ final class ServerIdentityProber {
     this.options = replica.options();
   }
 
-  /** An anonymous request: it asks a server for its cluster, without asking to join. */
+  /** Creates an anonymous request, which asks a server for its cluster without asking to join. */
   static JoinRequest asStranger(RaftOptions options) {
     return new JoinRequest(NO_SUCH_CLUSTER, new ServerId(options.getNodeId(), 0), options.getAddress(), List.of());
   }

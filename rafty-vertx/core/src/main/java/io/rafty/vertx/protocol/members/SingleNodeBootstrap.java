@@ -25,14 +25,17 @@ import java.util.stream.Stream;
  */
 final class SingleNodeBootstrap {
 
-  /** A leader contacts its members once per heartbeat interval, and may need a few intervals to connect. */
+  /**
+   * How many heartbeat intervals a new server waits for a leader's contact. A leader contacts its members once per
+   * interval, and may need a few intervals to connect.
+   */
   static final int WAIT_HEARTBEATS = 5;
 
   static final String REJOINING = "this server has quarantined its data, and is waiting for the leader of its cluster:"
     + " if this lasts, restart this server with the other servers in its peers";
 
   private enum State {
-    /** No other cluster can know this server, or its owner handles a split brain itself. */
+    /** This server does not listen, because no other cluster can know it, or its owner handles a split brain itself. */
     NOT_LISTENING,
     LISTENING,
     /** Another cluster has this server as a member. This holds until a restart. */
@@ -48,11 +51,16 @@ final class SingleNodeBootstrap {
   private boolean rejoins;
   private List<String> discovered = List.of();
   private List<String> learned = List.of();
-  /** The cluster that last addressed this server by its id, or that has claimed it as a member. */
+  /**
+   * The id of the cluster that last sent a message for this server's id, or that has claimed this server as a member.
+   */
   private String calling = Configuration.NO_CLUSTER;
-  /** The cluster of the last server that sent a join request, and that was probed in return. */
+  /** The cluster id in the last join request from another cluster, whose sender was probed in return. */
   private String introducing = Configuration.NO_CLUSTER;
-  /** A caller's configuration, while its voters are being asked whether this server is still a member. */
+  /**
+   * The configuration of a cluster that has contacted this server, while that cluster's voters are being asked whether
+   * this server is still a member.
+   */
   private Optional<Configuration> unconfirmed = Optional.empty();
 
   SingleNodeBootstrap(Replica replica, ServerIdentityProber probes) {
@@ -90,12 +98,12 @@ final class SingleNodeBootstrap {
     rejoins = true;
   }
 
-  /** True if this server knows that it belongs to a cluster, and therefore does not bootstrap one. */
+  /** True if this server knows that it belongs to a cluster, and therefore does not bootstrap a new cluster. */
   boolean rejoins() {
     return rejoins;
   }
 
-  /** Discovery has returned these addresses. */
+  /** Called with the addresses that discovery has returned. */
   void discovered(List<String> addresses) {
     discovered = addresses;
   }
@@ -105,7 +113,7 @@ final class SingleNodeBootstrap {
     return Stream.concat(discovered.stream(), learned.stream()).toList();
   }
 
-  /** A leader or candidate of that cluster has sent a message for the member {@code to}. */
+  /** Called when a leader or candidate of that cluster has sent a message for the member {@code to}. */
   void called(String clusterId, ServerId to) {
     if (state == State.LISTENING && isRival(clusterId) && to.name().equals(options.getNodeId())) {
       calling = clusterId;
@@ -115,7 +123,10 @@ final class SingleNodeBootstrap {
     }
   }
 
-  /** Only a join request carries its sender's address. It does not name its recipient, so the sender is probed. */
+  /**
+   * Handles a join request from another cluster. Only a join request carries its sender's address, but it does not name
+   * its recipient. So the sender is probed, to find out whether its cluster has this server as a member.
+   */
   void introduced(JoinRequest request) {
     if (!ServerIdentityProber.isOfStranger(request) && isRival(request.clusterId())) {
       introducing = request.clusterId();
@@ -123,7 +134,7 @@ final class SingleNodeBootstrap {
     }
   }
 
-  /** Handles the response to an anonymous probe, or its failure. True if there are new {@link #seeds}. */
+  /** Handles the response to an anonymous probe, or its failure. Returns true if there are new {@link #seeds}. */
   boolean settled(String address, Optional<JoinResponse> answer) {
     boolean learns = false;
     if (unconfirmed.isEmpty() && probes.find(address, Purpose.CALLER, ServerId.NONE).isPresent()) {
@@ -168,7 +179,10 @@ final class SingleNodeBootstrap {
     }
   }
 
-  /** True for another cluster, if this server is new and has no other seeds, or has bootstrapped a cluster alone. */
+  /**
+   * True if the id belongs to another cluster to which this server may have to yield. That is possible only if this
+   * server is new and has no other seeds, or has bootstrapped a cluster alone.
+   */
   private boolean isRival(String clusterId) {
     if (state == State.NOT_LISTENING || clusterId.isEmpty() || clusterId.equals(replica.clusterId())) {
       return false;

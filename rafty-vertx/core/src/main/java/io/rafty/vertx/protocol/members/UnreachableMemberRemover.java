@@ -63,7 +63,10 @@ final class UnreachableMemberRemover {
     }
   }
 
-  /** If an earlier leader has demoted the member, only the current configuration shows whether it was replaced. */
+  /**
+   * True if another voter has taken the place of this learner, or if it had no vote to replace. If an earlier leader
+   * has demoted the member, only the current configuration shows whether it was replaced.
+   */
   private boolean isReplaced(Member learner) {
     Configuration members = replica.configuration();
     Integer before = votersBefore.get(learner.id());

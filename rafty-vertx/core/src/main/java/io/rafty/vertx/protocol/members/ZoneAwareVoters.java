@@ -24,9 +24,10 @@ final class ZoneAwareVoters {
    * zone of its own.
    *
    * @param bestFirst the servers that can vote now, in order of preference
-   * @param most      the number of voters if zones were ignored. If fewer are chosen, their number is odd
+   * @param most the number of voters that would be chosen if zones were ignored. If fewer voters are chosen, their
+   *   number is odd
    * @return empty if zones must be ignored: no server has a zone, there are too few zones, or the state would depend on
-   *     a single voter
+   *   a single voter
    */
   static Optional<List<Member>> spread(List<Member> bestFirst, int most) {
     if (bestFirst.stream().allMatch(member -> member.zone().isEmpty())) {

@@ -16,7 +16,10 @@ public enum DerivedProtocolTimeout {
   PROOF(4),
   /** The pause before leadership is offered to the same voter again, because each attempt delays requests. */
   OFFER_PAUSE(20),
-  /** The shorter pause of a leader that is preparing, and therefore rejects some requests between the attempts. */
+  /**
+   * Replaces {@link #OFFER_PAUSE} for a leader whose state machine is still preparing. It is shorter, because such a
+   * leader rejects some requests between the attempts.
+   */
   URGENT_OFFER_PAUSE(5),
   /**
    * How long a server must have been the leader before it transfers leadership because of a slow disk. The next
@@ -24,8 +27,8 @@ public enum DerivedProtocolTimeout {
    */
   SETTLED(2),
   /**
-   * A server that accepts no connections for this long counts as unreachable, and as a leader it transfers leadership.
-   * Followers reconnect in half this time.
+   * A server that accepts no connections for this long counts as unreachable. If it is the leader, it transfers
+   * leadership. Followers reconnect in half this time.
    */
   UNCALLABLE(4),
   /** A repair request, and the leader's permit for it, expire after this time. */
@@ -35,7 +38,7 @@ public enum DerivedProtocolTimeout {
    * not transfer leadership at once, because the next leader may have damaged data too.
    */
   MENDED(5),
-  /** The maximum interval between probes of an address that keeps giving the same response, or none. */
+  /** The maximum interval between probes of an address that keeps giving the same response, or no response. */
   PROBE_PAUSE(8),
   /**
    * A server that has had no leader for this long asks the other servers who the leader is. This is enough time for

@@ -21,13 +21,16 @@ public final class FlowControlWindow {
   /** A window of this size causes no delay on any usable link. */
   private static final long MIN_WINDOW_BYTES = 64 << 10;
 
-  /** Links are assumed to be fast until they prove slow: a small initial window would add to TCP slow start. */
+  /**
+   * The initial size of the window. Links are assumed to be fast until they prove slow, because a small initial window
+   * would add to the delay of TCP slow start.
+   */
   private static final long INITIAL_WINDOW_BYTES = 4 << 20;
 
   /** A window is split into at least this many messages, so that responses arrive while the link is still busy. */
   private static final int MIN_MESSAGES_PER_WINDOW = 4;
 
-  /** A response is prompt if it takes less than the tolerated delay divided by this. */
+  /** A response is prompt if it takes less than the tolerated delay divided by this number. */
   private static final int PROMPT_DELAY_DIVISOR = 10;
 
   private final long tolerated;
@@ -45,7 +48,10 @@ public final class FlowControlWindow {
     this.tolerated = Math.max(1, options.getMinElectionTimeout() / 2);
   }
 
-  /** True if another message may be sent. Two are always allowed, so that the link is not idle during a response. */
+  /**
+   * True if another message may be sent. Two messages may always be in flight, so that the link is not idle while a
+   * response is on its way.
+   */
   public boolean hasRoom() {
     return messages < 2 || bytes < limit;
   }
@@ -75,7 +81,7 @@ public final class FlowControlWindow {
     return new InFlightMessage(now, size, bytes, limit <= Math.max(MIN_WINDOW_BYTES, size));
   }
 
-  /** Records that a message has arrived, which implies that all earlier messages have. */
+  /** Records that a message has arrived, which implies that all earlier messages have arrived too. */
   public void arrived(long now, InFlightMessage flight) {
     messages--;
     bytes -= flight.bytes();

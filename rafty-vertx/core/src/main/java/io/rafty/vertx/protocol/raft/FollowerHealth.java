@@ -11,11 +11,12 @@ import java.util.TreeMap;
 /**
  * Assesses a leader's followers by two measures, in milliseconds. A follower's <em>silence</em> is the age of its last
  * response, and its <em>lag</em> is the age of the oldest commit that it lacks. Both are needed: a heartbeat is
- * acknowledged without disk access, so a response shows only that the process is running. Neither measure counts
- * the leader's own {@link Lateness}.
+ * acknowledged without disk access, so a response shows only that the process is running. Neither measure counts the
+ * leader's own {@link Lateness}.
  *
  * <p>A follower counts as healthy only after it has responded, and as behind only after it has had time to respond. So
- * a follower that is new to this leader is neither. The leader itself is healthy, and an unknown server is silent.
+ * a follower that is new to this leader is neither healthy nor behind. The leader itself is healthy, and an unknown
+ * server is silent.
  */
 public final class FollowerHealth {
 
@@ -29,7 +30,7 @@ public final class FollowerHealth {
   private final Quiescence quiescence;
   /** The time at which the commit index reached each value. The first entry also covers all older indexes. */
   private final NavigableMap<Long, Long> committedAt = new TreeMap<>();
-  /** The last entry of earlier leaders. Nobody knows when those were committed. */
+  /** The index of the last entry from earlier leaders. This leader does not know when those entries were committed. */
   private final long inherited;
   /** Caches the last key of {@link #committedAt}, which is needed for every response. */
   private long lastRecordedIndex;
@@ -63,7 +64,10 @@ public final class FollowerHealth {
       : id.equals(replica.selfId()) ? 0 : INFINITE_MILLIS;
   }
 
-  /** The lag is infinite while a follower lacks an entry of an earlier leader, or has lost entries. */
+  /**
+   * Returns the lag of a follower. It is infinite while the follower lacks an entry of an earlier leader, or has lost
+   * entries.
+   */
   private long lag(Progress follower) {
     if (follower.matchIndex() < inherited || follower.hasLostEntries()) {
       return INFINITE_MILLIS;
@@ -169,7 +173,7 @@ public final class FollowerHealth {
       || followers.progress(id).filter(Progress::hasLostEntries).isPresent();
   }
 
-  /** True if a member is behind, or would be if the commits did not wait for it. */
+  /** True if a member is behind, or is so slow that it would be behind if commits did not have to wait for it. */
   public boolean storesSlowly(String id) {
     return isBehind(id) || followers.progress(id)
       .filter(follower -> follower.storesSince(replica.now() - options.getMaxElectionTimeout())).isPresent();

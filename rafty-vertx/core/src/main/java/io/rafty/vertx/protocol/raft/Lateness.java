@@ -4,9 +4,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The periods in which this server's own thread was late, which its overdue timer shows. In such a period, the server
- * may have been unable to send a heartbeat, to read a message, or to see the end of a write. That time therefore does
- * not count against other servers or the disk.
+ * Tracks the periods in which this server's own thread was late, as shown by an overdue timer. In such a period, the
+ * server may have been unable to send a heartbeat, to read a message, or to see the end of a write. That time therefore
+ * does not count against other servers or the disk.
  *
  * <p>Lateness only prolongs waits, on which safety never depends. A leader must not use it for its lease, because the
  * clocks of the voters keep running.
@@ -15,7 +15,9 @@ public final class Lateness {
 
   /** The timer is late once it is overdue by the minimum election timeout divided by this value. */
   private static final int TOLERANCES_PER_TIMEOUT = 20;
-  /** Even on an idle machine, a timer may fire a few milliseconds after its time. */
+  /**
+   * The lower bound for that tolerance. Even on an idle machine, a timer may fire a few milliseconds after its time.
+   */
   private static final long MIN_TOLERANCE_MILLIS = 10;
 
   private record Period(long from, long until) {
@@ -44,7 +46,7 @@ public final class Lateness {
     this.replica = replica;
   }
 
-  /** The thread has set its timer for this time. If the previous timer was overdue, that period ends now. */
+  /** Called when the thread sets its timer for this time. If the previous timer was overdue, a late period ends now. */
   public void timerSet(long due) {
     if (isLate()) {
       periods.add(new Period(timerDue, replica.now()));
@@ -58,8 +60,8 @@ public final class Lateness {
   }
 
   /**
-   * By how many milliseconds a wait that began at this time is prolonged. An overdue timer counts before it has fired,
-   * because an event loop reads its messages first.
+   * Returns by how many milliseconds a wait that began at this time is prolonged. An overdue timer counts even before
+   * it has fired, because an event loop reads its messages before it runs its timers.
    */
   long since(long time) {
     if (lateUntil <= time && timerDue >= replica.now()) {

@@ -19,12 +19,15 @@ import java.util.stream.Stream;
  */
 public final class LeaderPreference {
 
-  /** A voter outranks a leader that applies slowly if its apply delay is below the leader's divided by this. */
+  /**
+   * A voter outranks a leader that applies slowly if the voter's apply delay is less than the leader's delay divided by
+   * this number.
+   */
   private static final int APPLY_DELAY_DIVISOR = 4;
 
   /** Why a voter outranks the leader, the most urgent first. */
   private enum Reason {
-    /** The leader has no state at all. */
+    /** The leader is a witness, and so has no state at all. */
     WITNESS,
     /** The leader's state machine has failed, or is being restored. */
     UNAVAILABLE,
@@ -34,7 +37,9 @@ public final class LeaderPreference {
     DIVERGED,
     /** The leader cannot read data that a follower needs, and has not repaired that data in time. */
     UNREADABLE,
-    /** The voter has stored, in half the time, entries that the leader's disk still has not stored. */
+    /**
+     * The voter has already stored entries that the leader's own disk has not stored after half an election timeout.
+     */
     SLOW_DISK,
     /** The leader is far behind in applying entries, and the voter would respond much sooner. */
     SLOW_APPLY,
@@ -73,19 +78,23 @@ public final class LeaderPreference {
     lessBusy = id;
   }
 
-  /** The live voter that can take over best, whether it outranks the leader or not. */
+  /** Returns the live voter that is best suited to take over, whether or not it outranks the leader. */
   Optional<String> best() {
     return voters().filter(voter -> health.isAlive(voter.id())).max(rank()).map(Member::id);
   }
 
-  /** The successor of a leader that cannot wait: a better voter that lacks entries could not win the election. */
+  /**
+   * Returns the best voter that has the whole log, for a leader that cannot wait for a voter to catch up. A voter that
+   * lacks entries could not win the election.
+   */
   Optional<String> bestWithWholeLog() {
     return voters().filter(voter -> health.isAlive(voter.id())
       && leader.matchIndex(voter.id()) == replica.log().lastIndex()).max(rank()).map(Member::id);
   }
 
   /**
-   * Prefers healthy voters to diverged, unreachable, slow and unfit ones; then up-to-date voters; then higher priority.
+   * Orders the voters as successors. A healthy voter comes before a voter that is diverged, unreachable, slow or unfit.
+   * Among equally healthy voters, an up-to-date log counts first, and then the priority.
    */
   private Comparator<Member> rank() {
     return Comparator.<Member, Boolean>comparing(voter -> health.isHealthy(voter.id()))
@@ -143,13 +152,19 @@ public final class LeaderPreference {
       && (offer.reason() != Reason.SLOW_DISK || leader.hasLedFor(DerivedProtocolTimeout.SETTLED.millis(options)));
   }
 
-  /** A voter's disk counts as faster only if it is ahead at the first tick at which the leader's disk is late. */
+  /**
+   * True if the voter's disk counts as faster than the leader's disk. The voter must be ahead already at the first tick
+   * at which the leader's disk is late.
+   */
   private boolean isAheadInTime(Offer offer) {
     return notBefore.containsKey(offer)
       || !replica.diskSilentFor(waitFor(offer.reason()) + options.getHeartbeatInterval());
   }
 
-  /** The margins for a slow disk and a slow state machine keep leadership from moving in circles if all are slow. */
+  /**
+   * True if the voter outranks the leader for this reason. A slow disk or state machine counts only by a clear margin,
+   * so that leadership does not move in circles if all servers are slow.
+   */
   private boolean outranks(Member voter, Reason reason) {
     AppliedState own = replica.applied();
     String id = voter.id();
@@ -182,16 +197,17 @@ public final class LeaderPreference {
   }
 
   /**
-   * A voter of an earlier release that would hand the leadership back reports a delay just above its minimum election
-   * timeout. The limit is therefore the configured timeout, even if this server has stretched its own.
+   * True if the voter's apply delay is short. A voter of an earlier release that would hand the leadership back reports
+   * a delay just above its minimum election timeout. The limit is therefore the configured timeout, even if this server
+   * has stretched its own timeouts.
    */
   private boolean appliesPromptly(String id) {
     return health.applyDelay(id) * replica.stretched() <= options.getMinElectionTimeout();
   }
 
   /**
-   * An unreachable or less fit voter would hand leadership back to a leader that is merely slower, or has a lower
-   * priority.
+   * True if the voter would keep the leadership. An unreachable or less fit voter would hand it back to a leader that
+   * is merely slower, or has a lower priority.
    */
   private boolean wouldStay(Member voter, Reason reason) {
     return switch (reason) {
@@ -216,7 +232,10 @@ public final class LeaderPreference {
     return replica.configuration().member(replica.selfId()).map(Member::priority).orElse(0);
   }
 
-  /** How many milliseconds a voter must outrank the leader. This filters out bursts, which hit the leader first. */
+  /**
+   * For how many milliseconds a voter must outrank the leader before it gets an offer. The wait filters out bursts,
+   * which hit the leader first.
+   */
   private long waitFor(Reason reason) {
     return switch (reason) {
       case WITNESS, UNAVAILABLE, DIVERGED, BALANCE -> 0;

@@ -24,7 +24,7 @@ public final class LeadershipHandover {
     this.replica = replica;
   }
 
-  /** Hands leadership over to the given member or, if {@code wanted} is empty, to the best one. */
+  /** Hands leadership over to the given member, or to the best voter if {@code wanted} is empty. */
   public void begin(long call, String wanted, Leadership leader) {
     if (wanted.equals(replica.selfId())) {
       replica.reply(new Ready.OperationReply(call, Buffer.buffer(wanted)));
@@ -120,7 +120,10 @@ public final class LeadershipHandover {
       && replica.log().contains(message.prevLogIndex(), message.prevLogTerm());
   }
 
-  /** A server whose state is unavailable takes over only from a witness: any other leader is at least as good. */
+  /**
+   * True if the member is a witness. A server whose state is unavailable takes over only from a witness, because any
+   * other leader is at least as good.
+   */
   private boolean isWitness(String id) {
     return replica.configuration().member(id).filter(member -> member.role() == MemberRole.WITNESS).isPresent();
   }

@@ -30,7 +30,7 @@ public final class SkippedEntryTracker {
     this.replica = replica;
   }
 
-  /** The state was restored from a snapshot, or will be next. */
+  /** Called when the state was restored from a snapshot, or is about to be restored. */
   void restored(SnapshotMeta meta) {
     leftOut.clear();
     leftOut.addAll(meta.configuration().skipped());
@@ -48,7 +48,7 @@ public final class SkippedEntryTracker {
       .forEach(leftOut::add);
   }
 
-  /** The skipped entries that the database is already past, without a record that it has left them out. */
+  /** The skipped entries that lie before the database's last entry, although no record says that they were left out. */
   public List<Long> storedWithoutNote() {
     return configured().stream().filter(index -> index < stored && !leftOut.contains(index)).toList();
   }
@@ -86,7 +86,7 @@ public final class SkippedEntryTracker {
     return Stream.concat(replica.membership().at(onDisk).skipped().stream(), leftOut.stream()).distinct().toList();
   }
 
-  /** The last entry up to {@code index} that may be applied, after {@code lastApplied}. */
+  /** Returns the index of the last entry that may be applied now, which is at most {@code index}. */
   long applicable(long lastApplied, long index) {
     if (configured().isEmpty()) {
       return index;
@@ -105,13 +105,19 @@ public final class SkippedEntryTracker {
     leftOut.add(index);
   }
 
-  /** An entry that all others skip, but that this server has applied: its state differs from theirs. */
+  /**
+   * Returns an entry that this server has applied although all other servers skip it. If there is such an entry, this
+   * server's state differs from theirs.
+   */
   Optional<Long> contained(long lastApplied) {
     return configured().isEmpty() || replica.options().isWitness() ? Optional.empty() : decided().stream()
       .filter(index -> index <= Math.max(lastApplied, stored) && !leftOut.contains(index)).findFirst();
   }
 
-  /** True if a snapshot at that index would list all skipped entries that its state lacks, which is required. */
+  /**
+   * True if the configuration of a snapshot at this index would list every entry that this server has left out. A
+   * snapshot may be taken only in that case.
+   */
   boolean areListedAt(long lastApplied) {
     return leftOut.isEmpty()
       || replica.membership().inState(lastApplied).skipped().containsAll(leftOut.headSet(lastApplied + 1));

@@ -32,13 +32,13 @@ public final class StaleDiskGuard {
     if (request.prevLogIndex() <= request.leaderCommit()) {
       committedTerm = Math.max(committedTerm, request.prevLogTerm());
     }
-    // a new leader knows what is committed only once that includes an entry of its term
+    // a new leader knows what is committed only after it has committed an entry of its own term
     caughtUp = replica.commitIndex() >= committedIndex && replica.log().termAt(replica.commitIndex()) == ledTerm;
   }
 
   /**
-   * False for a term that already has a leader, for which this server may have voted, and for a candidate that lacks
-   * committed entries.
+   * False if the vote must be denied. That is the case if the term already has a leader, for which this server may have
+   * voted, or if the candidate lacks committed entries.
    */
   boolean allows(RequestVote request) {
     return request.term() != ledTerm && mayLead(request.lastLogIndex(), request.lastLogTerm());
