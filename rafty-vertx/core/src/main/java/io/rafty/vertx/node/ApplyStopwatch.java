@@ -7,8 +7,8 @@ import java.util.function.Consumer;
 
 /**
  * Measures how long the state machine takes for an entry, and warns if it blocks the node's thread. Only the time in
- * which it has work counts. Reading the clock for each command would slow down a busy server, so commands that complete
- * at once are timed together.
+ * which the state machine has work counts. Reading the clock for each command would slow down a busy server, so
+ * commands that complete at once are timed together.
  *
  * <p>Internal: applications should not use this type.
  */
@@ -70,7 +70,7 @@ public final class ApplyStopwatch {
   private double millisPerCall;
   private long nextWarning = Long.MIN_VALUE;
 
-  /** {@code canOffload} is false for a service, whose handlers must run on the node's thread. */
+  /** Creates the stopwatch. {@code canOffload} is false for a service, whose handlers must run on the node's thread. */
   public ApplyStopwatch(Env env, RaftOptions options, boolean canOffload, Consumer<String> warn) {
     this.advice = canOffload ? "move slow work to executeBlocking, unless the whole process was paused"
       : "look for long pauses of the garbage collector, and otherwise split large commands into several";
@@ -80,13 +80,13 @@ public final class ApplyStopwatch {
     this.largestBatch = options.getMaxEntriesPerAppend();
   }
 
-  /** The state machine gets work. */
+  /** Called when the state machine gets work. */
   public void begin() {
     working = true;
     since = env.nanos();
   }
 
-  /** The state machine gets several commands in one call. */
+  /** Called when the state machine gets several commands in one call. */
   public void batchCalled() {
     calls++;
   }
@@ -114,7 +114,10 @@ public final class ApplyStopwatch {
     }
   }
 
-  /** These entries have held the node's thread without a pause, from {@code began} until now. */
+  /**
+   * Records that applying these entries has held the node's thread from {@code began} until now, and warns if that was
+   * too long.
+   */
   public void threadHeld(long began, long first, long last) {
     long now = env.now();
     env.held(now - began);
@@ -126,7 +129,7 @@ public final class ApplyStopwatch {
     }
   }
 
-  /** The state machine has no more work. */
+  /** Called when the state machine has no more work. */
   public void end(long total) {
     reached(total);
     working = false;
@@ -159,7 +162,7 @@ public final class ApplyStopwatch {
     return waitBehind(backlog) > Math.max(millis, (long) (BATCHES_AHEAD * millisPerCall));
   }
 
-  /** Estimates how many milliseconds the committed entries will take that wait to be applied. Called once per turn. */
+  /** Estimates how many milliseconds it will take to apply the waiting committed entries. Called once per turn. */
   public long delay(long backlog) {
     callMillis = backlog <= 0 || !working ? 0 : (long) ((env.nanos() - since) / NANOS_PER_MILLI);
     return waitBehind(Math.max(0, backlog));

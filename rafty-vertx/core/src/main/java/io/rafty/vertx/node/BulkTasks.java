@@ -15,7 +15,7 @@ public final class BulkTasks {
   private final Deque<Runnable> deferred = new ArrayDeque<>();
   private boolean ended;
 
-  /** May be called from any thread. */
+  /** Creates an empty queue. May be called from any thread. */
   public BulkTasks(Env env) {
     this.env = env;
     this.work = new BulkWork(env);
@@ -31,7 +31,7 @@ public final class BulkTasks {
     }
   }
 
-  /** Runs a short task, which waits only for the earlier tasks. */
+  /** Runs a short task as soon as the earlier tasks have run, even if the budget is spent. */
   public void runShort(Runnable task) {
     if (deferred.isEmpty()) {
       task.run();

@@ -4,16 +4,17 @@ import io.vertx.core.Future;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One kind of work that grows with the load or with the data, such as applying entries. It reports what it does to the
- * budget that all such work on its event loop shares, and pauses when that is spent. Used only on the node's thread.
+ * One kind of work that grows with the load or with the data, such as applying entries. All such work on an event loop
+ * shares one budget. Each kind of work reports its progress to that budget, and pauses when the budget is spent. Used
+ * only on the node's thread.
  *
  * <p>Internal: applications should not use this type.
  */
 public final class BulkWork {
 
   /**
-   * A pass of the event loop also ends after this many bytes. Bytes cause further work later, and their memory is
-   * released only when they are sent.
+   * A pass of the event loop also ends after this many bytes. The limit exists because these bytes cause further work
+   * later, and their memory is released only when they are sent.
    */
   public static final int BYTES_PER_PASS = 512 << 10;
   /** A request below this size costs about as much as an empty request. */
@@ -40,7 +41,7 @@ public final class BulkWork {
   /** True from the end of a pause until the next item is reported. That item may run even if the budget is spent. */
   private boolean hasTurn;
 
-  /** May be called from any thread. */
+  /** Creates the work. May be called from any thread. */
   public BulkWork(Env env) {
     this.env = env;
   }
@@ -112,7 +113,9 @@ public final class BulkWork {
     checkedAt = now;
   }
 
-  /** Runs {@code rest} in a later task, when it is the turn of this work. Has no effect during a pause. */
+  /**
+   * Runs {@code rest} in a later task, when this work gets its next turn. Has no effect if the work is already paused.
+   */
   public void pause(Runnable rest) {
     if (!waiting) {
       waiting = true;

@@ -18,7 +18,7 @@ public class CallerContextPromise<T> implements Completable<T> {
   private final Promise<T> promise;
   private final @Nullable Context caller;
 
-  /** {@code caller} is null if the caller has no context, or if its handlers may run at once. */
+  /** Wraps a promise. {@code caller} is null if the caller has no context, or if its handlers may run at once. */
   public CallerContextPromise(Promise<T> promise, @Nullable Context caller) {
     this.promise = promise;
     this.caller = caller;

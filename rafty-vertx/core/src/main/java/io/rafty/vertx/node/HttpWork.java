@@ -18,7 +18,10 @@ public enum HttpWork {
   /** Reading and writing events for browsers. */
   EVENT_STREAMS;
 
-  /** An idle queue is dropped, because it would keep the context of its first task in memory. */
+  /**
+   * The queues of one event loop. An idle queue is dropped, because it would keep the context of its first task in
+   * memory.
+   */
   private static final class Queues {
     private final Map<HttpWork, BulkTasks> busy = new EnumMap<>(HttpWork.class);
   }

@@ -14,8 +14,8 @@ import java.util.Deque;
 final class LoopBudget {
 
   /**
-   * The budget of one pass. It is far below the default heartbeat interval, so that bulk work hardly delays the
-   * messages of other servers.
+   * The time budget for one pass of the event loop. It is far below the default heartbeat interval, so that bulk work
+   * hardly delays the messages of other servers.
    */
   static final long PASS_MILLIS = 10;
   /** The time of a pass starts to be measured once its work reaches the byte budget of a pass divided by this value. */
@@ -47,7 +47,7 @@ final class LoopBudget {
     }
   }
 
-  /** Begins to measure the time, unless this pass is being measured. */
+  /** Begins to measure the time of this pass, unless that measurement has already begun. */
   void measure(Env env, long since) {
     if (!measuring) {
       env.afterNetwork(this::beginPass);
@@ -61,7 +61,7 @@ final class LoopBudget {
     turnOver = now > turnEnd;
   }
 
-  /** Runs a task after the work that is waiting, as a task of its own on the context of {@code env}. */
+  /** Queues a task behind the waiting work. It later runs as a separate task on the context of {@code env}. */
   void await(Env env, Runnable turn) {
     waiting.add(new Waiter(env, turn));
     scheduleTurn();
@@ -74,7 +74,10 @@ final class LoopBudget {
     scheduleTurn();
   }
 
-  /** A scheduled turn takes place even if other work spends the budget first, so waiting work cannot starve. */
+  /**
+   * Schedules the turn of the next waiting work. That turn takes place even if other work spends the budget first, so
+   * waiting work cannot starve.
+   */
   private void scheduleTurn() {
     if (!spent && !turnPending && !waiting.isEmpty()) {
       Waiter next = waiting.remove();

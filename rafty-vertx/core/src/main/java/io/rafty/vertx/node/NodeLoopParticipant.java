@@ -22,7 +22,7 @@ public interface NodeLoopParticipant {
     return Long.MAX_VALUE;
   }
 
-  /** The deadline of some feature, or of the protocol, has come. */
+  /** Called when the deadline of any feature, or of the protocol, is reached. */
   default void tick(long now) {
   }
 

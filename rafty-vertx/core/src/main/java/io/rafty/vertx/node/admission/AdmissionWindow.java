@@ -23,11 +23,11 @@ final class AdmissionWindow {
 
   /** How a request has ended. */
   enum End {
-    /** It has its result. */
+    /** The request has its result. */
     COMPLETED,
-    /** It has run out of time, although there is a leader. */
+    /** The request has timed out, although there is a leader. */
     EXPIRED,
-    /** It has failed for a reason that says nothing about the speed. */
+    /** The request has failed for a reason that says nothing about the node's speed. */
     OTHER
   }
 
@@ -50,7 +50,7 @@ final class AdmissionWindow {
    */
   private static final int GRACE_DIVISOR = 4;
   /**
-   * A period is slow if the open requests would need more than the timeout less a margin. The margin is the timeout
+   * A period is slow if the open requests would need more than the timeout minus a margin. The margin is the timeout
    * divided by this value, and allows for requests that are slower than the measured requests.
    */
   private static final int MARGIN_DIVISOR = 3;
@@ -67,7 +67,7 @@ final class AdmissionWindow {
   private final AtomicInteger open = new AtomicInteger();
   private final AtomicLong smallCost = new AtomicLong();
   private final AtomicLong largeCost = new AtomicLong();
-  /** Null unless the node is overloaded. */
+  /** The current limit for open requests; null unless the node is overloaded. */
   private volatile @Nullable Limit limit;
   private volatile boolean hasRejected;
   private long rejectedAt = Long.MIN_VALUE / 2;
@@ -87,15 +87,18 @@ final class AdmissionWindow {
    */
   private int slowPeriods;
   private long slowRequests;
-  /** The completed cost and the time of all periods. Each period halves the weight of the earlier periods. */
+  /**
+   * The total cost of the completed requests in all periods. The next field has the total duration of these periods. In
+   * both sums, each new period halves the weight of the earlier periods.
+   */
   private double recentCost;
   private double recentMillis;
-  /** The latency of the quickest request, which has met no queue. */
+  /** The latency of the quickest request, which is taken as the latency without any queue. */
   private long unqueuedMillis = UNKNOWN;
 
   /**
-   * The suppliers return the number and the bytes of the requests that wait for the node's thread. They are called from
-   * any thread.
+   * Creates the window. The suppliers return the number and the bytes of the requests that wait for the node's thread.
+   * They are called from any thread.
    */
   AdmissionWindow(Env env, RaftOptions options, IntSupplier inboxRequests, LongSupplier inboxBytes) {
     this.env = env;
@@ -155,7 +158,7 @@ final class AdmissionWindow {
       slowPeriods = 0;
       slowRequests = 0;
       if (limit != null) {
-        // idle time would make the node look slow, and keep it limited
+        // end the period now, because idle time would make the node look slow, and keep it limited
         long now = env.now();
         endPeriod(now);
         tick(now);
@@ -237,7 +240,7 @@ final class AdmissionWindow {
       : Math.max(shortQueue, Math.min(2 * unqueuedMillis, (unqueuedMillis + timeout) / 2));
   }
 
-  /** The requests that are open or wait for the node's thread. */
+  /** The number of requests that are open, or are waiting for the node's thread. */
   int requests() {
     return open.get() + inboxRequests.getAsInt();
   }

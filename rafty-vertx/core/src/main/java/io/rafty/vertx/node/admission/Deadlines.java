@@ -5,7 +5,7 @@ import io.rafty.vertx.RejectedException;
 
 /**
  * The rule for deadlines: a request has one deadline, which is {@code requestTimeout} after the call, or after its
- * arrival from another server. A command that has too little time left is rejected while that is still possible.
+ * arrival from another server. A command that has too little time left is rejected before it enters the log.
  */
 public final class Deadlines {
 

@@ -9,10 +9,10 @@ import org.jspecify.annotations.Nullable;
 /** Counts the answer of a read while it waits for the thread of its caller, which may be much slower than the node. */
 public final class QueuedAnswer {
 
-  /** Answers of up to so many bytes are not counted. They take no more memory than their request. */
+  /** Answers of up to this many bytes are not counted, because they take no more memory than their request. */
   public static final int UNCOUNTED_BYTES = 1024;
 
-  /** A caller can always have so many bytes queued, so that a busy caller cannot block the reads of the others. */
+  /** A caller may always have this many bytes queued, so that a busy caller cannot block the reads of other callers. */
   private static final long RESERVE_PER_CALLER = 256 << 10;
 
   private final HeapUsage.Answer memory = HeapUsage.PROCESS.newAnswer();

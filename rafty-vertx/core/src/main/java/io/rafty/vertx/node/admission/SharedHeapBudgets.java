@@ -14,7 +14,7 @@ public final class SharedHeapBudgets {
   /** One node's usage of each budget. */
   public record Parts(Part inbox, Part requests, Part entries) {
 
-    /** For a node that shares nothing. These parts count nothing, and never run out. */
+    /** The parts for a node that shares no budget. They count nothing, and never run out. */
     public static final Parts ALONE = new Parts(Part.NONE, Part.NONE, Part.NONE);
   }
 
@@ -41,7 +41,8 @@ public final class SharedHeapBudgets {
     private static final Part NONE = new Part(new AtomicLong(), Long.MAX_VALUE);
 
     /**
-     * A group must leave a quarter of its own usage free for the others, so that a stuck group cannot take everything.
+     * A group must leave a quarter of its own usage free for the other groups, so that a stuck group cannot take the
+     * whole budget.
      */
     private static final int HEADROOM_DIVISOR = 4;
 
@@ -62,7 +63,7 @@ public final class SharedHeapBudgets {
       }
     }
 
-    /** Replaces the usage. Only for a part that a single thread changes. */
+    /** Replaces the usage. This is safe only if a single thread changes this part. */
     public void set(long bytes) {
       if (bytes != own.get()) {
         add(0, bytes - own.get());

@@ -21,21 +21,23 @@ import java.util.function.Predicate;
 
 /**
  * Room in a full inbox for commands that may be urgent. Only the node's thread can ask an application's state machine
- * whether they are. So each calling thread has its own share for each state machine, which a flood from other threads
- * cannot use. May be called from any thread.
+ * whether a command is urgent. So each calling thread has its own share for each state machine, which a flood from
+ * other threads cannot use. May be called from any thread.
  */
 public final class UrgentInboxReserve {
 
   /**
    * The small share of a thread, which applies when the node is out of memory for requests, or the thread has flooded
-   * it. Commands that are not urgent use it up too, so urgent commands should come from a thread that does not flood
-   * the node.
+   * the node. Commands that are not urgent use up the share too, so urgent commands should come from a thread that does
+   * not flood the node.
    */
   public static final int REQUESTS_PER_THREAD = 64;
   /** The maximum number of threads that can have a share, in case a flood uses a new thread for each request. */
   private static final int THREADS_PER_MACHINE = 64;
 
-  /** By state machine, the number of requests of each thread. The inner maps do not change. */
+  /**
+   * For each state machine, the number of reserved requests of each thread. The inner maps are replaced, not changed.
+   */
   private final Map<String, AtomicReference<Map<Thread, Integer>>> taken = new HashMap<>();
   /**
    * The threads that have filled most of a large share with commands that were not urgent. They get only

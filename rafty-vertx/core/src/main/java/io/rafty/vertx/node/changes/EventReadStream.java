@@ -53,7 +53,10 @@ public final class EventReadStream<E> implements ReadStream<NumberedChange<E>> {
   private volatile @Nullable Handler<NumberedChange<E>> handler;
   private volatile @Nullable Handler<Throwable> exceptionHandler;
   private volatile @Nullable Handler<Void> endHandler;
-  /** A failure that has not been delivered yet. Vert.x sets the exception handler of a blocking stream last. */
+  /**
+   * A failure that has not been delivered yet. It is kept, because Vert.x sets the exception handler of a blocking
+   * stream only after its other handlers.
+   */
   private final AtomicReference<@Nullable Throwable> undeliveredFailure = new AtomicReference<>();
   private final AtomicBoolean over = new AtomicBoolean();
   private Optional<Env.Timer> closeHook = Optional.empty();
@@ -123,7 +126,10 @@ public final class EventReadStream<E> implements ReadStream<NumberedChange<E>> {
     return this;
   }
 
-  /** Once Vert.x is closed, only the current thread can notify a blocking reader. */
+  /**
+   * Runs a task on the reader's context. If Vert.x is closed, this fails the stream on the current thread, because no
+   * other thread is left to notify a blocking reader.
+   */
   private void onReaderContext(Runnable task) {
     if (ExceptionSafeCalls.run(() -> readerContext.ifPresentOrElse(context -> context.runOnContext(now -> task.run()),
       () -> env.execute(task))).isPresent()) {
@@ -171,7 +177,7 @@ public final class EventReadStream<E> implements ReadStream<NumberedChange<E>> {
     }
   }
 
-  /** The reader's verticle is undeployed. */
+  /** Ends the stream when the reader's verticle is undeployed. */
   private void end() {
     if (over.compareAndSet(false, true)) {
       page = Collections.emptyIterator();
@@ -185,7 +191,7 @@ public final class EventReadStream<E> implements ReadStream<NumberedChange<E>> {
       if (demand.getAndUpdate(left -> left == 0 || left == Long.MAX_VALUE ? left : left - 1) == 0) {
         return;
       }
-      // a copy, since other readers have the same page
+      // decode a copy, because other readers share the same page
       callback.handle(new NumberedChange<>(++after, codec.decode(page.next().copy())));
     }
   }

@@ -25,7 +25,7 @@ import java.util.Set;
  */
 public final class WaitingEventReaders {
 
-  /** A reader's position. From a service, the reader takes up to {@code pages} pages at once. */
+  /** A reader's position. If the state machine is a service, the reader takes up to {@code pages} pages at once. */
   public record Position(String machine, long after, int pages) {
   }
 
@@ -38,7 +38,9 @@ public final class WaitingEventReaders {
     private boolean asking;
     /** True if the readers have events that this server lacks. */
     private boolean ahead;
-    /** If {@code ahead}, a read index that covers all entries that were committed when the readers arrived. */
+    /**
+     * A read index that covers all entries that were committed when the readers arrived. Used only if {@code ahead}.
+     */
     private long confirmedBy = Long.MAX_VALUE;
   }
 
@@ -62,7 +64,7 @@ public final class WaitingEventReaders {
     this.replayingServices = services.stream().filter(name -> !context.machines().isTransactional(name)).toList();
   }
 
-  /** Completes {@code reader} with the page that begins after that number, as soon as there is one. */
+  /** Completes {@code reader} with the page that follows its position, as soon as there is such a page. */
   public void await(Position position, Promise<ChangePage> reader) {
     reads.refuseWithoutState(position.machine);
     groups.computeIfAbsent(position, first -> new Group()).readers.add(reader);
@@ -99,7 +101,7 @@ public final class WaitingEventReaders {
     deadline = deadline <= now ? Long.MAX_VALUE : deadline;
   }
 
-  /** Called between two commands. */
+  /** Asks the state machines for the next events of the waiting readers. Called between two commands. */
   public void serve() {
     if (groups.isEmpty()) {
       return;
@@ -138,7 +140,10 @@ public final class WaitingEventReaders {
       page -> found(position, group, page, confirmed), failure -> end(position, group, Future.failedFuture(failure)));
   }
 
-  /** Appends further pages only while they are returned synchronously, so that no command is applied between them. */
+  /**
+   * Reads up to {@code pages} pages. Further pages are appended only while the state machine returns them
+   * synchronously, so that no command is applied between them.
+   */
   private Future<ChangePage> read(String name, long after, int pages) {
     Future<ChangePage> first = context.machines().read(name, "changesAfter()", machine -> machine.changesAfter(after))
       .map(Objects::requireNonNull);
@@ -171,7 +176,8 @@ public final class WaitingEventReaders {
   }
 
   /**
-   * Readers are ahead: either this server lags behind their previous server, or their events are from another history.
+   * Requests a read index for the readers that are ahead of this server. It shows whether this server merely lags
+   * behind their previous server, or their events come from another history.
    */
   private void confirm() {
     if (confirming || groups.values().stream().noneMatch(WaitingEventReaders::needsReadIndex)) {
@@ -203,7 +209,7 @@ public final class WaitingEventReaders {
     group.readers.clear();
   }
 
-  /** The node stops, or its state machine has failed. */
+  /** Fails all readers, because the node is stopping or its state machine has failed. */
   public void abandon(String why) {
     failAll(RejectedException.Reason.STOPPED, why);
   }

@@ -34,7 +34,10 @@ public final class ContractCheckingLog implements Log, BuiltInMarker {
   private final CustomStorageInvoker calls;
   private final ExpectedLogContents expected = new ExpectedLogContents();
   private long durableIndex;
-  /** Count the writes that remove a tail. A read that overlaps such a write may return the old or the new entries. */
+  /**
+   * These two fields count the writes that remove a tail. A read that overlaps such a write may return the old or the
+   * new entries.
+   */
   private long replacementsBegun;
   private long replacementsEnded;
   /** The size of the largest binary command that has been read back. */
@@ -98,7 +101,10 @@ public final class ContractCheckingLog implements Log, BuiltInMarker {
     }).compose(replaced -> sample(entries).map(this::readBack).orElseGet(Future::succeededFuture));
   }
 
-  /** The largest command, if it reaches the next power of two: database column limits are just below such sizes. */
+  /**
+   * Returns the largest command, if its size reaches a power of two that was not verified yet. The limits of database
+   * columns are just below such sizes.
+   */
   private Optional<LogEntry> sample(List<LogEntry> entries) {
     return entries.stream().filter(entry -> entry.type() == EntryType.COMMAND)
       .max(Comparator.comparingInt(LogEntry::size))
@@ -148,7 +154,7 @@ public final class ContractCheckingLog implements Log, BuiltInMarker {
     });
   }
 
-  /** Passes the entry at an index and its successor to a check, unless the read fails. */
+  /** Reads the entry at an index and the entry after it, and passes them to a check. A failed read is ignored. */
   private Future<Void> inspect(long index, Consumer<List<LogEntry>> check) {
     return readOnce(index, 2, ANY_SIZE).transform(found -> {
       if (found.succeeded()) {
@@ -178,7 +184,10 @@ public final class ContractCheckingLog implements Log, BuiltInMarker {
     });
   }
 
-  /** Tolerates a log that returns nothing if the first entry exceeds {@code maxBytes}, or too many entries. */
+  /**
+   * Reads from the log. It tolerates a log that returns too many entries, or that returns nothing when the first entry
+   * exceeds {@code maxBytes}.
+   */
   private Future<List<LogEntry>> readFromLog(long fromIndex, int maxEntries, long maxBytes) {
     return readOnce(fromIndex, maxEntries, maxBytes)
       .compose(found -> found.isEmpty() && expected.termAt(fromIndex) > 0 && fromIndex > expected.baseIndex()

@@ -9,8 +9,8 @@ import java.util.function.Supplier;
 
 /**
  * Calls the methods of an application's log or snapshot store. An exception or null becomes a failed Future. A failure
- * is logged with the name of the method, once until the method succeeds again, and a call that does not complete is
- * reported as overdue. May be called from any thread.
+ * is logged with the name of the method, and is not logged again until that method has succeeded. A call that does not
+ * complete is reported as overdue. May be called from any thread.
  */
 final class CustomStorageInvoker {
 
@@ -31,7 +31,7 @@ final class CustomStorageInvoker {
     return observed(method, ExceptionSafeCalls.callForResult(method, call));
   }
 
-  /** Calls a method that returns false by default, which is also the result if it throws. */
+  /** Calls a method that returns a boolean. If the method throws, the result is false, which is also its default. */
   boolean flag(String method, Supplier<Boolean> call) {
     return get(method, () -> Future.succeededFuture(call.get())).otherwise(false).result();
   }
@@ -47,7 +47,10 @@ final class CustomStorageInvoker {
     }));
   }
 
-  /** Also runs the task after the node has stopped, since close() may fail too; but not after Vert.x has closed. */
+  /**
+   * Runs a task on the node's thread, even after the node has stopped, because close() may fail too. The task is
+   * dropped once Vert.x has closed.
+   */
   private void onNodeThread(Runnable task) {
     ExceptionSafeCalls.run(context.env().inContext() ? task : () -> context.env().execute(task));
   }

@@ -35,7 +35,7 @@ final class ExpectedLogContents {
     return run == null || index > lastIndex ? 0 : run.getValue();
   }
 
-  /** Appends at least one entry. Returns true if they replace a tail. */
+  /** Appends at least one entry. Returns true if the new entries replace a tail. */
   boolean append(List<LogEntry> entries) {
     long firstIndex = entries.get(0).index();
     boolean replaces = firstIndex <= lastIndex;

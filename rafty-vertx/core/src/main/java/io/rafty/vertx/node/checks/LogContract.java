@@ -35,7 +35,7 @@ final class LogContract {
       + " it with LogConformance: see 'Your own log and transport' in the manual");
   }
 
-  /** The fields in the result of open() must be consistent with each other. */
+  /** Checks that the fields in the result of open() are consistent with each other. */
   static void checkRecovered(RecoveredLog log) {
     if (log.baseIndex() < 0 || log.lastIndex() < log.baseIndex() || (log.baseIndex() > 0) != (log.baseTerm() > 0)) {
       throw violation(OPEN, "it must report the index and term of the last compact(), and a lastIndex that is not"
@@ -77,7 +77,10 @@ final class LogContract {
     }
   }
 
-  /** A crash may leave a hard state without entries, or a compaction without the hard state that follows it. */
+  /**
+   * Checks the hard state. A hard state without entries is allowed, and so is a compaction without the hard state that
+   * follows it, because a crash may leave either behind.
+   */
   private static void checkHardState(RecoveredLog log) {
     HardState state = log.hardState();
     String rule = "it must report all fields of the HardState of the last append()";
@@ -106,7 +109,10 @@ final class LogContract {
     }
   }
 
-  /** The result of a read must be contiguous and intact, whatever has happened to the log meanwhile. */
+  /**
+   * Checks that the result of a read is contiguous and intact. That must hold whatever has happened to the log
+   * meanwhile.
+   */
   static void checkEntries(long fromIndex, List<LogEntry> entries) {
     long index = fromIndex;
     for (LogEntry entry : entries) {

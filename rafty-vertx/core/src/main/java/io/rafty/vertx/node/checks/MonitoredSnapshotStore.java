@@ -94,7 +94,9 @@ public final class MonitoredSnapshotStore implements SnapshotStore, BuiltInMarke
   private record CheckedReader(CustomStorageInvoker calls, Reader reader, SnapshotMeta meta, long size)
       implements Reader {
 
-    /** An empty chunk before the end would make its caller read the same offset forever. */
+    /**
+     * Fails if the store returns an empty chunk before the end, because the caller would read the same offset forever.
+     */
     @Override
     public Future<Buffer> read(long offset, int maxBytes) {
       return calls.get(READ, () -> ExceptionSafeCalls.callForResult(READ, () -> reader.read(offset, maxBytes))

@@ -6,7 +6,7 @@ import io.rafty.vertx.spi.RecoveredLog;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The log checks that need to see all entries. */
+/** Runs the checks of a log that need to see all entries. */
 final class StartupLogValidator {
 
   private final List<LogEntry> reported;
@@ -22,7 +22,7 @@ final class StartupLogValidator {
     return all.subList(Math.max(0, all.size() - 2), all.size());
   }
 
-  /** Takes the next entries of the log. */
+  /** Checks the next entries of the log. */
   void add(List<LogEntry> entries) {
     text.inspect(entries);
     found = lastTwo(Stream.concat(found.stream(),

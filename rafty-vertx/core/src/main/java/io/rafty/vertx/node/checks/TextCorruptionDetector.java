@@ -9,7 +9,8 @@ import java.util.Optional;
 
 /**
  * Recognizes commands that a log or a transport has converted to text and back, without knowing the originals. The
- * header of most commands is not valid UTF-8, so a single such command proves that binary data is kept.
+ * header of most commands is not valid UTF-8, so a single command that arrives with such a header proves that binary
+ * data is preserved.
  */
 public final class TextCorruptionDetector {
 

@@ -27,7 +27,7 @@ final class AdmissionQueue {
   private final BulkWork work;
   private final ResentCommandDeduplicator resent = new ResentCommandDeduplicator();
   private final Deque<Waiting> queue = new ArrayDeque<>();
-  /** Commands whose entries were void, in their order. They come before the queue. */
+  /** The commands whose entries were void, that is, were applied without effect. They run again before the queue. */
   private final Deque<Waiting> voided = new ArrayDeque<>();
 
   AdmissionQueue(NodeContext context, RaftCore core, LeaderAppendBatch batch, UncommittedTransactions transactions) {
@@ -42,7 +42,10 @@ final class AdmissionQueue {
     return queue.size() + voided.size();
   }
 
-  /** Adds commands to the batch or, if they must wait, to the queue. Rejects those that have too little time left. */
+  /**
+   * Adds commands to the batch or, if they must wait, to the queue. Rejects the commands that have too little time
+   * left.
+   */
   void submit(long now, List<CommandBatcher.Command> commands) {
     for (CommandBatcher.Command command : commands) {
       if (size() > 0 || transactions.evaluatesAny() || !work.hasTime() || !batch.hasRoom()
@@ -74,7 +77,7 @@ final class AdmissionQueue {
     return voided.isEmpty() ? queue.element() : voided.element();
   }
 
-  /** Returns all commands, none of which has taken effect. */
+  /** Removes and returns all commands. None of them has taken effect. */
   List<CommandBatcher.Command> removeAll() {
     List<CommandBatcher.Command> all = Stream.concat(voided.stream(), queue.stream()).map(each -> each.command)
       .toList();
@@ -129,7 +132,7 @@ final class AdmissionQueue {
     }
   }
 
-  /** Returns false if the first command must wait. */
+  /** Moves the first command to the batch, or rejects it. Returns false if that command must wait. */
   private boolean releaseFirst(long now) {
     Waiting first = queue.element();
     boolean evaluated = transactions.evaluates(first.command.envelope().machine());
@@ -153,7 +156,7 @@ final class AdmissionQueue {
     return true;
   }
 
-  /** Returns true if the command is rejected, because it is not urgent, and has too little time left. */
+  /** Rejects the command if it has too little time left and is not urgent. Returns true if the command was rejected. */
   private boolean rejectIfLate(CommandBatcher.Command command, long now, long since, long estimatedMillis) {
     long left = command.deadline() - now;
     boolean evaluated = transactions.evaluates(command.envelope().machine());
@@ -176,7 +179,9 @@ final class AdmissionQueue {
     }
   }
 
-  /** A command, which also receives the answer to its entry. */
+  /**
+   * A waiting command. It also receives the answer to its entry, so that it can be queued again if the entry is void.
+   */
   private final class Waiting implements Completable<Answer> {
 
     private final CommandBatcher.Command command;

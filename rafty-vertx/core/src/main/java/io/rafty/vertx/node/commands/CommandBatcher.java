@@ -10,15 +10,18 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Collects a leader's commands, so that they enter the log together: as one run, one write, and one message for each
- * follower. They wait for the next turn, and briefly for the end of a write in progress, for which their answers
- * would have to wait anyway. If many groups of the server are busy, they even wait until the earlier entries are
- * committed: load that is spread over many groups otherwise gives each command its own messages and turns, which cost
- * several times as much as the command. They also wait for {@link GroupCommitDelay}. To the protocol, a held
- * command is a command that arrives later.
+ * follower. The commands wait for the next turn. They also wait briefly for a write in progress, which would delay
+ * their answers anyway. If many groups of the server are busy, they even wait until the earlier entries are committed.
+ * Otherwise, load that is spread over many groups would give each command its own messages and turns, which cost
+ * several times as much as the command. {@link GroupCommitDelay} may hold commands too. To the protocol, a held command
+ * is a command that arrives later.
  */
 final class CommandBatcher {
 
-  /** With fewer leaders at work, it is faster not to wait for a commit. */
+  /**
+   * Commands wait for the previous commit only if this many leaders of the server are busy. With fewer leaders, it is
+   * faster not to wait.
+   */
   private static final int MIN_BUSY_LEADERS = 16;
 
   /**
@@ -46,7 +49,7 @@ final class CommandBatcher {
   private long since;
   private boolean busy;
 
-  /** {@code busyLeaders} counts the nodes of the server that wait for a commit. */
+  /** Creates the batcher. {@code busyLeaders} counts the nodes of the server that wait for a commit. */
   CommandBatcher(AtomicInteger busyLeaders, RaftOptions options, GroupCommitDelay callers) {
     this.busyLeaders = busyLeaders;
     this.options = options;
@@ -83,7 +86,10 @@ final class CommandBatcher {
       || bytes >= options.getMaxBytesPerAppend();
   }
 
-  /** For how many more milliseconds the commands wait for a write, or until the callers are checked again. */
+  /**
+   * Returns the milliseconds until the held commands must be checked again, because their wait for a write or for more
+   * callers may then be over.
+   */
   long untilOverdue(long now) {
     return Math.max(1, since + WRITE_MILLIS - now);
   }

@@ -72,7 +72,7 @@ public final class CommandRouter implements NodeLoopParticipant, RequestTable.Pe
   private long termOfLeader;
   private boolean armed;
 
-  /** {@code busyLeaders} counts the nodes of this server that wait for a commit. */
+  /** Creates the router. {@code busyLeaders} counts the nodes of this server that wait for a commit. */
   public CommandRouter(NodeContext context, RaftCore core, RequestLimits limits, ApplyStopwatch stopwatch,
                        PendingReplies replies, Peers peers, AtomicInteger busyLeaders, StateQuota quota) {
     this.context = context;
@@ -129,7 +129,7 @@ public final class CommandRouter implements NodeLoopParticipant, RequestTable.Pe
       + name + "': check the name, and that all servers run a version that has it", core.leaderId());
   }
 
-  /** A request of an operator. */
+  /** Handles a request of an operator. */
   public Future<Buffer> handleOperation(Kind kind, Buffer body) {
     limits.admit(Priority.OPERATOR, body);
     return operations.request(kind, body);
@@ -140,7 +140,7 @@ public final class CommandRouter implements NodeLoopParticipant, RequestTable.Pe
     return readIndexes;
   }
 
-  /** A request forwarded by another server. */
+  /** Handles a request that another server has forwarded. */
   public Future<Buffer> forwarded(CommandRequest request) {
     Promise<Buffer> outcome = context.env().promise();
     Buffer body = request.body();
@@ -169,7 +169,7 @@ public final class CommandRouter implements NodeLoopParticipant, RequestTable.Pe
     });
   }
 
-  /** Carries out a command of this node itself, which is not retried. */
+  /** Carries out a command that this node has created itself. Such a command is not retried. */
   public void perform(long now, Envelope command, Completable<Answer> outcome) {
     perform(now, limits.deadline(now), command, outcome);
   }
@@ -180,8 +180,8 @@ public final class CommandRouter implements NodeLoopParticipant, RequestTable.Pe
   }
 
   /**
-   * Carries out a command here or on the leader. Does not throw: {@code handler} receives rejections, too. It is called
-   * once, on the node's thread. To return a Future instead would cost several objects for each command.
+   * Carries out a command here or on the leader. Does not throw: {@code handler} receives rejections, too. The handler
+   * is called once, on the node's thread. Returning a Future instead would cost several objects for each command.
    */
   private void gather(long now, long deadline, Envelope command, int hops, Completable<Answer> handler) {
     if (!core.isLeader() && batcher.size() == 0 && queue.size() == 0) {
@@ -282,7 +282,7 @@ public final class CommandRouter implements NodeLoopParticipant, RequestTable.Pe
     batch.postponeWhile(starting);
   }
 
-  /** Carries out a request that is no command, here or on the leader. {@code handler} receives rejections, too. */
+  /** Carries out a request other than a command, here or on the leader. {@code handler} also receives rejections. */
   private void handleOperation(long now, Kind kind, Buffer body, int hops, Completable<Buffer> handler) {
     if (kind == Kind.TRANSFER) {
       // append the batched commands first, because a leader accepts no commands during a leadership transfer
@@ -338,7 +338,7 @@ public final class CommandRouter implements NodeLoopParticipant, RequestTable.Pe
     return !core.isLeader() && limits.open() > 0;
   }
 
-  /** The commands that are gathered, or wait in the log. */
+  /** The number of commands that are batched, queued, or waiting in the log. */
   public int open() {
     return batcher.size() + queue.size() + proposals.size();
   }
@@ -348,7 +348,7 @@ public final class CommandRouter implements NodeLoopParticipant, RequestTable.Pe
     return proposals;
   }
 
-  /** Schedules a turn if commands that wait before the log can go on, for example because entries were applied. */
+  /** Schedules a turn if queued commands can now enter the log, for example because entries were applied. */
   public void wakeIfQueueIsDue() {
     if (queue.size() > 0 && queue.isDue(context.now())) {
       context.wakeForEntries();

@@ -12,12 +12,12 @@ import java.util.Deque;
 import java.util.Optional;
 
 /**
- * Large results of the commands that this follower has forwarded. A burst of them exceeds what the leader can buffer
- * or remember, so the follower takes them from its own state machine.
+ * Holds the large results of the commands that this follower has forwarded. A burst of them exceeds what the leader can
+ * buffer or remember, so the follower takes them from its own state machine.
  *
- * <p>It delivers a result only once a leader has applied the command too, because an operator may skip a command at
- * which all leaders have failed. Until then, it holds the result. When it holds too many bytes, the state machine
- * pauses, and the follower asks the leader for its last applied index.
+ * <p>The cache delivers a result only once a leader has applied the command too, because an operator may skip a command
+ * at which all leaders have failed. Until then, it holds the result. When the cache holds too many bytes, the state
+ * machine pauses, and the follower asks the leader for its last applied index.
  */
 public final class ForwardedResultCache {
 
@@ -48,7 +48,7 @@ public final class ForwardedResultCache {
     this.inspection = inspection;
   }
 
-  /** This server's state machine has applied an entry. */
+  /** Called when this server's state machine has applied an entry. */
   public void applied(EncodedEntryRange run, long index, Answer answer) {
     if (answer.length() > LARGE_RESULT_BYTES && answer.length() <= context.options().getMaxCommandBytes()
       && commands.hasForwarded()) {

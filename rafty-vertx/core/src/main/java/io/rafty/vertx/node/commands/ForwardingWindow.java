@@ -48,7 +48,10 @@ final class ForwardingWindow {
   private long respondedAt;
   /** True while responses are so slow that the bytes are limited. */
   private boolean slow;
-  /** The highest number of a command that has its result, now and at the previous {@link #checkProgress}. */
+  /**
+   * The highest number of a command that has its result. The next field has its value at the previous
+   * {@link #checkProgress}.
+   */
   private long lastAnswered;
   private long lastChecked;
   private long progressAt = Long.MIN_VALUE / 2;
@@ -69,7 +72,7 @@ final class ForwardingWindow {
     return forwarded >= capacity || (slow && forwardedBytes >= capacityBytes);
   }
 
-  /** A command is forwarded. {@code held} is true if the command has waited for room. */
+  /** Called when a command is forwarded. {@code held} is true if the command has waited for room. */
   void enter(long now, long number, int bytes, boolean held) {
     if (forwarded == 0 && now - respondedAt > timeoutMillis) {
       responseMillis = 0;
@@ -92,7 +95,7 @@ final class ForwardingWindow {
     heldBytes += bytes;
   }
 
-  /** A command has left the window, with a result from the leader or without. */
+  /** Called when a command leaves the window, with or without a result from the leader. */
   void leave(Env env, long number, int bytes, boolean hasResult) {
     forwarded--;
     forwardedBytes -= bytes;
@@ -113,7 +116,10 @@ final class ForwardingWindow {
     lastAnswered = Math.max(lastAnswered, number);
   }
 
-  /** Called periodically, which saves reading the clock for each response. */
+  /**
+   * Notes whether the leader has responded since the last call. Doing this periodically saves reading the clock for
+   * each response.
+   */
   void checkProgress(long now) {
     progressAt = lastAnswered > lastChecked ? now : progressAt;
     lastChecked = lastAnswered;
@@ -130,7 +136,7 @@ final class ForwardingWindow {
     return number > lastAnswered && now - progressAt < gap;
   }
 
-  /** The earlier response times say nothing about a new leader. */
+  /** Forgets the measured response times, because they say nothing about a new leader. */
   void forgetResponseTime() {
     timed = NONE;
     responseMillis = 0;

@@ -6,15 +6,15 @@ import io.rafty.vertx.node.Env;
  * Lets callers that wait for their responses share one sync. Otherwise the first caller that returns would start a
  * write alone, and the others would wait for its sync and then for their own.
  *
- * <p>Such callers show themselves by a number of open commands that returns to the same peak again and again. New
- * commands are then held until the previous batch has its responses and its callers are back. Both waits are limited by
- * the duration of a write, which is all that they can save. If the limits are reached, the callers are independent
- * after all, or the followers or the state machine are slow, and commands are not held for a while.
+ * <p>Such callers are detected when the number of open commands keeps returning to the same peak. New commands are then
+ * held until the previous batch has its responses and its callers are back. Both waits are limited by the duration of a
+ * write, because waiting can save no more than that. If the limits are reached, the callers are independent after all,
+ * or the followers or the state machine are slow, and commands are not held for a while.
  */
 final class GroupCommitDelay {
   /**
-   * Commands are not held for more callers than this. So many callers fill the writes anyway, and the CPU is needed to
-   * work on their commands during a sync.
+   * Commands are not held if there are more callers than this. That many callers fill the writes anyway, and the CPU is
+   * needed to work on their commands during a sync.
    */
   private static final int MAX_CALLERS = 256;
   /**
@@ -31,7 +31,7 @@ final class GroupCommitDelay {
   private static final int PENALTY_PER_MISS = 2;
   private static final int TOLERATED_PENALTY = 6;
   private static final long MIN_PAUSE_NANOS = 10_000_000;
-  /** After failed waits, commands are not held for a pause that doubles up to this many times, to 1.28 s. */
+  /** After failed waits, commands are not held for a while. That pause doubles up to this many times, to 1.28 s. */
   private static final int MAX_PAUSE_DOUBLINGS = 7;
 
   private final Env env;
@@ -40,8 +40,8 @@ final class GroupCommitDelay {
   private int batchesBelowPeak;
   private boolean holding;
   /**
-   * The number of callers to wait for: those of the last batch, and those of the held commands. It is 0 if no wait is
-   * in progress.
+   * The number of callers to wait for: the callers of the last batch, plus the callers of the held commands. It is 0 if
+   * no wait is in progress.
    */
   private int expected;
   private long releasedAt;

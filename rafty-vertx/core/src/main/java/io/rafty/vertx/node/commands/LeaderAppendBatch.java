@@ -73,7 +73,7 @@ public final class LeaderAppendBatch {
     quota.update(beganAt);
   }
 
-  /** The cluster time of its entries. */
+  /** The cluster time of the entries in this batch. */
   public long time() {
     return time;
   }
@@ -83,7 +83,7 @@ public final class LeaderAppendBatch {
     return index + 1;
   }
 
-  /** True if the log takes another command now. Otherwise a later turn follows when it does. */
+  /** True if the log can take another command now. If it cannot, a turn is scheduled as soon as it has room again. */
   boolean hasRoom() {
     return core.appliedState().failedAt() > 0 || logBacklog.hasRoomBehind(backlog());
   }
@@ -98,7 +98,7 @@ public final class LeaderAppendBatch {
     return work;
   }
 
-  /** The entries that are not applied yet, with those of this batch. */
+  /** The number of entries that are not applied yet, including the entries of this batch. */
   private long backlog() {
     return core.appliedState().backlog() + admitted.size();
   }
@@ -107,7 +107,7 @@ public final class LeaderAppendBatch {
   boolean admits(CommandBatcher.Command command) {
     Envelope envelope = command.envelope();
     try {
-      // the limits first, so that a command is not decoded only to be rejected
+      // check the limits first, so that a command is not decoded only to be rejected
       core.admit();
       limits.admitEntry(envelope, waiting);
       quota.admit(envelope);

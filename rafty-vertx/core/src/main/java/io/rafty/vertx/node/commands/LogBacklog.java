@@ -37,7 +37,7 @@ final class LogBacklog {
     this.maxBatchMillis = options.getRequestTimeout() - Deadlines.marginMillis(options);
   }
 
-  /** True if the state machine needs more commands than the entries that are not applied yet. */
+  /** True if the state machine needs more work than the {@code backlog} entries that are not applied yet. */
   boolean hasRoomBehind(long backlog) {
     if (backlog < MIN_BACKLOG_ENTRIES) {
       return true;
@@ -52,7 +52,10 @@ final class LogBacklog {
     return 2 * commitMillis + stopwatch.waitBehind(backlog + 1);
   }
 
-  /** A command has become the entry at {@code index}; {@code alone} if all earlier entries are committed. */
+  /**
+   * Called when a command has become the entry at {@code index}. {@code alone} is true if all earlier entries are
+   * committed.
+   */
   void appended(long now, long inTerm, long index, boolean alone) {
     if (timed == 0 || inTerm != term) {
       commitMillis = inTerm == term ? commitMillis : 0;
@@ -63,7 +66,7 @@ final class LogBacklog {
     }
   }
 
-  /** Called at each turn. */
+  /** Records the duration of the commit that is being timed, once it has ended. Called at each turn. */
   void committed(Env env, long upTo) {
     if (timed != 0 && upTo >= timed) {
       timed = 0;

@@ -37,7 +37,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class UncommittedTransactions {
 
-  /** These two bound the uncommitted transactions, and so the memory and the time that undoing them takes. */
+  /**
+   * This limit and the next bound the uncommitted transactions, and thus their memory and the time needed to undo them.
+   */
   private static final int MAX_ENTRIES = 4096;
   private static final int MAX_BYTES = 2 << 20;
   private static final Buffer NO_COMMAND = Buffer.buffer();
@@ -64,7 +66,7 @@ public final class UncommittedTransactions {
      */
     private boolean isInUse = true;
     private int uncommitted;
-    /** The index of its newest uncommitted transaction. */
+    /** The index of this state machine's newest uncommitted transaction. */
     private long newest;
 
     private Machine(LeaderExecutedStateMachine state, TransactionEntries entries) {
@@ -83,10 +85,10 @@ public final class UncommittedTransactions {
   private final Set<CommandId> queuedCommands = new HashSet<>();
   private TransactionListener listener = new TransactionListener() { };
   private long queuedBytes;
-  /** The last entry that this server has evaluated. */
+  /** The term and the index of the last entry that this server has evaluated. */
   private long lastTerm;
   private long lastIndex;
-  /** Null between two batches. */
+  /** The time budget of the current batch; null between two batches. */
   private @Nullable BulkWork batchWork;
   private long batchBegan;
   private int batchRejections;
@@ -122,15 +124,15 @@ public final class UncommittedTransactions {
   }
 
   /**
-   * True if the state has all earlier entries, so that no transaction can turn out void any more. A failed state
-   * machine counts too: it lets the commands be rejected at once.
+   * True if all earlier entries are applied, so that no transaction can turn out to be void any more. Also true if the
+   * state machine has failed, so that commands are rejected at once.
    */
   boolean isCaughtUp() {
     return core.appliedState().failedAt() > 0
       || (hasOpenedTerm() && (lastTerm != core.term() || core.lastApplied() >= lastIndex));
   }
 
-  /** True if a command can be evaluated now. Otherwise a later turn follows when it can. */
+  /** True if a command can be evaluated now. If it cannot, a turn is scheduled as soon as that changes. */
   boolean isReady() {
     if (batchWork != null) {
       return hasRoom();
@@ -155,7 +157,10 @@ public final class UncommittedTransactions {
     return queue.isEmpty() || queue.element().index > core.lastApplied();
   }
 
-  /** Called after each element of a state machine's own work. */
+  /**
+   * Returns true if the batch has time left. Called after each element of a state machine's own work, such as a
+   * migration.
+   */
   private boolean hasTime() {
     return batchWork != null && batchWork.spendTimed(0);
   }
@@ -228,7 +233,7 @@ public final class UncommittedTransactions {
     batch.add(entry, deadline, handler);
   }
 
-  /** The bugs and warnings of a handler are reported once its entry has taken effect. */
+  /** Returns a handler that reports the outcome's bug and warnings once its entry has taken effect. */
   @SuppressWarnings("ReferenceEquality")
   private Completable<Answer> reporting(Envelope command, CommandHandlerOutcome outcome, Completable<Answer> handler) {
     return outcome.bug().isEmpty() && outcome.warnings().isEmpty() ? handler : (answer, failure) -> {
@@ -254,7 +259,7 @@ public final class UncommittedTransactions {
     batchRejections = 0;
   }
 
-  /** The rejection of a command that has waited too long, if load is not the reason. */
+  /** Returns the rejection for a command that has waited too long; empty if the reason is ordinary load. */
   Optional<RejectedException> whyDelayed(long now, long since) {
     if (!hasOpenedTerm()) {
       return Optional.of(new RejectedException(RejectedException.Reason.NO_LEADER,
@@ -285,7 +290,10 @@ public final class UncommittedTransactions {
     }
   }
 
-  /** Stops at a transaction whose entry had no effect, because its state machine still holds that transaction. */
+  /**
+   * Removes the committed transactions from the queue. It stops at a transaction whose entry had no effect, because the
+   * state machine still holds that transaction.
+   */
   private void forgetCommitted() {
     while (lastTerm == core.term() && !queue.isEmpty() && isCommitted(queue.element())) {
       Transaction committed = queue.remove();

@@ -91,7 +91,7 @@ public final class NodeEventPublisher implements NodeLoopParticipant {
     catchUp.see(now, core.state());
   }
 
-  /** The protocol has handled a leader's message. */
+  /** Called after the protocol has handled a leader's message. */
   public void onLeaderMessage(AppendEntries request) {
     if (request.clusterId().equals(core.clusterId()) && request.term() == core.term()
       && request.leaderId().name().equals(core.leaderId())) {
@@ -111,13 +111,13 @@ public final class NodeEventPublisher implements NodeLoopParticipant {
       context.options().getMaxVoters());
   }
 
-  /** A snapshot is durable. */
+  /** Called when a snapshot has become durable. */
   public void snapshotStored(long lastIncludedIndex, boolean fromLeader) {
     announcer.report(new SnapshotStored(id, lastIncludedIndex, fromLeader));
     snapshotsFail("");
   }
 
-  /** Why snapshots cannot be stored, in one sentence for the operator; empty if they can. */
+  /** Reports why snapshots cannot be stored, in one sentence for the operator. An empty reason clears the report. */
   public void snapshotsFail(String why) {
     conditions.set(HealthConditionKind.SNAPSHOTS_FAILING, why);
     context.wake();
@@ -132,7 +132,7 @@ public final class NodeEventPublisher implements NodeLoopParticipant {
       + " return true");
   }
 
-  /** The members whose state differs, each with the first entry after which that is known. */
+  /** Reports the members whose state differs, each with the first entry after which the difference is known. */
   public void diverged(Map<String, Long> members) {
     conditions.subjects(HealthConditionKind.DIVERGED).stream().filter(other -> !members.containsKey(other))
       .forEach(other -> conditions.clear(HealthConditionKind.DIVERGED, other));
@@ -141,7 +141,7 @@ public final class NodeEventPublisher implements NodeLoopParticipant {
     announcer.publishConditions();
   }
 
-  /** The state machine has failed at an entry. */
+  /** Reports that the state machine has failed at an entry. */
   public void machineFailed(long index, Throwable cause) {
     announcer.report(new StateMachineFailed(id, index, cause));
   }

@@ -27,17 +27,22 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /**
- * Counts this node's states toward the quota of its process, and reports when that is nearly reached. On a leader, it
- * also tells how much the state may grow before any voter is full.
+ * Counts this node's states toward the quota of its process, and reports when the quota is nearly reached. On a leader,
+ * it also tells how much the state may grow before any voter is full.
  */
 public final class StateQuota implements NodeLoopParticipant {
 
   private static final double NEARLY_FULL = 0.8;
-  /** A condition ends only this far below its threshold, so that it does not begin and end with each command. */
+  /**
+   * A condition ends only below this fraction of its threshold, so that it does not begin and end with each command.
+   */
   private static final double HYSTERESIS = 0.98;
   /** A larger quota is advised only if the state and all other data would stay within this part of the heap. */
   private static final double ROOM_FOR_QUOTA = 0.75;
-  /** It must also be larger by this fraction, to be worth a restart. */
+  /**
+   * A larger quota is advised only if it exceeds the current quota by at least the quota divided by this number. A
+   * smaller gain is not worth a restart.
+   */
   private static final int WORTHWHILE_DIVISOR = 10;
 
   private final NodeContext context;
@@ -102,12 +107,12 @@ public final class StateQuota implements NodeLoopParticipant {
     return features.quota().map(usage -> features.services().needsMoreHeap() ? usage.keepingExcessOver(own) : usage);
   }
 
-  /** Empty if this node measures no state. */
+  /** The usage for this node's report; empty if this node measures no state. */
   public Optional<QuotaUsage> reportPart() {
     return measured.isEmpty() ? Optional.empty() : Optional.of(usage());
   }
 
-  /** Called on a leader before a batch of commands. */
+  /** Updates the headroom of the voters. Called on a leader before a batch of commands. */
   public void update(long now) {
     if (!measured.isEmpty()) {
       voters.update(now, usage());
@@ -124,13 +129,16 @@ public final class StateQuota implements NodeLoopParticipant {
     return limit == 0 || usage().processBytes() < limit + reserve;
   }
 
-  /** The message for a rejection. */
+  /** Returns the message with which a command is rejected if a voter is full. */
   public String whyFull() {
     return "the state has reached its quota on server '" + voters.fullest() + "', so it cannot grow: delete data,"
       + " or follow the advice in that server's condition quota-full";
   }
 
-  /** How to give this server room for more data. It names a larger quota only if the heap can hold that. */
+  /**
+   * Returns advice on how to give this server room for more data. It names a larger quota only if the heap can hold a
+   * state of that size.
+   */
   public String howToEnlarge() {
     long unused = (long) (ROOM_FOR_QUOTA * heap.heap()) - heap.occupied();
     long fitting = Math.min(StateQuotaSizes.byDefault(heap.heap()), heap.stateBytes() + unused);
@@ -181,14 +189,17 @@ public final class StateQuota implements NodeLoopParticipant {
       () -> "the state has reached 80% of its quota of " + mebibytes(limit) + remedy());
   }
 
-  /** A full cluster may have no entries, each of which would release a part of the deleted data. */
+  /**
+   * Releases deleted data in the background. Each applied entry normally releases a part of that data, but a full
+   * cluster may get no new entries.
+   */
   private void releaseDeleted() {
     boolean releasing = false;
     for (MeasuredStateMachine machine : measured) {
       releasing |= core.appliedState().failedAt() == 0 && machine.releaseDeleted();
     }
     if (releasing) {
-      // a step releases thousands of elements
+      // count a whole pass, because one step releases thousands of elements
       release.spendTimed(BulkWork.BYTES_PER_PASS);
       context.pause(release, this::releaseDeleted);
     }

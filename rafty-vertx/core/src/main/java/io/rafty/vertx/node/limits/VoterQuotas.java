@@ -17,17 +17,23 @@ import java.util.TreeMap;
 import java.util.function.Function;
 
 /**
- * What a leader knows about one limit of all voters: their quota, or their share for backlogs. Their data grows as its
- * own data does, so it rarely has to ask them, and it asks only while it gets commands or a voter is full. A voter that
- * does not respond keeps its figures.
+ * Tracks on a leader how much of one limit each voter has used. The limit is either the quota, or the heap share for
+ * backlogs. The data of the voters grows like the leader's own data, so the leader rarely has to ask them. It asks only
+ * while it gets commands, or while a voter is full. If a voter does not respond, its last figures stay in use.
  */
 public final class VoterQuotas {
 
   /** A state up to this size fits into any heap. */
   private static final long NEGLIGIBLE_BYTES = 1 << 20;
-  /** Older figures are requested again, because a voter's usage or limit can change without this leader's commands. */
+  /**
+   * Figures older than this are requested again, because a voter's usage or limit can change without this leader's
+   * commands.
+   */
   private static final long MAX_AGE_MILLIS = 60_000;
-  /** A full voter may have been restarted with a larger heap. */
+  /**
+   * The maximum age of the figures while a voter is full, because that voter may have been restarted with a larger
+   * heap.
+   */
   private static final long MAX_AGE_IF_FULL_MILLIS = 1000;
   /**
    * The voters are asked again each time that the headroom divided by this value has been used, because the other

@@ -11,7 +11,7 @@ public final class HeapLimits {
    * commands are committed. The other followers get entries that are in memory anyway.
    */
   private static final int LAGGING_FOLLOWERS = 2;
-  /** With one message in flight, a leader would wait for each response. */
+  /** The minimum number of messages in flight. With only one message, a leader would wait for each response. */
   private static final int MIN_APPENDS_IN_FLIGHT = 2;
 
   private HeapLimits() {

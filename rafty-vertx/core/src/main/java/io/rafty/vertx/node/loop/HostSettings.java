@@ -14,29 +14,31 @@ import java.util.function.Supplier;
  * The environment of a node, as supplied by its owner.
  *
  * @param busyLeaders counts the nodes of the server that wait for a commit
- * @param idleLeaders whether an idle leader may not yet have contacted a node without peers, called on the node's
- *                    thread; empty if the node may bootstrap a cluster at once
- * @param quiet       true if the owner reports on the cluster, so that the node logs only failures, disks and keys
- * @param memory      the node's part of the memory that it shares with other groups
- * @param folder      the folder with the node's log and snapshots; empty if they cannot be quarantined
- * @param registeredClusters the ids of the clusters registered under this group's name, called on the node's thread
+ * @param idleLeaders tells whether an idle leader may not yet have contacted a node without peers. It is called on the
+ *   node's thread, and is empty if the node may bootstrap a cluster at once
+ * @param quiet true if the owner reports on the cluster, so that the node logs only failures, and problems with disks
+ *   and keys
+ * @param memory the node's part of the memory that it shares with other groups
+ * @param folder the folder with the node's log and snapshots; empty if they cannot be quarantined
+ * @param registeredClusters supplies the ids of the clusters that are registered under this group's name. It is called
+ *   on the node's thread
  */
 public record HostSettings(AtomicInteger busyLeaders, Optional<BooleanSupplier> idleLeaders, boolean quiet,
                                     SharedHeapBudgets.Parts memory, Optional<DataFolderRepairOperations> folder,
                                     Supplier<List<String>> registeredClusters) {
 
-  /** The only node of its server. */
+  /** The settings for the only node of a server. */
   public static HostSettings standalone() {
     return forGroup(new AtomicInteger(), () -> true);
   }
 
-  /** One of the groups of a server. */
+  /** The settings for one of the groups of a server. */
   public static HostSettings forGroup(AtomicInteger busyLeaders, BooleanSupplier idleLeaders) {
     return new HostSettings(busyLeaders, Optional.of(idleLeaders), false, SharedHeapBudgets.Parts.ALONE,
       Optional.empty(), List::of);
   }
 
-  /** A node whose owner decides when to bootstrap a cluster, and how to resolve a split brain. */
+  /** The settings for a node whose owner decides when to bootstrap a cluster, and how to resolve a split brain. */
   public static HostSettings managed() {
     return new HostSettings(new AtomicInteger(), Optional.empty(), true, SharedHeapBudgets.Parts.ALONE,
       Optional.empty(), List::of);

@@ -5,8 +5,9 @@ import io.rafty.vertx.node.NodeContext;
 import io.rafty.vertx.protocol.RaftCore;
 
 /**
- * The one timer of a node, for all of its deadlines. It also shows the protocol when the node's thread is late, and
- * fires for that purpose alone when the protocol asks for it. Used only on the node's thread.
+ * The single timer of a node, which serves all of its deadlines. The timer also shows the protocol when the node's
+ * thread is late. If the protocol asks for such a check, the timer fires even without a deadline. Used only on the
+ * node's thread.
  */
 final class LoopTimer {
 
@@ -22,7 +23,7 @@ final class LoopTimer {
   private long firedAt;
   private Env.Timer timer = () -> { };
 
-  /** Each {@code tick} must lead to a call of {@link #tickBy}. */
+  /** Creates the timer. Each run of {@code tick} must lead to a call of {@link #tickBy}. */
   LoopTimer(NodeContext context, RaftCore core, Runnable tick) {
     this.context = context;
     this.core = core;

@@ -21,7 +21,7 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonObject;
 
-/** Requests from other servers and from clients, passed to the node's thread. */
+/** Passes the requests of other servers and of clients to the node's thread. */
 record NodeEndpoint(LocalNode node, NodeThreadInbox inbox, Inspection inspection) implements RaftEndpoint {
 
   @Override
@@ -56,7 +56,10 @@ record NodeEndpoint(LocalNode node, NodeThreadInbox inbox, Inspection inspection
     return answer.map(CommandResponse::result).otherwise(CommandResponse::failure);
   }
 
-  /** A server that was just added has no configuration yet, but must report how much of its snapshot it has. */
+  /**
+   * Answers an INSPECT request. This needs no configuration, because a server that was just added has none yet, and
+   * must still report how much of its snapshot it has received.
+   */
   private Future<Buffer> inspected(NodeLoop loop, CommandRequest request) {
     if (request.body().length() == 0) {
       return inspection.own(loop.vitals()).map(JsonObject::toBuffer);

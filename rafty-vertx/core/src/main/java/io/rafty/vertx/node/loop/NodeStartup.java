@@ -60,7 +60,7 @@ final class NodeStartup {
     this.repair = repair;
   }
 
-  /** The first start of a node. */
+  /** Runs the first start of a node. */
   Future<InitialState> first() {
     return watched(open()
       .recover(cause -> repair.quarantineOrFail(cause, hasState, this::discover).compose(quarantined -> open())));
@@ -155,7 +155,9 @@ final class NodeStartup {
       });
   }
 
-  /** A log and a snapshot or database that do not match are treated like damaged data. */
+  /**
+   * Creates the failure for a log that does not match the snapshot or the database. It is treated like damaged data.
+   */
   private static LogUnavailableException mismatch(String what, String remedy) {
     return new LogUnavailableException(what + ": " + remedy + ". Or " + SnapshotLogCheck.REJOIN,
       new CorruptLogException(what));
@@ -187,7 +189,7 @@ final class NodeStartup {
       .orElse(Configuration.NONE);
   }
 
-  /** The log after the snapshot has replaced it. */
+  /** Returns the log as it will be after the snapshot has replaced it. */
   private static RecoveredLog replaced(SnapshotMeta meta, RecoveredLog log) {
     return new RecoveredLog(log.hardState(), meta.lastIncludedIndex(), meta.lastIncludedTerm(),
       meta.lastIncludedIndex(), List.of(), List.of());

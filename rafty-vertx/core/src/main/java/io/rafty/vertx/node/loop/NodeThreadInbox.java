@@ -30,9 +30,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Passes calls from any thread to the node's thread, and their results back. The calls of one thread keep their order.
- * Consecutive commands and reads of one thread share a task while the node is busy, and each needs only the promise
- * that its caller sees. If the node throws an exception, the call fails. Any exception other than a rejection is a bug,
- * and also stops the node.
+ * Consecutive commands and reads of one thread share a task while the node is busy, and each of them allocates only the
+ * promise that its caller sees. If the node throws an exception, the call fails. Any exception other than a rejection
+ * is a bug, and also stops the node.
  */
 final class NodeThreadInbox {
 
@@ -42,7 +42,10 @@ final class NodeThreadInbox {
   }
 
   private static final int MAX_REQUESTS_PER_TASK = 1024;
-  /** So many requests leave the inbox together, because its counters are shared with the callers' threads. */
+  /**
+   * Up to this many requests leave the inbox together. That saves updates of the inbox's counters, which are shared
+   * with the callers' threads.
+   */
   private static final int REQUESTS_PER_STEP = 32;
 
   private final Env env;
@@ -58,7 +61,7 @@ final class NodeThreadInbox {
   /** The task that was scheduled last, if no other call has followed it. */
   private volatile @Nullable Task last;
 
-  /** {@code loop} throws a rejection if the node is not running. */
+  /** Creates the inbox. {@code loop} throws a rejection if the node is not running. */
   NodeThreadInbox(Env env, RequestLimits limits, UrgentInboxReserve reserve, Instrumentation instrumentation,
                   Supplier<NodeLoop> loop, BooleanSupplier isInBatch, Consumer<Throwable> broken) {
     this.env = env;
@@ -77,8 +80,8 @@ final class NodeThreadInbox {
   }
 
   /**
-   * Like {@link #call}, for work that may append an entry or begin a batch. If a codec or a handler asks for it in the
-   * middle of the leader's batch, it waits for a later task.
+   * Like {@link #call}, for work that may append an entry or begin a batch. If a codec or a handler calls this method
+   * in the middle of the leader's batch, the work waits for a later task.
    */
   <T> Future<T> callOutsideBatch(Supplier<Future<T>> work) {
     return env.callsAtOnce() && isInBatch.getAsBoolean() ? schedule(work, env.promiseForCaller()) : call(work);
@@ -242,7 +245,7 @@ final class NodeThreadInbox {
     private final Thread caller = Thread.currentThread();
     /** The head of the linked list of requests, or null once the task has started. */
     private final AtomicReference<@Nullable Request> newest;
-    /** Used only on the caller's thread. */
+    /** The number of requests in this task. Used only on the caller's thread. */
     private int size = 1;
     /** The head of the requests that have not begun, once the task has started. */
     private @Nullable Request oldest;

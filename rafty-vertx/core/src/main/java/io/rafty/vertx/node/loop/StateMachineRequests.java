@@ -89,8 +89,8 @@ record StateMachineRequests(String name, LocalNode node, NodeThreadInbox inbox, 
   }
 
   /**
-   * The most frequent request. It is a record, because creating a lambda costs a call into the JVM until the code is
-   * fully compiled.
+   * The work for a command, which is the most frequent request. It is a record and not a lambda, because creating a
+   * lambda costs a call into the JVM until the code is fully compiled.
    */
   private record Command(String name, Buffer command) implements NodeThreadInbox.Work {
 

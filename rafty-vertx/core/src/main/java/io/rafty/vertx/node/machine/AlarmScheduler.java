@@ -38,7 +38,10 @@ final class AlarmScheduler {
     this.alarms = context.machines().names().stream().map(MachineAlarm::new).toArray(MachineAlarm[]::new);
   }
 
-  /** Called between two commands, after entries were applied. */
+  /**
+   * Reads the alarms of the state machines, if this server leads. Called between two commands, after entries were
+   * applied.
+   */
   void look() {
     if (core.isLeader() && context.machine().commandCheck().hasOpened(core.term())) {
       boolean first = term != core.term();
@@ -76,7 +79,7 @@ final class AlarmScheduler {
     private Optional<Alarm> alarm = Optional.empty();
     private boolean underway;
     private boolean warned;
-    /** The time of the alarm that was last sent, and when it may be sent again. */
+    /** The cluster time of the alarm that was last sent. The next field says when that alarm may be sent again. */
     private long sentFor;
     private long againAt = Long.MIN_VALUE;
 

@@ -11,7 +11,8 @@ import java.util.Optional;
 
 /**
  * Stores how far this server has applied its log, so that its local reads do not go back in time after a restart. The
- * commit index would not do: it can be ahead of the durable log, whose last entries a leader may still replace.
+ * commit index is unsuitable, because it can be ahead of the durable log, whose last entries a leader may still
+ * replace.
  */
 public final class AppliedIndexPersister implements NodeLoopParticipant {
 

@@ -20,7 +20,7 @@ public interface ParticipatingStateMachine {
       .map(ParticipatingStateMachine.class::cast).findFirst().orElse(new ParticipatingStateMachine() { });
   }
 
-  /** Surrounds the step in which a starting node restores its state from that snapshot. */
+  /** Wraps the step in which a starting node restores its state from the snapshot. */
   default <T> Future<T> aroundRestore(NodeContext context, RecoveredLog log, Optional<SnapshotMeta> snapshot,
                                       Supplier<Future<T>> restore) {
     return restore.get();

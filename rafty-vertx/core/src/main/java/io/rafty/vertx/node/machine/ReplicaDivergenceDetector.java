@@ -37,7 +37,10 @@ final class ReplicaDivergenceDetector {
   private static final String OTHERS = "compare";
   private static final String OWN = "fingerprint";
   private static final String SETTLED = "settled";
-  /** Groups that agree are compared less often, since a server may have thousands. */
+  /**
+   * Groups whose replicas agree are compared only once per this many election timeouts, because a server may have
+   * thousands of groups.
+   */
   private static final int GROUP_INTERVAL_TIMEOUTS = 5;
 
   private final NodeContext context;
@@ -49,7 +52,7 @@ final class ReplicaDivergenceDetector {
   private final FailedMachine failedMachine;
   private final SnapshotCoordinator snapshots;
   private final Supplier<String> digestFormat;
-  /** The latest fingerprints of the other members, as long as any server differs. */
+  /** The latest fingerprints of the other members. They are kept only while the state of some server differs. */
   private Map<String, StateFingerprint> others = new HashMap<>();
   private List<String> live = List.of();
   /** The entry at which all live members agreed; 0 if they must be asked again. */
@@ -100,7 +103,7 @@ final class ReplicaDivergenceDetector {
     return answer;
   }
 
-  /** Empty if the leader is new, and has not compared yet. */
+  /** Reads the fingerprints in a request. Returns empty if the leader is new, and has not compared any yet. */
   private static Optional<Map<String, StateFingerprint>> read(JsonObject question) {
     if (!(question.getValue(OTHERS) instanceof JsonObject byId)) {
       return Optional.empty();
@@ -111,7 +114,7 @@ final class ReplicaDivergenceDetector {
     return Optional.of(all);
   }
 
-  /** Compares, reacts, and returns whether all agree. */
+  /** Compares the fingerprints, and acts on any divergence. Returns true if all replicas agree. */
   private boolean conclude(Optional<StateFingerprint> mine) {
     String self = context.options().getNodeId();
     others.remove(self);
@@ -132,7 +135,10 @@ final class ReplicaDivergenceDetector {
     return diverged.isEmpty();
   }
 
-  /** A restart may fix an in-memory state. An on-disk state stays diverged, so a snapshot must store its label. */
+  /**
+   * Labels this server's state as diverged. A restart may fix an in-memory state, but an on-disk state stays diverged,
+   * so a snapshot must store its label.
+   */
   private void markDiverged(long index) {
     checksum.orElseThrow().markDivergedAt(index, context.options().getNodeId());
     if (context.machine().outlivesRestarts()) {
@@ -179,7 +185,10 @@ final class ReplicaDivergenceDetector {
     context.back(Future.join(List.copyOf(answers.values())), all -> onResponses(answers), some -> onResponses(answers));
   }
 
-  /** A diverged member that does not respond keeps its last fingerprint: stopping it does not fix its state. */
+  /**
+   * Compares the responses. A diverged member that does not respond keeps its last fingerprint, because stopping a
+   * member does not fix its state.
+   */
   private void onResponses(Map<String, Future<JsonObject>> answers) {
     asking = false;
     long index = core.lastApplied();

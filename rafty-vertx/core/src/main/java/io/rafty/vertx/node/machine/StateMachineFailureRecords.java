@@ -22,7 +22,10 @@ import java.util.function.Consumer;
  */
 final class StateMachineFailureRecords {
 
-  /** The entries of a failed call, and the terms that the process has led besides the term of the record. */
+  /**
+   * A recorded failure: the entries of the failed call, and the terms that the process has led besides the term of the
+   * record.
+   */
   record Failure(long first, long last, List<Long> terms) {
 
     boolean has(long index) {
@@ -63,7 +66,7 @@ final class StateMachineFailureRecords {
     }
   }
 
-  /** Finds the failures at the end of the log, but none up to entry {@code applied}. */
+  /** Finds the failures that are recorded at the end of the log, after the entry {@code applied}. */
   void latest(long applied, long lastIndex, Consumer<List<Failure>> found) {
     within(Math.max(applied, lastIndex - TAIL_ENTRIES) + 1, lastIndex, found);
   }
@@ -76,9 +79,9 @@ final class StateMachineFailureRecords {
 
   /**
    * Finds the terms whose leader may have acknowledged an entry. A leader acknowledges a command only by applying an
-   * entry of its own term: that command's, or a later one that repeats it.
+   * entry of its own term. That is either the entry of the command, or a later entry that repeats the command.
    *
-   * @param own       the failure of this server, at that entry
+   * @param own the failure of this server, at that entry
    * @param lastIndex the last entry before the current term
    */
   void termsInDoubt(Failure own, long lastIndex, Consumer<NavigableSet<Long>> found) {
@@ -98,7 +101,10 @@ final class StateMachineFailureRecords {
     });
   }
 
-  /** Ends early if the log has been replaced meanwhile, by a leader or by its snapshot. */
+  /**
+   * Passes a range of entries to a consumer. Ends early if a leader's entries or snapshot have replaced the log
+   * meanwhile.
+   */
   private void read(long from, long to, Consumer<LogEntry> each, Runnable then) {
     if (from > to) {
       then.run();

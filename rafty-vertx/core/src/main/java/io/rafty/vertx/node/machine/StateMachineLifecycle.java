@@ -49,7 +49,8 @@ public final class StateMachineLifecycle {
   }
 
   /**
-   * Called when the node has started. Reuse causes only a warning, because a stateless instance may be shared.
+   * Called when the node has started. Reusing a state machine causes only a warning, because a stateless instance may
+   * be shared.
    *
    * @param replays whether the log will be applied from its beginning, to states that were not restored
    */

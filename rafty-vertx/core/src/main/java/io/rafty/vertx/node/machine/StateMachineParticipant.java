@@ -38,7 +38,10 @@ public interface StateMachineParticipant extends NodeLoopParticipant, Transactio
     return false;
   }
 
-  /** Identifies how this code computes digests. The digests of two servers are compared only if it is the same. */
+  /**
+   * Identifies how this code computes digests. The digests of two servers are compared only if both use the same
+   * format.
+   */
   default String digestFormat() {
     return "";
   }
@@ -48,7 +51,7 @@ public interface StateMachineParticipant extends NodeLoopParticipant, Transactio
     return MemberReport.NONE.features().services();
   }
 
-  /** Called for each command, so it must allocate nothing. */
+  /** Says whether the leader must survey the members. Called for each command, so it must allocate nothing. */
   default SurveyNeed surveyNeed() {
     return SurveyNeed.NONE;
   }

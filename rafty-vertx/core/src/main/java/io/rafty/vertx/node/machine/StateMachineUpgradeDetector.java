@@ -36,7 +36,7 @@ final class StateMachineUpgradeDetector {
   private boolean asking;
   private long askedTerm;
   private long next;
-  /** The last term in which a survey has ended, and the entry with its result. */
+  /** The last term in which a survey has ended. The next field has the index of the entry with its result. */
   private long surveyedTerm;
   private long notedAt;
 
@@ -72,7 +72,7 @@ final class StateMachineUpgradeDetector {
       || ((surveyedTerm != core.term() || awaitsRecord()) && !machines.haveChanged()));
   }
 
-  /** Called after entries were applied. */
+  /** Schedules a turn if the first survey of this term is due. Called after entries were applied. */
   void look() {
     if (askedTerm != core.term() && deadline() != Long.MAX_VALUE) {
       context.wake();
@@ -120,7 +120,7 @@ final class StateMachineUpgradeDetector {
     Optional<UpgradeSurvey.Decision> decision = !isUsable ? Optional.empty()
       : participant.review(new UpgradeSurvey(responses, ignoresSilent, newVersions(responses, ignoresSilent)));
     if (decision.isEmpty()) {
-      // undecided, so the first commands keep waiting
+      // nothing was decided, so the first commands keep waiting, and the survey is repeated soon
       next = context.now() + context.options().getHeartbeatInterval();
       return;
     }

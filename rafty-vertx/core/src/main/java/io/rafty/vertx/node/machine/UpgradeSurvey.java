@@ -15,7 +15,7 @@ import java.util.SortedMap;
  */
 public record UpgradeSurvey(List<Response> responses, boolean ignoresSilent, SortedMap<String, Integer> versions) {
 
-  /** A member, and its report unless it did not respond. */
+  /** A member and its report. The report is empty if the member did not respond. */
   public record Response(Member member, Optional<MemberReport> report) {
 
     /**
@@ -32,7 +32,7 @@ public record UpgradeSurvey(List<Response> responses, boolean ignoresSilent, Sor
    * The content of the entry that records an upgrade. No entry is written if both parts are empty.
    *
    * @param versions the versions that count as reached
-   * @param records by state machine, what it gets in {@code applyUpgradeRecord} on every server
+   * @param records for each state machine, the record that it gets in {@code applyUpgradeRecord} on every server
    */
   public record Decision(SortedMap<String, Integer> versions, JsonObject records) {
   }

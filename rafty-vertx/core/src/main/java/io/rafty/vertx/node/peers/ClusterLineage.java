@@ -7,11 +7,11 @@ import io.rafty.vertx.spi.HardState;
  * them is authoritative.
  */
 enum ClusterLineage {
-  /** This cluster was made from the other. */
+  /** This cluster was restored or recovered from the other cluster. */
   PREDECESSOR,
-  /** The other cluster was made from this one. */
+  /** The other cluster was restored or recovered from this cluster. */
   SUCCESSOR,
-  /** Both were made from the same cluster. */
+  /** Both clusters were restored or recovered from the same cluster. */
   SIBLING,
   /** The ids show no relation. */
   UNRELATED;
@@ -30,7 +30,7 @@ enum ClusterLineage {
     return isRestored(own) && other.endsWith(own.substring(own.indexOf(MARK))) ? SIBLING : UNRELATED;
   }
 
-  /** True if a restore or a recovery has made the cluster. */
+  /** True if the cluster was created by a restore or a recovery. */
   static boolean isRestored(String clusterId) {
     return clusterId.contains(MARK);
   }

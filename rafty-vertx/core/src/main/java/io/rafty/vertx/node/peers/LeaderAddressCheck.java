@@ -43,7 +43,7 @@ final class LeaderAddressCheck {
     this.conditions = conditions;
   }
 
-  /** A request that was forwarded to that address has failed. */
+  /** Called when a request that was forwarded to this address has failed. */
   void forwardFailed(String address, Throwable failure) {
     if (failure instanceof RejectedException rejected && address.equals(core.leaderAddress())) {
       switch (rejected.reason()) {
@@ -64,7 +64,7 @@ final class LeaderAddressCheck {
     }
   }
 
-  /** The server at that address has responded to a probe or a join request. */
+  /** Called when the server at this address has responded to a probe or a join request. */
   void answered(String address, JoinResponse response) {
     Finding finding = wrongAddresses.get(address);
     if (rejectedInTerm == core.term() && address.equals(core.leaderAddress())
@@ -87,7 +87,7 @@ final class LeaderAddressCheck {
       + (sameCluster ? "" : " outside this cluster") + ": check the DNS record or the proxy for that address");
   }
 
-  /** That address no longer leads to a wrong server, as far as this server can tell. */
+  /** Clears the report for an address that no longer leads to a wrong server, as far as this server can tell. */
   void forget(String address) {
     if (wrongAddresses.remove(address) != null) {
       conditions.clear(HealthConditionKind.WRONG_ADDRESS, address);

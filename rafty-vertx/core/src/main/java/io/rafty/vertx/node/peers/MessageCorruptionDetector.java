@@ -26,7 +26,9 @@ final class MessageCorruptionDetector {
     this.conditions = conditions;
   }
 
-  /** Rejects entries if the transport converts them to text: the leader would count them as stored. */
+  /**
+   * Rejects entries that the transport has converted to text, because the leader would otherwise count them as stored.
+   */
   void received(AppendEntries request) {
     if (request.entries().isEmpty()) {
       return;

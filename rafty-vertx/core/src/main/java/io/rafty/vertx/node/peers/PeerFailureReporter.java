@@ -10,8 +10,8 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * Reports the calls to one server that keep failing: the last exception as a condition, and each type of exception once
- * in the log. A short series of failed Futures is not reported, since servers do not start at the same time.
+ * Reports calls to one server that keep failing. The last exception becomes a condition, and each type of exception is
+ * logged once. A short series of failed Futures is not reported, since servers do not start at the same time.
  */
 final class PeerFailureReporter {
 
@@ -27,14 +27,17 @@ final class PeerFailureReporter {
   private String reportedMethod = "";
   private long reportedAt;
 
-  /** Creates the state for one address; {@code condition} gets the detail, or an empty text when it ends. */
+  /**
+   * Creates the reporter for one address. {@code condition} receives the detail of the condition, or an empty text when
+   * the condition ends.
+   */
   PeerFailureReporter(NodeContext context, String address, Consumer<String> condition) {
     this.context = context;
     this.address = address;
     this.condition = condition;
   }
 
-  /** A call that started at {@code began} has failed. */
+  /** Records the failure of a call that started at {@code began}. */
   void failed(String method, long began, Throwable cause) {
     long now = context.now();
     long first = failing.getOrDefault(method, new Series(began, now)).first();
@@ -44,7 +47,10 @@ final class PeerFailureReporter {
     }
   }
 
-  /** A method has thrown instead of failing its Future. That is a bug, and not a server that has yet to start. */
+  /**
+   * Reports a method that has thrown instead of failing its Future. It is reported at once, because it is a bug, and
+   * cannot be caused by a server that has not started yet.
+   */
   void threw(String method, Throwable cause) {
     long now = context.now();
     failing.merge(method, new Series(now, now), (known, next) -> new Series(known.first(), now));

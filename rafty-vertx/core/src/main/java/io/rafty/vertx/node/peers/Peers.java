@@ -98,7 +98,7 @@ public final class Peers implements NodeLoopParticipant {
     });
   }
 
-  /** The server can be reached from now on. */
+  /** Called once this server can be reached. */
   public void begin() {
     core.members().announce();
     listen();
@@ -109,14 +109,14 @@ public final class Peers implements NodeLoopParticipant {
     idleLeaders.ifPresent(idle -> core.members().listen(core.clusterId().isEmpty() && idle.getAsBoolean()));
   }
 
-  /** A leader or candidate of that cluster has sent a message for the member {@code to}. */
+  /** Called when a leader or candidate of that cluster has sent a message for the member {@code to}. */
   public void onClusterMessage(String clusterId, ServerId to) {
     if (!clusterId.equals(core.clusterId())) {
       core.members().called(clusterId, to);
     }
   }
 
-  /** A leader has sent entries, or a heartbeat. Throws if a transport has visibly changed the entries. */
+  /** Called when a leader has sent entries or a heartbeat. Throws if a transport has visibly changed the entries. */
   public void calledByLeader(AppendEntries request) {
     if (!request.clusterId().equals(core.clusterId())) {
       watch.calledByLeaderOf(request.clusterId());
@@ -205,7 +205,7 @@ public final class Peers implements NodeLoopParticipant {
     }
   }
 
-  /** A late response is processed like any other. */
+  /** Sends entries or a heartbeat. A late response is processed like any other response. */
   private void append(Ready.SendAppend append) {
     int entries = append.message().entries().size();
     Optional<Calls.Call> timed = entries == 0 ? Optional.of(messages.begin(env.now(), () -> lost(append)))
@@ -386,7 +386,7 @@ public final class Peers implements NodeLoopParticipant {
       Math.min(messages.deadline(), commands.deadline()));
   }
 
-  /** The node stops: the outcome of forwarded requests stays unknown. */
+  /** Fails the forwarded requests with an unknown outcome, because the node is stopping. */
   @Override
   public void abandon(String why) {
     commands.expire(Long.MAX_VALUE);

@@ -8,13 +8,16 @@ import java.util.Optional;
 /**
  * Decides whether the only voter of a restored or recovered cluster must stop serving. The restore or recovery may have
  * been a mistake, so the server stops if it finds a related cluster with a quorum. Once other servers have joined it,
- * it is part of a quorum itself, and only an operator can choose between the clusters.
+ * the server is part of a quorum itself, and only an operator can choose between the clusters.
  *
  * @param untouched true if the server has never led, and so has acknowledged nothing
  */
 record RestoreConflictCheck(String clusterId, String address, Stage stage, boolean untouched) {
 
-  /** The progress of a server's startup. If several servers were restored, the most advanced one keeps serving. */
+  /**
+   * The progress of a server's startup. If several servers were restored, the server that has come furthest keeps
+   * serving.
+   */
   enum Stage { STARTING, LISTENING, LEADING }
 
   /**

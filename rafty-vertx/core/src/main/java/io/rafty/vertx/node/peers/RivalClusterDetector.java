@@ -24,17 +24,17 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * Detects a split brain while a node runs: other clusters that should be the same cluster as this node's. {@link
- * ClusterCheck} sees only those that respond at startup. The only voter of a restored cluster may have to stop serving
- * (see {@link RestoreConflictCheck}); any other server only reports its rivals. Members are contacted anyway,
- * so this class probes only the peers that are not members.
+ * Detects a split brain while a node runs: other clusters that should be the same cluster as this node's.
+ * {@link ClusterCheck} sees only the clusters that respond at startup. The only voter of a restored cluster may have to
+ * stop serving (see {@link RestoreConflictCheck}); any other server only reports its rivals. Members are contacted
+ * anyway, so this class probes only the peers that are not members.
  */
 final class RivalClusterDetector {
 
   private static final int MAX_RIVALS = 16;
   /**
-   * A longer log is assumed to contain commands, and is not read. A log without commands grows by only one or two
-   * entries with each start.
+   * A log with more entries is assumed to contain commands, and is not read. A log without commands grows by only one
+   * or two entries with each start.
    */
   private static final int MAX_UNUSED_LOG_ENTRIES = 256;
 
@@ -51,7 +51,7 @@ final class RivalClusterDetector {
   /** The state of this server when it stopped serving. */
   private Optional<RestoreConflictCheck> former = Optional.empty();
 
-  /** {@code on} is false if the node's owner decides what happens when two clusters meet. */
+  /** Creates the detector. {@code on} is false if the node's owner decides what happens when two clusters meet. */
   RivalClusterDetector(NodeContext context, RaftCore core, HealthConditions conditions, boolean on) {
     this.context = context;
     this.options = context.options();
@@ -82,7 +82,7 @@ final class RivalClusterDetector {
     return !gaveWay && (!rivals.isEmpty() || restored().isPresent());
   }
 
-  /** Discovery has returned these addresses. */
+  /** Called with the addresses that discovery has returned. Probes those that do not belong to members. */
   void discovered(List<String> addresses) {
     peers = addresses;
     if (!on || gaveWay || core.clusterId().isEmpty()) {
@@ -115,14 +115,14 @@ final class RivalClusterDetector {
     core.members().askForCluster(address, false);
   }
 
-  /** A leader of that other cluster has sent entries, or a heartbeat. */
+  /** Called when the leader of another cluster has sent entries or a heartbeat. */
   void calledByLeaderOf(String clusterId) {
     restored().flatMap(self -> self.givesWayToLeaderOf(clusterId)).ifPresent(this::giveWay);
   }
 
   /**
    * Handles a join request. A server that has stopped serving does not reveal its cluster to other clusters: their
-   * servers must start as if it were down, including those of a release that yields to any successor.
+   * servers must start as if it were down, even if their release gives way to any successor cluster that it finds.
    */
   void introduced(JoinRequest request) {
     if (request.fresh() || request.clusterId().equals(core.clusterId())) {
@@ -173,7 +173,7 @@ final class RivalClusterDetector {
     return lastIndex == 1 && Beat.of(options).shared();
   }
 
-  /** The server at that address has responded to a probe or a join request. */
+  /** Called when the server at this address has responded to a probe or a join request. */
   void answered(String address, JoinResponse answer) {
     String theirs = answer.configuration().clusterId();
     if (!on || theirs.isEmpty() || core.clusterId().isEmpty()) {
@@ -189,13 +189,16 @@ final class RivalClusterDetector {
     }
   }
 
-  /** The server at that address has not responded, or is no rival. */
+  /** Forgets the rival at this address, because the server there has not responded, or is not a rival. */
   void silent(String address) {
     rivals.remove(address);
     conditions.clear(HealthConditionKind.OTHER_CLUSTER, address);
   }
 
-  /** Unrelated clusters are rivals only if each lists the other: one wrong address is no reason for an alarm. */
+  /**
+   * Records another cluster as a rival if the two clusters should be one. Unrelated clusters are rivals only if each
+   * lists the other, because a single wrong address is no reason for an alarm.
+   */
   private void met(String address, JoinResponse answer) {
     Configuration theirs = answer.configuration();
     boolean named = names(peers, core.state().configuration(), address);

@@ -1,6 +1,9 @@
 package io.rafty.vertx.node.peers;
 
-/** This server is in a second cluster by mistake. It has acknowledged nothing that the correct cluster lacks. */
+/**
+ * Signals that this server is in a second cluster by mistake. The server has acknowledged nothing that the correct
+ * cluster lacks.
+ */
 public final class SecondClusterException extends IllegalStateException {
 
   private final String clusterId;
@@ -20,7 +23,7 @@ public final class SecondClusterException extends IllegalStateException {
     return clusterId;
   }
 
-  /** Where a server of that cluster is. */
+  /** The address of a server of the correct cluster. */
   public String address() {
     return address;
   }

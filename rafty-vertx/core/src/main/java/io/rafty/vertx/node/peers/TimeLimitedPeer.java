@@ -24,10 +24,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Wraps the peer of an application, which need not have timeouts. If a method gets no response for {@link
- * NodeContext#callTimeout()}, the peer is closed, and the next call creates a new peer. A null result counts as a
- * failure. Calls with entries or snapshot data count as methods of their own, because a transport may lose only large
- * messages. Used on the node's thread.
+ * Wraps the peer of an application, which need not have timeouts. If a method gets no response for
+ * {@link NodeContext#callTimeout()}, the peer is closed, and the next call creates a new peer. A null result counts as
+ * a failure. Calls with entries or snapshot data are tracked separately from calls without data, because a transport
+ * may lose only large messages. Used on the node's thread.
  */
 final class TimeLimitedPeer implements Peer {
 
@@ -59,7 +59,8 @@ final class TimeLimitedPeer implements Peer {
   /** Counts the peers that were closed. Their late results say nothing about the current peer. */
   private int generation;
   /**
-   * Doubles whenever a call with data times out, so that even the largest message eventually arrives on a slow link.
+   * The factor for the timeout of calls with data. It doubles whenever such a call times out, so that even the largest
+   * message eventually arrives on a slow link.
    */
   private long dataTimeoutFactor = 1;
   private long dataGivenUpAt;
@@ -153,7 +154,7 @@ final class TimeLimitedPeer implements Peer {
     failures.failed(method, began, failure);
   }
 
-  /** Closes the peer if it is silent. */
+  /** Closes the peer if one of its methods has had no response for too long. */
   void tick(long now) {
     long timeout = context.callTimeout();
     boolean sendsData = unanswered.values().stream().anyMatch(calls -> calls.withData);

@@ -1,2 +1,2 @@
-/** Finding and calling other servers, behind {@link io.rafty.vertx.node.peers.Peers}. */
+/** Finds and calls other servers. The entry point is {@link io.rafty.vertx.node.peers.Peers}. */
 package io.rafty.vertx.node.peers;

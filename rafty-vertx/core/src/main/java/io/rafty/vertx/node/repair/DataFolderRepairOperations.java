@@ -16,7 +16,7 @@ public interface DataFolderRepairOperations {
     NONE,
     /** The files are being moved. */
     MOVING,
-    /** The files are quarantined, but the state machine may still have its old state, and needs the leader's. */
+    /** The files are quarantined, but the state machine may still have its old state, and needs the leader's state. */
     COPYING,
     /** The files are quarantined, and none of the old state is in use. */
     DONE
@@ -36,14 +36,15 @@ public interface DataFolderRepairOperations {
   /** The subfolder that receives the old data. Use it only while the log and the snapshot store are closed. */
   interface QuarantineFolder {
 
-    /** Its location, for messages. */
+    /** The location of this folder, for messages. */
     String describe();
 
-    /** A snapshot store inside it, for a copy of the application's database. */
+    /** A snapshot store inside this folder, for a copy of the application's database. */
     SnapshotStore database();
 
     /**
-     * Moves all files there. After a crash, the data folder is unchanged, empty, or in a state that startup rejects.
+     * Moves all files into this folder. After a crash, the data folder is unchanged, empty, or in a state that startup
+     * rejects.
      */
     Future<Void> move();
 
@@ -68,7 +69,10 @@ public interface DataFolderRepairOperations {
   /** Fails unless the disk has space for a second copy of the log and the snapshots, plus {@code more} bytes. */
   Future<Void> requireRoom(long more);
 
-  /** Checks and reserves that space before a node stops or its files move, so that other groups do not use it. */
+  /**
+   * Checks and reserves the space for that second copy, so that other groups do not use it. Called before a node stops,
+   * or before its files are moved.
+   */
   Future<Void> reserveRoom();
 
   /** Releases the reservation once the new copy is complete. */
@@ -77,9 +81,9 @@ public interface DataFolderRepairOperations {
   /** Locks the data folder, and chooses a new quarantine folder. */
   Future<QuarantineFolder> aside();
 
-  /** A log in this folder that is not open yet. */
+  /** Returns a new log for this folder. The log is not open yet. */
   Log log();
 
-  /** A snapshot store in this folder that is not open yet. */
+  /** Returns a new snapshot store for this folder. The store is not open yet. */
   SnapshotStore snapshots();
 }

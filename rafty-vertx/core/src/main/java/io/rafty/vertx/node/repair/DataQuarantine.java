@@ -63,7 +63,10 @@ final class DataQuarantine {
       }));
   }
 
-  /** Also called if the node stops during a repair, in which case the remaining steps never run. */
+  /**
+   * Closes all open resources. Also called if the node stops during a repair, in which case the remaining steps never
+   * run.
+   */
   Future<?> close() {
     while (!open.isEmpty()) {
       Supplier<Future<?>> next = open.pop();

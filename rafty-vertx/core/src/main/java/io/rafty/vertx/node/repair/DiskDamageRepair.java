@@ -42,7 +42,7 @@ public final class DiskDamageRepair implements NodeLoopParticipant {
   private final StartupRepair start;
   private final Optional<DataFolderRepairOperations> folder;
   private Stage stage;
-  /** The log is intact again when it is compacted up to this entry; 0 if it is intact. */
+  /** The log must be compacted up to this entry to become intact again; 0 if the log is intact. */
   private long damagedUpTo;
   /**
    * The time of the next snapshot request; {@code Long.MAX_VALUE} while the disk is intact, or a snapshot is being
@@ -84,7 +84,10 @@ public final class DiskDamageRepair implements NodeLoopParticipant {
     return folder.get().stage(to);
   }
 
-  /** The scrubber has finished a pass. If it found nothing, later damage does not count as a repeated failure. */
+  /**
+   * Called when the scrubber has finished a pass. If the pass found nothing, later damage does not count as a repeated
+   * failure.
+   */
   void checked() {
     if (!repairing && core.lastIndex() > 0) {
       context.ask(() -> advance(stage == Stage.MOVING ? stage : Stage.DONE, Stage.NONE), noted -> { }, unnoted -> { });
@@ -128,7 +131,7 @@ public final class DiskDamageRepair implements NodeLoopParticipant {
     }
   }
 
-  /** The entries for a follower cannot be read. */
+  /** Called when the entries for a follower cannot be read from the log. */
   public void fetchFailed(Ready.Fetch fetch, Throwable cause) {
     logFailed(cause);
     core.snapshots().unreadable(true);
@@ -138,7 +141,10 @@ public final class DiskDamageRepair implements NodeLoopParticipant {
     });
   }
 
-  /** The scrubber could not read part of the log. Reads it again, since the log may have rewritten that part itself. */
+  /**
+   * Called when the scrubber could not read a part of the log. Reads that part again, because the log may have
+   * rewritten it meanwhile.
+   */
   void checkFailed(long fromIndex, Throwable cause) {
     report(LOG, cause);
     context.ask("Log.check()", () -> context.log().check(fromIndex, DiskScrubber.PIECE_BYTES), next -> {
@@ -148,7 +154,10 @@ public final class DiskDamageRepair implements NodeLoopParticipant {
     }, this::logFailed);
   }
 
-  /** The damaged file may extend to the last entry. The log appends no further entries to that file. */
+  /**
+   * Begins the repair of the log. All current entries count as damaged, because the damaged file may extend to the last
+   * entry. The log appends no further entries to that file.
+   */
   private void logFailed(Throwable cause) {
     report(LOG, cause);
     damagedUpTo = core.lastIndex();
@@ -193,7 +202,7 @@ public final class DiskDamageRepair implements NodeLoopParticipant {
     };
   }
 
-  /** A failure that does not come from the disk is a bug, and no snapshot would help. */
+  /** Stops the node unless the failure comes from the disk. Any other failure is a bug, which no snapshot would fix. */
   private static void requireDamage(String part, Throwable cause) {
     if (!(cause instanceof CorruptLogException) && !SnapshotStore.mayWorkLater(cause)) {
       throw new NodeFailedException("the " + part + " cannot be read: " + cause.getMessage(), cause);
@@ -274,7 +283,10 @@ public final class DiskDamageRepair implements NodeLoopParticipant {
     }
   }
 
-  /** The leader promotes the new incarnation to a voter once it has caught up. */
+  /**
+   * True if this server is a voter and has applied its log. After a repair, the leader promotes the new incarnation to
+   * a voter once it has caught up.
+   */
   private boolean hasVote() {
     return core.state().configuration().member(context.options().getNodeId())
       .filter(member -> member.role().votes()).isPresent() && core.lastApplied() == core.lastIndex();

@@ -26,7 +26,7 @@ final class DiskScrubber {
   private Stage stage = Stage.IDLE;
   private long deadline;
   private long nextCheck;
-  /** The next entry, or the next byte of the snapshot. */
+  /** The index of the next entry to check, or the offset of the next byte of the snapshot. */
   private long position;
   /** The last entry to check, or the last entry of the snapshot. Entries written meanwhile wait for the next pass. */
   private long last;

@@ -12,9 +12,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Handles a {@link RepairRequestSender} on the server that is to be repaired. Everything that can fail or take
- * long happens before the node stops: getting the leader's permit, taking a snapshot, and reserving disk space. So a
- * rejected request does not take a voter out of service.
+ * Handles the request of a {@link RepairRequestSender} on the server that is to be repaired. Everything that can fail
+ * or take long happens before the node stops: getting the leader's permit, taking a snapshot, and reserving disk space.
+ * So a rejected request does not take a voter out of service.
  */
 final class ManualRepairHandler {
 
@@ -24,7 +24,7 @@ final class ManualRepairHandler {
   private final QuarantineApprover permitIssuer;
   private final StartupRepair start;
   private final String self;
-  /** The snapshot for the current request, followed by the reservation of disk space. */
+  /** The preparation for the current request, which takes a snapshot and then reserves disk space. */
   private Optional<Future<Void>> preparation = Optional.empty();
   private long requestedAt;
 
@@ -56,7 +56,8 @@ final class ManualRepairHandler {
     Future<QuarantineDecision> permit = core.isLeader() ? permitIssuer.answer(request)
       : start.ask(leader.get(), core.clusterId(), request);
     return context.step(() -> permit.otherwise(QuarantineDecision.UNCONFIRMED)).map(answer -> {
-      // use only a fresh permit of this term: a new leader would not know of it, and the caller's time is limited
+      // use only a fresh permit of this term, because a new leader would not know of an older permit, and the caller's
+      // time is limited
       boolean current = core.state().term() == state.term()
         && context.now() - asked <= context.options().getMaxElectionTimeout() / 2;
       return !answer.isGranted() ? answer : current ? prepareAndRestart(state.configuration())

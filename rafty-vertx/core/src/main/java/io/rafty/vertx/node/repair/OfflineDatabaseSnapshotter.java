@@ -68,7 +68,7 @@ final class OfflineDatabaseSnapshotter {
     return written.compose(stored -> step(() -> folder.requireRoom(2 * bytes)));
   }
 
-  /** Called on completion, after a failure, or when the node stops. */
+  /** Closes the chunks and the store. Called on completion, after a failure, or when the node stops. */
   Future<?> close() {
     return last.transform(over -> {
       chunks.ifPresent(source -> ExceptionSafeCalls.run(source::close));

@@ -37,7 +37,10 @@ final class QuarantineApprover {
     this.snapshots = snapshots;
   }
 
-  /** Confirms the leadership with a quorum first: a deposed leader would decide on outdated members and entries. */
+  /**
+   * Decides on a request, after confirming the leadership with a quorum. A deposed leader would decide on the basis of
+   * outdated members and entries.
+   */
   Future<QuarantineDecision> answer(QuarantineDecision.Request request) {
     return !core.isLeader() ? Future.succeededFuture(QuarantineDecision.later(
       "the server that was asked is no longer the leader"))
@@ -88,8 +91,8 @@ final class QuarantineApprover {
   }
 
   /**
-   * Whether a member counts toward the quorum. While the requester still runs, it may be ahead of the others, so it is
-   * enough that they keep up.
+   * Whether a member counts toward the quorum. While the requester still runs, it may be ahead of the other members, so
+   * they only have to keep up, and need not have all committed entries.
    */
   private boolean countsForQuorum(String id, QuarantineDecision.Request request) {
     return hasAllCommitted(id) || (request.running() && !core.lagging().contains(id) && !core.setBack().contains(id)
@@ -110,7 +113,10 @@ final class QuarantineApprover {
     }
   }
 
-  /** A repair ends when the new incarnation has caught up, the server stays silent, or it never restarts. */
+  /**
+   * True while the permitted server is being repaired. A repair counts as ended when the new incarnation has caught up,
+   * when the server stays silent, or when it never restarts.
+   */
   private boolean isUnderRepair() {
     long since = context.now() - permittedAt;
     return follower(permitted.name()).filter(server -> {

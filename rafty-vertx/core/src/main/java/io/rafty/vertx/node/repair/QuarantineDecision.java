@@ -19,7 +19,7 @@ record QuarantineDecision(Verdict verdict, String why) {
     LATER,
     /** Rejected for a temporary reason; the cluster is available. */
     BUSY,
-    /** Only in response to a manual repair: the server is ready, but must transfer its leadership first. */
+    /** The server is ready, but must transfer its leadership first. This occurs only in response to a manual repair. */
     LEADS,
     NEVER
   }

@@ -34,7 +34,7 @@ public final class RecentRepairReporter {
     announcer.publishConditions();
   }
 
-  /** The node has ended. */
+  /** Cancels the timers. Called when the node has ended. */
   public void close() {
     expiries.values().forEach(Env.Timer::cancel);
   }

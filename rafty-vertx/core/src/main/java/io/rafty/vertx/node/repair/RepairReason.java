@@ -37,7 +37,9 @@ public record RepairReason(Cause cause, String what, String clusterId, List<Stri
    */
   private static final int MAX_CAUSE_DEPTH = 16;
 
-  /** The reason for a repair behind a failure; empty if a new copy of the data would not fix the failure. */
+  /**
+   * Returns the reason for a repair that a failure implies; empty if a new copy of the data would not fix the failure.
+   */
   public static Optional<RepairReason> of(Throwable failure, boolean hasState) {
     return Stream.iterate(failure, Objects::nonNull, Throwable::getCause).limit(MAX_CAUSE_DEPTH)
       .flatMap(cause -> itself(cause, hasState).stream()).findFirst();

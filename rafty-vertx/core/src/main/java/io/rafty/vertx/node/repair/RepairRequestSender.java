@@ -32,7 +32,9 @@ public final class RepairRequestSender {
     this.deadline = context.now() + DerivedProtocolTimeout.REPAIR_ORDER.millis(context.options());
   }
 
-  /** Called on the node's thread. Completes when the member has stopped, to move its files. */
+  /**
+   * Sends the request. Called on the node's thread. Completes when the member has stopped in order to move its files.
+   */
   public static Future<Void> send(RaftNode node, NodeContext context, Inspection inspection, String id) {
     return new RepairRequestSender(node, context, inspection, id).ask();
   }

@@ -81,7 +81,10 @@ public final class StartupRepair {
     return folder;
   }
 
-  /** Present if the server must rejoin its cluster, and so must not bootstrap a new cluster. */
+  /**
+   * Returns the starting point of a server that must rejoin its cluster, and so must not bootstrap a new cluster. It is
+   * empty for any other server.
+   */
   public Optional<Rejoin> rejoin() {
     return rejoin;
   }
@@ -137,7 +140,10 @@ public final class StartupRepair {
       : Future.succeededFuture();
   }
 
-  /** Called once the state is restored. After a start with intact data, later damage is not a repeated failure. */
+  /**
+   * Records that the last repair is over, so that later damage does not count as a repeated failure. A server that
+   * still has to rejoin keeps its stage. Called once the state is restored.
+   */
   public Future<?> markDataIntact() {
     if (stage == Stage.NONE) {
       return Future.succeededFuture();
@@ -149,7 +155,8 @@ public final class StartupRepair {
   }
 
   /**
-   * Quarantines the data if that fixes the failure. Otherwise fails with it, and logs why bad data was not repaired.
+   * Quarantines the data if that would fix the failure. Otherwise the result fails with that failure. If the data is
+   * bad but cannot be repaired, the reason is logged.
    */
   public Future<?> quarantineOrFail(Throwable failure, boolean hasState, Supplier<Future<List<String>>> discover) {
     return RepairReason.of(failure, hasState).map(bad -> readStage().compose(read -> closeIfRepairable())
@@ -203,7 +210,7 @@ public final class StartupRepair {
     return dataQuarantine.map(DataQuarantine::close).orElse(Future.succeededFuture());
   }
 
-  /** Asks for a permit for this server, which still runs with these members. */
+  /** Asks the leader for a permit while this server is still running with these members. */
   Future<ApprovedRepair> permit(RepairReason bad, Configuration members) {
     // an outdated copy is not the current member; that member must be silent and have the same address
     boolean isMember = bad.cause() != RepairReason.Cause.OUTDATED_COPY;
@@ -217,7 +224,7 @@ public final class StartupRepair {
     return inspection.ask(leader, clusterId, request.toBuffer()).map(QuarantineDecision::of);
   }
 
-  /** Deferred until after the current task, which may still have to send a response. */
+  /** Restarts the node after the current task, because that task may still have to send a response. */
   void restartForRepair(ApprovedRepair permit) {
     context.later(() -> restartForRepair.accept(permit));
   }

@@ -13,12 +13,14 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Sets the deadlines of the option {@code eraseWithin}, and reports what misses them. Each server works in rounds of
- * its own. A snapshot must cover the entries that were applied when a round began, and the next round removes them from
- * the log. A segment ends with each snapshot, so it is deleted at most three rounds after its first entry.
+ * Sets the deadlines of the option {@code eraseWithin}, and reports any data that misses them. Each server works in
+ * rounds, independently of the other servers. A snapshot must cover the entries that were applied when a round began,
+ * and the next round removes them from the log. A segment ends with each snapshot, so it is deleted at most three
+ * rounds after its first entry.
  *
  * <p>Stored results are replicated, so only an entry can remove them. If no command comes, a server sends an entry that
- * contains only the cluster time. An idle cluster stops once no result is overdue and its logs are empty.
+ * contains only the cluster time. An idle cluster stops sending such entries once no result is overdue and its logs are
+ * empty.
  */
 final class Erasure {
 
@@ -39,11 +41,14 @@ final class Erasure {
   private Env.Timer timer = () -> { };
   private long nextRoundAt;
   private boolean isHistoryDue;
-  /** The last entry that was applied when this round began, and the same for the two rounds before it. */
+  /**
+   * The last entry that was applied when this round began. The next two fields hold the values of the two rounds before
+   * it.
+   */
   private long snapshotUpTo;
   private long compactUpTo;
   private long overdueUpTo;
-  /** The last entry that was committed when this round began, and the same for the round before it. */
+  /** The last entry that was committed when this round began. The next field holds the value of the previous round. */
   private long committedUpTo;
   private long applyUpTo;
 
@@ -93,7 +98,10 @@ final class Erasure {
     scheduleCheck();
   }
 
-  /** Only a server that is up to date knows that the entry is needed. After a failure, the next check tries again. */
+  /**
+   * Sends an entry that contains only the cluster time. Only a server that is up to date sends it, because no other
+   * server can know that the entry is needed. After a failure, the next check tries again.
+   */
   private void sendTime() {
     if (core.lastApplied() > 0 && commands.hasAppliedAllCommitted() && core.appliedState().failedAt() == 0) {
       commands.perform(context.now(), MigratedCommand.onlyTime(), (answer, failure) -> { });

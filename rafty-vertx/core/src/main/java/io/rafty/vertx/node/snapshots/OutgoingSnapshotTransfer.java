@@ -31,8 +31,9 @@ final class OutgoingSnapshotTransfer {
   static final int MAX_CHUNKS_IN_FLIGHT = 32;
 
   /**
-   * Some followers drop a chunk that arrives while they store another, and some transports reorder chunks. So after a
-   * drop, chunks are sent one at a time, and the window grows by one chunk per this many acknowledgements.
+   * Some followers drop a chunk that arrives while they store another chunk, and some transports reorder chunks. So
+   * after a drop, chunks are sent one at a time, and the window grows by one chunk each time that this many chunks are
+   * acknowledged.
    */
   private static final int ACKS_PER_EXTRA_CHUNK = 16;
 
@@ -57,7 +58,7 @@ final class OutgoingSnapshotTransfer {
   private final long began;
   private Env.Timer timer = () -> { };
   private long lastProgress;
-  /** The follower has the bytes before this offset. */
+  /** The offset up to which the follower has confirmed the snapshot's bytes. */
   private long stored;
   private long next;
   private long sent;
@@ -207,7 +208,8 @@ final class OutgoingSnapshotTransfer {
       installed.run();
       end();
     } else if (response.offset() < sentChunk.had()) {
-      // The follower has lost its partial snapshot. Start over with the newest, so the log can be compacted further.
+      // The follower has lost its partial snapshot. Start over with the newest snapshot, so that the log can be
+      // compacted further.
       giveUp();
     } else {
       advanceTo(Math.min(response.offset(), reader.size()));

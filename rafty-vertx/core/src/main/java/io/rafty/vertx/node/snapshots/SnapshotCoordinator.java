@@ -27,7 +27,7 @@ import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** What a running node does with snapshots: it takes, sends and receives them, and compacts the log afterwards. */
+/** Coordinates the snapshots of a running node: takes, sends and receives them, and compacts the log afterwards. */
 public final class SnapshotCoordinator implements NodeLoopParticipant {
 
   private static final int MAX_SILENCE_TIMEOUTS = 10;
@@ -42,9 +42,9 @@ public final class SnapshotCoordinator implements NodeLoopParticipant {
   private final SnapshotReceiver receiver;
   private final Erasure erasure;
   private long appliedBytes;
-  /** The last entry in the newest snapshot that is whole: see {@link SnapshotTaker}. */
+  /** The index of the last entry in the newest whole snapshot. {@link SnapshotTaker} defines "whole". */
   private long wholeAt;
-  /** The last entry in the newest snapshot if that is damaged; otherwise 0. */
+  /** The index of the last entry in the newest snapshot if that snapshot is damaged; otherwise 0. */
   private long damagedAt;
   private Supplier<Future<Void>> afterRestore = Future::succeededFuture;
   private BiConsumer<SnapshotMeta, Throwable> unreadable = (meta, cause) -> { };
@@ -102,7 +102,7 @@ public final class SnapshotCoordinator implements NodeLoopParticipant {
     }
   }
 
-  /** A snapshot of this server's own state is durable. */
+  /** Called when a snapshot of this server's own state has become durable. */
   void taken(SnapshotMeta meta) {
     preferForEmptyServers();
     damagedAt = 0;
@@ -122,7 +122,7 @@ public final class SnapshotCoordinator implements NodeLoopParticipant {
   /**
    * Works toward a snapshot that covers an entry, on this server and on its witnesses.
    *
-   * @return false if that needs a new snapshot, but no entry was applied since the newest snapshot
+   * @return false if a new snapshot is needed, but no entry was applied since the newest snapshot
    */
   boolean renewUpTo(long index) {
     List<Ready.Install> witnesses = compaction.newestMeta().map(core.snapshots()::witnesses).orElse(List.of());
@@ -136,7 +136,7 @@ public final class SnapshotCoordinator implements NodeLoopParticipant {
     return !isOutdated || hasNewEntries;
   }
 
-  /** A leader's snapshot is durable. */
+  /** Called when a snapshot that was received from the leader has become durable. */
   void received(SnapshotMeta meta) {
     preferForEmptyServers();
     damagedAt = 0;
@@ -146,8 +146,8 @@ public final class SnapshotCoordinator implements NodeLoopParticipant {
   }
 
   /**
-   * A snapshot was given up. A full or failing disk does not stop the node, because the log still has everything that
-   * the snapshot would contain. Any other failure of the store does.
+   * Handles a failure of the snapshot store. A full or failing disk does not stop the node, because the log still has
+   * everything that the snapshot would contain. Any other failure of the store stops the node.
    */
   void storeFailed(String what, Throwable cause) {
     if (!SnapshotStore.mayWorkLater(cause)) {
@@ -156,17 +156,17 @@ public final class SnapshotCoordinator implements NodeLoopParticipant {
     warn(what, String.valueOf(cause.getMessage()));
   }
 
-  /** A snapshot was given up, and the next one may work. */
+  /** Reports that a snapshot was abandoned, although a later attempt may succeed. */
   void warn(String what, String why) {
     events.snapshotsFail(what + ", so the log keeps growing: " + why);
   }
 
-  /** Why this server rejects the snapshot that it needs to catch up; empty if it no longer gets one. */
+  /** Reports why this server rejects the snapshot that it needs to catch up. An empty reason clears the report. */
   void rejecting(String why) {
     events.snapshotsFail(why.isEmpty() ? "" : "this server needs the leader's snapshot to catch up, but " + why);
   }
 
-  /** Whether the snapshot up to an entry contains all states, and is not known to be damaged. */
+  /** True if the snapshot that ends at this index contains every state machine, and is not known to be damaged. */
   boolean isWhole(long index) {
     return (index != damagedAt || index == 0) && !context.machines().haveOutgrown(index)
       && (index == wholeAt || (!context.machines().syncs() && context.machine().restoredWhole()));
@@ -181,7 +181,7 @@ public final class SnapshotCoordinator implements NodeLoopParticipant {
     unreadable.accept(meta, cause);
   }
 
-  /** Marks a snapshot as damaged. If it is the newest, the next request gets a new snapshot. */
+  /** Marks a snapshot as damaged. If it is the newest snapshot, the next request gets a new snapshot. */
   public void damaged(SnapshotMeta meta) {
     damagedAt = meta.lastIncludedIndex() == compaction.newest() ? meta.lastIncludedIndex() : damagedAt;
   }
@@ -191,12 +191,12 @@ public final class SnapshotCoordinator implements NodeLoopParticipant {
     return taker.isAble();
   }
 
-  /** Whether there is a snapshot, of whatever kind. */
+  /** True if this server has a snapshot, whether or not that snapshot is whole. */
   public boolean exist() {
     return compaction.newest() > 0;
   }
 
-  /** Sets what must be durable after a leader's snapshot is restored, before anything more is applied. */
+  /** Sets the work that must complete after a leader's snapshot is restored, before further entries are applied. */
   public void afterRestore(Supplier<Future<Void>> work) {
     afterRestore = work;
   }
@@ -232,7 +232,9 @@ public final class SnapshotCoordinator implements NodeLoopParticipant {
     return taker.captured();
   }
 
-  /** Requests a snapshot that contains everything applied before this call. It begins between two commands. */
+  /**
+   * Requests a snapshot that contains everything applied before this call. The snapshot begins between two commands.
+   */
   public Future<SnapshotStore.Reader> request() {
     return taker.request();
   }
@@ -241,7 +243,7 @@ public final class SnapshotCoordinator implements NodeLoopParticipant {
     return taker.requested();
   }
 
-  /** True if {@link #takeIfDue} has work although no command is applied. */
+  /** True if {@link #takeIfDue} must be called even when there is no command to apply. */
   public boolean isDue() {
     return isNeeded() || erasure.isHistoryDue() || taker.isIntervalOver(appliedBytes);
   }
@@ -256,7 +258,7 @@ public final class SnapshotCoordinator implements NodeLoopParticipant {
     return taker.isNoteDue();
   }
 
-  /** Fails the waiting requests, which may be repeated later. */
+  /** Fails the waiting requests for a snapshot. Their callers may retry later. */
   public void refuseRequests(String why) {
     if (requested()) {
       taker.failRequests(RejectedException.overloaded(OverloadCause.UPGRADE, why));
@@ -268,7 +270,7 @@ public final class SnapshotCoordinator implements NodeLoopParticipant {
     taker.failRequests(cause);
   }
 
-  /** A chunk of a leader's snapshot has arrived. */
+  /** Handles a chunk of the leader's snapshot. */
   public Future<InstallSnapshotResponse> receive(InstallSnapshot piece) {
     return replies.snapshot(call -> receiver.receive(call, piece));
   }
@@ -297,12 +299,12 @@ public final class SnapshotCoordinator implements NodeLoopParticipant {
     receiver.giveUpAfter(now, MAX_SILENCE_TIMEOUTS * context.options().getMaxElectionTimeout());
   }
 
-  /** A leader's snapshot has replaced the log, durably. */
+  /** Called when the leader's snapshot has durably replaced the log. */
   public void replacedLog(SnapshotMeta meta) {
     compaction.replaced(meta);
   }
 
-  /** Restores the state machine from the newest snapshot; {@code done} gets the last entry in that state. */
+  /** Restores the state machine from the newest snapshot, and passes the index of its last entry to {@code done}. */
   public void restore(LongConsumer done) {
     Restore.run(context, progress -> {
       core.appliedState().restoreProgress(progress);

@@ -49,9 +49,9 @@ final class SnapshotSender {
   }
 
   /**
-   * A snapshot has been taken: sends a copy to the witnesses. It lets them compact their logs as the other servers do,
-   * and preserves the state if the others lose their disks. A witness gets the next copy only after as many bytes have
-   * been applied as the snapshot has, so copies at most double the bytes sent to it.
+   * Sends a copy of the newest snapshot to the witnesses. The copy lets them compact their logs as the other servers
+   * do, and preserves the state if the others lose their disks. A witness gets the next copy only after as many bytes
+   * have been applied as the snapshot contains, so copies at most double the bytes sent to it.
    */
   void copy(List<Ready.Install> witnesses, long appliedBytes) {
     copiedAt.keySet().retainAll(witnesses.stream().map(Ready.Install::to).toList());
@@ -71,9 +71,9 @@ final class SnapshotSender {
   }
 
   /**
-   * Lets each witness whose copy ends before an entry get the next copy, however few bytes were applied since.
+   * Lifts the limit on the frequency of copies for each witness whose last copy ends before {@code index}.
    *
-   * @return true if one of these witnesses lacks a newer copy, and is not busy receiving a snapshot
+   * @return true if some witness needs a newer copy, and is not busy receiving a snapshot
    */
   boolean expireCopiesBefore(long index, List<Ready.Install> witnesses) {
     copiedAt.values().removeIf(copy -> copy.index() < index);
@@ -100,7 +100,10 @@ final class SnapshotSender {
     }, OutgoingSnapshotTransfer.UNREADABLE);
   }
 
-  /** Copying a database is expensive, so this waits until the follower responds: it may stay down for a long time. */
+  /**
+   * Takes a whole snapshot for a follower. Copying a database is expensive, so this method first waits until the
+   * follower responds, because the follower may stay down for a long time.
+   */
   private void takeWholeFor(Ready.Install install) {
     if (!core.snapshots().wanted(install)) {
       return;

@@ -7,22 +7,25 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * Lets the voters take large snapshots one after another, so that a quorum is spared. All servers apply the same bytes,
- * so their snapshots would otherwise be due at the same entry.
+ * Lets the voters take large snapshots one after another, so that the snapshots do not slow down a whole quorum at the
+ * same time. All servers apply the same bytes, so their snapshots would otherwise be due at the same entry.
  *
- * <p>The log is divided into cycles with the same number of entries, and each voter has its own entry in a cycle. A
- * voter takes its snapshot at the first such entry in the last part of the distance between two snapshots. This needs
- * no messages and no stored state, so it also holds after restarts. It only brings a snapshot forward: if the entries
- * grow so much that a voter's turn comes too late, the snapshot is still taken when it is due.
+ * <p>The log is divided into cycles with the same number of entries, and each voter has its own position in a cycle,
+ * which is its turn. A voter takes its snapshot at its first turn within a window shortly before the snapshot is due.
+ * This needs no messages and no stored state, so it also holds after restarts. The schedule only brings a snapshot
+ * forward: if the entries grow so much that a voter's turn comes too late, the snapshot is still taken when it is due.
  */
 final class SnapshotStagger {
 
-  /** A smaller snapshot is over within a fraction of a second, which does not justify taking it early. */
+  /**
+   * Snapshots below this size are not staggered. They take a fraction of a second, which does not justify taking them
+   * early.
+   */
   static final long MIN_SNAPSHOT_BYTES = 8 << 20;
 
   /**
-   * A snapshot is early by at most the distance divided by this. A cycle is at least half of that window, so the turns
-   * of three voters are at least 1/24 of the distance apart. A larger window would cause more snapshots.
+   * The window is the distance between two snapshots, divided by this number. A cycle is at least half of that window,
+   * so the turns of three voters are at least 1/24 of the distance apart. A larger window would cause more snapshots.
    */
   private static final int WINDOW_DIVISOR = 4;
 
@@ -31,7 +34,7 @@ final class SnapshotStagger {
   private final String selfId;
   private final Supplier<Configuration> configuration;
   private boolean large;
-  /** Where the measurement of the average entry began. */
+  /** The index and the byte count at which the measurement of the average entry size began. */
   private long firstIndex = NONE;
   private long firstBytes;
   /** The entry at which this server takes its next snapshot. It is chosen at the start of the window. */
@@ -42,7 +45,7 @@ final class SnapshotStagger {
     this.configuration = configuration;
   }
 
-  /** A snapshot of that size was taken or restored. */
+  /** Called when a snapshot of this size was taken or restored. */
   void stored(long snapshotBytes) {
     large = snapshotBytes >= MIN_SNAPSHOT_BYTES;
     firstIndex = NONE;
@@ -59,7 +62,7 @@ final class SnapshotStagger {
     if (!large) {
       return false;
     }
-    // the bytes also start over after a snapshot that has failed
+    // the byte count also starts over after a snapshot has failed
     if (firstIndex == NONE || bytes < firstBytes || (ownTurn != NONE && !isInWindow(bytes, distance))) {
       firstIndex = lastApplied;
       firstBytes = bytes;
@@ -75,7 +78,10 @@ final class SnapshotStagger {
     return bytes >= distance - distance / WINDOW_DIVISOR;
   }
 
-  /** A server that is not a voter, or the only voter, gets no turn, because its snapshot delays no other quorum. */
+  /**
+   * Returns the index of this server's next turn. A server that is not a voter gets no turn, and neither does the only
+   * voter, because staggering their snapshots would not help a quorum.
+   */
   private long nextTurn(long lastApplied, long entriesInWindow) {
     List<String> voters = configuration.get().members().stream().filter(member -> member.role() == MemberRole.VOTER)
       .map(Member::id).toList();

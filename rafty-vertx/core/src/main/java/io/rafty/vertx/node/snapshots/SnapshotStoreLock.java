@@ -5,11 +5,11 @@ final class SnapshotStoreLock {
 
   enum State {
     FREE,
-    /** The {@link SnapshotTaker} writes. */
+    /** The {@link SnapshotTaker} is writing a snapshot. */
     TAKING,
     /** The taker is still writing, but must abort at its next chunk, because the receiver is waiting. */
     YIELDING,
-    /** The {@link SnapshotReceiver} writes, or waits for its next chunk. */
+    /** The {@link SnapshotReceiver} is writing a snapshot, or is waiting for its next chunk. */
     RECEIVING
   }
 

@@ -36,7 +36,7 @@ final class SnapshotTaker {
   /** The requests for the snapshot that is being taken. */
   private final List<Promise<SnapshotStore.Reader>> served = new ArrayList<>();
   private boolean able;
-  /** The state machine's chunks, until they are closed. */
+  /** The source of the state machine's snapshot chunks, which is kept until it is closed. */
   private Future<Optional<ChunkSource>> source = Future.succeededFuture(Optional.empty());
   private Future<?> reading = Future.succeededFuture();
   private final Spacing spacing;
@@ -94,7 +94,10 @@ final class SnapshotTaker {
       && (!skips.containsAll(unnoted) || context.now() - begunAt >= context.options().getMaxElectionTimeout());
   }
 
-  /** Sets whether the option {@code eraseWithin} asks for a snapshot. A snapshot in progress is awaited first. */
+  /**
+   * Sets whether the option {@code eraseWithin} requires a snapshot. This has no effect while another snapshot is in
+   * progress.
+   */
   void dueForErasure(boolean due, boolean mustBeWhole) {
     erasing = due && able && writers.state() == State.FREE;
     erasingWhole = erasing && mustBeWhole;
@@ -138,9 +141,10 @@ final class SnapshotTaker {
   }
 
   /**
-   * Called between two commands. Takes a snapshot if enough was applied since the last one, or if requested.
+   * Called between two commands. Takes a snapshot if one was requested, or if enough bytes were applied since the last
+   * snapshot.
    *
-   * @param again whether the newest snapshot ends with the same entry, but is not whole
+   * @param again true if the newest snapshot ends at the same entry and must be replaced
    */
   void consider(long appliedBytes, boolean again) {
     if (!able) {
@@ -206,7 +210,7 @@ final class SnapshotTaker {
     return whole;
   }
 
-  /** A snapshot of that size is durable, or was restored. */
+  /** Called when a snapshot of this size has become durable, or was restored. */
   void stored(long bytes, boolean isWhole) {
     if (isWhole) {
       copies.stored(bytes);
@@ -217,7 +221,10 @@ final class SnapshotTaker {
     }
   }
 
-  /** Completes when the state machine has captured its state: a command before that would be in the snapshot. */
+  /**
+   * Completes when the state machine has captured its state. Commands must wait until then, or the snapshot would
+   * include them.
+   */
   Future<?> captured() {
     return source;
   }
@@ -265,7 +272,7 @@ final class SnapshotTaker {
     }, cause -> abort(writer, () -> machineFailed(cause)));
   }
 
-  /** Closes the chunks: at the end, after a failure, or because the node stops. */
+  /** Closes the source of the chunks. Called at the end of a snapshot, after a failure, and when the node stops. */
   void close() {
     Future<Optional<ChunkSource>> closing = source;
     Future<?> last = reading;
@@ -290,7 +297,10 @@ final class SnapshotTaker {
     writers.release();
   }
 
-  /** Taking a snapshot changes no state, so the node continues. All servers may fail at the same entry. */
+  /**
+   * Reports that the state machine has failed to produce a snapshot. The node keeps running, because taking a snapshot
+   * changes no state, and because all servers may fail at the same entry.
+   */
   private void machineFailed(Throwable cause) {
     String why = "the state machine failed with " + cause;
     failRequests(RejectedException.overloaded(OverloadCause.SNAPSHOT, "a snapshot could not be taken: " + why));
@@ -306,11 +316,12 @@ final class SnapshotTaker {
 
   /**
    * Decides when the next snapshot is due: after {@code logBytes} of commands, but not before as many bytes were
-   * applied as the last one had. So the bytes copied grow with the bytes written, not with the square of the state.
+   * applied as the last snapshot contained. The cost of snapshots is therefore proportional to the bytes written, and
+   * not quadratic in the size of the state.
    */
   private static final class Spacing {
 
-    /** A smaller snapshot costs too little to wait for. */
+    /** A snapshot below this size is so cheap that it does not delay the next snapshot. */
     private static final long SMALL_SNAPSHOT_BYTES = 1 << 20;
 
     private final long logBytes;

@@ -1,2 +1,4 @@
-/** Taking, sending and restoring snapshots, behind {@link io.rafty.vertx.node.snapshots.SnapshotCoordinator}. */
+/**
+ * Takes, sends and restores snapshots. The entry point is {@link io.rafty.vertx.node.snapshots.SnapshotCoordinator}.
+ */
 package io.rafty.vertx.node.snapshots;
