@@ -48,7 +48,10 @@ public record DeployedGroup(String name, RaftOptions options, LocalNode node, Su
       .map(Member::id).findFirst();
   }
 
-  /** Stops the node before undeploying: a starting verticle cannot be undeployed, but fails once its node stops. */
+  /**
+   * Stops the node, and then undeploys its verticle. The order matters, because a verticle that is still starting
+   * cannot be undeployed, but its start fails once its node stops.
+   */
   Future<?> end() {
     return node.abandon().transform(stopped -> ExceptionSafeCalls.call(() -> undeploy.get().mapEmpty())
       .otherwiseEmpty());

@@ -47,15 +47,18 @@ public final class GroupCoordinator {
   /** The application's callbacks for the deletion of a group. Called on the context of the server. */
   public interface DeletionHandler {
 
-    /** The group is stopped. Its folder is kept, and its name stays reserved, until the Future succeeds. */
+    /**
+     * Called when the group has stopped. Its folder is kept, and its name stays reserved, until the Future succeeds.
+     */
     Future<Void> deleting(DeletedGroup group);
 
-    /** The folder has been removed, and the name can be used again. */
+    /** Called when the folder has been removed, and the name can be used again. */
     void deleted(DeletedGroup group);
   }
 
   /**
-   * Balancing pauses while several groups have no leader, and they exceed the number of groups divided by this value.
+   * Balancing pauses while more than one group has no leader, and the number of such groups exceeds the number of all
+   * groups divided by this value.
    */
   private static final int GROUPS_PER_LEADERLESS = 10;
 
@@ -82,7 +85,10 @@ public final class GroupCoordinator {
   private final ElectionTimeoutScaler timeoutScaler;
   private final Future<?> opened;
 
-  /** Completes when another server has reported which groups were deleted meanwhile, or no response is likely. */
+  /**
+   * Completes when another server has reported which groups were deleted while this server was down, or when no
+   * response is likely.
+   */
   private final Promise<Void> informed = Promise.promise();
   private final Promise<Void> sharedGroupHasLeader = Promise.promise();
 
@@ -119,7 +125,7 @@ public final class GroupCoordinator {
     });
   }
 
-  /** A hash of the peers. It includes the own address, since a server may omit itself from its peers. */
+  /** A hash of the peers. It includes this server's own address, since a server may omit itself from its peers. */
   private static String digest(RaftOptions options) {
     String all = options.getPeers().isEmpty() ? ""
       : Stream.concat(options.getPeers().stream(), Stream.of(options.getAddress())).map(Addresses::normal).distinct()
@@ -127,7 +133,7 @@ public final class GroupCoordinator {
     return UUID.nameUUIDFromBytes(all.getBytes(StandardCharsets.UTF_8)).toString();
   }
 
-  /** For use on the context of the server. */
+  /** The conditions of this server. Use them only on the context of the server. */
   public ServerHealthConditions conditions() {
     return conditions;
   }
@@ -318,7 +324,7 @@ public final class GroupCoordinator {
     closed = true;
   }
 
-  /** Call after the groups have stopped. Never fails. */
+  /** Stores the registry, and closes it. Call this after the groups have stopped. Never fails. */
   public Future<Void> close() {
     return Future.future(done -> context.runOnContext(hop -> opened.compose(open -> {
       List.copyOf(deployedGroups.values()).forEach(lifecycle::observe);

@@ -27,8 +27,8 @@ final class GroupDeletions {
   /**
    * One call of {@code delete}.
    *
-   * @param servers the other servers that this one knows
-   * @param copy    the result of {@link GroupLifecycle#copyOf} when the call began
+   * @param servers the other servers that this server knows
+   * @param copy the result of {@link GroupLifecycle#copyOf} when the call began
    */
   private record Call(String name, Set<String> servers, Optional<String> copy) {
 
@@ -94,7 +94,8 @@ final class GroupDeletions {
   }
 
   /**
-   * This server has no copy of the group, or its copy has joined no cluster. Other servers may still have the group.
+   * Deletes a group of which this server has no copy, or whose copy has joined no cluster. Other servers may still have
+   * the group.
    */
   private Future<Void> withoutCluster(Call call, VoterSets initialVoters) {
     return inquire(call, initialVoters).compose(informed -> {

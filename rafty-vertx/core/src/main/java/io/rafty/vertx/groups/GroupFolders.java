@@ -117,7 +117,10 @@ record GroupFolders(Path data) {
     return erase ? Optional.empty() : Optional.of(target);
   }
 
-  /** A folder can only be renamed within its volume. A copy would be neither atomic nor sure to fit. */
+  /**
+   * Renames a folder into the folder for deleted groups, or into its substitute if that is on another volume. A copy to
+   * another volume would not be atomic, and might not fit.
+   */
   private Path moveAway(Path folder, String ending) throws IOException {
     try {
       return rename(folder, data.resolve(DELETED), ending);
@@ -172,7 +175,7 @@ record GroupFolders(Path data) {
       .filter(folder -> nameOf(folder).endsWith(ERASING)).toList();
   }
 
-  /** Links are removed, but not followed. */
+  /** Deletes a folder with its content. Links are removed, but not followed. */
   static void erase(Path folder) throws IOException {
     try (Stream<Path> files = Files.walk(folder)) {
       for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {

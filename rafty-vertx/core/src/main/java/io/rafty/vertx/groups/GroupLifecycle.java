@@ -53,12 +53,15 @@ final class GroupLifecycle {
   /** For each deployed group, the configuration that {@link #observe} recorded last. */
   private final Map<String, Configuration> seen = new HashMap<>();
 
-  /** The latest file operation. A failure is permanent: after a gap in the file, a HEARD entry would be untrue. */
+  /**
+   * The latest file operation. A failure is permanent: if the file lacked an entry, a later HEARD entry would falsely
+   * claim that this server has all entries of another server.
+   */
   private Future<?> stored = Future.succeededFuture();
   private int storedEntries;
   private boolean closed;
 
-  /** {@code deployedGroups} is a live view of the coordinator's map. */
+  /** Creates the lifecycle. {@code deployedGroups} is a live view of the coordinator's map. */
   GroupLifecycle(Env env, RaftOptions options, WorkerExecutor disks, Journal journal,
         Map<String, DeployedGroup> deployedGroups, GroupCoordinator.DeletionHandler deletionHandler,
         ServerHealthConditions conditions) {
@@ -232,7 +235,10 @@ final class GroupLifecycle {
       .orElseGet(Future::succeededFuture));
   }
 
-  /** Removes a copy that belongs to no known cluster. An unreadable copy may belong to any, so it is quarantined. */
+  /**
+   * Removes a copy that belongs to no known cluster. An unreadable copy may belong to any cluster, so it is
+   * quarantined.
+   */
   Future<?> removeUnjoined(String name) {
     return runExclusively(name, () -> copyOf(name).compose(copy -> copy.filter(GroupFolders::isCluster).isPresent()
       ? Future.failedFuture(new RejectedException(Reason.CHANGE_IN_PROGRESS, "group '" + name + "' has just started on"
@@ -307,7 +313,10 @@ final class GroupLifecycle {
     return new RejectedException(Reason.STOPPED, "server '" + options.getNodeId() + "' is stopping");
   }
 
-  /** Does not wait for the application's deletion handlers: the next start calls them again. Never fails. */
+  /**
+   * Closes the registry. This does not wait for the application's deletion handlers, because the next start calls them
+   * again. Never fails.
+   */
   Future<?> close() {
     closed = true;
     List.copyOf(removing.values()).forEach(clean -> clean.tryFail(stopping()));

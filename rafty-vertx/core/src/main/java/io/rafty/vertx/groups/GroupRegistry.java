@@ -19,8 +19,8 @@ import java.util.stream.Stream;
  * cluster by its random id. So servers can exchange them in any order, and a deletion never affects a later group of
  * the same name.
  *
- * <p>An empty folder does not prove that a group is new, because this server may have lost its disk. But once it has
- * fetched the entries of all other servers, it knows every group of which it may have been a member before.
+ * <p>An empty folder does not prove that a group is new, because this server may have lost its disk. But once this
+ * server has fetched the entries of all other servers, it knows every group of which it may have been a member before.
  */
 final class GroupRegistry {
 
@@ -28,7 +28,7 @@ final class GroupRegistry {
   private final Map<String, Set<GroupRegistryEntry>> byGroup = new HashMap<>();
   private final Map<String, GroupRegistryEntry> heard = new HashMap<>();
 
-  /** Keyed by group name and cluster id. */
+  /** The latest VOTERS entry for each pair of a group name and a cluster id. */
   private final Map<List<String>, GroupRegistryEntry> voters = new HashMap<>();
 
   /** By group name, the ids of the clusters that are not deleted. */
@@ -101,7 +101,7 @@ final class GroupRegistry {
     return byGroup.keySet().stream().filter(group -> !living(group).isEmpty()).sorted().toList();
   }
 
-  /** Empty if this server has never seen that cluster run. */
+  /** Returns the voters of a cluster; empty if this server has never seen that cluster run. */
   Optional<VoterSets> voters(String group, String clusterId) {
     return Optional.ofNullable(voters.get(List.of(group, clusterId))).map(entry -> VoterSets.parse(entry.detail()));
   }
@@ -128,8 +128,9 @@ final class GroupRegistry {
   }
 
   /**
-   * The other servers that are known to have no cluster of this group, as members of it; empty if a cluster may exist.
-   * Only servers with the same peers count: otherwise two majorities need not overlap.
+   * Returns the other servers that are known to have no cluster of this group, in the form of members of the group. The
+   * list is empty if a cluster may exist. Only servers with the same peers count, because otherwise two majorities need
+   * not overlap.
    */
   List<Member> vouchesAmong(String group, String peers) {
     return !living(group).isEmpty() ? List.of() : heard.values().stream().filter(entry -> entry.detail().equals(peers))

@@ -9,10 +9,10 @@ import java.util.Locale;
 /**
  * One entry of a {@link GroupRegistry}.
  *
- * @param name   the name of a group, or the address of a server if the entry is about a server
- * @param id     the id of that group's cluster, or that of the server
+ * @param name the name of a group, or the address of a server if the entry is about a server
+ * @param id the id of that group's cluster, or the id of the server
  * @param detail for a server, a hash of the peers that both servers had; for {@link Kind#VOTERS}, the voters; otherwise
- *               empty
+ *   empty
  */
 record GroupRegistryEntry(Kind kind, String name, String id, String detail) {
 
@@ -22,7 +22,9 @@ record GroupRegistryEntry(Kind kind, String name, String id, String detail) {
     EXISTS,
     /** This cluster of the group is permanently deleted. */
     DELETED,
-    /** Deleted only because another cluster of the same name was deleted. Its data is therefore kept. */
+    /**
+     * This cluster was deleted only because another cluster of the same name was deleted. Its data is therefore kept.
+     */
     SUPERSEDED,
     /** The {@link VoterSets} of this cluster, as this server has last seen them. */
     VOTERS,
@@ -47,7 +49,7 @@ record GroupRegistryEntry(Kind kind, String name, String id, String detail) {
 
   GroupRegistryEntry {
     if (!kind.isOfServer()) {
-      // the name becomes a path
+      // check the name, because it becomes part of a path
       GroupName.check(name);
     }
   }

@@ -8,12 +8,12 @@ import java.util.Queue;
 import java.util.function.LongSupplier;
 
 /**
- * Limits how many groups of a server start concurrently. Thousands at once would block the event loops until every
- * request times out, including health checks. Runs on the context of the server.
+ * Limits how many groups of a server start concurrently. Thousands of starts at once would block the event loops until
+ * every request times out, including health checks. Runs on the context of the server.
  */
 final class GroupStartQueue {
 
-  /** Enough starts to overlap their waits for the disk, but few enough to keep the event loops responsive. */
+  /** This many concurrent starts can overlap their waits for the disk, and still keep the event loops responsive. */
   static final int MAX_CONCURRENT_STARTS = 16;
 
   private final Vertx vertx;
@@ -22,7 +22,10 @@ final class GroupStartQueue {
   private int running;
   private boolean admitting;
 
-  /** A start that takes longer than {@code maxStartMillis}, as with a large snapshot, gives up its slot. */
+  /**
+   * Creates the queue. A start that takes longer than {@code maxStartMillis}, for example because of a large snapshot,
+   * gives up its slot.
+   */
   GroupStartQueue(Vertx vertx, LongSupplier maxStartMillis) {
     this.vertx = vertx;
     this.maxStartMillis = maxStartMillis;
@@ -51,7 +54,8 @@ final class GroupStartQueue {
   }
 
   /**
-   * Loops instead of recursing: a start may end immediately, and thousands of nested calls would overflow the stack.
+   * Begins the waiting starts. This loops instead of recursing, because a start may end immediately, and thousands of
+   * nested calls would overflow the stack.
    */
   private void admit() {
     if (!admitting) {

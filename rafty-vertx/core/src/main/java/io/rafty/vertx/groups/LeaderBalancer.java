@@ -19,7 +19,10 @@ final class LeaderBalancer {
   /** Limits the transfers to one server per round, because each transfer briefly delays requests. */
   static final int MAX_MOVES_PER_ROUND = 4;
 
-  /** How many election timeouts a new leader stays. A restarting server needs time to start all its groups. */
+  /**
+   * A new leader keeps its group for at least this many election timeouts, because a restarting server needs time to
+   * start all its groups.
+   */
   static final int MIN_TENURE_TIMEOUTS = 5;
 
   /** The first pause before a group is offered to the same server again, in election timeouts. */
@@ -59,7 +62,7 @@ final class LeaderBalancer {
     offers.keySet().removeIf(move -> move.server().equals(server));
   }
 
-  /** A group is no longer deployed. */
+  /** Forgets the offers of a group that is no longer deployed. */
   void forgetGroup(String group) {
     offers.keySet().removeIf(move -> move.group().equals(group));
   }
@@ -67,8 +70,8 @@ final class LeaderBalancer {
   /**
    * The groups to offer to a server now, those with the oldest leaders first.
    *
-   * @param theirs  how many groups the other server leads
-   * @param servers how many servers there are: all others may be making offers to it as well
+   * @param theirs how many groups the other server leads
+   * @param servers the number of servers, all of which may be making offers to the other server too
    * @param canLead whether the other server is eligible to lead a group
    */
   List<String> spare(long now, String server, int theirs, int servers, Predicate<String> canLead) {

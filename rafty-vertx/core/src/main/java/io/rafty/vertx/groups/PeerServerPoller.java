@@ -25,19 +25,20 @@ final class PeerServerPoller {
   interface Listener {
 
     /**
-     * A server has responded after {@code millis} milliseconds.
+     * Called when a server has responded after {@code millis} milliseconds.
      *
-     * @param inContact true if this server already had all earlier entries of all other servers, and all are reachable
+     * @param inContact true if this server already had all earlier entries of all other servers, and all those servers
+     *   are reachable
      */
     void answered(String server, Response answer, long millis, boolean inContact);
 
-    /** A request has failed or timed out, or the server is no longer polled. */
+    /** Called when a request has failed or timed out, or when the server is no longer polled. */
     void silent(String server);
 
     /** The factor by which timeouts are currently multiplied. */
     int timeoutFactor();
 
-    /** A server responds again after a restart or a period of silence. */
+    /** Called when a server responds again after a restart or a period of silence. */
     void isBack(String server);
   }
 
@@ -93,12 +94,12 @@ final class PeerServerPoller {
     return neighbour != null && neighbour.away;
   }
 
-  /** Succeeds when the server has applied these deletions. */
+  /** Sends deletions to a server, and succeeds when that server has applied them. */
   Future<?> order(String server, List<GroupRegistryEntry> deletions) {
     return askNow(server, deletions, "");
   }
 
-  /** Succeeds when the server has sent all its current entries about that group. */
+  /** Asks a server about a group, and succeeds when that server has sent all its current entries about the group. */
   Future<?> inquire(String server, String group) {
     return askNow(server, List.of(), group);
   }

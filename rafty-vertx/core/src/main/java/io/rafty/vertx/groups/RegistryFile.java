@@ -17,10 +17,10 @@ import java.util.zip.CRC32C;
  */
 final class RegistryFile {
 
-  /** The folder in the data folder of a server. */
+  /** The name of the registry's folder within the data folder of a server. */
   static final String FOLDER = "register";
 
-  /** The suffix is the format version. */
+  /** The name of the file. Its suffix is the version of the format. */
   static final String NAME = "groups-1";
 
   private static final int CRC_DIGITS = 8;
@@ -52,7 +52,7 @@ final class RegistryFile {
     return entries;
   }
 
-  /** Closes the file again, because Windows forbids a rename over an open file. */
+  /** Reads the file and closes it again, because Windows forbids a rename over an open file. */
   private String read() throws IOException {
     try (Disk.DiskFile file = disk.open(NAME)) {
       ByteBuffer content = ByteBuffer.allocate(Math.toIntExact(file.size()));
@@ -86,7 +86,7 @@ final class RegistryFile {
     disk.syncFolder();
   }
 
-  /** Returns when the entries are durable. */
+  /** Appends entries, and returns when they are durable. */
   void append(List<GroupRegistryEntry> entries) throws IOException {
     try (Disk.DiskFile file = disk.open(NAME)) {
       boolean first = file.size() == 0;

@@ -10,7 +10,7 @@ import java.util.List;
 /** The messages by which servers exchange their registries. Decoding a malformed message throws. */
 final class RegistryMessages {
 
-  /** Keeps a message within the smallest allowed size limit. */
+  /** This many entries keep a message within the smallest size limit that the options allow. */
   static final int MAX_ENTRIES_PER_MESSAGE = 200;
 
   /**

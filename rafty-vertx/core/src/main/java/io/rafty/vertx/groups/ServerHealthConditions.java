@@ -17,7 +17,7 @@ public final class ServerHealthConditions {
   private final Map<String, DeployedGroup> deployed;
   private final Map<Key, String> details = new HashMap<>();
 
-  /** {@code deployed} is a view of the deployed groups. */
+  /** Creates the conditions. {@code deployed} is a live view of the deployed groups. */
   ServerHealthConditions(Env env, String serverId, Map<String, DeployedGroup> deployed) {
     this.env = env;
     this.serverId = serverId;

@@ -36,12 +36,15 @@ record VoterSets(List<List<String>> sets) {
     return voter.id().equals(selfId) ? SELF : DeployedGroup.serverOf(group, voter).orElse(NOWHERE);
   }
 
-  /** For a group whose voters are unknown: requires every server, which includes any possible majority. */
+  /**
+   * Returns sets that require every server, for a group whose voters are unknown. All servers together include any
+   * possible majority.
+   */
   static VoterSets everyOneOf(Collection<String> servers) {
     return new VoterSets(servers.stream().map(List::of).toList());
   }
 
-  /** Reads {@link #toText()}. */
+  /** Parses the result of {@link #toText()}. */
   static VoterSets parse(String text) {
     return new VoterSets(Stream.of(text.split(AND, -1)).map(set -> List.of(set.split(" ", -1))).toList());
   }

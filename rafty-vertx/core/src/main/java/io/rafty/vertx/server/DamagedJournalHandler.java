@@ -13,8 +13,8 @@ import io.vertx.core.Vertx;
 import java.util.Optional;
 
 /**
- * Handles a damaged journal, which no group can use. Groups that need its entries repair themselves, and the others run
- * without it. Its files are quarantined, so that the next start creates a new journal.
+ * Handles a damaged journal, which no group can use. Groups that need its entries repair themselves, and the other
+ * groups run without it. Its files are quarantined, so that the next start creates a new journal.
  */
 public final class DamagedJournalHandler {
 

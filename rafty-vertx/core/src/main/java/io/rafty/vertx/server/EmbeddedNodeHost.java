@@ -16,12 +16,16 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** The {@link NodeHost} of a node on the application's own HTTP server. Its routes are below its address's path. */
+/**
+ * The {@link NodeHost} of a node on the application's own HTTP server. The node's routes are mounted below the path of
+ * its address.
+ */
 public final class EmbeddedNodeHost implements NodeHost {
 
   /**
-   * Puts the routes before all handlers of the application, since a {@code BodyHandler} would wait for the end of a
-   * stream. Each route gets a unique order, because a router cannot remove one of two routes with the same order.
+   * The order of the next route. It puts the node's routes before all handlers of the application, since a
+   * {@code BodyHandler} would wait for the end of a stream. Each route gets a unique order, because a router cannot
+   * remove one of two routes with the same order.
    */
   private static final AtomicInteger NEXT_ORDER = new AtomicInteger(Integer.MIN_VALUE);
 
@@ -32,7 +36,7 @@ public final class EmbeddedNodeHost implements NodeHost {
   private volatile Optional<Security> security = Optional.empty();
   private Optional<HttpPeers> peers = Optional.empty();
 
-  /** The application may use the same router for peers and clients. */
+  /** Creates the host. The application may use the same router for peers and clients. */
   public EmbeddedNodeHost(RaftOptions options, Routers application) {
     this.options = options;
     this.application = application;
@@ -76,7 +80,10 @@ public final class EmbeddedNodeHost implements NodeHost {
     return made;
   }
 
-  /** A single router is often public, so client routes are mounted there only with a secret or an auth handler. */
+  /**
+   * True if the routes for clients should be mounted. A single router is often public, so these routes are mounted on
+   * it only with a secret or an auth handler.
+   */
   @Override
   public boolean servesClients(boolean authenticates) {
     SecurityOptions rules = options.getSecurity();
@@ -84,7 +91,8 @@ public final class EmbeddedNodeHost implements NodeHost {
       return true;
     }
     boolean hasClientSecret = !rules.getClientSecretPath().isEmpty();
-    // on one port, every client has a certificate that would pass for a server's, so a handler alone is not enough
+    // on one port, every client has a certificate that would pass for a server's certificate, so an auth handler alone
+    // is not enough
     boolean guardsPeers = !rules.getSecretPath().isEmpty() || (rules.isTls() && rules.isRequireCertificates()
       && (hasClientSecret || !rules.getOperatorSecretPath().isEmpty()));
     if (!guardsPeers && (authenticates || hasClientSecret || !rules.getOperatorSecretPath().isEmpty())) {

@@ -42,7 +42,7 @@ public final class IneffectiveOptionDetector {
       .map(name -> warning("security." + name, because));
   }
 
-  /** For a verticle on the routers of the application. */
+  /** Returns the warnings for a verticle that is mounted on the routers of the application. */
   static List<String> ofMountedNode(RaftOptions options, boolean oneRouter) {
     return Stream.concat(ofSecurity(options, OF_PORTS, OWN_SERVER), !oneRouter ? Stream.empty()
       : ofSecurity(options, List.of("clientPort"),
@@ -63,7 +63,10 @@ public final class IneffectiveOptionDetector {
       + " transport applies it: pass the result of Security.load to RaftRouter.create").toList();
   }
 
-  /** Ignores a custom log implementation, which may read these options itself. */
+  /**
+   * Returns the warnings about the options of the log. A custom log causes no warnings, because it may read these
+   * options itself.
+   */
   static List<String> ofLog(RaftOptions options, NodeFactory.Part<Log> log) {
     boolean inMemory = log.instance() instanceof InMemoryLog;
     List<String> warnings = new ArrayList<>();
@@ -92,7 +95,7 @@ public final class IneffectiveOptionDetector {
     }
   }
 
-  /** A group inherits these options from its server. */
+  /** Returns the warnings for options that are set on a group, although the group inherits them from its server. */
   public static List<String> ofGroup(RaftOptions group, RaftOptions server) {
     JsonObject set = group.toJson();
     JsonObject ofServer = server.toJson();

@@ -25,17 +25,17 @@ public final class NodeFactory {
   /** A log or a snapshot store, with the origin of its files if it has any. */
   public record Part<T>(T instance, Optional<StorageLocation<T>> origin) {
 
-    /** A new instance. */
+    /** Creates a new instance at that location. */
     public static <T> Part<T> from(StorageLocation<T> origin) {
       return new Part<>(origin.newInstance(), Optional.of(origin));
     }
 
-    /** A log that the application has created. */
+    /** Wraps a log that the application has created. */
     public static Part<Log> of(Log log) {
       return new Part<>(log, log instanceof FileLog files ? files.origin() : Optional.empty());
     }
 
-    /** A store that the application has created. */
+    /** Wraps a snapshot store that the application has created. */
     public static Part<SnapshotStore> of(SnapshotStore store) {
       return new Part<>(store, store instanceof FileSnapshots files ? files.origin() : Optional.empty());
     }

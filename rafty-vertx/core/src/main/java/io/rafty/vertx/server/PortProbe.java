@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 
-/** Asks the operating system whether a port is free. Blocks. */
+/** Asks the operating system whether a port is free. The call blocks. */
 public final class PortProbe {
 
   private PortProbe() {

@@ -17,10 +17,10 @@ import java.util.stream.Stream;
  */
 public final class RepairSpaceReservations {
 
-  /** For a server with a single node, which runs only one repair at a time. */
+  /** The reservations for a server with a single node, which runs only one repair at a time. */
   public static final RepairSpaceReservations UNSHARED = new RepairSpaceReservations(() -> 0, false);
 
-  /** A repair may never finish, so its reservation must expire. */
+  /** How long a reservation lasts once the new copy has begun. It must expire, because a repair may never finish. */
   private static final long COPY_MILLIS = 3_600_000;
   /** A repair that has not moved its files within this time counts as abandoned. */
   private static final long MOVE_MILLIS = 60_000;
@@ -31,9 +31,9 @@ public final class RepairSpaceReservations {
   /**
    * What one repair needs on one volume.
    *
-   * @param owner   the data folder
+   * @param owner the data folder
    * @param measure measures the volume
-   * @param copied  measures how much of the new copy is there
+   * @param copied measures how many bytes of the new copy have been written
    */
   record Demand(String owner, String volume, long bytes, Supplier<Future<Optional<DiskUsage>>> measure,
                 Supplier<Future<Long>> copied) {
@@ -51,7 +51,7 @@ public final class RepairSpaceReservations {
     this.shared = shared;
   }
 
-  /** The space of a server with groups, with a clock in milliseconds. */
+  /** Creates the reservations for a server with groups. The clock returns milliseconds. */
   public static RepairSpaceReservations shared(LongSupplier clock) {
     return new RepairSpaceReservations(clock, true);
   }

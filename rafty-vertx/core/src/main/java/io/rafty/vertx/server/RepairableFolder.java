@@ -34,16 +34,16 @@ public final class RepairableFolder implements DataFolderRepairOperations {
   /** The disks of a data folder. */
   public interface Disks {
 
-    /** The folder itself for an empty path, or a subfolder. */
+    /** Returns the disk of a subfolder, or of the data folder itself if the path is empty. */
     Disk at(String path);
 
-    /** Runs blocking work on a disk, which may use the others too. */
+    /** Runs blocking work on a disk. The work may use the other disks of the data folder too. */
     <T> Future<T> run(Disk disk, Callable<T> work);
 
     /** Whether the folder, or that subfolder, exists. Blocks. */
     boolean exists(String path);
 
-    /** The store in a subfolder, not open yet. */
+    /** Returns the snapshot store in a subfolder. The store is not open yet. */
     SnapshotStore store(String path);
 
     /** Whether a snapshot can be renamed into a subfolder of the data folder. Blocks. */
@@ -51,7 +51,7 @@ public final class RepairableFolder implements DataFolderRepairOperations {
       return true;
     }
 
-    /** A name that is the same for folders that share their free space. Blocks. */
+    /** Returns a name for the folder's volume. Folders that share their free space have the same name. Blocks. */
     default String volume(String path) throws IOException {
       return "";
     }
@@ -60,7 +60,10 @@ public final class RepairableFolder implements DataFolderRepairOperations {
   public static final String SNAPSHOTS = "snapshots";
 
   private static final Pattern ASIDE = Pattern.compile("aside-(\\d{1,9})(/.*)?");
-  /** These files move first: without a hard state, the remaining entries cannot be mistaken for a shorter log. */
+  /**
+   * These files are moved first. If a crash interrupts the move, the folder then has no hard state, so the remaining
+   * entries cannot be mistaken for a shorter log.
+   */
   private static final Pattern HARD_STATE = Pattern.compile("rafty-applied|hard-state(-copy)?");
   private static final Pattern ENTRIES = Pattern.compile("\\d{19}\\.log");
   private static final Pattern SNAPSHOT = Pattern.compile("\\d{19}-\\d{19}\\.snapshot");
@@ -68,7 +71,7 @@ public final class RepairableFolder implements DataFolderRepairOperations {
   private final Disks disks;
   private final Supplier<Log> logs;
   private final RepairSpaceReservations space;
-  /** True if the files in the folder are those of the new copy. */
+  /** True once the old files have been moved, so that the files in the folder belong to the new copy. */
   private volatile boolean moved;
 
   public RepairableFolder(Disks disks, Supplier<Log> logs, RepairSpaceReservations space) {
@@ -200,7 +203,7 @@ public final class RepairableFolder implements DataFolderRepairOperations {
     return disks.at("").describe();
   }
 
-  /** One demand for each volume. */
+  /** Returns the space that a repair needs, as one demand for each volume. */
   private Future<List<RepairSpaceReservations.Demand>> demands(long more) {
     return disks.run(disks.at(""), () -> List.of(disks.volume(""), disks.volume(SNAPSHOTS))).compose(volumes -> {
       List<Future<RepairSpaceReservations.Demand>> all = volumes.get(0).equals(volumes.get(1))
@@ -221,7 +224,10 @@ public final class RepairableFolder implements DataFolderRepairOperations {
     return Future.all(sizes).map(measured -> sizes.stream().mapToLong(Future::result).sum());
   }
 
-  /** Goes through {@code run}, because a folder in the file system measures its usage on the caller's thread. */
+  /**
+   * Measures the usage through {@code run}, because a folder in the file system would otherwise block the caller's
+   * thread.
+   */
   private Future<Optional<DiskUsage>> usage(String path) {
     Disk disk = disks.at(path);
     return disks.run(disk, disk::usage).compose(Function.identity()).otherwise(Optional.empty());
