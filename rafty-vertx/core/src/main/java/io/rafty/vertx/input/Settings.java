@@ -22,7 +22,10 @@ import java.util.stream.Stream;
  */
 public final class Settings {
 
-  /** Kubernetes sets these for each Service: one named rafty sets {@code RAFTY_PORT}. */
+  /**
+   * Matches the variables that Kubernetes sets for each Service. For example, a Service named rafty sets
+   * {@code RAFTY_PORT}.
+   */
   private static final Pattern SERVICE_LINK =
     Pattern.compile("\\w*_(SERVICE_(HOST|PORT\\w*)=.*|PORT_\\d+_\\w+=.*|PORT=(tcp|udp|sctp)://.*)");
   private static final Pattern QUOTED = Pattern.compile("\"[^\"]*\"|'[^']*'");
@@ -42,12 +45,12 @@ public final class Settings {
     }
   }
 
-  /** Takes variables, such as those of {@link System#getenv()}. */
+  /** Creates settings from variables, such as those of {@link System#getenv()}. */
   public static Settings of(Map<String, String> variables) {
     return new Settings(variables.keySet(), name -> variables.getOrDefault(name, ""));
   }
 
-  /** Takes properties, such as those of {@link System#getProperties()}. */
+  /** Creates settings from properties, such as those of {@link System#getProperties()}. */
   public static Settings of(Properties properties) {
     return new Settings(properties.stringPropertyNames(), name -> properties.getProperty(name, ""));
   }
@@ -65,7 +68,7 @@ public final class Settings {
     return text.map(Settings::unquoted);
   }
 
-  /** The value as it is: for secrets, and for the names of things that may exist already. */
+  /** Returns the value unchanged. Use this for secrets, and for the names of things that may already exist. */
   public Optional<String> exact(String name) {
     if (WrittenText.isGarbled(given.getOrDefault(name, ""))) {
       throw new IllegalArgumentException(WrittenText.notInLocale(name));
@@ -113,7 +116,9 @@ public final class Settings {
     return others.contains(upper) || (upper.startsWith(name.replaceFirst("_.*", "_")) && nearly(upper, name));
   }
 
-  /** The items of {@code a, b}, of {@code ["a", "b"]}, or of several lines. */
+  /**
+   * Splits a list into its items. The list may be written as {@code a, b}, as {@code ["a", "b"]}, or on several lines.
+   */
   public static List<String> list(String text) {
     return Stream.of(unquoted(text).replaceFirst("^\\[(.*)]$", "$1").split("[,\\r\\n]", -1)).map(Settings::unquoted)
       .filter(item -> !item.isEmpty()).toList();

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Strictly parses JSON that people write, in files and in requests. Vert.x alone would let a duplicate field replace
- * the first one. Invalid input causes an {@link IllegalArgumentException}.
+ * the earlier field. Invalid input causes an {@link IllegalArgumentException}.
  */
 public final class WrittenJson {
 
@@ -166,7 +166,9 @@ public final class WrittenJson {
       : Settings.nearly(plain(written), plain(meant)) || isFormOf(plain(written), plain(meant));
   }
 
-  /** True for 'added' and 'add', or 'removals' and 'remove'. */
+  /**
+   * True if the written name is another form of the same word, such as 'added' for 'add', or 'removals' for 'remove'.
+   */
   private static boolean isFormOf(String written, String meant) {
     return written.matches(Pattern.quote(meant.replaceFirst("e$", "")) + "e?(d|s|ing|als?|itions?|ids?)");
   }

@@ -16,14 +16,14 @@ public final class Addresses {
   private static final Pattern ADDRESS =
     Pattern.compile("(\\[[^]/]+]|[\\w.~!$&'()*+,;=%-]+):0*([0-9]{1,5})((?:/[!-~]*?)??)/*");
 
-  /** The host is in lower case, and the path does not end with a slash. */
+  /** The parts of an address. The host is in lower case, and the path does not end with a slash. */
   public record Parts(String host, int port, String path) {
   }
 
   private Addresses() {
   }
 
-  /** Empty unless the text is {@code host:port}, perhaps with a path. */
+  /** Parses an address. Returns empty unless the text is {@code host:port}, optionally followed by a path. */
   public static Optional<Parts> parse(String address) {
     return Optional.of(ADDRESS.matcher(address)).filter(Matcher::matches).map(parts ->
       new Parts(parts.group(1).toLowerCase(Locale.ROOT), Integer.parseInt(parts.group(2)),
@@ -62,7 +62,10 @@ public final class Addresses {
     return !address.contains(":0") && !address.contains(".:") && !address.contains("//") && !address.endsWith("/");
   }
 
-  /** Normalizes a host: removes a trailing dot, expands IPv6, and maps 127.0.0.1 to localhost, which listens there. */
+  /**
+   * Normalizes a host: removes a trailing dot, and expands an IPv6 address. It also maps 127.0.0.1 to localhost,
+   * because a server on localhost listens at that address.
+   */
   public static String host(String written) {
     if (written.startsWith("[") && written.matches("\\[[0-9a-f:]+]")) {
       return "[" + groups(written.substring(1, written.length() - 1)) + "]";

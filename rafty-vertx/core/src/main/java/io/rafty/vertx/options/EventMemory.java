@@ -10,15 +10,18 @@ import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 
 /**
- * The heap that the events of all services of a process take, and how much each service may keep. Together they have
- * {@link HeapShare#EVENTS}. As long as all other services fit into that share, a service may also borrow the part of
- * the default quota that the states do not use. May be called from any thread.
+ * The heap that the events of all services of a process take, and how much each service may keep. All services together
+ * have the share {@link HeapShare#EVENTS}. As long as all other services fit into that share, a service may also borrow
+ * the part of the default quota that the states do not use. May be called from any thread.
  *
- * <p>The <em>backlog</em> consists of the events that a consumer still needs. The others are <em>droppable</em>.
+ * <p>The <em>backlog</em> consists of the events that a consumer still needs. The other events are <em>droppable</em>.
  */
 public final class EventMemory {
 
-  /** Enough for a few batches of commands, so that consumers and readers that keep up never notice a full share. */
+  /**
+   * The minimum that each service may keep. It holds the events of a few batches of commands, so that consumers and
+   * readers that keep up never notice a full share.
+   */
   private static final long MINIMUM_BYTES = 256 << 10;
   /**
    * With few services on a large heap, each service's minimum is the share divided by this value, so that bursts still
@@ -77,7 +80,8 @@ public final class EventMemory {
 
   /**
    * The part of the backlogs that counts toward a quota. Droppable events give back what they have borrowed when the
-   * state grows, but a backlog cannot. The heap beside the default quota has room for a second share of them.
+   * state grows, but a backlog cannot. Backlogs of up to twice the share do not count, because the heap outside the
+   * default quota has room for them.
    */
   public long backlogInQuota(long quota) {
     return Math.max(0, backlog.get() - 2 * share - Math.max(0, defaultQuota - quota));
@@ -105,7 +109,7 @@ public final class EventMemory {
       .flatMap(each -> each.getValue().stream()).collect(Collectors.toSet());
   }
 
-  /** The events of one service. Only the thread of its node calls it. */
+  /** The events of one service. Only the thread of the service's node may call its methods. */
   public final class Part {
 
     private long ownBacklog;
@@ -148,7 +152,8 @@ public final class EventMemory {
 
     /**
      * The bytes to which the service should reduce its events. Beyond the limit, the services with the most droppable
-     * events drop events first, so that a service that has become idle does not keep the share from the others.
+     * events drop events first, so that a service that has become idle does not keep the other services from using the
+     * share.
      */
     public long bytesToKeep() {
       long own = ownBacklog + ownDroppable;

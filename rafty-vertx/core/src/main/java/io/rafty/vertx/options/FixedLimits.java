@@ -12,7 +12,7 @@ public final class FixedLimits {
   /** The maximum length of an idempotency key, or of a client's session name. */
   public static final int MAX_KEY_CHARS = 255;
 
-  /** A command's number must exceed the lowest pending number of its session by less than this. */
+  /** The difference between a command's number and the lowest pending number of its session must be less than this. */
   public static final int SESSION_WINDOW = 1 << 16;
 
   /** How many urgent requests a node admits beyond {@code maxPendingRequests}. Connections leave room for them. */
@@ -34,8 +34,9 @@ public final class FixedLimits {
   public static final String RESULT_TOO_LARGE = "the command was applied, but its result is too large";
 
   /**
-   * The rounds of erasure within the option {@code eraseWithin}. Data needs at most three rounds to leave the log, and
-   * a stored result needs half of the option and two rounds. The rest is time for the snapshots themselves.
+   * The number of rounds of erasure within the time of the option {@code eraseWithin}. Data needs at most three rounds
+   * to leave the log, and a stored result needs half of that time plus two rounds. The rest is time for the snapshots
+   * themselves.
    */
   public static final int ERASURE_ROUNDS = 5;
 

@@ -21,13 +21,13 @@ public interface HeapMeter {
     }
   };
 
-  /** What is in use now, including all garbage. This is the only figure that is cheap to get. */
+  /** The bytes that are in use now, including all garbage. This is the only figure that is cheap to get. */
   long used();
 
-  /** What was in use after the latest garbage collection. This includes the garbage of the old generation. */
+  /** The bytes that were in use after the latest garbage collection. They include the garbage of the old generation. */
   long survived();
 
-  /** What was in use after the latest collection of the old generation, which may have been long ago. */
+  /** The bytes that were in use after the latest collection of the old generation, which may have been long ago. */
   long survivedMajorCollection();
 
   /** For how many milliseconds the garbage collector has paused the process since its start. */

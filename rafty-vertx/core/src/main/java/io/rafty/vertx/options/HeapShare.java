@@ -3,7 +3,8 @@ package io.rafty.vertx.options;
 /**
  * The memory budgets of the library under load, as fractions of the heap. No other class divides the heap, so that
  * {@code HeapShareTest} can add the budgets up. The remainder is for the state machine, its sessions and the garbage
- * collector. {@link HeapUsage} lends the part of it that the state leaves free to large answers and events.
+ * collector. {@link HeapUsage} lets large answers and events borrow the part of the remainder that the state leaves
+ * free.
  */
 public enum HeapShare {
 
@@ -21,17 +22,20 @@ public enum HeapShare {
   EVENTS(16),
   /** Events on their way to browsers: those of change feeds, and those of the cluster page. */
   EVENT_STREAMS(64),
-  /** Open connections with their headers: the default of {@code maxConnections}. */
+  /** Open connections with their headers. This share determines the default of {@code maxConnections}. */
   CONNECTIONS(16),
   /** Connections whose next request waits until the client reads. */
   WAITING_CONNECTIONS(32),
-  /** Open requests: {@code maxPendingBytes}. That option also limits the next two, so their shares must be the same. */
+  /**
+   * Open requests: {@code maxPendingBytes}. That option also limits {@link #INBOX} and {@link #UNCOMMITTED}, so all
+   * three shares must be the same.
+   */
   REQUESTS(16),
   /** Requests that are queued for the node's thread. */
   INBOX(16),
   /** Entries that are not committed, or not on disk. */
   UNCOMMITTED(16),
-  /** Committed entries that are still needed: {@code tailBytes}. */
+  /** Committed entries that are still needed. This share caps the default of {@code tailBytes}. */
   TAIL(32),
   /** The results of a batch that a state machine is applying. */
   RESULTS(32),
@@ -39,11 +43,11 @@ public enum HeapShare {
   IN_FLIGHT(16),
   /** The entries in the journal of groups. */
   JOURNAL(16),
-  /** The items of shared data: the default of {@code maxHeapShare}. */
+  /** The items of shared data. This share is the default of {@code maxHeapShare}. */
   SHARED_DATA(4),
   /** Queued calls on the maps of the cluster manager. */
   CLUSTER_CALLS(8),
-  /** The responses to those calls, while the threads of their callers are busy. */
+  /** The responses to the calls of {@link #CLUSTER_CALLS}, while the threads of their callers are busy. */
   CLUSTER_ANSWERS(8);
 
   /** A budget for a single message, or for a queue of calls, gains nothing from being larger than this. */

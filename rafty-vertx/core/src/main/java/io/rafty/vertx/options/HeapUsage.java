@@ -15,7 +15,10 @@ public final class HeapUsage {
   /** The heap of this process. */
   public static final HeapUsage PROCESS = new HeapUsage(HeapShare.heap(), new JvmHeapMeter());
 
-  /** Above this part of the heap, a collector hardly finds room to work, so no answer may take more memory. */
+  /**
+   * Once this fraction of the heap is in use, a garbage collector has hardly any room to work, so no answer may take
+   * more memory.
+   */
   private static final double FULL = 0.9;
   private static final long LOG_INTERVAL_MILLIS = 60_000;
 
@@ -23,7 +26,7 @@ public final class HeapUsage {
    * A measurement after a garbage collection.
    *
    * @param estimated the sum of the estimates at that time
-   * @param number counts the different measurements, and so roughly the collections
+   * @param number the number of different measurements so far, which is roughly the number of collections
    */
   private record Sample(long survived, long estimated, long number) {
   }
@@ -59,7 +62,7 @@ public final class HeapUsage {
     return stateBytes.get();
   }
 
-  /** The counter behind that estimate. */
+  /** The counter behind {@link #stateBytes()}. */
   public AtomicLong stateCounter() {
     return stateBytes;
   }
@@ -85,7 +88,10 @@ public final class HeapUsage {
     return events;
   }
 
-  /** The default limit for the answer of a query. A third leaves room for its copy in a frame, and for others. */
+  /**
+   * The default limit for the answer of a query. A third of the free heap leaves room for the answer's copy in a frame,
+   * and for other answers.
+   */
   public long defaultAnswerLimit() {
     return free() / 3;
   }
@@ -95,7 +101,10 @@ public final class HeapUsage {
     return free() / 3 * 2;
   }
 
-  /** Answers above this size are large. Others have {@link HeapShare#QUEUED_ANSWERS}, however full the heap is. */
+  /**
+   * Answers above this size count as large. Smaller answers may use {@link HeapShare#QUEUED_ANSWERS}, however full the
+   * heap is.
+   */
   public long largeAnswerBytes() {
     return HeapShare.QUEUED_ANSWERS.of(heap);
   }
@@ -111,19 +120,21 @@ public final class HeapUsage {
   }
 
   /**
-   * Counts a large response until its client has read it. It is not part of the measurements, because the network layer
-   * has moved it out of the heap. A negative value subtracts.
+   * Counts a large response until its client has read it. The response is not part of the measurements, because the
+   * network layer has moved it out of the heap. A negative value subtracts.
    */
   public void addDownload(long bytes) {
     downloads.addAndGet(bytes);
   }
 
-  /** True if the downloads leave half of {@link #answerRoom} to the other answers, and all of them fit. */
+  /**
+   * True if the downloads take at most half of {@link #answerRoom}, and all answers and downloads together fit into it.
+   */
   public boolean hasRoomForDownloads() {
     return downloads.get() <= answerRoom() / 2 && answerBytes() <= answerRoom();
   }
 
-  /** True at most once a minute, if there was no room for an answer since the last time. */
+  /** True if an answer was rejected for lack of room since the last report. Returns true at most once a minute. */
   public boolean takeRejectionToLog(long nowMillis) {
     long before = loggedAt.get();
     return hasRejected.get() && nowMillis - before >= LOG_INTERVAL_MILLIS && loggedAt.compareAndSet(before, nowMillis)
@@ -147,7 +158,7 @@ public final class HeapUsage {
   public long occupied() {
     long used = meter.used();
     if (used < heap / 2) {
-      // no decision needs a better figure
+      // no decision needs a more exact figure while half of the heap is free
       return used;
     }
     long survived = meter.survived();
@@ -173,7 +184,10 @@ public final class HeapUsage {
     private Answer() {
     }
 
-    /** Sets its memory, and returns false if there is no room for that. It must then be dropped and closed. */
+    /**
+     * Sets the memory that this answer takes. Returns false if there is no room for it. The answer must then be dropped
+     * and closed.
+     */
     public boolean resize(long total) {
       count(total);
       boolean isInShare = total <= largeAnswerBytes() && ordinaryAnswers.get() <= HeapShare.QUEUED_ANSWERS.of(heap);
@@ -185,8 +199,9 @@ public final class HeapUsage {
     }
 
     /**
-     * Called after {@link #resize} has failed. True if data without an estimate, such as the state of {@code
-     * Service.of}, is in its way. Buffers under load take less than half of the heap, so they never count as such data.
+     * Called after {@link #resize} has failed. True if data without an estimate, such as the state of
+     * {@code Service.of}, keeps the answer from ever fitting. Buffers under load take less than half of the heap, so
+     * they never count as such data.
      */
     public boolean cannotEverFit() {
       long live = meter.survivedMajorCollection();

@@ -6,7 +6,7 @@ public final class HostNames {
   private HostNames() {
   }
 
-  /** {@code host:port}, with brackets around an IPv6 address. */
+  /** Returns {@code host:port}, with brackets around an IPv6 address. */
   public static String address(String host, int port) {
     return (host.contains(":") && !host.startsWith("[") ? "[" + host + "]" : host) + ":" + port;
   }

@@ -10,11 +10,17 @@ import java.util.List;
 /** Measures the heap of this JVM, with any of its garbage collectors. */
 final class JvmHeapMeter implements HeapMeter {
 
-  /** Loaded at the first use, because the classes of JMX would slow down the start of every server. */
+  /**
+   * The memory pools and collectors. They are loaded at the first use, because the classes of JMX would slow down the
+   * start of every server.
+   */
   private static final class Pools {
     private static final List<MemoryPoolMXBean> ALL = ManagementFactory.getMemoryPoolMXBeans().stream()
       .filter(pool -> pool.getType() == MemoryType.HEAP).toList();
-    /** ZGC and Shenandoah report their concurrent work, which pauses nothing, as a separate collector of "Cycles". */
+    /**
+     * The collectors that pause the process. ZGC and Shenandoah report their concurrent work, which pauses nothing, as
+     * a separate collector whose name ends with "Cycles".
+     */
     private static final List<GarbageCollectorMXBean> PAUSING = ManagementFactory.getGarbageCollectorMXBeans().stream()
       .filter(collector -> !collector.getName().endsWith("Cycles")).toList();
   }
@@ -24,7 +30,10 @@ final class JvmHeapMeter implements HeapMeter {
     return Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory();
   }
 
-  /** A young collection does not update the collection usage of the old generation, although it adds to it. */
+  /**
+   * Uses the current usage of the old generation. A young collection moves objects into that generation, but does not
+   * update its collection usage.
+   */
   @Override
   public long survived() {
     return Pools.ALL.stream().mapToLong(pool -> isOldGeneration(pool) ? pool.getUsage().getUsed() : collected(pool))

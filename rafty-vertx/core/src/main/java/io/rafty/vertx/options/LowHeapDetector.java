@@ -3,25 +3,38 @@ package io.rafty.vertx.options;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Decides whether a heap is nearly full. No measurement tells data from the garbage in the old generation, unless it
- * forces a full collection, whose pause could cost a leader its leadership. But a collector removes that garbage soon
- * when the heap is so full, so this class waits until the collector has had its chance. May be called from any thread.
+ * Decides whether a heap is nearly full. No measurement can distinguish live data from the garbage in the old
+ * generation, unless it forces a full collection, whose pause could cost a leader its leadership. But a collector
+ * removes that garbage soon when the heap is so full, so this class waits until the collector has had its chance. May
+ * be called from any thread.
  */
 final class LowHeapDetector {
 
   private static final double LOW = 0.85;
-  /** The condition ends only this far below its threshold, so that it does not begin and end with each collection. */
+  /**
+   * The condition ends only below this fraction of its threshold, so that it does not begin and end with each
+   * collection.
+   */
   private static final double HYSTERESIS = 0.98;
-  /** G1 does not compact a region that is 85% full, so a state can occupy more than its size for good. */
+  /**
+   * The heap that a state may occupy, as a multiple of its size. G1 does not compact a region that is 85% full, so some
+   * garbage can stay forever.
+   */
   private static final double STATE_WITH_GARBAGE = 1.25;
-  /** G1 also stops its mixed collections when they could free less than this part of the heap. */
+  /**
+   * The fraction of the heap that may remain garbage. G1 stops its mixed collections when they could free less than
+   * this.
+   */
   private static final double TOLERATED_GARBAGE = 0.05;
   private static final double MAX_THRESHOLD = 0.95;
   private static final long CHECK_MILLIS = 1000;
   /** The time for a concurrent marking cycle, which grows with the heap. */
   private static final long CYCLE_MILLIS = 8000;
   private static final long CYCLE_MILLIS_PER_GIB = 5000;
-  /** G1 needs a young collection to start marking, and two further collections until it frees the first regions. */
+  /**
+   * The number of collections to wait for. G1 needs a young collection to start marking, and two further collections
+   * until it frees the first regions.
+   */
   private static final long CYCLE_COLLECTIONS = 4;
   private static final Verdict ENOUGH = new Verdict(false, 0, 0, false);
 
@@ -46,14 +59,14 @@ final class LowHeapDetector {
     return latest.isLow;
   }
 
-  /** True for one caller each second, which must then call {@link #check}. */
+  /** Returns true for one caller per second. That caller must then call {@link #check}. */
   boolean takeCheck(long now) {
     long before = checkedAt.get();
     return now - before >= CHECK_MILLIS && checkedAt.compareAndSet(before, now);
   }
 
   /**
-   * Judges a measurement.
+   * Decides from a measurement whether the heap is low.
    *
    * @param occupied see {@link HeapUsage#occupied}
    * @param collections grows with each garbage collection that was noticed
@@ -74,7 +87,10 @@ final class LowHeapDetector {
     latest = new Verdict(true, since, sinceCollection, before.isLow || isStateTooLarge || hadChance);
   }
 
-  /** On a large heap, a state within the default quota can occupy more than {@link #LOW} with its garbage. */
+  /**
+   * Returns the usage above which the heap counts as low. On a large heap, this can exceed {@link #LOW}, because a
+   * state within the default quota can occupy more than that together with its garbage.
+   */
   private double threshold(long stateBytes) {
     double healthy = STATE_WITH_GARBAGE * Math.min(stateBytes, StateQuotaSizes.byDefault(heap))
       + TOLERATED_GARBAGE * heap;

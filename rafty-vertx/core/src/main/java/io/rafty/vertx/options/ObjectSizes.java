@@ -9,7 +9,7 @@ public final class ObjectSizes {
   private static final int HEADER = 12;
   private static final int ARRAY_HEADER = 16;
   private static final long ALIGNMENT = 8;
-  /** G1 gives whole regions to an array that is larger than half a region. */
+  /** The size of a G1 region. G1 gives whole regions to an array that is larger than half a region. */
   private static final long REGION = Math.min(32 << 20, Long.highestOneBit(Math.max(1 << 20, HeapShare.heap() / 2048)));
   private static final long STRING = object(1, 6);
   private static final long BUFFER = object(1, 0) + object(3, 40);
@@ -27,7 +27,7 @@ public final class ObjectSizes {
     return aligned(ARRAY_HEADER + bytes, ARRAY_HEADER + bytes > REGION / 2 ? REGION : ALIGNMENT);
   }
 
-  /** A string takes two bytes for each character if any of its characters is not in Latin-1. */
+  /** The size of a string. It takes two bytes for each character if any of its characters is not in Latin-1. */
   public static long string(String text) {
     int bits = 0;
     for (int i = 0; i < text.length(); i++) {

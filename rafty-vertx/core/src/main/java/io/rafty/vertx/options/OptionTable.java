@@ -47,7 +47,7 @@ public final class OptionTable {
     this.unread = new JsonObject(new LinkedHashMap<>(given.getMap()));
   }
 
-  /** A table without rows. Messages put {@code prefix} before each name. */
+  /** Creates a table without rows. Error messages put {@code prefix} before the name of each option. */
   public static OptionTable of(String prefix, JsonObject given) {
     return new OptionTable(prefix, false, given);
   }
@@ -69,7 +69,7 @@ public final class OptionTable {
     return List.copyOf(texts);
   }
 
-  /** One of {@code all}, by its name. */
+  /** Adds a row for an option whose value is the name of one of the constants in {@code all}. */
   public <E extends Enum<E>> E choice(String name, E value, List<E> all) {
     String chosen = text(name, value.name());
     OptionBounds.require(all.stream().anyMatch(each -> each.name().equals(chosen)), prefix + name, "'" + chosen + "'",
@@ -81,12 +81,12 @@ public final class OptionTable {
     return (Boolean) row(name, OptionKind.FLAG, value);
   }
 
-  /** A fraction from 0 to {@code max}. */
+  /** Adds a row for a fraction from 0 to {@code max}. */
   public double share(String name, double value, Number max) {
     return bounded(name, OptionKind.SHARE, value, 0, max).doubleValue();
   }
 
-  /** A number without a range, which its options class validates itself. */
+  /** Adds a row for a number without a range. The options class validates that number itself. */
   public int integer(String name, int value) {
     return ((Number) row(name, OptionKind.INTEGER, value)).intValue();
   }
@@ -107,7 +107,10 @@ public final class OptionTable {
     return bounded(name, OptionKind.INT_BYTES, value, min, max).intValue();
   }
 
-  /** Nested options. They may hold more than their JSON form, so they are copied, and converted only on demand. */
+  /**
+   * Adds a row for nested options. They may hold more than their JSON form, so they are copied as objects, and are
+   * converted to JSON only on demand.
+   */
   public <T> T nested(String name, T value, Function<JsonObject, T> read, UnaryOperator<T> copy,
                       Function<T, JsonObject> write) {
     T nested = given(name, OptionKind.OPTIONS).orElse(null) instanceof JsonObject json ? read.apply(json)
@@ -116,13 +119,16 @@ public final class OptionTable {
     return nested;
   }
 
-  /** An option that is read, but not written. Durations and sizes come as {@link Long}. */
+  /** Reads an option that is never written to JSON. Durations and sizes are returned as {@link Long}. */
   public Optional<Object> given(String name, OptionKind kind) {
     kinds.put(name, kind);
     return take(name, kind);
   }
 
-  /** Accepts a deprecated name for the row {@code name}, which must follow. The deprecated name is never listed. */
+  /**
+   * Accepts a deprecated name for the row {@code name}, which must be added after this call. The deprecated name is
+   * never listed.
+   */
   public void renamed(String old, String name, OptionKind kind) {
     Optional<Object> before = take(old, kind);
     if (before.isPresent()) {
@@ -153,7 +159,7 @@ public final class OptionTable {
     }
   }
 
-  /** All rows, in their order. */
+  /** Returns the values of all rows as JSON, in the order of the rows. */
   public JsonObject toJson() {
     JsonObject json = new JsonObject();
     values.forEach((name, value) -> json.put(name, value instanceof Supplier<?> nested ? nested.get() : value));

@@ -5,7 +5,9 @@ import java.util.regex.Pattern;
 /** Detects shell syntax, such as variables and comments, that an env file or a pod spec has left unexpanded. */
 public final class ShellSyntaxDetector {
 
-  /** Matches neither the name of a nested class, such as {@code Shop$Orders}, nor percent escapes. */
+  /**
+   * Matches a shell variable, but neither the name of a nested class, such as {@code Shop$Orders}, nor percent escapes.
+   */
   private static final Pattern VARIABLE = Pattern.compile(
     "^\\$\\w|\\$[{(]\\w|(?<!\\p{Alnum})\\$[A-Za-z_]|\\$[A-Z_][A-Z_\\d]*\\b|%(?!\\p{XDigit}{2}%\\p{XDigit}{2})\\w+%");
 

@@ -29,7 +29,10 @@ public final class StateQuotaSizes {
     return heap == Long.MAX_VALUE ? HeapShare.AMPLE_BYTES : Math.max(SMALL_HEAP_MARGIN, heap / 8);
   }
 
-  /** How far timers, and then the commands of consumers, may each exceed the limit of a service's backlog. */
+  /**
+   * By how many bytes timers may exceed the limit of a service's backlog. The commands of consumers may exceed it by
+   * the same amount again.
+   */
   public static long extraBacklog(long heap) {
     return heap / 16;
   }

@@ -21,7 +21,8 @@ public record VertxVersion(String text) {
 
   /**
    * Throws an {@link IllegalStateException} on Vert.x 4, before a missing class causes an obscure error. It checks for
-   * a class, not for the version, which may belong to another Vert.x next to a relocated copy.
+   * a class instead of the version. If this library uses a relocated copy of Vert.x, the version may be that of another
+   * Vert.x on the class path.
    */
   public static void requireFive() {
     withVersionCheck(() -> VerticleBase.class);

@@ -15,7 +15,7 @@ public final class FolderTypoDetector {
   private FolderTypoDetector() {
   }
 
-  /** As {@link Path#of}, but an {@link IllegalArgumentException} names the option and the cause. Does not block. */
+  /** Like {@link Path#of}, but an {@link IllegalArgumentException} names the option and the cause. Does not block. */
   public static Path of(String option, String written) {
     try {
       return Path.of(written);
@@ -27,8 +27,8 @@ public final class FolderTypoDetector {
   }
 
   /**
-   * Why a folder that is about to be created is probably not the intended one. Folders that exist are accepted as they
-   * are named, since they may hold data. Blocks.
+   * Returns why a folder that is about to be created probably has the wrong name. An existing folder is always
+   * accepted, because it may hold data. This method blocks.
    */
   public static Optional<String> likelyMistake(String option, Path written) {
     if (Files.exists(written)) {

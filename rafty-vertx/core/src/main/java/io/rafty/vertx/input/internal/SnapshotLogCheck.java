@@ -19,7 +19,7 @@ public final class SnapshotLogCheck {
   private SnapshotLogCheck() {
   }
 
-  /** Checks that both belong to the same cluster. */
+  /** Checks that the snapshot and the log belong to the same cluster. */
   public static Optional<Mismatch> otherCluster(Optional<SnapshotMeta> newest, HardState log) {
     return newest.map(meta -> meta.configuration().clusterId()).filter(cluster -> !cluster.equals(log.clusterId()))
       .map(cluster -> new Mismatch("the newest snapshot belongs to cluster " + cluster + ", but the log "
@@ -27,7 +27,7 @@ public final class SnapshotLogCheck {
         "restore the log that belongs to the snapshot"));
   }
 
-  /** The snapshot must cover all entries up to the base of the log. */
+  /** Checks that the snapshot covers all entries up to the base of the log. */
   public static Optional<Mismatch> gap(Optional<SnapshotMeta> newest, long baseIndex) {
     return baseIndex <= newest.map(SnapshotMeta::lastIncludedIndex).orElse(0L) ? Optional.empty()
       : Optional.of(new Mismatch("the log begins after entry " + baseIndex + ", but "
