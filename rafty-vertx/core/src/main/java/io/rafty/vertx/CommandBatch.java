@@ -55,7 +55,7 @@ public final class CommandBatch implements Iterable<CommandBatch.Command> {
   }
 
   /**
-   * Creates a batch, for a state machine that wraps another one.
+   * Creates a batch, for a state machine that wraps another state machine.
    *
    * @throws IllegalArgumentException if there is no command
    */

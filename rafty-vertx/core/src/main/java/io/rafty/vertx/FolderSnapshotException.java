@@ -4,8 +4,8 @@ import io.rafty.vertx.folders.FolderSnapshotFailure;
 import io.vertx.core.Future;
 
 /**
- * A folder cannot be converted to snapshot chunks, or restored from them. The message names the file, and says what to
- * do.
+ * Thrown if a folder cannot be converted to snapshot chunks, or restored from them. The message names the file, and
+ * says what to do.
  *
  * @see ChunkSource#ofFolder
  * @see ChunkSource#toFolder

@@ -55,7 +55,7 @@ public final class RaftEnvironment {
 
   private static final String PREFIX = "RAFTY_";
 
-  /** The command {@code rafty} reads these, and often shares the server's environment. */
+  /** The variables of the command {@code rafty}, which often runs in the same environment as the server. */
   private static final List<String> OF_THE_TOOL = List.of("RAFTY_ANY_HOST", "RAFTY_CA", "RAFTY_CERT", "RAFTY_GROUP",
     "RAFTY_HEADER", "RAFTY_JAVA_OPTIONS", "RAFTY_KEY", "RAFTY_PASSWORD_FILE", "RAFTY_SECRET_FILE", "RAFTY_SERVERS",
     "RAFTY_TIMEOUT");
@@ -95,10 +95,10 @@ public final class RaftEnvironment {
   }
 
   /**
-   * As {@link #of(Map)}, with values that take precedence, such as those of a command line.
+   * Like {@link #of(Map)}, with values that take precedence, such as those of a command line.
    *
    * @param overrides values by the names of the variables; they are taken literally
-   * @throws IllegalArgumentException also if an override has none of the names that this class reads
+   * @throws IllegalArgumentException also if an override names a variable that this class does not read
    */
   public static RaftEnvironment of(Map<String, String> variables, Map<String, String> overrides) {
     new TreeMap<>(overrides).keySet().stream().filter(name -> !NAMES.contains(name)).findFirst().ifPresent(name -> {
@@ -119,7 +119,7 @@ public final class RaftEnvironment {
 
   /**
    * Returns a warning for each unknown variable. Unknown variables are not errors, because an application may have its
-   * own. The warnings omit the values, which may be secrets.
+   * own variables. The warnings omit the values, which may be secrets.
    */
   private static Stream<String> unknown(Settings settings) {
     List<String> ofTheClusterManager = settings.allNames(OF_THE_CLUSTER_MANAGER);

@@ -12,7 +12,10 @@ final class StateMachineVersionReader {
   private StateMachineVersionReader() {
   }
 
-  /** Uses the leader's member list, because a lagging server may not know all members. */
+  /**
+   * Returns the lowest version among the members. It uses the leader's member list, because a lagging server may not
+   * know all members.
+   */
   static Future<Integer> lowest(RaftNode node, String machine, int reached) {
     return node.state().leaderId().map(node::inspect)
       .orElseGet(() -> Future.failedFuture(new RejectedException(Reason.NO_LEADER,

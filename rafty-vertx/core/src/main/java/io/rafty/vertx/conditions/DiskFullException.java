@@ -6,8 +6,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A write has failed because the disk has no space left. This type identifies that case, since the message of the
- * operating system depends on its language.
+ * Thrown when a write has failed because the disk has no space left. This type identifies that case, since the message
+ * of the operating system depends on its language.
  */
 public final class DiskFullException extends IOException {
 

@@ -65,7 +65,7 @@ public enum HealthConditionKind {
   MIGRATING(Impact.NONE, Note.HEADLINE, Log.NONE),
   TIMERS_POSTPONED(Impact.NONE, Note.HEADLINE, Log.NONE),
   REPAIRED(Impact.NONE, Note.NONE, Log.NONE),
-  // these are derived from reports, so only a Diagnosis has them
+  // the following kinds are derived from the reports of the members, so only a Diagnosis has them
   NO_REPORT(Impact.ATTENTION, Note.NONE, Log.NONE),
   FOLDER_LOST(Impact.FAULT_TOLERANCE, Note.NONE, Log.NONE),
   DISK_LOW(Impact.ATTENTION, Note.NONE, Log.NONE),
@@ -81,26 +81,29 @@ public enum HealthConditionKind {
   public enum Impact {
     /** The condition resolves itself, or another condition reports its cause. */
     NONE,
-    /** An operator must look at it, so a rolling restart stops. */
+    /** An operator must look at the condition, so a rolling restart stops. */
     ATTENTION,
-    /** It needs attention, and the server does not count in the margin: it cannot vote, or might not restart. */
+    /**
+     * The condition needs attention, and the server does not count toward the cluster's fault tolerance, because it
+     * cannot vote or might not restart.
+     */
     FAULT_TOLERANCE
   }
 
   /** How a condition appears in the node's note. */
   enum Note {
     NONE,
-    /** The most urgent of these is the note. */
+    /** The most urgent condition of this type becomes the note. */
     HEADLINE,
-    /** Like a headline, but also appended to a more urgent headline. */
+    /** The condition is treated like a headline, but is also appended to a more urgent headline. */
     ALWAYS,
-    /** Follows the headline of a node that knows no leader, since it may be the reason. */
+    /** The condition follows the headline of a node that knows no leader, because it may be the reason. */
     CAUSE
   }
 
   /** How the start of a condition is logged. The event for its end is logged at INFO level. */
   public enum Log {
-    /** Not logged: the note, another event, or the code that sets the condition reports it already. */
+    /** The condition is not logged, because the note, another event, or the code that sets it already reports it. */
     NONE,
     INFO,
     WARNING,
@@ -130,7 +133,7 @@ public enum HealthConditionKind {
     return impact;
   }
 
-  /** The impact of a kind of this release; none for any other name. */
+  /** Returns the impact of the kind with this name, or {@link Impact#NONE} if this release has no such kind. */
   public static Impact impactOf(String stableName) {
     return Stream.of(values()).filter(kind -> kind.stableName.equals(stableName)).findFirst()
       .map(HealthConditionKind::impact).orElse(Impact.NONE);
@@ -156,7 +159,10 @@ public enum HealthConditionKind {
       .map(NodeCondition::detail).findFirst();
   }
 
-  /** The event for a change; the detail is empty at the end. New kinds have no event, since events are sealed. */
+  /**
+   * Returns the event for a change of a condition. The detail is empty if the condition has ended. Newer kinds have no
+   * event, because the event types are sealed.
+   */
   public Optional<RaftEvent> event(String nodeId, String subject, String detail, long figure) {
     boolean holds = !detail.isEmpty();
     return switch (this) {

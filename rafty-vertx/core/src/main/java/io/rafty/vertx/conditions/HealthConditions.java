@@ -20,10 +20,10 @@ public final class HealthConditions {
    */
   private static final int MAX_CAUSES_IN_NOTE = 3;
 
-  /** Is notified of each change. */
+  /** Receives each change of a condition. */
   public interface Listener {
 
-    /** A condition has started, changed its detail, or ended. If it has ended, {@code detail} is empty. */
+    /** Called when a condition has started, changed its detail, or ended. If it has ended, {@code detail} is empty. */
     void changed(HealthConditionKind kind, String subject, String detail, long figure);
   }
 
@@ -87,7 +87,7 @@ public final class HealthConditions {
     return details.containsKey(kind);
   }
 
-  /** Empty if the condition is not active. */
+  /** Returns the detail of a condition; empty if the condition is not active. */
   public String detail(HealthConditionKind kind, String subject) {
     return details.getOrDefault(kind, Map.of()).getOrDefault(subject, "");
   }

@@ -8,13 +8,13 @@ public final class MissingReportCause extends RuntimeException {
 
   /** What is known about the member. */
   public enum Cause {
-    /** It may be dead, frozen or cut off. */
+    /** The member may be dead, frozen or cut off. */
     UNKNOWN,
-    /** Its port refuses connections, or its node does not run. */
+    /** The member's port refuses connections, or its node is not running. */
     DOWN,
-    /** A server without data responds at its address. */
+    /** A server without data responds at the member's address. */
     EMPTY,
-    /** A server of another cluster responds at its address. */
+    /** A server of another cluster responds at the member's address. */
     FOREIGN
   }
 

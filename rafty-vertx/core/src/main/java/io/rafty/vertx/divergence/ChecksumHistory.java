@@ -5,15 +5,16 @@ import java.nio.LongBuffer;
 import java.util.OptionalLong;
 
 /**
- * The values of the {@link CommandOutcomeChecksum} at selected entries, in log order: the first is its origin, and the
- * last is the latest. Each busy group compares hundreds of values per second, so they are kept in one array.
+ * The values of the {@link CommandOutcomeChecksum} at selected entries, in log order. The first value is the origin of
+ * the checksum, and the last value is the latest. Each busy group compares hundreds of values per second, so they are
+ * kept in one array.
  */
 public final class ChecksumHistory {
 
   /** Alternating values: the index of an entry, and the sum after that entry. */
   private final long[] pairs;
 
-  /** Keeps the array, which must have at least one pair. */
+  /** Creates a history that uses the array without copying it. The array must have at least one pair. */
   ChecksumHistory(long[] pairs) {
     this.pairs = pairs;
   }

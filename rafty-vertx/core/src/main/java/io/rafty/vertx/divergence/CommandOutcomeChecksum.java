@@ -9,11 +9,11 @@ import java.util.zip.CRC32C;
 
 /**
  * The sum of hashes of all outcomes that this server's state machines have given. Because it is a sum, two servers can
- * compare its growth between two entries even if they began to add at different ones: after an upgrade, or after a
- * restart with a state on disk, whose commands are not applied again.
+ * compare its growth between two entries even if they began to add at different entries. That happens after an upgrade,
+ * or after a restart with a state on disk, whose commands are not applied again.
  *
- * <p>Under load, servers are never at the same entry. So each keeps the sum at the last 32 entries, at the last 32
- * multiples of 16, of 256, and so on. Two servers then share one of these marks, however far apart they are.
+ * <p>Under load, servers are never at the same entry. So each server keeps the sum at the last 32 entries, at the last
+ * 32 multiples of 16, of 256, and so on. Two servers then share one of these marks, however far apart they are.
  */
 public final class CommandOutcomeChecksum {
 
@@ -43,7 +43,8 @@ public final class CommandOutcomeChecksum {
   private long listedAfter;
   /**
    * Commands that could not be decoded. Only the command at which a divergence starts reveals an outdated server, so a
-   * flood of others must not displace it: after each fingerprint, only the first few and the last are kept.
+   * flood of other such commands must not displace it. After each fingerprint, only the first few commands and the last
+   * command are therefore kept.
    */
   private final Deque<Long> unreadable = new ArrayDeque<>();
   private int unreadableSinceFingerprint;
@@ -59,7 +60,7 @@ public final class CommandOutcomeChecksum {
     return versions;
   }
 
-  /** The command at {@code entry} had this result. */
+  /** Records the result of the command at {@code entry}. */
   public void result(long entry, byte[] result) {
     crc.reset();
     crc.update(result, 0, result.length);
@@ -78,7 +79,10 @@ public final class CommandOutcomeChecksum {
     return own.getValue();
   }
 
-  /** The command was rejected. The reason is ignored: messages of parsers and of the JVM vary between versions. */
+  /**
+   * Records that the command was rejected. The reason is ignored, because the messages of parsers and of the JVM vary
+   * between versions.
+   */
   public void recordRefusal(long entry) {
     refusals.add(entry);
     if (refusals.size() > MARKS_PER_LEVEL) {
@@ -87,7 +91,7 @@ public final class CommandOutcomeChecksum {
     add(entry, REFUSED);
   }
 
-  /** The command was rejected because it could not be decoded. */
+  /** Records that the command was rejected because it could not be decoded. */
   public void unreadable(long entry) {
     if (unreadableSinceFingerprint < MAX_UNREADABLE_KEPT) {
       unreadableSinceFingerprint++;
@@ -139,12 +143,15 @@ public final class CommandOutcomeChecksum {
     return level * MARKS_PER_LEVEL + (int) (step & (MARKS_PER_LEVEL - 1));
   }
 
-  /** The outcome of the command at {@code entry} is not known on this server: the sum begins again after it. */
+  /**
+   * Records that the outcome of the command at {@code entry} is not known on this server. The sum starts over after
+   * that entry.
+   */
   public void unknown(long entry) {
     restore(entry, new Saved(entry, 0, label));
   }
 
-  /** The state was restored from a snapshot of {@code entry}. */
+  /** Called when the state was restored from a snapshot that ends at {@code entry}. */
   public void restore(long entry, Saved saved) {
     origin = saved.origin();
     sum = saved.sum();
@@ -162,18 +169,18 @@ public final class CommandOutcomeChecksum {
     return new Saved(origin, sum, label);
   }
 
-  /** Whether there is anything to compare. */
+  /** True if there is nothing to compare yet. */
   public boolean isEmpty() {
     return index == 0;
   }
 
-  /** This server's state is known to differ from that of others since {@code entry}. */
+  /** Records that this server's state is known to differ from that of other servers since {@code entry}. */
   public void markDivergedAt(long entry, String serverId) {
     label = new DivergedStateMarker(entry, mix(sum + serverId.hashCode()) | 1);
   }
 
   /**
-   * Describes the state after entry {@code lastApplied}, or after a later one whose outcome is known already.
+   * Describes the state after entry {@code lastApplied}, or after a later entry whose outcome is known already.
    *
    * @param digests recent digests of the state
    */

@@ -17,7 +17,10 @@ public final class ReplicaComparison {
 
   private final SortedMap<String, StateFingerprint> fingerprints;
   private final int replicas;
-  /** For each server, the servers that differ from it, each with the first entry known to differ. */
+  /**
+   * For each server, the servers whose state differs from its state, each with the first entry at which the difference
+   * is known.
+   */
   private final SortedMap<String, Map<String, Long>> differences = new TreeMap<>();
 
   private ReplicaComparison(Map<String, StateFingerprint> fingerprints, Configuration configuration) {
@@ -59,7 +62,8 @@ public final class ReplicaComparison {
   }
 
   /**
-   * The entry for a new {@link DivergedStateMarker}, if the server has diverged and its label does not show that yet.
+   * Returns the entry for a new {@link DivergedStateMarker}, if the server has diverged and its current marker does not
+   * show that yet.
    */
   public OptionalLong entryForNewLabel(String id) {
     StateFingerprint mine = fingerprints.get(id);

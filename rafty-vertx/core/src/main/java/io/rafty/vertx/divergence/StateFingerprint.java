@@ -12,11 +12,11 @@ import java.util.stream.LongStream;
 /**
  * A summary of one server's state, for a {@link ReplicaComparison}.
  *
- * @param digests  recent digests of its state machines
+ * @param digests recent digests of the server's state machines
  * @param versions a hash of the state machines' versions, or 0 if none has a version. Different versions may give
- *                 different results
- * @param schemas  identifies the types of its services; empty if they are unknown. The digest of the same state depends
- *                 on the order of the fields
+ *   different results
+ * @param schemas identifies the types of the server's services; empty if they are unknown. They matter because the
+ *   digest of the same state depends on the order of the fields
  */
 public record StateFingerprint(ChecksumHistory checksums, RefusedCommands refused, DivergedStateMarker label,
                                Map<DigestKey, Long> digests, long versions, String schemas) {
@@ -24,14 +24,17 @@ public record StateFingerprint(ChecksumHistory checksums, RefusedCommands refuse
   private static final String VERSIONS = "versions";
   private static final String SCHEMAS = "schemas";
 
-  /** Two digests must be equal if their keys are. Another version may compute its digest in another way. */
+  /**
+   * Identifies a digest. Two digests with equal keys must be equal. The key includes the version, because another
+   * version may compute its digest in another way.
+   */
   public record DigestKey(long index, String machine, int version) {
   }
 
   /**
    * All commands that the server has rejected after the entry {@code after}.
    *
-   * @param unreadable some of the commands that it could not decode, which may precede that entry
+   * @param unreadable some of the commands that the server could not decode, which may precede that entry
    */
   public record RefusedCommands(long after, List<Long> entries, List<Long> unreadable) {
   }
@@ -56,7 +59,10 @@ public record StateFingerprint(ChecksumHistory checksums, RefusedCommands refuse
     }
   }
 
-  /** Versioned sums use another field, so that an older release ignores them instead of comparing them wrongly. */
+  /**
+   * Returns the name of the JSON field for the sums. The sums of versioned state machines use another field, so that an
+   * older release ignores them instead of comparing them wrongly.
+   */
   private static String sumsField(long versions) {
     return versions == 0 ? "sums" : "sumsOfVersions";
   }
@@ -99,8 +105,8 @@ public record StateFingerprint(ChecksumHistory checksums, RefusedCommands refuse
     if (label.equals(other.label) || labelled > Math.min(index(), other.index())) {
       return found;
     }
-    // Equal sums with the same origin count more than a divergence marker, because a server may have corrected its
-    // state, and so lost its marker, by replaying its log.
+    // Equal sums with the same origin override a divergence marker, because a server may have corrected its state, and
+    // so lost its marker, by replaying its log.
     boolean cleared = comparable && found.isEmpty() && checksums.origin() == other.checksums.origin();
     return cleared ? found : OptionalLong.of(labelled);
   }

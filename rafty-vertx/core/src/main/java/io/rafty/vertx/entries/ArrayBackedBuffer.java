@@ -5,9 +5,9 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.internal.buffer.BufferInternal;
 
 /**
- * A buffer together with its backing array. Each access to a {@link Buffer} or a {@code VarHandle} passes several
- * layers of checks, which cost more than the rest of a command's work, and take the JIT compiler long to optimize.
- * Numbers are big-endian.
+ * A buffer together with its backing array. Using the array directly is faster: each access to a {@link Buffer} or a
+ * {@code VarHandle} passes several layers of checks, which cost more than the rest of a command's work, and take the
+ * JIT compiler long to optimize. Numbers are big-endian.
  */
 public final class ArrayBackedBuffer {
 
@@ -35,8 +35,8 @@ public final class ArrayBackedBuffer {
   }
 
   /**
-   * Empties a buffer that {@link Buffer#buffer(int)} has made, and returns how many bytes it has room for. This depends
-   * on how Vert.x wraps its memory, so check the buffer's length afterwards.
+   * Empties a buffer that {@link Buffer#buffer(int)} has created, and returns its capacity. This depends on how Vert.x
+   * wraps its memory, so check the buffer's length afterwards.
    */
   public static int clear(Buffer buffer) {
     return inside(buffer).unwrap().clear().capacity();

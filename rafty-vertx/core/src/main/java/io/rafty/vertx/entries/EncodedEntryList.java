@@ -11,11 +11,12 @@ import java.util.RandomAccess;
 
 /**
  * An immutable list of entries that consists of {@link EncodedEntryRange}s. The protocol, the codec, the file log and
- * the applier work on the runs. For any other log or peer, it is an ordinary list whose entries are created on demand.
+ * the applier work directly on these ranges, which are also called runs. For any other log or peer, this is an ordinary
+ * list whose entries are created on demand.
  */
 public final class EncodedEntryList extends AbstractList<LogEntry> implements RandomAccess {
 
-  /** No entries. */
+  /** The empty list. */
   public static final EncodedEntryList NONE = new EncodedEntryList(new EncodedEntryRange[0]);
 
   private static final EntryType[] TYPES = EntryType.values();
@@ -45,7 +46,10 @@ public final class EncodedEntryList extends AbstractList<LogEntry> implements Ra
     return new EncodedEntryList(all);
   }
 
-  /** The list itself if it has this type, and otherwise a copy. The entries need not be contiguous. */
+  /**
+   * Returns the list itself if it is an {@code EncodedEntryList}, and otherwise an encoded copy. The entries need not
+   * be contiguous.
+   */
   public static EncodedEntryList of(List<LogEntry> entries) {
     return entries instanceof EncodedEntryList own ? own : entries.isEmpty()
       ? NONE : LogEntryEncoder.copy(List.copyOf(entries));
@@ -156,7 +160,7 @@ public final class EncodedEntryList extends AbstractList<LogEntry> implements Ra
     return this;
   }
 
-  /** These entries, followed by others. */
+  /** Returns a list with these entries, followed by the given entries. */
   public EncodedEntryList then(EncodedEntryList others) {
     EncodedEntryRange[] all = Arrays.copyOf(runs, runs.length + others.runs.length);
     System.arraycopy(others.runs, 0, all, runs.length, others.runs.length);

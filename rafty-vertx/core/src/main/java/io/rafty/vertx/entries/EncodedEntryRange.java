@@ -5,10 +5,10 @@ import io.rafty.vertx.spi.LogEntry;
 import io.vertx.core.buffer.Buffer;
 
 /**
- * Consecutive commands of one term, or a single entry of another type, so that the protocol can treat them all like the
- * first entry. They are stored in one array, each as index (8 bytes), term (8), type (1), data length (4) and data.
- * Messages and the journal use this layout, so it must not change. Immutable. Methods identify an entry by its log
- * index.
+ * A run of entries: either consecutive commands of one term, or a single entry of another type. The protocol can
+ * therefore treat all entries of a run like its first entry. The entries are stored in one array, each as index (8
+ * bytes), term (8), type (1), data length (4) and data. Messages and the journal use this layout, so it must not
+ * change. Immutable. Methods identify an entry by its log index.
  */
 public final class EncodedEntryRange {
 
@@ -29,7 +29,7 @@ public final class EncodedEntryRange {
   private final long term;
   private final EntryType type;
 
-  /** {@code first} is the place of the first entry in {@code starts}. */
+  /** Creates a run. {@code first} is the position of its first entry in {@code starts}. */
   EncodedEntryRange(ArrayBackedBuffer memory, int[] starts, int first, int count, long firstIndex, long term,
                     EntryType type) {
     this.memory = memory;
@@ -79,7 +79,7 @@ public final class EncodedEntryRange {
     return start(index + 1) - start(index) - HEADER_BYTES;
   }
 
-  /** The data of an entry. It keeps the whole array in memory. */
+  /** Returns the data of an entry without copying it. The result keeps the whole array in memory. */
   public Buffer data(long index) {
     return memory.slice(start(index) + HEADER_BYTES, start(index + 1));
   }

@@ -14,7 +14,7 @@ public interface EntryPayload {
   /** Writes all bytes to the array, from that position on. */
   void copyTo(byte[] array, int at);
 
-  /** Data that is in a buffer already. */
+  /** Returns a payload for data that is already in a buffer. */
   static EntryPayload of(Buffer data) {
     return new EntryPayload() {
       @Override

@@ -9,13 +9,16 @@ import java.util.List;
 /** Encodes new entries as {@link EncodedEntryRange} describes it, into arrays of exactly their size. */
 public final class LogEntryEncoder {
 
-  /** Only a single large entry gets a larger array. Garbage collectors handle huge arrays badly. */
+  /**
+   * The maximum size of an array, because garbage collectors handle huge arrays badly. Only a single large entry gets a
+   * larger array.
+   */
   private static final int MAX_ARRAY_BYTES = 256 << 10;
 
   private LogEntryEncoder() {
   }
 
-  /** Consecutive commands of one term. */
+  /** Encodes consecutive commands of one term. */
   public static EncodedEntryList commands(long firstIndex, long term, List<? extends EntryPayload> commands) {
     List<EncodedEntryRange> runs = new ArrayList<>(1);
     for (int from = 0; from < commands.size(); from += runs.get(runs.size() - 1).count()) {
@@ -24,7 +27,7 @@ public final class LogEntryEncoder {
     return EncodedEntryList.ofRuns(runs);
   }
 
-  /** A copy of plain entries, which need not be contiguous. */
+  /** Returns an encoded copy of plain entries, which need not be contiguous. */
   static EncodedEntryList copy(List<LogEntry> entries) {
     List<EncodedEntryRange> runs = new ArrayList<>();
     List<EntryPayload> data = new ArrayList<>();

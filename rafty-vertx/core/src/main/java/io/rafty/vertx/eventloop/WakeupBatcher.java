@@ -10,8 +10,8 @@ import java.util.concurrent.RejectedExecutionException;
 /**
  * Batches the wake-ups and writes of all groups on an event loop. A round consists of the tasks that are queued on the
  * event loop when the round begins. Waking another thread costs more than most tasks, and a thread that wakes early
- * finds only one task. A round therefore wakes each thread once, at its end. Its messages then share one write to each
- * server, and its entries share one append to the journal.
+ * finds only one task. A round therefore wakes each thread once, at its end. The round's messages then share one write
+ * to each server, and its log entries share one append to the journal.
  *
  * <p>Only messages and writes wait for the end of a round, and a slow state machine delays them only briefly. The
  * application's calls and their responses never wait.
@@ -115,10 +115,10 @@ public final class WakeupBatcher {
       try {
         toWake.remove().execute(() -> { });
       } catch (RejectedExecutionException closed) {
-        // an event loop runs the tasks that it has accepted before it ends
+        // nothing is lost, because an event loop runs the tasks that it has accepted before it ends
       }
     }
-    // one of these tasks may begin the next round
+    // run only the tasks of this round, because one of them may begin the next round and add further tasks
     for (int left = endTasks.size(); left > 0 && !endTasks.isEmpty(); left--) {
       endTasks.remove().run();
     }

@@ -9,8 +9,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Temporary folders for {@code ChunkSource.ofCheckpoint}. Each gets a new name, because the previous folder may still
- * be being read or deleted. Folders that this process is not using are leftovers of a crash.
+ * Temporary folders for {@code ChunkSource.ofCheckpoint}. Each folder gets a new name, because the previous folder may
+ * still be being read or deleted. Folders that this process is not using are leftovers of a crash.
  */
 public final class CheckpointTempFolders {
 
@@ -70,7 +70,7 @@ public final class CheckpointTempFolders {
     }
   }
 
-  /** If this fails, the next checkpoint tries again, and reports the cause. */
+  /** Deletes a checkpoint folder. If that fails, the next checkpoint tries again, and reports the cause. */
   private static Future<?> discard(Vertx vertx, Path folder, FolderSnapshotFiles files) {
     return vertx.executeBlocking(() -> {
       files.delete(folder);

@@ -17,7 +17,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Reads a folder in the {@link FolderSnapshotFormat}, each chunk on a worker. No file stays open between two chunks.
+ * Reads a folder in the {@link FolderSnapshotFormat}, and reads each chunk on a worker thread. No file stays open
+ * between two chunks.
  */
 public final class FolderChunkReader {
 

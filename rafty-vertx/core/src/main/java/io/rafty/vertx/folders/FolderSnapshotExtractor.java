@@ -12,7 +12,9 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Fills an empty folder from bytes in the {@link FolderSnapshotFormat}, which may be split anywhere. Blocks. */
+/**
+ * Fills an empty folder from bytes in the {@link FolderSnapshotFormat}, which may be split anywhere. Its methods block.
+ */
 final class FolderSnapshotExtractor implements Closeable {
 
   /**
@@ -52,7 +54,7 @@ final class FolderSnapshotExtractor implements Closeable {
     }
   }
 
-  /** Checks that nothing is missing, and makes all names durable. */
+  /** Checks that nothing is missing, and syncs all folders, so that the names of their files are durable. */
   void finish() throws IOException {
     if (expected != Part.NOTHING) {
       throw damaged(file != null ? "the last " + left + " bytes of '" + name + "' are missing"

@@ -14,7 +14,7 @@ public final class FolderSnapshotFailure extends RuntimeException {
   }
 
   FolderSnapshotFailure(String what, IOException cause, String advice) {
-    // the messages of these exceptions are often only a path
+    // include the class of a FileSystemException, because its message is often only a path
     super(what + " (" + (cause instanceof FileSystemException ? cause : cause.getMessage()) + "): " + advice, cause);
   }
 }

@@ -24,7 +24,9 @@ public class FolderSnapshotFiles {
     file.force(false);
   }
 
-  /** Makes the names in a folder durable. Windows cannot open a folder, and has no such step. */
+  /**
+   * Syncs a folder, so that the names of its files are durable. This is skipped on Windows, which cannot open a folder.
+   */
   void syncFolder(Path folder) throws IOException {
     if (isPosix(folder)) {
       try (FileChannel channel = FileChannel.open(folder)) {

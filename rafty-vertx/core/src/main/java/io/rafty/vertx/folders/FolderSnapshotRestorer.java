@@ -69,7 +69,10 @@ public final class FolderSnapshotRestorer {
     }
   }
 
-  /** A link stays, and the folder behind it is replaced. After a crash, that folder may be missing. */
+  /**
+   * Resolves symbolic links, so that a link stays in place and the folder behind it is replaced. After a crash, that
+   * folder may be missing.
+   */
   private static Path followLinks(Path path) throws IOException {
     if (Files.isSymbolicLink(path) && Files.notExists(path)) {
       return followLinks(path.resolveSibling(Files.readSymbolicLink(path)));
@@ -94,7 +97,7 @@ public final class FolderSnapshotRestorer {
     }));
   }
 
-  /** Each chunk begins a new task: a chain of Futures would grow with the snapshot. */
+  /** Copies the next chunk. Each chunk starts a new task, because a chain of Futures would grow with the snapshot. */
   private void copyNext(FolderSnapshotExtractor to) {
     context.runOnContext(turn -> ExceptionSafeCalls.call("ChunkSource.next()", chunks)
       .compose(chunk -> chunk.isEmpty() ? Future.succeededFuture(false)

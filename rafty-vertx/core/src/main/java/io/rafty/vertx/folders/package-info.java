@@ -1,2 +1,5 @@
-/** The work behind {@code ChunkSource}: a folder as chunks, chunks as a folder, and checkpoints. Not API. */
+/**
+ * Implements the folder methods of {@code ChunkSource}: converting a folder to chunks and back, and managing
+ * checkpoints. This package is not part of the API.
+ */
 package io.rafty.vertx.folders;

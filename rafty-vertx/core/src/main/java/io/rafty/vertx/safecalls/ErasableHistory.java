@@ -11,7 +11,7 @@ public interface ErasableHistory {
 
   /**
    * Drops the history that already existed at the previous call. From the first call on, snapshots omit all history.
-   * Both spare the changes that the application must still process. Never called during a command.
+   * Changes that the application must still process are neither dropped nor omitted. Never called during a command.
    */
   void eraseHistory();
 

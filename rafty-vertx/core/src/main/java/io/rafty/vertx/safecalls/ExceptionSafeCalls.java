@@ -12,7 +12,7 @@ import java.util.function.Supplier;
  */
 public final class ExceptionSafeCalls {
 
-  /** A call for an entry of the log. */
+  /** A call that processes one entry of the log. */
   public interface ForEntry<A, T> {
     Future<T> call(A argument, long index);
   }
@@ -28,7 +28,8 @@ public final class ExceptionSafeCalls {
   }
 
   /**
-   * Also names the method in the failure. Null must be caught: Vert.x never completes a composition that yields null.
+   * Like {@link #call(Supplier)}, but names the method in the failure. A null result must be caught, because Vert.x
+   * never completes a composition that yields null.
    */
   public static <T> Future<T> call(String method, Supplier<Future<T>> call) {
     try {
@@ -39,12 +40,12 @@ public final class ExceptionSafeCalls {
     }
   }
 
-  /** For a method that must have a result: a Future that completes with null becomes a failure, too. */
+  /** Calls a method that must have a result. A Future that completes with null also becomes a failure. */
   public static <T> Future<T> callForResult(String method, Supplier<Future<T>> call) {
     return call(method, call).map(result -> Objects.requireNonNull(result, () -> method + " has completed with null"));
   }
 
-  /** A variant that avoids allocating a lambda for each command. */
+  /** Like {@link #call(Supplier)}, but avoids allocating a lambda for each command. */
   public static <A, T> Future<T> call(ForEntry<A, T> call, A argument, long index) {
     try {
       return Objects.requireNonNull(call.call(argument, index), "apply()" + NULL);
@@ -62,7 +63,7 @@ public final class ExceptionSafeCalls {
     }
   }
 
-  /** Passes a value to a listener or a check, and returns what that has thrown. */
+  /** Passes a value to a listener or a check, and returns the exception that it has thrown, if any. */
   public static <A> Optional<Throwable> pass(Consumer<A> call, A value) {
     try {
       call.accept(value);

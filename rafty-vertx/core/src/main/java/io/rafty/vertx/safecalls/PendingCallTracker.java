@@ -14,7 +14,7 @@ import java.util.function.LongSupplier;
  */
 public final class PendingCallTracker {
 
-  /** For a call whose progress cannot be observed. */
+  /** The progress supplier for a call whose progress cannot be observed. */
   public static final LongSupplier NO_PROGRESS = () -> Long.MIN_VALUE;
 
   private record Call(String method, Future<?> answer, long since, LongSupplier lastProgress) {
@@ -23,7 +23,10 @@ public final class PendingCallTracker {
   /** For each method, the oldest call that may still be open. */
   private final Map<String, Call> calls = new HashMap<>();
 
-  /** A call has returned this Future. {@code lastProgress} gives the time at which it was last seen to advance. */
+  /**
+   * Tracks the Future that a call has returned. {@code lastProgress} gives the time at which the call last made
+   * progress.
+   */
   public void add(String method, Future<?> answer, long now, LongSupplier lastProgress) {
     Call older = calls.get(method);
     if (older == null || older.answer.isComplete()) {
@@ -41,7 +44,7 @@ public final class PendingCallTracker {
     if (calls.isEmpty()) {
       return Optional.empty();
     }
-    // a Future holds its result, which may be large
+    // drop the completed calls, because a Future holds its result, which may be large
     calls.values().removeIf(call -> call.answer.isComplete());
     return calls.values().stream().filter(call -> call.since <= time && call.lastProgress.getAsLong() <= time)
       .sorted(Comparator.comparingLong(Call::since)).map(Call::method)

@@ -3,12 +3,12 @@ package io.rafty.vertx.spi;
 import java.util.Objects;
 
 /**
- * The last entry that a server has applied, so it is both committed and durable there. After a restart, the server
- * applies its log up to this entry without waiting for a leader.
+ * The last entry that a server has applied, which is therefore both committed and durable on that server. After a
+ * restart, the server applies its log up to this entry without waiting for a leader.
  *
  * @param clusterId the cluster that has committed the entry
- * @param index     the index of the entry
- * @param term      the term of the entry
+ * @param index the index of the entry
+ * @param term the term of the entry
  */
 public record AppliedMark(String clusterId, long index, long term) {
 

@@ -5,7 +5,10 @@ import io.rafty.vertx.report.MemberReport;
 import io.rafty.vertx.status.ClusterStatus.Health;
 import java.util.List;
 
-/** The status texts of a cluster. No decision depends on them, but released programs match the headlines. */
+/**
+ * The status texts of a cluster. No decision of this library depends on them, but released programs match the text of
+ * the headlines.
+ */
 final class ClusterStatusText {
 
   private static final String ASK_ANOTHER = "Ask another server.";
@@ -25,7 +28,7 @@ final class ClusterStatusText {
     this.self = survey.own().id();
   }
 
-  /** The headline in plainer words. Unlike the headline, no released program matches it. */
+  /** Returns the headline in plainer words. No released program matches this text, so it may change. */
   String title() {
     return switch (situation) {
       case TOLERATES_LOSS -> "Works; would survive the loss of " + verdict.margin()

@@ -21,7 +21,10 @@ import java.util.TreeMap;
  */
 public final class Diagnosis {
 
-  /** A leadership transfer takes a round trip and one or two writes. */
+  /**
+   * How many heartbeat intervals a diagnosis waits for a leadership transfer, which takes a round trip and one or two
+   * writes.
+   */
   private static final int ROUNDS_DURING_HANDOVER = 5;
 
   private final Verdict verdict;
@@ -98,9 +101,9 @@ public final class Diagnosis {
   }
 
   /**
-   * {@link ClusterStatus#toJson()} with {@code attention}, {@code settled}, {@code steady}, {@code situation}, {@code
-   * action}, {@code title}, and {@code about} if the next step is that of a server. Each server also has {@code action}
-   * and {@code findings}. Monitoring, in the manual, describes these fields.
+   * {@link ClusterStatus#toJson()} with {@code attention}, {@code settled}, {@code steady}, {@code situation},
+   * {@code action}, {@code title}, and {@code about} if the next step concerns a particular server. Each server also
+   * has {@code action} and {@code findings}. The manual's page Monitoring describes these fields.
    */
   public JsonObject toJson() {
     JsonObject json = status.toJson().put("attention", needsAttention()).put("settled", isSettled())

@@ -16,7 +16,7 @@ final class LegacyReportParser {
   private LegacyReportParser() {
   }
 
-  /** Releases up to 590f2758 report no conditions, only a note. */
+  /** Derives findings from a note, because releases up to 590f2758 report no conditions. */
   static Stream<ServerHealthFinding> findings(String note) {
     return Map.of("this server was removed", HealthConditionKind.REFUSED_AS_MEMBER,
       "this server has founded a second cluster", HealthConditionKind.FOUNDED_SECOND_CLUSTER,
@@ -34,7 +34,7 @@ final class LegacyReportParser {
       : MissingReportCause.Cause.FOREIGN;
   }
 
-  /** Releases up to fdcaaf62 have no condition for a full disk. */
+  /** True if the text mentions a full disk. Releases up to fdcaaf62 have no condition for that. */
   static boolean namesFullDisk(String detail) {
     return detail.contains("No space left");
   }

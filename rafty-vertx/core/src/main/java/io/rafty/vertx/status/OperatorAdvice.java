@@ -43,7 +43,7 @@ enum OperatorAdvice {
   ASK_FOREIGN_SERVER("choose-cluster"),
   CHOOSE_CLUSTER("choose-cluster");
 
-  /** The stable name for programs, which several constants may share. */
+  /** The stable name of the action, for programs. Several constants may share a name. */
   final String action;
 
   OperatorAdvice(String action) {

@@ -5,7 +5,9 @@ import io.rafty.vertx.quorum.Quorum;
 import java.util.Comparator;
 import java.util.Optional;
 
-/** Chooses the advice for a server. It must be safe to follow, so it depends on what the other servers can do. */
+/**
+ * Chooses the advice for a server. The advice must be safe to follow, so it depends on what the other servers can do.
+ */
 record OperatorAdviceSelector(Survey survey) {
 
   OperatorAdvice advise(String id) {
@@ -55,7 +57,10 @@ record OperatorAdviceSelector(Survey survey) {
       : report.needsUpgrade() ? OperatorAdvice.UPGRADE : OperatorAdvice.DEPLOY_FIX;
   }
 
-  /** A condition needs no dedicated advice, because its detail says what to do. */
+  /**
+   * Returns the advice for a server's most urgent finding. Most conditions need no dedicated advice, because their
+   * detail says what to do.
+   */
   private OperatorAdvice forFindings(String id) {
     return mostUrgent(id).map(finding -> finding.is(HealthConditionKind.CERTIFICATE_EXPIRED)
       ? OperatorAdvice.RENEW_EXPIRED_CERTIFICATE
@@ -68,7 +73,7 @@ record OperatorAdviceSelector(Survey survey) {
       .orElse(OperatorAdvice.NONE);
   }
 
-  /** The first of the findings with the highest impact, if any needs attention. */
+  /** Returns the first of the findings with the highest impact; empty if no finding needs attention. */
   Optional<ServerHealthFinding> mostUrgent(String id) {
     return survey.findings(id).stream().filter(ServerHealthFinding::needsAttention)
       .min(Comparator.comparing(finding -> !finding.reducesFaultTolerance()));

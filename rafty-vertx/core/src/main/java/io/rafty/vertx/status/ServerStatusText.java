@@ -42,7 +42,7 @@ record ServerStatusText(Survey survey, String id) {
     });
   }
 
-  /** Adds a detail to a finding that was derived from the reports, and so has none. */
+  /** Adds a detail to a finding that has no detail because it was derived from the reports. */
   ServerHealthFinding described(ServerHealthFinding finding) {
     return !finding.detail().isEmpty() ? finding : new ServerHealthFinding(finding.kind(), finding.subject(),
       finding.is(HealthConditionKind.REPAIRED_REPEATEDLY) ? "another server was repaired for the same cause"
@@ -63,7 +63,7 @@ record ServerStatusText(Survey survey, String id) {
     };
   }
 
-  /** The step with {@code %s} for the id. */
+  /** Returns the text of the advice, with {@code %s} in place of the server's id. */
   private static String template(OperatorAdvice advice) {
     return switch (advice) {
       case NONE, SEE_FINDING, FIX_KEYS, FIND_CAUSE_OF_REPAIRS -> "";

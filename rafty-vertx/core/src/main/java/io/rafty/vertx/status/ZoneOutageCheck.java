@@ -7,7 +7,7 @@ import io.rafty.vertx.quorum.Quorum;
 import java.util.List;
 import java.util.function.Predicate;
 
-/** Whether a cluster that works would survive the loss of a zone. */
+/** Checks whether a working cluster would survive the loss of a zone. */
 final class ZoneOutageCheck {
 
   private static final int MIN_ZONES = 3;
@@ -15,7 +15,10 @@ final class ZoneOutageCheck {
   private ZoneOutageCheck() {
   }
 
-  /** A human-readable sentence; empty if no member has a zone. {@code works} selects the available voters. */
+  /**
+   * Returns the result as a sentence for people; empty if no member has a zone. {@code works} selects the available
+   * voters.
+   */
   static String describe(Configuration members, Predicate<String> works) {
     List<Member> able = members.everybody().stream().filter(member -> !member.readReplica()).toList();
     List<String> zones = able.stream().map(Member::zone).filter(zone -> !zone.isEmpty()).distinct().sorted().toList();
@@ -30,7 +33,7 @@ final class ZoneOutageCheck {
       : "The cluster may not survive the loss of a zone: set the zone of " + String.join(", ", unnamed) + ".";
   }
 
-  /** Besides a majority, a voter with the state must be left. */
+  /** True if a majority is left after the loss of the zone, including a voter that has the state. */
   private static boolean survives(Configuration members, String zone, Predicate<String> works) {
     Predicate<String> left = works.and(id -> members.member(id).filter(each -> each.zone().equals(zone)).isEmpty());
     return Quorum.of(members, left)

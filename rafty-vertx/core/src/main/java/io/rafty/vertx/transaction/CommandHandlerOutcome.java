@@ -15,7 +15,7 @@ import java.util.Optional;
  * @param rejection why the command must not enter the log now. A scheduled command is postponed
  * @param warnings what a successful handler has done that may lose data
  */
-@SuppressWarnings("ArrayRecordComponent") // it is never compared, and its writes are only copied into an entry
+@SuppressWarnings("ArrayRecordComponent") // the record is never compared, and its writes are only copied into an entry
 public record CommandHandlerOutcome(Buffer result, Optional<CommandFailedException> refusal, byte[] writes,
                                     Optional<Bug> bug, Optional<RejectedException> rejection, List<Warning> warnings) {
 

@@ -12,7 +12,10 @@ import java.util.function.BooleanSupplier;
  */
 public interface LeaderExecutedStateMachine extends StateMachine {
 
-  /** A node calls this first. If the call never arrives, the state machine has been wrapped, and fails when used. */
+  /**
+   * A node calls this method before any other. If it is never called, the application has wrapped the state machine,
+   * which then fails when it is used.
+   */
   void attach();
 
   /**
@@ -42,8 +45,8 @@ public interface LeaderExecutedStateMachine extends StateMachine {
   int uncommittedTransactions();
 
   /**
-   * True if there are uncommitted transactions, and their writes are still in the state. If the writes are not, for
-   * example after a query, the next batch must wait until their entries are applied.
+   * True if there are uncommitted transactions, and their writes are still in the state. If the writes were undone, for
+   * example for a query, the next batch must wait until their entries are applied.
    */
   boolean hasUncommittedWrites();
 
@@ -54,8 +57,8 @@ public interface LeaderExecutedStateMachine extends StateMachine {
    * Applies the writes of a committed entry. Throws an {@link IllegalArgumentException} if they cannot be read.
    *
    * @param distinctKeys true if the leader of the entry has announced that it logs no key that compares as equal to
-   *     another key
-   * @throws IncompatibleCodeException if this code cannot create a key, or would merge it with another
+   *   another key
+   * @throws IncompatibleCodeException if this code cannot create a key, or would merge it with another key
    */
   void applyWrites(long clusterMillis, byte[] writes, boolean distinctKeys);
 

@@ -5,7 +5,7 @@ import io.vertx.core.buffer.Buffer;
 /** A state machine that estimates the heap of its state, so that a quota can apply. Called on the node's thread. */
 public interface MeasuredStateMachine {
 
-  /** The estimate in bytes. It takes constant time. */
+  /** Returns the estimate in bytes. The call takes constant time. */
   long heapBytes();
 
   /** Whether a command would make the applied state larger. Not called for a {@link LeaderExecutedStateMachine}. */

@@ -7,7 +7,7 @@ import java.util.Optional;
 /** Lets a typed API reject a command before it spends time on encoding it. May be called from any thread. */
 public interface RejectionBeforeEncoding {
   /**
-   * The failed request, if the node has no room for the command; otherwise empty.
+   * Returns a failed Future if the node has no room for the command; otherwise empty.
    *
    * @param expectedBytes the approximate size of the encoded command; 0 if it is unknown
    */

@@ -8,7 +8,10 @@ public final class WrongStateMachineKindException extends IllegalStateException 
     + " backup', stop all servers and keep their data folders, run 'rafty restore' into a new folder, start that server"
     + " with Service.create, and let the others join it with empty folders";
 
-  /** {@code usesCreate} is true if this server uses {@code Service.create} for the named state machine. */
+  /**
+   * Creates the exception. {@code usesCreate} is true if this server uses {@code Service.create} for the named state
+   * machine.
+   */
   public WrongStateMachineKindException(String name, boolean usesCreate) {
     super(usesCreate ? "this server runs '" + name + "' with Service.create, but its data was not written by"
       + " Service.create: start this server with the state machine that it had before, such as Service.of. " + MIGRATION
