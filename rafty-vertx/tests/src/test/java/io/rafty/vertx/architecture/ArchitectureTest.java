@@ -24,7 +24,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The compiled library keeps the rules of {@link Layers}, {@link Effects} and {@link Circles}; samples break them. */
+/**
+ * Checks that the compiled library follows the rules of {@link Layers}, {@link Effects} and {@link Circles}, and that
+ * these rules reject sample classes that break them.
+ */
 @Tag("full")
 class ArchitectureTest {
 
@@ -168,7 +171,7 @@ class ArchitectureTest {
     return new Samples(where, List.of(bodies));
   }
 
-  /** Bodies of classes in one package, which is named below the root. */
+  /** The bodies of sample classes in one package. {@code where} names that package, relative to the root package. */
   private record Samples(String where, List<String> bodies) {
   }
 

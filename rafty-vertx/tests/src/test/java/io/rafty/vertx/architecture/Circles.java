@@ -46,15 +46,15 @@ final class Circles extends ArchCondition<JavaClass> {
    * method cannot be removed.
    */
   private static final List<Forced> FORCED = List.of(
-    // Classes, not interfaces, that assemble a server from parts which take the options and types beside them
+    // These classes assemble a server from parts that use the options and types of the root package
     new Forced(".(RaftVerticle|RaftGroups)", ".(node|log|http|server|input|groups).."),
-    // The same, and the ServiceLoader calls its constructor
+    // This class also assembles such parts, and the ServiceLoader calls its constructor
     new Forced(".cluster.RaftClusterManager", ".cluster.internal.."),
     // The default method backup() makes a Backup, which the released BackupStream.of returns
     new Forced(".RaftNode", ".log.BackupStream"),
     // The default method ReplicatedMachine.lowestVersion() reads the reports of the members
     new Forced(".StateMachineVersionReader", ".report.*"),
-    // The released record has a List<LogEntry> that it must copy, unless that is made of runs
+    // This released record must copy its List<LogEntry>, unless that list is an EncodedEntryList
     new Forced(".message.AppendEntries", ".entries.EncodedEntryList"));
 
   private final Map<List<String>, String> uses = new HashMap<>();

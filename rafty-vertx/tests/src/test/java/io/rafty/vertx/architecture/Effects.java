@@ -11,18 +11,24 @@ import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.conditions.ArchConditions;
 import java.util.stream.Stream;
 
-/** Who may read a clock, draw a random number, log or reflect. A simulator can replay only what it controls. */
+/**
+ * Rules for which classes may read a clock, draw a random number, log or use reflection. A simulator can replay only
+ * what it controls.
+ */
 final class Effects {
 
-  /** The classes that give nodes, clients and the program a real clock and real randomness. All others use these. */
+  /**
+   * The classes that give nodes, clients and the program a real clock and real randomness. All other code gets time and
+   * randomness from these classes.
+   */
   private static final String ENVIRONMENT =
     ".node.VertxEnv .cluster.RaftClusterManager .cluster.internal.HttpHost .tool.terminal.ToolContext";
-  /** Their values must be unpredictable, even for somebody who knows a seed. */
+  /** The classes whose random values must be unpredictable, even for somebody who knows a seed. */
   private static final String SECRETS = ".http.Handshake .http.dns.DnsExchange .client.RaftClient";
-  /** Vert.x demands that the maps of a cluster manager take objects of any class. */
+  /** The class that serializes objects of any class, as Vert.x requires for the maps of a cluster manager. */
   private static final String ANY_OBJECT = ".cluster.internal.vertx.Serialization";
 
-  /** They read the types that an application has declared. */
+  /** The classes that use reflection to read the types that an application has declared. */
   private static final String RECORDS =
     ".service.json.(TypeSerializers|ObjectSerializer|ClassLayout|KotlinClasses|Generics"
     + "|JacksonAnnotations?|JacksonPlaces|ValueClasses|KotlinDefaults|SerializationSettings|PolymorphicSerializer) "

@@ -13,14 +13,16 @@ import java.util.HashSet;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** The writes of a leader's evaluations stay in the state of its service. These rules keep readers away from them. */
+/**
+ * A leader keeps its uncommitted writes in the state of its service. These rules keep readers from seeing those writes.
+ */
 final class Isolation {
 
   private static final String SERVICE = Uses.ROOT + ".service.";
   private static final String UNCOMMITTED = SERVICE + "UncommittedState";
   private static final String STORE = SERVICE + "state.StateStore";
   private static final String WITHDRAWAL = "committedState";
-  /** The methods for consumers, the change feed, the status and alarms. */
+  /** The methods that only observe a service. Consumers, the change feed, the status and alarms call them. */
   private static final Set<String> OBSERVERS = Set.of("consume", "consumed", "clusterOfEvent", "backgroundWork",
     "changesAfter", "heapBytes", "releaseDeleted", "timerStatus", "findUnreadable", "schemaStatus", "nextAlarm",
     "earliestTimer", "maintainIndexes");

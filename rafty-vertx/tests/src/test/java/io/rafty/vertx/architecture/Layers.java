@@ -15,7 +15,10 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** What each package of the library may use besides itself, in the patterns of {@link Uses#names}. */
+/**
+ * Lists what each package of the library may use besides its own classes. The patterns have the syntax of
+ * {@link Uses#names}.
+ */
 final class Layers {
 
   private static final String API = ".* .spi.* .message.* .status.* .input.. .quorum.* .entries.* .safecalls.* "
@@ -33,7 +36,10 @@ final class Layers {
   private static final String TOOL = BASE + ".log.* .http.* .options.* picocli.. io.vertx.ext.web.client.. ";
   private static final String DIRECTORY = CLUSTER + ".cluster.internal.directory.* .shared.jobs.* ";
 
-  /** The children of released packages. Of their parent they may use only values, interfaces and exceptions. */
+  /**
+   * The subpackages of released packages. From its parent package, a subpackage may use only values, interfaces and
+   * exceptions.
+   */
   private static final List<Row> CHILDREN = Stream.of(
     children(".http", HTTP + ".http.(MalformedMessageException|PeerAddress|RouteAnswer|RouteRequest)",
       "dns", "wire", "exchange", "link", "events"),
@@ -108,66 +114,66 @@ final class Layers {
    * listed here may use internals of Vert.x.
    */
   private static final List<Row> CLASSES = List.of(
-    // they put the parts together
+    // these classes assemble a server from its parts
     new Row(".(RaftNode|RaftVerticle|RaftGroups) .cluster.internal.HttpHost", PARTS),
     new Row(".RaftGroups", ".groups.(GroupCoordinator|DeployedGroup|ServerHealthConditions)"),
     new Row(".health.RaftMonitoring", WEB + ".http.Routes .metrics.RaftMeters(Options)? io.micrometer.."),
-    // they report on the keys of a node, and wait for its next heartbeat
+    // KeyReloader reports on the keys of a node, and Diagnosis waits for the node's next heartbeat
     new Row(".http.KeyReloader .status.Diagnosis", ".node.loop.LocalNode .node.(Env|LogLines)"),
-    // they read a report, or contribute to it
+    // these classes read a member's report, or contribute to it
     new Row("..(StateMachineVersionReader|GroupCoordinator|PolledMeters|Overview|LegacyStatusAdapter)", ".report.*"),
-    // they log what an application or its operator must correct
+    // these classes log what an application or its operator must correct
     new Row(".http.MissedBody .http.events.SlowReaders .http.exchange.MemoryLimit", ".node.Env"),
-    // an answer needs memory until it is in its frame
+    // an answer counts against the memory limit until it has been written into its frame
     new Row(".http.RouteService", ".node.admission.QueuedAnswer"),
     // a route that has sent a command must not respond that nothing was changed
     new Row(".service.(ServiceNode|HttpResponseWriter)", ".http.exchange.RouteCommands"),
-    // they check the order of transactions
+    // these classes check the order of transactions
     new Row(".service.UncommittedState .service.state.StorePhase", ".protocol.raft.Invariant"),
     // the only class that asks the JVM about its garbage collections
     new Row(".options.JvmHeapMeter", "java.lang.management.*"),
-    // they prepare the routers of a node
+    // these classes prepare the routers of a node
     new Row(".server.(Routers|EmbeddedNodeHost)", ".http.exchange.(PausedBody|MountedRouter)"),
     // the routes of a service may have their own error bodies
     new Row(".service.CustomErrorBody", ".http.exchange.ErrorBodyOverride"),
-    // the routes count this, not the node
+    // slow readers are counted by the routes, not by the node
     new Row(".metrics.NodeMeters", ".http.events.SlowReaders"),
-    // a timeout is no proof that nothing listens
+    // these classes must tell a refused connection from a timeout, which does not prove that nothing listens
     new Row("..(ClientExchange|Inspection)", "java.net.ConnectException io.netty.channel.ConnectTimeoutException"),
-    // a socket that cannot be opened is no proof either
+    // failing to open a socket does not prove that nothing listens either
     new Row("..MemberProbe", "io.netty.channel.ChannelException"),
-    // rafty log
+    // the command "rafty log" reads and decodes log entries
     new Row("..(LogCommand|LogEntryFormatter)", ".log.journal.OfflineLogReader .session.DecodedCommandEntry"),
-    // rafty dump
+    // the command "rafty dump" reads and decodes snapshots
     new Row("..DumpCommand", ".log.snapshots.SnapshotDataStream .session.SnapshotStateFinder .service.dump.*"),
-    // loggers, the tracer, the end of a context, and a timer without a delay
+    // VertxEnv needs internals for logging, tracing, noticing that a context closes, and timers without a delay
     new Row(".node.VertxEnv", "java.io.PrintStream io.vertx.core.internal.logging.Logger* "
       + "io.vertx.core.internal.(ContextInternal|PromiseInternal|CloseFuture) io.netty.(channel|util.concurrent).*"),
-    // they share the time of an event loop with the nodes
+    // these classes share the time of an event loop with the nodes
     new Row(".http.Bodies .http.events.ServerSentEvents .service.BrowserEventFeed", ".node.(BulkWork|HttpWork)"),
     new Row("..(WorkSlicer|PacedSnapshotChunks|SharedDataThrottle|Sidecar)", ".node.BulkWork"),
     new Row("..Sidecar", "io.vertx.core.internal..(VertxInternal|ContextInternal|VertxBootstrap|CloseFuture"
       + "|NameResolver) io.netty..(EventLoopGroup|Future)"),
     new Row("..HaBridge", "io.vertx.core.internal..(VertxInternal|DeploymentManager|DeploymentContext)"),
-    // how Vert.x takes a service
+    // Vert.x loads a service provider through this interface
     new Row("..ManagerProvider", "io.vertx.core.internal.VertxBootstrap"),
-    // they mark a buffer, reach its array, or compose it of several arrays
+    // these classes mark a buffer, access its array, or compose it of several arrays
     new Row("..RecreatableSnapshotChunk .entries.ArrayBackedBuffer .service.json.ReusedGenerator",
       "io.netty.buffer.* io.vertx.core.internal.buffer.BufferInternal"),
-    // queues a task without waking its event loop
+    // this class queues a task without waking its event loop
     new Row(".eventloop.WakeupBatcher", "io.netty.channel.* io.vertx.core.internal.ContextInternal"),
-    // the JDK's ThreadLocal costs several percent of a command
+    // the JDK's ThreadLocal would cost several percent of a command's CPU time
     new Row(".service.json.Reused(Parser|Generator)", "io.netty.util.concurrent.FastThreadLocal"),
-    // leaves the context of a request for that of its port
+    // this class switches from the context of a request to the context of its port
     new Row("..ServerExchange", "io.vertx.core.internal.ContextInternal"),
-    // only this may need the optional kotlin-reflect
+    // only this class may need the optional kotlin-reflect
     new Row("..KotlinClasses", "kotlin.."),
-    // asks DNS
+    // these classes send DNS queries
     new Row("..(NameLookup|DnsExchange)",
       "io.netty.. io.vertx.core.internal..((Vertx|Context|Promise)Internal|NameResolver)"),
-    // handles connections before Vert.x reports them
+    // this class handles connections before Vert.x reports them
     new Row(".server.EarlyTls", "io.netty.(buffer|channel|handler.ssl|util.concurrent).*"),
-    // only these may need the optional module of the cluster manager
+    // only these classes may need the optional module of the cluster manager
     new Row("..ClusterManager(Health|Meters|Page)", ".cluster.* .node.Env"));
 
   private static final Predicate<String> ALWAYS = names("java.lang.* org.jspecify.annotations.Nullable "
@@ -196,7 +202,10 @@ final class Layers {
         .as("a node has one thread")));
   }
 
-  /** Each child may use what is allowed, and the children before it. */
+  /**
+   * Returns a row for each subpackage. A subpackage may use the {@code allowed} patterns, and the subpackages that are
+   * listed before it.
+   */
   private static List<Row> children(String parent, String allowed, String... names) {
     List<String> packages = Stream.of(names).map(name -> parent + "." + name + ".*").toList();
     return IntStream.range(0, names.length)

@@ -16,7 +16,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Raft knows nothing of services. The test reads the source, since a name or a key can carry that knowledge too. */
+/**
+ * Checks that the Raft code knows nothing about services. The test reads the source code, because a name or a key can
+ * reveal such knowledge even without a dependency.
+ */
 class ServiceBoundaryTest {
 
   private static final Path CORE = SourceFile.root().resolve("rafty-vertx/core/src/main/java/io/rafty/vertx");
@@ -57,7 +60,10 @@ class ServiceBoundaryTest {
     return SERVICE_WORD.matcher(JDK_CONSUMER.matcher(line).replaceAll("")).find();
   }
 
-  /** The lines of all classes in these packages and their subpackages, each after the path of its file. */
+  /**
+   * Returns the lines of all classes in these packages and their subpackages. Each line is prefixed with the path of
+   * its file.
+   */
   private static List<String> linesOf(String... packages) throws IOException {
     List<String> lines = new ArrayList<>();
     for (String name : packages) {

@@ -32,8 +32,9 @@ final class Uses {
   }
 
   /**
-   * Matches names of classes, and of those nested in them. Blanks separate the patterns. A pattern that begins with a
-   * dot is below {@link #ROOT}; {@code ..} is any number of packages, and {@code *} any part of a name.
+   * Matches the names of classes and of their nested classes. Spaces separate the patterns. A pattern that begins with
+   * a dot is relative to {@link #ROOT}. {@code ..} matches any number of packages, and {@code *} matches any part of a
+   * name.
    */
   static Predicate<String> names(String patterns) {
     return Pattern.compile(Stream.of(patterns.split(" "))
@@ -54,7 +55,9 @@ final class Uses {
     return DescribedPredicate.describe(regex, access -> names.test(access.getTarget().getFullName()));
   }
 
-  /** For {@code noClasses().should(...)}. */
+  /**
+   * The condition that a class uses a class that matches the patterns. It is meant for {@code noClasses().should(...)}.
+   */
   static ArchCondition<JavaClass> use(String patterns) {
     Predicate<String> names = names(patterns);
     return use(patterns, (user, used) -> names.test(used));
@@ -83,7 +86,10 @@ final class Uses {
     return used;
   }
 
-  /** ArchUnit sees no constants, casts and local variables, but the class file names their classes. */
+  /**
+   * Returns the classes that the class file names, but that ArchUnit misses. ArchUnit does not see constants, casts and
+   * local variables.
+   */
   static Set<String> hidden(JavaClass user) {
     Set<String> seen = user.getDirectDependenciesFromSelf().stream().map(each -> each.getTargetClass().getName())
       .collect(Collectors.toSet());
