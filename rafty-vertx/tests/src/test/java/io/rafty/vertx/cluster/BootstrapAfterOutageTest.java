@@ -145,7 +145,10 @@ class BootstrapAfterOutageTest {
     assertTrue(minority.stream().noneMatch(SimNode::ready));
   }
 
-  /** The three new nodes have heard of two missing nodes from the last old node. Returns the old nodes. */
+  /**
+   * Replaces three old nodes with three new nodes, and returns the old nodes. Before it dies, the last old node tells
+   * the new nodes about the two missing nodes.
+   */
   private List<SimNode> loseAllOldNodes() {
     fleet.data.unusedUntil(Long.MAX_VALUE);
     fleet.options.setExpectedNodes(2);
@@ -162,7 +165,10 @@ class BootstrapAfterOutageTest {
     return old;
   }
 
-  /** The first node tells the new node of the others, and dies. */
+  /**
+   * Starts and returns a new node that can reach only the first old node. That old node tells the new node about the
+   * other old nodes, and then dies.
+   */
   private SimNode hideAllButOneFromANewNode(List<SimNode> three) {
     List<SimNode> hidden = three.subList(1, 3);
     fleet.isolate(hidden);

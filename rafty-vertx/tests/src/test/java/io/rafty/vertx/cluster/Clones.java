@@ -6,10 +6,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Clones a machine with a data folder on a healthy network. The usual judges demand a single history. */
+/**
+ * Clones a machine with a data folder on a healthy network. The usual checks apply, so the data must keep a single
+ * history.
+ */
 final class Clones {
 
-  /** The address of the original, and then those of its clones. */
+  /** The address of the original, and then the addresses of its clones. */
   final List<String> addresses = new ArrayList<>();
 
   private final Fleet fleet;
@@ -80,7 +83,10 @@ final class Clones {
     return node;
   }
 
-  /** Waits until one of the nodes with the folder is ready, and all others name its address. */
+  /**
+   * Waits until exactly one of the nodes that share the folder is ready, and all the other nodes name its address in
+   * their refusals.
+   */
   SimNode awaitWinner() {
     fleet.await(Guarantee.ONE_FOLDER, 8 * NODE_TIMEOUT, () -> {
       List<SimNode> ready = rivals.stream().filter(SimNode::ready).toList();

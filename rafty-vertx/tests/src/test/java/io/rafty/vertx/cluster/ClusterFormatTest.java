@@ -30,7 +30,10 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** The first formats of the cluster manager: what nodes tell each other, and the keys and values of their maps. */
+/**
+ * Tests the first data formats of the cluster manager: the messages between nodes, and the keys and values of their
+ * maps.
+ */
 @Simulated
 class ClusterFormatTest {
 

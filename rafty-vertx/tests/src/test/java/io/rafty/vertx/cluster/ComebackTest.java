@@ -17,7 +17,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** How simulated nodes come back after most of them have died, and when they must not. */
+/** Tests how a simulated cluster recovers after most of its nodes have died, and when it must not recover. */
 @Simulated
 @Tag("full")
 class ComebackTest {
@@ -69,7 +69,7 @@ class ComebackTest {
     }
     fleet.run(NODE_TIMEOUT / 2);
     SimNode leader = fleet.leader(DataGroup.NAME).orElseThrow();
-    // A leader would repair the longer log before it steps down.
+    // The survivor must be a follower, because a leader would repair the longer log before stepping down.
     SimNode survivor = fleet.any(fleet.nodes().stream().filter(node -> node != leader && node != deposed).toList());
     List<SimNode> dead = fleet.nodes().stream().filter(node -> node != survivor && node != deposed).toList();
     long counted = count(survivor);

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Simulated nodes wait for nodes that have vanished, until an operator declares those dead. */
+/** Simulated nodes wait for nodes that have vanished, until an operator declares the vanished nodes dead. */
 @Simulated
 class DeclareDeadTest {
 
@@ -265,7 +265,7 @@ class DeclareDeadTest {
     List<SimNode> three = clusterOf(3);
     long counted = count(three.get(0));
 
-    // in the second round, the folders were created by earlier processes than those that are killed
+    // in the second round, the killed processes use folders that earlier processes have created
     for (int round = 0; round < 2; round++) {
       List<SimNode> moved = fleet.nodes().subList(1, 3);
       moved.forEach(fleet::kill);
@@ -309,7 +309,10 @@ class DeclareDeadTest {
     return nodes;
   }
 
-  /** DNS shows these nodes only each other. */
+  /**
+   * Starts a second cluster, and increments its counter {@code counted} times. DNS shows each node only the nodes of
+   * its own cluster.
+   */
   private List<SimNode> separateCluster(int size, int counted) {
     List<SimNode> earlier = fleet.nodes();
     List<SimNode> nodes = fleet.start(size);

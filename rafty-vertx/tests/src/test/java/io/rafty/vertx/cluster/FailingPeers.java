@@ -8,11 +8,15 @@ import java.util.stream.IntStream;
 
 /**
  * Running nodes give each other errors instead of responses, in each situation in which the cluster manager decides
- * whether a node is dead or absent. No node dies, so there must be one history and one cluster that runs HA verticles.
+ * whether a node is dead or absent. No node dies, so the data must keep a single history, and only one cluster may run
+ * HA verticles.
  */
 final class FailingPeers {
 
-  /** Longer than a lease, and than the time after which a minority continues as an unconfirmed cluster. */
+  /**
+   * An outage lasts longer than a lease, and longer than the time after which a minority continues as an unconfirmed
+   * cluster.
+   */
   private static final int SHORTEST_OUTAGE_MILLIS = 20_000;
 
   private final Fleet fleet;

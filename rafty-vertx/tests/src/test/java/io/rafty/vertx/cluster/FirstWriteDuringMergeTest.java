@@ -17,9 +17,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * In a merge, nodes discard their shared data if it is empty. Here it gets its first write at the last moment, when one
- * node has already learned of the other data. If that write is acknowledged, some node must keep it, even if the writer
- * has no vote, or its replica lags.
+ * In a merge, nodes discard their shared data if it is empty. In this test, the data gets its first write at the last
+ * moment, when one node has already learned of the other data. If that write is acknowledged, some node must keep it,
+ * even if the writer has no vote, or its replica lags.
  */
 @Simulated
 @Tag("full")
@@ -45,7 +45,7 @@ class FirstWriteDuringMergeTest {
       fleet = new Fleet(seed);
     }
 
-    /** Returns whether the write was acknowledged. */
+    /** Writes just before the merge, and returns whether the write was acknowledged. */
     private boolean writeAtTheLastMoment() {
       fleet.options.setMaxVoters(fleet.any(List.of(1, 3)));
       List<SimNode> empty = separateCluster(fleet.any(List.of(2, 2, 3, 4)));
@@ -75,7 +75,10 @@ class FirstWriteDuringMergeTest {
       assertTrue(holds, () -> "seed " + fleet.world.seed() + ": " + otherwise + "\n" + Stories.last(30, fleet.world));
     }
 
-    /** The writer still gets the response to its command, but no entries for longer than a leaving replica waits. */
+    /**
+     * Cuts off the writer briefly. It still gets the response to its command, but receives no entries for longer than a
+     * leaving replica would wait.
+     */
     private void delayReplication(List<SimNode> members, SimNode writer) {
       members.stream().filter(other -> !other.equals(writer)).forEach(other -> fleet.block(other, writer));
       fleet.run(fleet.random.nextLong(NODE_TIMEOUT / 4, NODE_TIMEOUT / 2));

@@ -23,7 +23,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Periodic jobs of the cluster manager, whose nodes and replicas come and go. */
+/** Tests periodic jobs of the cluster manager while nodes and replicas come and go. */
 @Simulated
 @Tag("full")
 class FleetJobsTest {
@@ -31,7 +31,9 @@ class FleetJobsTest {
   private static final long SEEDS = Depth.of("rafty.jobs.seeds", 4, 40);
   private static final long FROM = Depth.firstSeed("rafty.sim.from");
   private static final int EVENTS = 8;
-  /** More seeds are played until all required events have happened, but no more than this. */
+  /**
+   * The maximum number of seeds. Below this limit, the test plays more seeds until all required events have happened.
+   */
   private static final long NEVER = 40;
   private static final List<String> MUST_HAPPEN = List.of("job: succeeded", "job: failed", "job: moved",
     "job: interrupted", "job: closed during a run", "killed", "frozen", "cut off", "leaves");

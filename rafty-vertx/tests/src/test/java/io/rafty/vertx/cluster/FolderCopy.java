@@ -7,13 +7,13 @@ import io.rafty.vertx.spi.SnapshotStore;
 import java.util.List;
 import java.util.function.Function;
 
-/** Reads simulated data folders, also while their nodes have them open. */
+/** Reads simulated data folders, even while their nodes have them open. */
 final class FolderCopy {
 
   private FolderCopy() {
   }
 
-  /** Returns a snapshot of the volume. */
+  /** Returns a copy of the folder, like a snapshot of its volume. */
   static Storage of(Storage original) {
     Storage copy = Storage.inMemory();
     return reading(original, log -> {
@@ -43,7 +43,10 @@ final class FolderCopy {
     return folder.log().read(log.baseIndex() + 1, Integer.MAX_VALUE, Long.MAX_VALUE).result();
   }
 
-  /** Only opening a log shows its hard state. A log in memory can be closed and opened without its node noticing. */
+  /**
+   * Reopens the folder's log, because only opening a log returns its hard state. A log in memory can be closed and
+   * opened without its node noticing.
+   */
   private static <T> T reading(Storage folder, Function<RecoveredLog, T> read) {
     boolean logWasClosed = folder.log().open().succeeded();
     boolean snapshotsWereClosed = folder.snapshots().open().succeeded();

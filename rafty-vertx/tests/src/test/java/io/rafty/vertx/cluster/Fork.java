@@ -60,7 +60,7 @@ final class Fork {
     fleet.run(0);
   }
 
-  /** An operator stops one side. The other must serve all that it has acknowledged. */
+  /** An operator stops one side of the fork. The other side must still serve every write that it has acknowledged. */
   void choose(boolean keepMistaken) {
     (keepMistaken ? others : mistaken).forEach(SimNode::leave);
     fleet.run(3 * NODE_TIMEOUT);

@@ -158,7 +158,7 @@ class FoundingTest {
 
   @Test
   void aClusterStartsThoughDnsTakesLongerThanTheNodeTimeout() {
-    // as on a real host, all who ask during a lookup get its result
+    // as on a real host, all callers that ask during a lookup share its result
     fleet.dns(1, asker -> Future.future(found -> asker.host.env().schedule(7000 - fleet.now() % 7000,
       () -> Fleet.addresses(fleet.nodes()).onComplete(found))));
     List<SimNode> two = fleet.start(2);

@@ -41,8 +41,8 @@ import java.util.function.BiFunction;
 import java.util.function.Supplier;
 
 /**
- * Cluster managers with real data folders, but without sockets: their ports are only names. The wall clock stands at
- * the beginning of 1970, so that it cannot raise the tokens of locks above those in the folders.
+ * Cluster managers with real data folders, but without sockets: their ports are only names. The wall clock is fixed at
+ * the beginning of 1970, so that it cannot raise lock tokens above the tokens stored in the folders.
  */
 public final class InProcessManagers implements AutoCloseable {
 
@@ -54,7 +54,10 @@ public final class InProcessManagers implements AutoCloseable {
   private final List<Node> nodes = new CopyOnWriteArrayList<>();
   private final List<RaftNode> replicas = new CopyOnWriteArrayList<>();
 
-  /** Starts a node for each port, with the folders 1, 2 and so on in that folder, and waits until all have joined. */
+  /**
+   * Starts a node for each port, and waits until all nodes have joined. The nodes use the subfolders 1, 2 and so on of
+   * {@code folder}.
+   */
   public List<Node> start(Path folder, List<Integer> ports) {
     List<String> peers = ports.stream().map(port -> HostNames.address(HOST, port)).toList();
     await(onContext(() -> {
@@ -83,7 +86,7 @@ public final class InProcessManagers implements AutoCloseable {
     await(vertx.close());
   }
 
-  /** One manager, with its shared data as Vert.x gets it. */
+  /** One cluster manager, with the shared data that it offers to Vert.x. */
   public final class Node {
 
     private final ClusterNode manager;
@@ -212,7 +215,7 @@ public final class InProcessManagers implements AutoCloseable {
 
     @Override
     public void nodeChanged(String nodeId, boolean added, List<String> after) {
-      // there is no event bus to tell
+      // there is no event bus to notify
     }
 
     @Override

@@ -42,7 +42,10 @@ final class JobAcrossFork {
       .filter(complaint -> runs.stream().noneMatch(run -> side.contains(run.node()))));
   }
 
-  /** The next runs must be on nodes that serve, a period apart, and have larger tokens than all runs of both sides. */
+  /**
+   * Checks the next runs of the job. They must happen on nodes that serve the data, and at least a period apart. Their
+   * tokens must be larger than the tokens of all earlier runs on both sides.
+   */
   void checkNextRuns() {
     int first = runs.size();
     fleet.await(Guarantee.HEALS, 8 * NODE_TIMEOUT,

@@ -19,7 +19,7 @@ final class LinkErrors {
 
   private final Fleet fleet;
   private final Set<Link> withoutRaft = new HashSet<>();
-  /** The links on which a connection has failed, and when they were repaired. */
+  /** The links on which a connection attempt has failed, each with the time of its repair. */
   private final Map<Link, Long> unconnectedUntil = new HashMap<>();
   private Optional<PeerError> error = Optional.empty();
 
@@ -73,7 +73,10 @@ final class LinkErrors {
     return Future.future(response -> from.host.env().schedule(failure.delayMillis(), () -> response.fail(cause)));
   }
 
-  /** True if the event bus may avoid a node, because it could not connect. A pending attempt must time out first. */
+  /**
+   * True if the event bus may avoid a node, because a recent attempt to connect has failed. A pending attempt must time
+   * out first.
+   */
   boolean failedToConnectLately(SimNode from, SimNode to) {
     return unconnectedUntil.getOrDefault(new Link(from.address, to.address), Long.MIN_VALUE)
       > fleet.now() - 2 * PeerError.CONNECT_TIMEOUT.delayMillis();

@@ -28,11 +28,11 @@ class LockPauseTest {
 
   LockPauseTest() {
     fleet.respondsToEveryPoll = true;
-    // A clock that is behind must still be after 1970.
+    // Advance the time, so that a clock that is behind still shows a time after 1970.
     fleet.skipAnHour();
   }
 
-  /** B bootstraps the cluster and continues it alone. D joins after the loss. */
+  /** Node B bootstraps the cluster, and later continues it alone. Node D joins after the loss. */
   @ParameterizedTest
   @CsvSource({"d:7700, 0", "d:7700, 5", "b:7700, -5"})
   void aNodeThatJoinsWaits(String wrong, int minutes) {
@@ -55,7 +55,7 @@ class LockPauseTest {
     assertTrue(lock(D).succeeded());
   }
 
-  /** D is behind in the log, so C continues. */
+  /** Node D is behind in the log, so node C continues the cluster. */
   @Test
   void aSurvivorWaitsAlthoughItKnowsNoOtherClock() {
     fleet.options.setMaxVoters(5);

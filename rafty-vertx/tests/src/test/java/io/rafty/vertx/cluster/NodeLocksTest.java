@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A lock belongs to its simulated node, for as long as its lease. */
+/** A lock belongs to the simulated node that took it, for as long as its lease lasts. */
 @Simulated
 class NodeLocksTest {
 

@@ -8,8 +8,8 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 
 /**
- * A simulated operator, who declares nodes dead. The operator acts unprompted only after a node's death that allows the
- * cluster to wait for an operator.
+ * A simulated operator, who declares nodes dead. Unless a test asks for it, the operator acts only after a node has
+ * died in a way that may leave the cluster waiting for an operator.
  */
 final class Operator {
 
@@ -48,8 +48,8 @@ final class Operator {
   }
 
   /**
-   * Follows the manual: on one node that waits, declares the addresses dead at which no process runs. If only new nodes
-   * are left, follows the advice in their message.
+   * Follows the manual: picks one waiting node, and tells it that all addresses without a running process are dead. If
+   * only new nodes are left, follows the advice in their message.
    */
   void helpIfNeeded() {
     if (fleet.now() < nextCheck || !(onCall || (onCallWithoutQuorum && fleet.voters.lackConfirmedQuorum()))) {
@@ -82,7 +82,7 @@ final class Operator {
     return fleet.startAt(node.address);
   }
 
-  /** Declares these nodes dead, whether they are or not. */
+  /** Declares these nodes dead, even if they are still running. */
   Future<Void> declareDead(SimNode survivor, List<SimNode> dead) {
     return survivor.await(node -> node.manager.self().declareDead(new TreeSet<>(Fleet.addresses(dead).result())));
   }

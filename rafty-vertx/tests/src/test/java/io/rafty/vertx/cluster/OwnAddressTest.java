@@ -14,7 +14,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A simulated node publishes only addresses at which the other nodes reach it, and no other node. */
+/**
+ * Checks that a simulated node publishes only addresses that lead the other nodes to this node, and not to a different
+ * node.
+ */
 @Simulated
 class OwnAddressTest {
 

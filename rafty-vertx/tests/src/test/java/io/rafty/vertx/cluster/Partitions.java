@@ -9,22 +9,25 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Partitions of any length with default options, during which nodes start, close, die, restart and change sides. There
- * must be one history of the shared data, and one cluster that runs HA verticles.
+ * Partitions of any length with default options, during which nodes start, close, die, restart and change sides. The
+ * shared data must keep a single history, and only one cluster may run HA verticles.
  *
- * <p>It leaves out only what the manual lists as indistinguishable from a first start or a restart. New nodes are never
- * left without a member on their side while DNS hides the other side, no address is reassigned while its process
- * lives, and one address of each side stays there.
+ * <p>The simulation leaves out only the cases that the manual lists as indistinguishable from a first start or a
+ * restart. New nodes are never left without a member on their side while DNS hides the other side, no address is
+ * reassigned while its process lives, and one address of each side stays on that side.
  */
 final class Partitions {
 
   /** What discovery does with a node that is alive, but cut off. */
   enum Dns {
-    /** As Kubernetes with publishNotReadyAddresses. */
+    /** Discovery keeps the node, as Kubernetes does with publishNotReadyAddresses. */
     KEEPS_ALL,
-    /** As Consul, or Kubernetes without that setting. The control plane is on either side. */
+    /**
+     * Discovery drops the node, as Consul does, or Kubernetes without publishNotReadyAddresses. The control plane may
+     * be on either side of the partition.
+     */
     DROPS_UNHEALTHY,
-    /** As Docker Swarm. */
+    /** Each host has its own view of the nodes, as in Docker Swarm. */
     OF_EACH_HOST
   }
 
@@ -81,7 +84,7 @@ final class Partitions {
     boolean side = fleet.random.nextBoolean();
     List<SimNode> closing = side(side);
     closing.forEach(node -> ended = Ordeal.mayDie(fleet, node));
-    // mayDie judges each node alone, so it misses that closing all of them may lose the majority
+    // mayDie considers one node at a time, so it misses that closing all these nodes may lose the majority
     fleet.data.mayLoseLastWrites(closing.get(0));
     fleet.operator.mayBeNeeded();
     closing.forEach(SimNode::leave);
@@ -162,7 +165,7 @@ final class Partitions {
       || side(isLeft(node)).stream().allMatch(other -> other == node || other.leaving());
   }
 
-  /** True if a new process at this node's address would find itself, and no member, in a cached response. */
+  /** True if the cached DNS response would show a new process its own address, but no member on its side. */
   private boolean cacheHidesMembers(boolean side, SimNode node) {
     List<String> cached = cacheMillis == 0 || !caches.containsKey(side) ? List.of()
       : caches.get(side).addresses.otherwise(List.of()).result();

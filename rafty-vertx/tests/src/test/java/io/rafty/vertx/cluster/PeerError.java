@@ -18,7 +18,10 @@ import java.util.function.Supplier;
  */
 enum PeerError {
 
-  /** Status 401 after a change of the secret, or a failed TLS handshake after a certificate has expired. */
+  /**
+   * The node responds with status 401 because the secret has changed, or the TLS handshake fails because a certificate
+   * has expired.
+   */
   DENIED(() -> new RejectedException(RejectedException.Reason.NOT_ALLOWED, "the node denies access")),
   /** A proxy responds with status 403 or 5xx, or the node does not know the route. */
   BAD_STATUS(() -> new MalformedMessageException("the node responded with status 503")),
@@ -43,7 +46,10 @@ enum PeerError {
     this.exception = exception;
   }
 
-  /** Consecutive seeds take turns, so that a known number of seeds covers all errors. */
+  /**
+   * Returns the error for a seed. Consecutive seeds get consecutive errors, so that a known number of seeds covers all
+   * errors.
+   */
   static PeerError ofSeed(long seed) {
     return values()[Math.floorMod(seed, values().length)];
   }

@@ -19,8 +19,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * The real host reports errors as the simulation assumes. In particular, no error becomes a response, which would
- * prove that another process has taken over the address.
+ * Checks that the real host reports errors as the simulation assumes. In particular, no error is mistaken for a
+ * response, because a response would prove that another process has taken over the address.
  */
 class PeerErrorTest {
 

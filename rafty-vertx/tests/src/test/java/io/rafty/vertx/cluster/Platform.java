@@ -35,7 +35,10 @@ final class Platform {
     }
   }
 
-  /** The delay ends with the faults, so that the final checks include this node. */
+  /**
+   * Restarts the node after a delay. The delay ends early when the faults end, so that the final checks include this
+   * node.
+   */
   private void restart(SimNode node, long time) {
     if (node.alive() || (fleet.now() < time && fleet.busy())) {
       fleet.after(POLL_MILLIS, () -> restart(node, time));

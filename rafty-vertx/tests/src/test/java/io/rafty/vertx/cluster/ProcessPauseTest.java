@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("full")
 class ProcessPauseTest {
 
-  /** Longer than any proof of a quorum is valid. */
+  /** A pause lasts until every confirmation of a quorum has expired. */
   private static final long PAUSE_MILLIS = NODE_TIMEOUT;
 
   @ParameterizedTest

@@ -16,7 +16,8 @@ import org.junit.jupiter.api.Test;
 
 /**
  * One cluster loses its quorum again and again, so each recovery begins with what the earlier recoveries have left.
- * Every time, the locks must behave as the manual says, with any timeout and on any node, and tokens must increase.
+ * Every time, the locks must behave as the manual says, with any timeout and on any node, and their fencing tokens must
+ * increase.
  */
 @Simulated
 @Tag("full")
@@ -74,7 +75,7 @@ class RepeatedLossesTest {
 
     private void play() {
       SimNode founder = fleet.start(1).get(0);
-      // Tokens that are ahead of all clocks must go on increasing.
+      // In odd seeds, the first node's clock is an hour ahead. Tokens must keep increasing even so.
       fleet.clockErrors.put(founder.address, fleet.world.seed() % 2 * HOUR);
       fleet.awaitJoins();
       lock(founder, NODE_TIMEOUT).await();
@@ -97,7 +98,7 @@ class RepeatedLossesTest {
       fleet.start(size - fleet.staying().size());
       fleet.run(2 * NODE_TIMEOUT);
       awaitReady();
-      // A node that joins soon after a loss of writes has its own pause.
+      // A node that joins soon after writes were lost pauses before it grants locks, so wait for every node.
       fleet.nodes().forEach(node -> lock(node, 2 * DEFAULT_LEASE_MILLIS).await());
     }
 

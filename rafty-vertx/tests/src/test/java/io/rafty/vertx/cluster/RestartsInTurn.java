@@ -7,7 +7,8 @@ import java.util.Optional;
 
 /**
  * A platform restarts all nodes in turn, each at its address, with the default {@code joinTimeout}. The first rollout
- * has no faults, so each node must become ready. The second continues through a partition that outlasts the timeout.
+ * has no faults, so each node must become ready. The second rollout continues through a partition that outlasts the
+ * timeout.
  */
 final class RestartsInTurn {
 

@@ -15,7 +15,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Shared data that forks, because a snapshot of a volume is started behind a partition. It has a judge of its own,
+ * Shared data that forks, because a snapshot of a volume is started behind a partition. This class has its own checks,
  * since {@link LocksAndCounters} would rightly object to the fork.
  */
 final class RestoredVolume {
@@ -49,7 +49,9 @@ final class RestoredVolume {
     this(fleet, size, cutOff, false);
   }
 
-  /** With {@code sameName}, the copy has the name of its original, which each side resolves to its own machine. */
+  /**
+   * With {@code sameName}, the copy has the name of its original, and each side resolves that name to its own machine.
+   */
   RestoredVolume(Fleet fleet, int size, Supplier<List<SimNode>> cutOff, boolean sameName) {
     this.fleet = fleet;
     fleet.respondsToEveryPoll = true;
@@ -79,7 +81,7 @@ final class RestoredVolume {
     withCopy.nodes.add(copy);
     fleet.isolate(withOriginal.nodes);
     awaitReady(fleet.nodes());
-    // A node that crashes before it has stored the snapshot after its side's election is not protected.
+    // A node is protected only once it has stored the snapshot that follows its side's election, so wait for that.
     fleet.run(NODE_TIMEOUT / 10);
   }
 
@@ -150,7 +152,10 @@ final class RestoredVolume {
     return next;
   }
 
-  /** True if the side of the original has given up the voters of the other side, and has a quorum without that node. */
+  /**
+   * True if the original's side has removed the voters of the other side, and has a quorum even without the original
+   * node.
+   */
   private boolean canSpareOriginal() {
     List<String> voters = original.host.state(DataGroup.NAME).orElseThrow().configuration().voters();
     List<SimNode> partners = withOriginal.nodes.stream().filter(node -> !node.equals(original)).toList();
@@ -220,7 +225,7 @@ final class RestoredVolume {
       .orElseThrow(() -> fleet.broken(Guarantee.HEALS, reader + " cannot read: " + keys.cause()));
   }
 
-  /** Follows the advice on all nodes that do not serve. Afterwards every node has the writes of the winner. */
+  /** Follows the advice on all nodes that refuse to serve. Afterwards every node has the writes of the winning side. */
   void rejoin(Side winner) {
     Stream.concat(withCopy.nodes.stream(), withOriginal.nodes.stream()).filter(node -> !node.ready()).toList()
       .forEach(node -> Clones.followAdvice(fleet, node));

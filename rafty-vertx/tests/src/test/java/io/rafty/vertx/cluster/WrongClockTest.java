@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Fencing tokens and warnings in a cluster in which a node's wall clock is wrong. */
+/** Tests fencing tokens and warnings in a cluster in which a node's wall clock is wrong. */
 @Simulated
 @Tag("full")
 class WrongClockTest {
@@ -36,7 +36,7 @@ class WrongClockTest {
   private static Fleet newFleet(long seed) {
     Fleet fleet = new Fleet(seed);
     fleet.respondsToEveryPoll = true;
-    // A clock that is a year behind must still be after 1970.
+    // Advance the time, so that a clock that is a year behind still shows a time after 1970.
     for (int hour = 0; hour < 2 * 365 * 24; hour++) {
       fleet.skipAnHour();
     }
@@ -316,7 +316,10 @@ class WrongClockTest {
     fleet.awaitJoins();
   }
 
-  /** The outage is longer than the skew of the clocks that are right. */
+  /**
+   * Kills all nodes, and starts nodes at these addresses. The outage lasts longer than the skew between the correct
+   * clocks.
+   */
   private void restartAll(String... addresses) {
     fleet.nodes().forEach(fleet::kill);
     fleet.run(NODE_TIMEOUT);

@@ -25,7 +25,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Load costs no node its membership, even beside two processes that take all the processor time they can get. */
+/**
+ * Checks that no node loses its membership under load, even while two other processes take all the CPU time that they
+ * can get.
+ */
 class BusyMachineTrial {
 
   /** Spins until its input is closed, so it ends with the trial. */

@@ -55,7 +55,10 @@ public final class CrowdedNode {
     System.exit(0);
   }
 
-  /** Most commands begin with the number of calls, and how many of them are made at once. */
+  /**
+   * Runs a command. For most commands, the first number is the number of calls, and the second is how many calls are
+   * open at once.
+   */
   private Future<JsonObject> run(String command, int[] numbers) {
     return switch (command) {
       case "put" -> many(numbers, i -> map().compose(map ->
@@ -84,7 +87,7 @@ public final class CrowdedNode {
     return vertx.sharedData().getAsyncMap("map");
   }
 
-  /** Counts the outcomes: "ok", or the reason of a failure. */
+  /** Makes the calls, and counts their outcomes. An outcome is "ok", or the reason of a failure. */
   private Future<JsonObject> many(int[] numbers, IntFunction<Future<?>> call) {
     Calls calls = new Calls(numbers[0], call);
     IntStream.range(0, numbers[1]).forEach(lane -> calls.next());

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Three processes with default options and a small heap reach each limit of shared data, and get bursts of calls. Every
- * refusal has a reason; no node runs out of memory, is isolated, or loses the lock that it holds all the while.
+ * refusal has a reason. No node runs out of memory, is isolated, or loses the lock that it holds throughout the trial.
  * {@code -Drafty.limits.gc} chooses the collector.
  */
 class SharedLimitsTrial {
@@ -120,7 +120,7 @@ class SharedLimitsTrial {
   @Test
   void theMostItemsLeaveRoomForCountersAndThoseForLocks() throws IOException {
     start(256);
-    // three leases, three locks and the entry that names the smallest heap are items too
+    // the tolerance of 7 allows for other items: three leases, three locks, and the entry for the smallest heap
     assertEquals(100_000, all("put 35000 64 0 1 " + HOUR, "ok", "FULL").get("ok"), 7);
     all("count 3000 64", "ok", "FULL");
     all("heap 0", "ok");
@@ -174,7 +174,7 @@ class SharedLimitsTrial {
     assertUnharmed();
   }
 
-  /** A node answers some ten thousand calls in a second. */
+  /** The bursts are far larger than the roughly ten thousand calls that a node can answer in a second. */
   @Test
   void burstsAreServedOrRefused() throws IOException {
     start(256);
@@ -197,7 +197,10 @@ class SharedLimitsTrial {
     fillAndExpire("put 350 4 0 65536 ");
   }
 
-  /** With a heap whose share is more than the 64 MiB of option maxBytes. */
+  /**
+   * Fills the map, and lets its entries expire. The heap is so large that the limit is the 64 MiB of the option
+   * maxBytes, and not the share of the heap.
+   */
   private void fillAndExpire(String put) throws IOException {
     start(512);
     int idle = Collections.min(heaps(0));
