@@ -13,8 +13,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Judges the reads of one process (dissertation, section 6.4). It numbers the reads itself, and does not rely on the
- * rounds of the protocol.
+ * Checks the reads of one process (Raft dissertation, section 6.4). This class numbers the reads itself, and does not
+ * rely on the rounds of the protocol.
  */
 final class ReadGuarantees {
 
@@ -36,20 +36,22 @@ final class ReadGuarantees {
     return appliedBefore.size();
   }
 
-  /** A read arrives. Returns the number of its call, which is negative, unlike the numbers of messages. */
+  /**
+   * Records that a read has arrived, and returns the number of its call. Reads have negative numbers, unlike messages.
+   */
   long begin(long appliedAnywhere) {
     appliedBefore.add(appliedAnywhere);
     return -count();
   }
 
-  /** A response has arrived. */
+  /** Records that a response has arrived. */
   void arrives(Flight.Answer answer) {
     if (answer.asked().reads() > 0 && Shapes.acceptsLeader(answer.asked().send(), answer.reply())) {
       confirmed.merge(answer.name(), answer.asked().reads(), Math::max);
     }
   }
 
-  /** Returns the rules that the server breaks by serving a read. */
+  /** Returns the rules that the server would break by serving this read. */
   List<Verdict> served(Ready.ReadReply reply, ServerId self, Configuration configuration) {
     int read = (int) -reply.call();
     List<Verdict> verdicts = new ArrayList<>();
