@@ -16,11 +16,12 @@ import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 
 /**
- * One group on simulated servers, each with its {@link GroupRegistry}. The nodes and the registers are production code;
- * this class passes the facts on, as {@link GroupCoordinator} does over sockets.
+ * One group on simulated servers, each with its {@link GroupRegistry}. The nodes and the registries are production
+ * code; this class passes the registry entries between the servers, as {@link GroupCoordinator} does over sockets.
  *
- * <p>Its invariant is <em>one cluster</em>: no cluster gets a leader while a server has another one that has had a
- * leader, unless that one was deleted. And <em>a cluster holds its name</em> on each server that goes on running it.
+ * <p>There are two invariants. <em>One cluster</em>: a cluster of the group gets no leader while a server stores
+ * another cluster that has had a leader and was not deleted. <em>A cluster holds its name</em>: a cluster keeps the
+ * group's name on each server that goes on running that cluster.
  */
 final class GroupLives {
 
@@ -39,7 +40,7 @@ final class GroupLives {
   private final Set<String> isolated = new HashSet<>();
   private long byMajority;
 
-  /** The servers have all heard each other, and none has deployed the group. */
+  /** Creates servers that have all heard from each other. No server has deployed the group yet. */
   GroupLives(long seed, int servers) {
     this(seed, servers, Set.of());
   }
@@ -67,7 +68,7 @@ final class GroupLives {
     return cluster.server(id).durableEntries().isEmpty() ? "" : cluster.server(id).durableHardState().clusterId();
   }
 
-  /** The clusters that some server has on its disk. */
+  /** The clusters that at least one server has on its disk. */
   List<String> clusters() {
     return ids.stream().map(this::clusterOf).filter(id -> !id.isEmpty()).distinct().toList();
   }
@@ -117,7 +118,10 @@ final class GroupLives {
     }
   }
 
-  /** As {@code RaftGroups.delete} with each id that the registry names. */
+  /**
+   * Deletes each cluster that this server's registry lists as live, as {@code RaftGroups.delete} does with a cluster
+   * id.
+   */
   void deleteLostClusters(String id) {
     for (String lost : registers.get(id).living(GROUP)) {
       deleted.add(lost);
@@ -181,7 +185,7 @@ final class GroupLives {
         && each.state().lastApplied() == leader.lastIndex()).count() == running).isPresent());
   }
 
-  /** Plays random faults and deletions. Returns how many clusters a majority has founded. */
+  /** Plays random faults and deletions. Returns how many clusters a majority has bootstrapped. */
   long storm() {
     for (int step = 0; step < 40; step++) {
       String id = ids.get(random.nextInt(ids.size()));
@@ -200,7 +204,7 @@ final class GroupLives {
       }
       run(random.nextInt(random.nextBoolean() ? 100 : 5_000));
     }
-    // too many disks may be lost, so only a new group must work
+    // too many disks may have been lost for the old group, so only a new group is required to work
     heal();
     ids.forEach(this::start);
     run(5 * ROUND);

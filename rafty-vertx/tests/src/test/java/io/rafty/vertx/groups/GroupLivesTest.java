@@ -14,7 +14,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A group is founded, deleted and founded again in virtual time. */
+/** A group is created, deleted and created again in virtual time. */
 @Simulated
 @Tag("full")
 class GroupLivesTest {
