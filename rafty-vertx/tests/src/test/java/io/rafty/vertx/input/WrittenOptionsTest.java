@@ -21,7 +21,7 @@ import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Test;
 
-/** Properties of options that hold for all values, tried with random ones of a fixed seed. */
+/** Checks properties of options that must hold for all values. The test uses random values from a fixed seed. */
 class WrittenOptionsTest {
 
   private static final Map<String, Long> DURATIONS = new TreeMap<>(Map.of("", 1L, "ms", 1L, "s", 1000L, "m", 60_000L,
@@ -47,7 +47,7 @@ class WrittenOptionsTest {
     }
   }
 
-  /** The options of Vert.x, in {@code http} and {@code ssl}, have rules of their own. */
+  /** Changes the options at random. The Vert.x options in {@code http} and {@code ssl} follow different rules. */
   private void vary(JsonObject options) {
     for (String name : List.copyOf(options.fieldNames())) {
       Object value = options.getValue(name);
