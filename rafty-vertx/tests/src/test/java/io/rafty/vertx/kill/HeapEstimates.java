@@ -26,7 +26,10 @@ import java.util.function.BiConsumer;
 import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 
-/** A process that prints, for each shape of data, the estimate of a state and the heap that it really takes. */
+/**
+ * A process that prints, for each shape of data, the estimated size of a state and the heap that the state really
+ * takes.
+ */
 final class HeapEstimates {
 
   record Reading(int sensor, long at, boolean valid) {

@@ -13,14 +13,17 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The estimate to which the quota applies is close to the heap that the state takes. */
+/**
+ * Checks that the estimated size of a state, to which the quota applies, is close to the heap that the state really
+ * takes.
+ */
 @Tag("full")
 class HeapEstimatesTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"-XX:+UseCompressedOops", "-XX:-UseCompressedOops"})
   void eachShapeIsWithinAQuarter(String references, @TempDir Path folder) throws IOException {
-    // without that ratio, a full collection may leave garbage in place
+    // without this flag, a full collection may leave garbage in place
     ServerProcess process = new ServerProcess("a", 0, folder,
       List.of("-Xmx256m", "-XX:MarkSweepDeadRatio=0", references, HeapEstimates.class.getName()));
     process.start();

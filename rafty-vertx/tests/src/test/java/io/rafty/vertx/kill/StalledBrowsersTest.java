@@ -30,7 +30,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A server with a small heap survives browsers that stop reading its change feed, and still serves the others. */
+/**
+ * A server with a small heap survives browsers that stop reading its change feed, and still serves the other browsers.
+ */
 @Tag("full")
 class StalledBrowsersTest {
 
@@ -84,7 +86,10 @@ class StalledBrowsersTest {
     return web.post(port, HOST, "/say/" + letters).send().map(response -> response.statusCode());
   }
 
-  /** Resumes as a browser does, since a busy machine can make any reader the slowest for a moment. */
+  /**
+   * Reads the feed, and reconnects as a browser does, since a busy machine can make any reader the slowest for a
+   * moment.
+   */
   private void follow(List<Integer> lengths) {
     http.request(HttpMethod.GET, port, HOST, "/changes?after=" + (1 + lengths.size())).compose(HttpClientRequest::send)
       .compose(response -> response.handler(RecordParser.newDelimited("\n", line -> {
@@ -101,7 +106,7 @@ class StalledBrowsersTest {
     socket.connect(new InetSocketAddress(HOST, port));
     socket.getOutputStream().write("GET /changes?after=1 HTTP/1.1\r\nHost: localhost\r\n\r\n"
       .getBytes(StandardCharsets.US_ASCII));
-    // the response has begun
+    // wait until the response has begun
     socket.getInputStream().read();
   }
 }

@@ -93,7 +93,7 @@ final class AllLoadsServer {
     vertx.deployVerticle(shop).await();
     mount(web, shop.node());
     for (int i = 0; i < ROOMS; i++) {
-      // the consumers of every other room are stuck
+      // the consumer of every second room is stuck
       RaftVerticle room = groups.verticle("room" + i,
         (i % 2 == 0 ? ROOM : ROOM.consumer("mail", (text, key) -> Future.failedFuture("down"))).newMachine());
       vertx.deployVerticle(room).await();

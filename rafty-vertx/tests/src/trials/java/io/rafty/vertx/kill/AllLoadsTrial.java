@@ -33,7 +33,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Three processes with 256 MiB get every load that takes memory at the same time, and keep serving small reads. */
+/**
+ * Three processes with 256 MiB get all kinds of memory-intensive load at the same time, and must keep serving small
+ * reads.
+ */
 class AllLoadsTrial {
 
   private static final String HOST = "127.0.0.1";
@@ -47,7 +50,7 @@ class AllLoadsTrial {
   private final List<ServerProcess> servers = new ArrayList<>();
   private final List<Socket> stalled = new ArrayList<>();
   private final List<Future<?>> loads = new ArrayList<>();
-  /** How often each load has got each status. */
+  /** How often each kind of load has received each HTTP status. */
   private final Map<String, Integer> outcomes = new ConcurrentSkipListMap<>();
   private List<Integer> webPorts;
   private volatile boolean isOver;

@@ -23,13 +23,13 @@ record Build(String name, Path library, String classPath) {
   private static final Path TESTS = SourceFile.root().resolve("rafty-vertx/tests");
   private static final Path PROGRAMS = TESTS.resolve("src/trials/java/io/rafty/vertx/kill");
 
-  /** A release with the programs that every release can run. */
+  /** Builds a release, together with the programs that every release can run. */
   static Build released(String commit) throws IOException {
     return released(commit, List.of(UpgradeServer.class, UpgradeNode.class));
   }
 
   /**
-   * Builds a commit from the history of the repository, once, under {@code target}, and compiles those classes against
+   * Builds a commit from the history of the repository, once, under {@code target}, and compiles the programs against
    * it. Nothing is installed.
    */
   static Build released(String commit, List<Class<?>> programs) throws IOException {
@@ -61,7 +61,10 @@ record Build(String name, Path library, String classPath) {
       classPath.replace(library.toString(), System.getProperty("java.class.path")));
   }
 
-  /** Checks where a process says that its library comes from: of two class paths, Java takes the last. */
+  /**
+   * Checks that a process has loaded the library from this build. The check is needed because Java silently uses the
+   * last class path if it gets two.
+   */
   void assertIsAt(String location) {
     assertTrue(Path.of(URI.create(location)).startsWith(library), location + " is not of " + name);
   }

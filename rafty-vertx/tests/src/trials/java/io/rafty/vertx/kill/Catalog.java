@@ -22,9 +22,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * A transactional service that makes each kind of write. Its changes depend only on the ids of its commands, which it
- * keeps in a journal, so they can be replayed on the JDK's collections. It is compiled against a release, so it uses no
- * other class of the tests.
+ * A transactional service that makes each kind of write. Its changes depend only on the ids of its commands. It keeps
+ * these ids in a journal, so the changes can be replayed on the JDK's collections. It is compiled against a release, so
+ * it uses no other class of the tests.
  */
 final class Catalog {
 
@@ -97,7 +97,7 @@ final class Catalog {
 
   record Changed(long id) { }
 
-  /** Returns its id. If {@code reject} is set, it fails after making its changes. */
+  /** A command that returns its id. If {@code reject} is set, the command fails after making its changes. */
   record Change(String request, boolean reject) implements Command<Long> { }
 
   record Expire(long id) implements Command<Void> { }
@@ -180,7 +180,7 @@ final class Catalog {
       state.renamedLists.put(lower, new ArrayList<>(List.of(id)));
       state.renamedTags.add(lower);
     } else if (id % 16 == 2) {
-      // for every other key, nothing changes but its case
+      // the key changes its case, and the value stays the same for every second key
       state.renamedValues.put(upper, state.renamedValues.remove(lower) + number % 2);
       state.renamedLists.put(upper, state.renamedLists.remove(lower));
       state.renamedTags.remove(lower);
@@ -190,7 +190,7 @@ final class Catalog {
     }
   }
 
-  /** Boxes and their collections move, and later commands change them in their new places. */
+  /** Moves boxes and their collections, so that later commands change them in their new places. */
   private static void changeBoxes(State state, long id) {
     Slot slot = Slot.of(id);
     Box box = state.boxes.computeIfAbsent(slot, none -> new Box(id, new ArrayList<>(), new HashMap<>()));
@@ -225,7 +225,7 @@ final class Catalog {
       state.queue.removeIf(element -> element > id - 12 && element < id - 4);
     }
     if (state.list.size() > MAX_ELEMENTS) {
-      // the first, middle or last third
+      // remove the first, middle or last third of the list
       int from = (int) (id / 8 % 3) * MAX_ELEMENTS / 3;
       state.list.subList(from, from + MAX_ELEMENTS / 3 + 1).clear();
       state.list.set(0, -id);

@@ -23,13 +23,16 @@ import java.util.stream.Stream;
 final class CatalogChecks {
 
   private static final Codec<Catalog.State> STATE = Catalog.SERVICE.answerTo(new Catalog.All());
-  /** A status that needs attention may never change, and the trial should not take its whole time limit to say so. */
+  /**
+   * The limit for waiting on a status. A status that needs attention may never change, and the trial should report that
+   * early.
+   */
   private static final Duration PATIENCE = Duration.ofMinutes(1);
 
   private final MixedCluster cluster;
   /** For each current or former member, the number of its consumer's lines that were checked. */
   private final Map<ServerProcess, Integer> checkedLines = new HashMap<>();
-  /** The idempotency key of each event that the consumer has got. */
+  /** The idempotency key of each event that the consumer has received. */
   private final Map<Long, String> consumerKeys = new HashMap<>();
 
   CatalogChecks(MixedCluster cluster) {
@@ -70,7 +73,7 @@ final class CatalogChecks {
     }, () -> "the status at server " + server.id() + ": " + status.get().encodePrettily());
   }
 
-  /** Reads the state of each member, until no timer has fired between the reads. */
+  /** Reads the state of each member, and repeats this until no timer has fired between the reads. */
   private JsonObject agreedState(List<ServerProcess> members) {
     Map<ServerProcess, JsonObject> states = new HashMap<>();
     assertSoon(() -> {
@@ -96,7 +99,10 @@ final class CatalogChecks {
     assertEquals(Map.of(), missing, "acknowledged requests that are lost");
   }
 
-  /** Each handler must have seen the state that the JDK's collections have at that point. */
+  /**
+   * Replays the journal on the JDK's collections. Each handler must have seen the state that these collections have at
+   * that point.
+   */
   private static Catalog.State replay(List<Catalog.Entry> journal) {
     Catalog.State model = Catalog.State.plain();
     for (Catalog.Entry entry : journal) {
@@ -133,8 +139,8 @@ final class CatalogChecks {
   }
 
   /**
-   * The consumer gets each event at least once, always with the same key. Since the last check waited for its position,
-   * it must not get the events before that check again.
+   * The consumer gets each event at least once, always with the same key. The previous check waited until the
+   * consumer's position was committed, so the consumer must not get the events from before that check again.
    */
   private void assertConsumed(List<ServerProcess> members, List<Long> ids) {
     for (ServerProcess server : members) {

@@ -20,8 +20,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Sends commands to {@link Catalog}, and remembers the acknowledged ones. The client repeats each command until it gets
- * a response, so only its session or its idempotency key keeps it from being applied twice.
+ * Sends commands to {@link Catalog}, and remembers the acknowledged commands. The client repeats each command until it
+ * gets a response, so only its session or its idempotency key keeps a command from being applied twice.
  */
 final class CatalogClients {
 
@@ -78,7 +78,7 @@ final class CatalogClients {
     repeated.forEach((change, id) -> assertEquals(id, await(send(change, true)), "a repetition of " + change));
   }
 
-  /** The id that each acknowledged request has got. */
+  /** The id that each acknowledged request has received. */
   Map<String, Long> acknowledged() {
     return Map.copyOf(acknowledged);
   }

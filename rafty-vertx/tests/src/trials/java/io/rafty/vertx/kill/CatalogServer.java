@@ -27,7 +27,7 @@ import java.util.List;
  */
 public final class CatalogServer implements RaftMeasurements {
 
-  /** Starts each line of the consumer. The event's id and its idempotency key follow. */
+  /** The prefix of each line that the consumer prints. The event's id and its idempotency key follow. */
   static final String CONSUMED = "consumed ";
 
   private static final int SEGMENT_BYTES = 16 << 10;

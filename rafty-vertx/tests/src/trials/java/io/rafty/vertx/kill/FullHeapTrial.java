@@ -49,7 +49,7 @@ class FullHeapTrial {
     return server;
   }
 
-  /** The status and the body; empty if there is no response. */
+  /** Returns the status and the body of the response, or an empty string if there is no response. */
   private String post(ServerProcess server, String path, String body) {
     assertTrue(server.isAlive(), server::printed);
     return await(web.post(server.port(), HOST, path).sendBuffer(Buffer.buffer(body))

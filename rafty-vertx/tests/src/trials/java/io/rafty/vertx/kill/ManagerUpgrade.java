@@ -98,7 +98,10 @@ final class ManagerUpgrade implements AutoCloseable {
     }
   }
 
-  /** A counter that has lost a step would have given one number to two commands. */
+  /**
+   * Checks that the node has all acknowledged writes, and that no two commands have the same number. Equal numbers
+   * would mean that the counter has lost an increment.
+   */
   private void assertHasAllWrites(ServerProcess node) {
     List<String> acknowledged = load.writers().acknowledged();
     JsonObject data = ask(node, "/data");

@@ -38,7 +38,7 @@ final class MixedCluster implements AutoCloseable {
 
   final List<ServerProcess> servers = new ArrayList<>();
   final Vertx vertx = Vertx.vertx();
-  /** By the name of the group, which is empty for servers without groups. */
+  /** The load on each group, by the group's name. The name is empty for servers without groups. */
   final Map<String, ServersUnderLoad> loads = new LinkedHashMap<>();
   final String group;
   final ServersUnderLoad load;
@@ -101,7 +101,10 @@ final class MixedCluster implements AutoCloseable {
     return ask(load, server, path);
   }
 
-  /** A server answers with an error for a group that it has not deployed yet. */
+  /**
+   * Repeats a request until it succeeds, because a server answers with an error for a group that it has not deployed
+   * yet.
+   */
   private static JsonObject ask(ServersUnderLoad of, ServerProcess server, String path) {
     return of.access().await(path + " of server " + server.id(), () -> {
       assertTrue(server.isAlive(), "server " + server.id() + " is alive");
@@ -150,7 +153,7 @@ final class MixedCluster implements AutoCloseable {
     }
   }
 
-  /** True if a group of a server has entries that only the journal holds, as a record of its hard state says. */
+  /** True if a group's hard state says that the group has entries that only the server's journal holds. */
   boolean needsJournal(ServerProcess server) throws IOException {
     for (String name : groups) {
       Path file = folder.resolve(server.id() + pathOf(name) + "/hard-state");
@@ -163,7 +166,7 @@ final class MixedCluster implements AutoCloseable {
     return false;
   }
 
-  /** True if the log of a server has a file that was used before. */
+  /** True if the log of a server has a reused file. */
   boolean hasReusedFile(ServerProcess server) {
     try (Stream<Path> files = Files.list(folder.resolve(server.id() + pathOf(group)))) {
       return files.filter(file -> file.toString().endsWith(".log")).anyMatch(MixedCluster::isReused);

@@ -14,7 +14,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 
 /**
  * Callers of a {@link RaftClient}, which repeats each command until it has an answer. Only the sessions of the servers
- * keep it from being applied twice, so none may fail, and each must get its own result.
+ * keep a command from being applied twice. No command may fail, and each command must get its own result.
  */
 final class RepeatingWriters {
 
@@ -39,7 +39,7 @@ final class RepeatingWriters {
     }
   }
 
-  /** Without a pause, so that commands are under way whenever a server dies. */
+  /** Sends commands without a pause, so that commands are under way whenever a server dies. */
   private void write(String caller, int number, Promise<Void> end) {
     String command = caller + "-" + number;
     client.request(Buffer.buffer(command)).onComplete(answer -> {
@@ -56,7 +56,7 @@ final class RepeatingWriters {
     });
   }
 
-  /** Waits for the last answers, and returns all commands. Fails if one of them has failed. */
+  /** Waits for the last answers, and returns all commands. Fails if any command has failed. */
   List<String> stop() {
     stopping = true;
     Waiting.await(Future.all(ends));

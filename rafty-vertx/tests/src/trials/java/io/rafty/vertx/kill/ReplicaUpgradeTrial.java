@@ -12,7 +12,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Zones and a read replica, in a cluster of which some servers run a release that knows neither. */
+/** Tests zones and a read replica in a cluster in which some servers run a release that knows neither. */
 class ReplicaUpgradeTrial {
 
   @TempDir

@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * Upgrades three processes under load from each release to the working tree, one after the other, and downgrades them
  * again. No write may be lost or applied twice. The releases are built from the repository's history;
- * {@code -Drafty.upgrade.from=COMMIT,COMMIT} names others.
+ * {@code -Drafty.upgrade.from=COMMIT,COMMIT} selects other commits.
  */
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
 class RollingUpgradeTrial {

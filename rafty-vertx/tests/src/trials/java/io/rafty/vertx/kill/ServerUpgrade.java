@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The story of an upgrade and a downgrade of servers that keep their folders, with or without groups. */
+/** Upgrades and downgrades servers that keep their folders, with or without groups. */
 final class ServerUpgrade {
 
   /** The name of a group that gets no steady load. */
@@ -24,7 +24,7 @@ final class ServerUpgrade {
 
   private static final long PAUSE_MILLIS = 10;
   private static final int CALLERS = 4;
-  /** After so many snapshots, a leader no longer has the entries that a stopped server needs. */
+  /** After this many snapshots, a leader no longer has the entries that a stopped server needs. */
   private static final int SNAPSHOTS_AHEAD = 3;
 
   private final Map<String, Integer> seen = new TreeMap<>();
@@ -89,7 +89,7 @@ final class ServerUpgrade {
 
   /**
    * Stops a server while it leads, and keeps it away until only a snapshot can bring it back. The second server is
-   * killed instead, so that the other build also has to read what a crash leaves.
+   * killed instead, so that the next build also has to read what a crash leaves.
    */
   private void replace(ServerProcess server, Build build) throws IOException {
     cluster.lead(server);
@@ -116,7 +116,10 @@ final class ServerUpgrade {
     }
   }
 
-  /** A server with groups is killed until it leaves entries in its journal, which a checkpoint may have emptied. */
+  /**
+   * Kills a server. A server with groups is restarted and killed again until it leaves entries in its journal, because
+   * a checkpoint may have just emptied the journal.
+   */
   private void crash(ServerProcess server, Build next) throws IOException {
     ServerProcess.kill(List.of(server));
     while (!cluster.group.isEmpty() && !cluster.needsJournal(server)) {

@@ -16,7 +16,7 @@ import java.util.List;
  */
 final class ServiceUpgrade implements AutoCloseable {
 
-  /** Enough for nearly every kind of write, and for several log files. */
+  /** Enough writes for nearly every kind of write, and for several log files. */
   private static final int WRITES = 120;
   /** After that many snapshots, a leader no longer has the entries that a stopped server needs. */
   private static final int SNAPSHOTS_AHEAD = 3;
@@ -105,7 +105,10 @@ final class ServiceUpgrade implements AutoCloseable {
     });
   }
 
-  /** Restarts a server. Returns false if an election has happened meanwhile, which leaves the sender unknown. */
+  /**
+   * Restarts a server. Returns false if an election has happened meanwhile, because it is then unknown who has sent the
+   * snapshot.
+   */
   private boolean receivesSnapshot(ServerProcess server, ServerProcess leader) throws IOException {
     ServersUnderLoad.Leader before = cluster.load.awaitLeader("a leader", 0);
     cluster.start(server, cluster.buildOf(server));
@@ -145,7 +148,7 @@ final class ServiceUpgrade implements AutoCloseable {
     });
   }
 
-  /** The new leader must know the idempotency keys of all earlier leaders. */
+  /** Makes a server the leader. It must know the idempotency keys of all earlier leaders. */
   private void lead(ServerProcess server) {
     cluster.transferLeadership(server);
     clients.repeatKeys();

@@ -18,10 +18,10 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * An application whose state is the list of all commands, with small files of the log and frequent snapshots. It is
- * compiled against a release, so it uses no other class of the tests. Arguments: id, port, peers, data folder, and the
- * names of its groups if it has some. It stops properly on SIGTERM, and ends with its standard input. Where the library
- * has zones, each server is in its own, and the one with the id {@code replica} is a read replica.
+ * An application whose state is the list of all commands, with small log files and frequent snapshots. It is compiled
+ * against a release, so it uses no other class of the tests. Arguments: id, port, peers, data folder, and the names of
+ * its groups if it has any. It stops properly on SIGTERM, and ends with its standard input. If the library supports
+ * zones, each server is in its own zone, and the server with the id {@code replica} is a read replica.
  */
 public final class UpgradeServer implements StateMachine {
 
@@ -38,7 +38,7 @@ public final class UpgradeServer implements StateMachine {
       .setPeers(List.of(args[2].split(","))).setDataFolder(args[3]).setSegmentBytes(SEGMENT_BYTES)
       .setSnapshots(new SnapshotOptions().setLogBytes(2 * SEGMENT_BYTES).setChunkBytes(SEGMENT_BYTES));
     if (options.toJson().containsKey("zone")) {
-      // the trial places the leaders itself
+      // turn leader balancing off, because the trial chooses the leaders itself
       options = new RaftOptions(options.toJson().put("zone", "zone-" + args[0]).put("balanceLeaders", false)
         .put("readReplica", args[0].equals("replica")));
     }
