@@ -13,7 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The estimate of how long a backlog takes errs on the side of admitting commands. */
+/** Checks that the estimated time to apply a backlog errs on the side of admitting commands. */
 @Simulated
 class ApplyStopwatchTest {
 
