@@ -20,7 +20,7 @@ import javax.lang.model.util.ElementFilter;
 import javax.lang.model.util.Elements;
 import javax.lang.model.util.Types;
 
-/** The promises of one type of the API, as lines of text. */
+/** The compatibility promises that one type of the API makes, as lines of text. */
 final class ApiType {
 
   /** The promise that the type gets no new abstract method. */
@@ -29,7 +29,7 @@ final class ApiType {
   /** The promise that the type stays sealed, which an exhaustive {@code switch} relies on. */
   static final String SEALED = "is sealed";
 
-  /** Begins the promise that a record keeps its components and their order, which a record pattern relies on. */
+  /** The prefix of the promise that a record keeps its components and their order, which a record pattern relies on. */
   static final String COMPONENTS = "has exactly the components ";
 
   private static final String ROOT = "io.rafty.vertx.";
@@ -45,7 +45,7 @@ final class ApiType {
       + "|http\\.(names|dns|wire|exchange|link|events)|tool\\.(terminal|remote|folder|backup|recovery|migration)"
       + "|service\\.(json|state|dump|loop)|cluster\\.provider|(\\w+\\.)*internal)\\.");
 
-  /** Only the name of this type is promised. */
+  /** For this type, only the name is promised, and not the members. */
   private static final String ENV = ROOT + "node.Env";
 
   /** Interfaces that applications only call, so that they may get new abstract methods. */
@@ -53,12 +53,18 @@ final class ApiType {
     "shared.Candidacy", "shared.Election", "shared.FencedLock", "shared.RaftMap", "shared.RaftSemaphore",
     "shared.Registration", "shared.ServiceRegistry", "shared.Watch");
 
-  /** Annotations of types, which the compiler shows on some versions of Java only; and the package of String. */
+  /**
+   * Matches what a listing leaves out: type annotations, which only some versions of the compiler show, and the prefix
+   * {@code java.lang}.
+   */
   private static final Pattern NOISE = Pattern.compile("@[\\w.]+ |\\bjava\\.lang\\.(?=(@[\\w.]+ )*[A-Z])");
 
   private final List<String> promises = new ArrayList<>();
 
-  /** Lines that this type satisfies without promising them: weaker ones, and members of foreign supertypes. */
+  /**
+   * Lines that this type satisfies but does not list: weaker forms of its promises, and members that it inherits from
+   * the JDK or Vert.x.
+   */
   private final Set<String> implied = new HashSet<>();
 
   /** The promises that name a constant of an enum, or a subtype of a sealed type. */
@@ -129,7 +135,10 @@ final class ApiType {
     }
   }
 
-  /** An enum whose constants have bodies is sealed too, but only for the compiler. */
+  /**
+   * True if the type is sealed. An enum whose constants have bodies does not count, although the compiler marks it as
+   * sealed.
+   */
   private static boolean isSealed(TypeElement type) {
     return has(type, Modifier.SEALED) && type.getKind() != ElementKind.ENUM;
   }

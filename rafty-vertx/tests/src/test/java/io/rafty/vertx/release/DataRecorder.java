@@ -18,8 +18,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 /**
- * Writes the data fixtures of a release with these sources. Folders are packed while their servers run and have nothing
- * to do, so they are what a crash would leave.
+ * Writes the data fixtures of a release with the current sources. The folders are packed while their servers are
+ * running but idle, so the fixtures contain what a crash would leave.
  *
  * @param scratch an empty folder
  */
@@ -72,7 +72,10 @@ record DataRecorder(String release, Path scratch) {
       JsonObject.of("ports", PORTS, "clusters", cluster.clusters(0), part, contents));
   }
 
-  /** The snapshots are of different entries, and server 3 lacks the last writes. */
+  /**
+   * Records a key-value store and its backup. The servers take their snapshots at different entries, and server 3 lacks
+   * the last writes.
+   */
   private void keyValuesAndBackup() throws IOException {
     try (StoredCluster cluster = cluster("kv")) {
       cluster.start();
@@ -97,7 +100,10 @@ record DataRecorder(String release, Path scratch) {
     }
   }
 
-  /** The last writes to all stores come together, so that groups use their journal. */
+  /**
+   * Records a fixture with several stores. The last writes go to all stores concurrently, so that groups use their
+   * journal.
+   */
   private void several(String name, String withSnapshots, List<String> prefixes) throws IOException {
     try (StoredCluster cluster = cluster(name)) {
       cluster.start();
@@ -114,7 +120,7 @@ record DataRecorder(String release, Path scratch) {
     }
   }
 
-  /** The log is compacted, its files are reused, and a lock is held at the end. */
+  /** Records shared data. The log is compacted, its files are reused, and a lock is held at the end. */
   private void sharedData() throws IOException {
     try (StoredCluster cluster = cluster("shared")) {
       cluster.start();
@@ -131,8 +137,8 @@ record DataRecorder(String release, Path scratch) {
   }
 
   /**
-   * Three voters and a read replica, each in its own zone. Timers, events and idempotency keys are both in the
-   * snapshots and after them. Server 3 has only its log.
+   * Records a service with three voters and a read replica, each in its own zone. Timers, events and idempotency keys
+   * are both in the snapshots and after them. Server 3 has no snapshot.
    */
   private void serviceAndBackup(String name) throws IOException {
     List<Integer> ports = List.of(1, 2, 3, 4);
@@ -153,8 +159,8 @@ record DataRecorder(String release, Path scratch) {
   }
 
   /**
-   * A consumer and a migration are both in progress. Writes, timers, events and idempotency keys are both in the
-   * snapshots and after them. Server 3 has only its log.
+   * Records a service in which a consumer and a migration are both in progress. Writes, timers, events and idempotency
+   * keys are both in the snapshots and after them. Server 3 has no snapshot.
    */
   private void warehouseAndBackup() throws IOException {
     Path folder = scratch.resolve("warehouse");
@@ -193,7 +199,7 @@ record DataRecorder(String release, Path scratch) {
 
   /**
    * The group "again" is deleted and created anew. The group "gone" is deleted while server 3 is down, so that server
-   * still has its folder, and only the registers of the other two say that it is deleted.
+   * still has its folder, and only the registries of the other two servers say that the group is deleted.
    */
   private void deletedGroups() throws IOException {
     try (StoredCluster cluster = cluster("deleted-group")) {
@@ -220,7 +226,9 @@ record DataRecorder(String release, Path scratch) {
     }
   }
 
-  /** The early objects are in a snapshot, the late ones in the log. */
+  /**
+   * Records the cluster manager's data. The "early" objects are in a snapshot, and the "late" objects are in the log.
+   */
   private void clusterManager() throws IOException {
     Path folder = scratch.resolve("cluster-manager");
     try (InProcessManagers managers = new InProcessManagers()) {
@@ -238,7 +246,7 @@ record DataRecorder(String release, Path scratch) {
     }
   }
 
-  /** What {@code rafty migrate} makes of a key-value store, before any server has used it. */
+  /** Records a key-value store that {@code rafty migrate} has converted, before any server has used it. */
   private void migrated() throws IOException {
     Path old = scratch.resolve(ReleasedDataTest.MIGRATED);
     Fixtures.unpack(ReleasedDataTest.MIGRATED, "kv", old);

@@ -26,8 +26,8 @@ public final class Fixtures {
   }
 
   /**
-   * Unpacks {@code <release>/<name>.tar.gz}. The servers' folders are then {@code <into>/<name>/1} and so on; the
-   * archive "backup" has the one file {@code kv.backup}, and "service-backup" has {@code service.backup}.
+   * Unpacks {@code <release>/<name>.tar.gz}. The servers' folders are then {@code <into>/<name>/1} and so on. The
+   * archive "backup" contains only the file {@code kv.backup}, and "service-backup" only {@code service.backup}.
    */
   public static void unpack(String release, String name, Path into) {
     Path archive = RELEASES.resolve(release).resolve(name + ARCHIVE);
@@ -48,7 +48,10 @@ public final class Fixtures {
     return namesIn(RELEASES);
   }
 
-  /** The archives of a release, without their ending; none if the release has no folder. */
+  /**
+   * Returns the names of a release's archives, without the file extension. The list is empty if the release has no
+   * folder.
+   */
   static List<String> of(String release) throws IOException {
     Path folder = RELEASES.resolve(release);
     return Files.notExists(folder) ? List.of() : namesIn(folder).stream().filter(file -> file.endsWith(ARCHIVE))
@@ -61,12 +64,12 @@ public final class Fixtures {
     }
   }
 
-  /** What the release had acknowledged when it wrote that archive. */
+  /** Returns the data that the release had acknowledged when it wrote the archive. */
   static JsonObject contents(String release, String name) throws IOException {
     return new JsonObject(Files.readString(RELEASES.resolve(release).resolve(name + ".json")));
   }
 
-  /** Adds a fixture with a file or folder as it is now. Fails if the fixture exists. */
+  /** Adds a fixture with the current content of a file or folder. Fails if the fixture exists. */
   static void add(String release, String name, Path data, JsonObject contents) throws IOException {
     byte[] archive = pack(data);
     Path folder = Files.createDirectories(RELEASES.resolve(release));

@@ -23,7 +23,7 @@ import java.util.UUID;
  * A service with every type of field, timers, events and a version. Released data contains the names of these types and
  * fields, so do not rename them.
  */
-@SuppressWarnings("deprecation") // Service.of is released
+@SuppressWarnings("deprecation") // the deprecated Service.of must keep working
 final class Lending {
 
   enum Cover { SOFT, HARD, @Since(1) NONE }
@@ -92,7 +92,7 @@ final class Lending {
   private Lending() {
   }
 
-  /** The same service with {@link Service#create}. Its requests and responses have the same JSON. */
+  /** The same service, built with {@link Service#create}. Its requests and responses have the same JSON. */
   static final class Transactional {
 
     record Shelves(Cell<Long> loansEver, Map<String, Book> books, Map<Long, String> loans, Map<Cover, Integer> covers,

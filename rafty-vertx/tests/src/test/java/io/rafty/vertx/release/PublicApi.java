@@ -21,9 +21,9 @@ import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
 
 /**
- * What programs may rely on in compiled classes. Its listing names each type, followed by indented promises, one a
- * line. Classes are compatible with a listing if they keep each of its promises; what else they offer does not matter,
- * unless it is a new case of an enum or a sealed type, or a new component of a record.
+ * The API of compiled classes that programs may rely on. A listing of the API names each type, followed by indented
+ * promises, one per line. Classes are compatible with a listing if they keep each of its promises. They may offer more,
+ * but no new case of an enum or a sealed type, and no new component of a record.
  */
 record PublicApi(SortedMap<String, ApiType> types) {
 
@@ -34,7 +34,7 @@ record PublicApi(SortedMap<String, ApiType> types) {
   /**
    * The classes of one jar.
    *
-   * @param contains takes the path of a class file below {@code classes}, with slashes
+   * @param contains tests whether the jar contains a class file, given its path below {@code classes}, with slashes
    */
   record Artifact(String name, Path classes, Predicate<String> contains) {
 
@@ -82,7 +82,7 @@ record PublicApi(SortedMap<String, ApiType> types) {
     return text.toString();
   }
 
-  /** How these classes break a listing, one sentence for each broken promise. */
+  /** Returns one sentence for each promise of the listing that these classes break. */
   List<String> breaksOf(String listing) {
     List<String> broken = new ArrayList<>();
     parse(listing).forEach((name, promises) -> {
@@ -102,7 +102,10 @@ record PublicApi(SortedMap<String, ApiType> types) {
     return broken;
   }
 
-  /** The constants and subtypes that a {@code switch} over an enum or a sealed type of that listing does not know. */
+  /**
+   * Returns the enum constants and sealed subtypes that were added since the listing. An older {@code switch} would not
+   * cover them.
+   */
   List<String> casesBeyond(String listing) {
     List<String> added = new ArrayList<>();
     parse(listing).forEach((name, promises) -> {

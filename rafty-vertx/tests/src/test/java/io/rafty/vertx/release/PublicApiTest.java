@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The guard of the API, tried on two versions of a small type. */
+/** Tests the API compatibility check on two versions of a small type. */
 @Tag("full")
 class PublicApiTest {
 

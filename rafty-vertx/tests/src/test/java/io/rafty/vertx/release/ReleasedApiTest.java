@@ -24,8 +24,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Programs of every release still compile and link: the jars keep all that its {@code api.txt} lists. With
- * {@code -Drafty.release=NAME}, the present API is recorded as that of a new release.
+ * Checks that programs written for any release still compile and link. The jars must keep everything that the release's
+ * {@code api.txt} lists. With {@code -Drafty.release=NAME}, the current API is recorded as the API of a new release.
  */
 class ReleasedApiTest {
 
@@ -75,7 +75,10 @@ class ReleasedApiTest {
       + "and tell the new condition by a name in text, through a new method or a type that is not sealed.");
   }
 
-  /** Otherwise the next release would promise an internal package, or export one that nothing guards. */
+  /**
+   * The exported packages must match the checked API. Otherwise the next release would promise an internal package, or
+   * export a package that no test checks.
+   */
   @Test
   void thePackagesOfTheApiAreThoseThatTheModulesExport() throws IOException {
     Path[] modules = modules().stream().map(module -> module.resolve("target/classes"))
@@ -84,7 +87,7 @@ class ReleasedApiTest {
       .flatMap(module -> module.descriptor().exports().stream())
       .filter(export -> !export.isQualified()).map(ModuleDescriptor.Exports::source);
 
-    // the jar of the conformance tests is API too, but is no module
+    // the jar of the conformance tests is API too, but it is not a module
     assertEquals(Stream.concat(exported, Stream.of(PeerConformance.class.getPackageName())).sorted().toList(),
       now.types().keySet().stream().map(type -> type.replaceFirst("\\.[A-Z].*", "")).distinct().sorted().toList(),
       "Export a package of the API in module-info.java, and name an internal one in ApiType.INTERNAL");
@@ -107,7 +110,7 @@ class ReleasedApiTest {
     return Files.readString(RELEASES.resolve(release).resolve(LISTING));
   }
 
-  /** The jar of each module with main sources, and the test jar with the classes that its pom includes. */
+  /** Returns the jar of each module with main sources, and the test jar with the classes that its pom includes. */
   private static List<Artifact> artifacts() throws IOException {
     List<Artifact> all = new ArrayList<>();
     for (Path module : modules()) {

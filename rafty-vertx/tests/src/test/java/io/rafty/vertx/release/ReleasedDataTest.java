@@ -33,8 +33,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Opens the data of every release, and compares it whole with what that release had acknowledged. A second start shows
- * that the first has left usable data. With {@code -Drafty.release=NAME}, these sources first write the fixtures that
+ * Opens the data of every release, and compares all of it with what that release had acknowledged. A second start shows
+ * that the first start has left usable data. With {@code -Drafty.release=NAME}, the test first writes the fixtures that
  * this release does not have yet.
  */
 class ReleasedDataTest {
@@ -44,10 +44,10 @@ class ReleasedDataTest {
   private static final List<String> SERVERS = List.of("1", "2", "3");
   private static final int STARTS = 2;
 
-  /** The fixtures that every build opens, from the last release. */
+  /** The fixtures that every build opens. They are from the latest release. */
   private static final List<List<Object>> SAMPLE = List.of(List.of("080440d2", "service"));
 
-  /** The data of the example on RocksDB, which {@code ReleasedStoreTest} opens among the examples. */
+  /** The fixtures of the RocksDB example. {@code ReleasedStoreTest} in the examples opens them. */
   private static final List<String> OF_EXAMPLES = List.of("rocks", "rocks-backup");
 
   @BeforeAll
@@ -104,7 +104,7 @@ class ReleasedDataTest {
     }
   }
 
-  /** Server 3 has only its log, and server 4 has a snapshot. */
+  /** Server 3 has no snapshot, and server 4 has a snapshot. */
   @ParameterizedTest
   @CsvSource({"fdcaaf62, service, transactions", "service-create, transactions, service"})
   @Tag("full")
@@ -178,7 +178,10 @@ class ReleasedDataTest {
     }
   }
 
-  /** Server 3 has missed the deletion. At its first start, it learns of it from the others and sets its copy aside. */
+  /**
+   * Server 3 has missed the deletion. At its first start, it learns of the deletion from the other servers, and moves
+   * its copy of the group aside.
+   */
   private static void assertStaysDeleted(StoredCluster cluster, Path data, JsonObject group, boolean firstStart) {
     String name = group.getString("name");
     if (firstStart) {
@@ -209,7 +212,7 @@ class ReleasedDataTest {
     }
   }
 
-  /** The first start finishes the migration and the consumer's backlog. The second must repeat neither. */
+  /** The first start finishes the migration and the consumer's backlog. The second start must repeat neither. */
   private static void warehouseResumesItsWork(Path data, JsonArray ports, JsonObject contents) throws IOException {
     int position = StoredWarehouse.RECORDED_POSITION;
     for (int start = 0; start < STARTS; start++) {

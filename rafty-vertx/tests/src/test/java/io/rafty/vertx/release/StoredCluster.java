@@ -50,22 +50,25 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * The servers of one fixture, on its folders. They keep the addresses that the data has, but these are only names:
- * servers reach each other within the process, and serve clients at any free port.
+ * The servers that run on the folders of one fixture. They keep the addresses that are stored in the data, but those
+ * addresses are only names: servers reach each other within the process, and serve clients at any free port.
  *
- * <p>A node is named by the path of its routes: empty, or that of its group.
+ * <p>A node is identified by the path of its routes. That path is empty unless the node belongs to a group.
  */
 final class StoredCluster implements AutoCloseable {
 
   static final List<String> GROUPS = List.of("/groups/orders", "/groups/users", "/groups/idle");
 
-  /** The groups that still exist in the fixture "deleted-group". The second has replaced a deleted one of its name. */
+  /**
+   * The groups that still exist in the fixture "deleted-group". The second group has replaced a deleted group with the
+   * same name.
+   */
   static final List<String> REMAINING_GROUPS = List.of("/groups/kept", "/groups/again");
 
   /** In these fixtures, each server has a zone. */
   static final List<String> WITH_ZONES = List.of("service", "transactions", "deleted-group");
 
-  /** Any further server is a read replica. */
+  /** The number of voters. Any further server is a read replica. */
   private static final int VOTERS = 3;
   private static final String HOST = "127.0.0.1";
   private static final int MAX_VALUE_BYTES = 100_000;
@@ -107,7 +110,7 @@ final class StoredCluster implements AutoCloseable {
     awaitAgreement();
   }
 
-  /** Starts further servers with the state machine of another fixture. */
+  /** Makes servers that start from now on use the state machine of another fixture. */
   void deployAs(String otherFixture) {
     fixture = otherFixture;
   }
@@ -187,7 +190,8 @@ final class StoredCluster implements AutoCloseable {
   /** Waits until all running servers have removed the group. */
   void deleteGroup(String path) {
     int before = deletions.size();
-    // The outcome is unknown to the caller, because the voters confirm under their real ports, not under their names.
+    // The outcome is unknown to the caller, because the voters confirm with their real ports, not with the addresses
+    // stored in the data.
     assertThrows(UnknownOutcomeException.class,
       () -> await(servers.get(0).groups().orElseThrow().delete(nameOf(path))));
     until("the deletion of " + path, () -> deletions.size() == before + size());
@@ -224,7 +228,7 @@ final class StoredCluster implements AutoCloseable {
     return verticle.node();
   }
 
-  /** Waits until all running servers have a leader, and have applied the same whole log. */
+  /** Waits until all running servers have a leader, have the same log, and have applied all of it. */
   void awaitAgreement() {
     for (String path : servers.get(0).nodes().keySet()) {
       until("agreement of the nodes at '" + path + "/'", () -> {
@@ -244,7 +248,7 @@ final class StoredCluster implements AutoCloseable {
     return node.state();
   }
 
-  /** The number of running servers. They are counted from 0. */
+  /** The number of running servers. Servers are numbered from 0. */
   int size() {
     return servers.size();
   }
@@ -272,7 +276,7 @@ final class StoredCluster implements AutoCloseable {
       new SharedDataOptions().setLeaseMillis(3000));
   }
 
-  /** The id and the members of each cluster, as that server knows them. */
+  /** Returns the id and the members of each cluster, as that server knows them. */
   JsonObject clusters(int server) {
     JsonObject clusters = new JsonObject();
     servers.get(server).nodes().forEach((path, node) -> clusters.put(path, JsonObject.of(
@@ -287,7 +291,10 @@ final class StoredCluster implements AutoCloseable {
     return member.zone().isEmpty() ? json : json.put("zone", member.zone()).put("readReplica", member.readReplica());
   }
 
-  /** Starts one server. It has no majority, so what it knows of the others and their zones comes from its folder. */
+  /**
+   * Starts only the first server, and checks what it knows about the other servers and their zones. It has no majority,
+   * so that knowledge must come from its folder.
+   */
   void assertFirstServerKnows(JsonObject clusters) {
     startNextServer();
     until("the members at server 1", () -> servers.get(0).nodes().values().stream()

@@ -14,7 +14,10 @@ import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/** Shared data, with what it has acknowledged: maps, counters, and the last token of a lock. */
+/**
+ * Writes and checks the shared data of a fixture, and remembers what was acknowledged: maps, counters, and the last
+ * token of a lock.
+ */
 final class StoredItems {
 
   private static final long DAY = 86_400_000;
@@ -45,7 +48,10 @@ final class StoredItems {
     }
   }
 
-  /** Takes a lock, whose token must be larger than all earlier ones. A dead holder's lease has to end first. */
+  /**
+   * Takes a lock, whose token must be larger than all earlier tokens. If a dead process holds the lock, waits for its
+   * lease to end.
+   */
   FencedLock lock(String name) {
     FencedLock lock = answer(() -> servers.get(1).getLockWithTimeout(name, Waiting.HANGS));
     long before = contents.getLong("token");

@@ -16,9 +16,10 @@ import java.util.HexFormat;
 import java.util.Map;
 
 /**
- * A key-value store, with what it has acknowledged: keys with their etags, deletions, and idempotency keys.
+ * Writes and checks the key-value store of a fixture, and remembers what was acknowledged: keys with their etags,
+ * deletions, and idempotency keys.
  *
- * @param prefix   the path of its routes
+ * @param prefix   the path of the store's routes
  * @param contents the expected data, in the format of a fixture. Each write through this object updates it
  */
 record StoredKeys(StoredCluster cluster, String prefix, JsonObject contents) {
@@ -32,7 +33,10 @@ record StoredKeys(StoredCluster cluster, String prefix, JsonObject contents) {
       JsonObject.of("keys", new JsonObject(), "deleted", new JsonArray(), "idempotency", new JsonArray()));
   }
 
-  /** Repeated commands come first: the keys then show that they were not applied again. */
+  /**
+   * Checks all stored data. The commands with idempotency keys are repeated first, so that the values then show that no
+   * command was applied twice.
+   */
   void assertWhole() {
     contents.getJsonArray("idempotency").forEach(command -> assertRemembered((JsonObject) command));
     for (int server = 0; server < cluster.size(); server++) {
@@ -64,7 +68,7 @@ record StoredKeys(StoredCluster cluster, String prefix, JsonObject contents) {
     assertEquals(201, put("new-" + keys().size(), "new", Map.of()).statusCode());
   }
 
-  /** Writes keys and values of every kind, with every kind of command. Their names begin with {@code part}. */
+  /** Writes keys and values of every kind, with every kind of command. The keys begin with {@code part}. */
   void fill(String part) {
     for (int number = 0; number < 6; number++) {
       put(part + "-" + number, "value " + number + " of " + part + " in " + prefix + "/", Map.of());

@@ -23,8 +23,8 @@ import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
- * The service {@link Lending}, with what it has acknowledged: its state, its events, the answers to commands with an
- * idempotency key, and the loans whose timers are about to fire.
+ * Writes and checks the data of the service {@link Lending}, and remembers what was acknowledged: the state, the
+ * events, the answers to commands with an idempotency key, and the loans whose timers are about to fire.
  *
  * @param contents the expected data, in the format of a fixture. Each write through this object updates it
  */
@@ -70,7 +70,7 @@ record StoredLoans(StoredCluster cluster, JsonObject contents) {
       assertTrue(state.getJsonObject("loans").containsKey(due.toString()), tooEarly));
   }
 
-  /** Waits until the due loans have expired. Each must do so once, and no other timer may fire. */
+  /** Waits until the due loans have expired. Each loan must expire exactly once, and no other timer may fire. */
   void assertWhole() {
     JsonObject loans = contents.getJsonObject("state").getJsonObject("loans");
     for (Object due : contents.getJsonArray("due")) {
@@ -91,7 +91,7 @@ record StoredLoans(StoredCluster cluster, JsonObject contents) {
     }
   }
 
-  /** The new loan must get the next id. */
+  /** Adds a loan, which must get the next id. */
   void addALoan() {
     JsonObject state = contents.getJsonObject("state");
     long loan = state.getLong("loansEver") + 1;
@@ -104,7 +104,10 @@ record StoredLoans(StoredCluster cluster, JsonObject contents) {
     contents.getJsonArray("events").add(json(event));
   }
 
-  /** The id of the loan or the code of the refusal. The title is the idempotency key. */
+  /**
+   * Requests a loan, with the title as its idempotency key. Returns the id of the loan, or the error code if the loan
+   * is refused.
+   */
   private String lendOnce(String title) {
     try {
       return answer(() -> at(cluster.size() - 1).request(title, new Lending.Lend(title, NEVER))).toString();

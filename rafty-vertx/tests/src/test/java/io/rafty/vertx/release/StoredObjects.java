@@ -12,12 +12,18 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.UUID;
 
-/** The maps, counters and locks of a cluster manager, with keys and values of every form, as one node has them. */
+/**
+ * Writes and reads the maps, counters and locks of a cluster manager through one node, with keys and values of every
+ * supported type.
+ */
 public record StoredObjects(InProcessManagers.Node node) {
 
   private static final long DAY = 86_400_000;
 
-  /** Keys are found by their bytes, so each form is looked up, and not only listed. */
+  /**
+   * Returns a key of each type. A map finds keys by their serialized bytes, so the test must look up each key, and not
+   * only list the keys.
+   */
   public static List<Object> keys() {
     return List.of("text", "clé", 7, 7L, Buffer.buffer("bytes"), new JsonObject().put("b", 2).put("a", 1),
       seat("C", 12), new UUID(1, 2), Thread.State.NEW);
@@ -33,7 +39,7 @@ public record StoredObjects(InProcessManagers.Node node) {
     return create("Seat", List.of(String.class, int.class), row, number);
   }
 
-  /** A class without a package cannot be imported. */
+  /** Creates an object by reflection, because a class without a package cannot be imported. */
   private static Object create(String type, List<Class<?>> parameters, Object... arguments) {
     try {
       return Class.forName("ClusteredStore$" + type).getConstructor(parameters.toArray(Class<?>[]::new))
@@ -63,12 +69,12 @@ public record StoredObjects(InProcessManagers.Node node) {
     await(node.map("bulk").put("zeros", new byte[250_000]));
   }
 
-  /** The token of a lock that nobody had before. */
+  /** Takes a lock that was never used before, and returns its token. */
   long tokenOf(String lock) {
     return ((FencedLock) node.read(() -> node.lock(lock))).token();
   }
 
-  /** All maps and counters, as a fixture has them. */
+  /** Returns all maps and counters in the format of a fixture. */
   JsonObject contents() {
     JsonObject found = new JsonObject();
     for (String name : List.of("early", "late", "bulk")) {

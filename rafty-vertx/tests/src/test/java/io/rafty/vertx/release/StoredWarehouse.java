@@ -26,8 +26,8 @@ import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 
 /**
- * A deployment of {@link Warehouse}, with what the service has acknowledged: its state, its events, its last id, the
- * responses to requests with an idempotency key, and the holds whose timers are about to fire.
+ * Writes and checks the data of a {@link Warehouse}, and remembers what was acknowledged: the state, the events, the
+ * last id, the responses to requests with an idempotency key, and the holds whose timers are about to fire.
  *
  * @param contents the expected data, in the format of a fixture. Each write through this object updates it
  */
@@ -54,13 +54,13 @@ record StoredWarehouse(StoredCluster cluster, Warehouse deployment, JsonObject c
     return JsonObject.of("due", new JsonArray(), "idempotency", new JsonArray(), "events", new JsonArray());
   }
 
-  /** Stores the source of the migration. */
+  /** Stores the numbers that the migration will visit. */
   void fillNumbers() {
     until("the version of the service", () -> answer(at(0)::reachedVersion) == deployment.service().version());
     answer(() -> at(0).request(new Warehouse.Fill()));
   }
 
-  /** Adds two items, a hold that is rejected, and a hold that stays. Takes three ids. */
+  /** Adds two items, a hold that is rejected, and a hold that stays. This uses up three ids. */
   void fill(String part) {
     put("put-" + part + "-0", new JsonObject(ITEM).put("name", part));
     put("put-" + part + "-1", new JsonObject(ITEM).put("name", secondItem(part)).put("size", "LARGE")
@@ -112,7 +112,7 @@ record StoredWarehouse(StoredCluster cluster, Warehouse deployment, JsonObject c
     }
   }
 
-  /** Waits until the consumer's replicated position is that event. */
+  /** Waits until the consumer's replicated position has reached the given event. */
   void awaitPosition(int position) {
     long expected = answer(at(0)::lastChange) - position;
     AtomicLong lag = new AtomicLong(-1);
@@ -193,7 +193,7 @@ record StoredWarehouse(StoredCluster cluster, Warehouse deployment, JsonObject c
     return response.bodyAsJsonObject();
   }
 
-  /** A response may write the same time with or without its zero seconds. */
+  /** Normalizes the times in a state, because a response may omit the seconds of a time if they are zero. */
   private static JsonObject normalized(JsonObject state) {
     JsonObject copy = state.copy();
     JsonObject items = copy.getJsonObject("items");

@@ -46,12 +46,12 @@ final class Warehouse {
   /** The number of elements that the migration visits. */
   static final long NUMBERS = 3_000;
   static final String CONSUMER = "mail";
-  /** Before the stage {@link Stage#FIXED}, the consumer handles only the items whose names start with this. */
+  /** Before the stage {@link Stage#FIXED}, the consumer handles only the items whose names start with this prefix. */
   static final String FIRST = "first";
 
   /** The versions of the application, in the order of their deployment. */
   enum Stage {
-    /** Has no migration. */
+    /** This version has no migration. */
     OLD,
     /** The migration fails at its last element. */
     STUCK,
@@ -99,7 +99,7 @@ final class Warehouse {
 
   record Read() implements Query<Contents> { }
 
-  /** The source of the migration, and how often the migration has visited each of its keys. */
+  /** The map that the migration visits, and how often the migration has visited each of its keys. */
   record Progress(Map<Long, Long> numbers, Map<Long, Long> visits) { }
 
   record ReadProgress() implements Query<Progress> { }
