@@ -25,7 +25,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Each golden report is the unchanged result of {@code inspect} in the release that its name begins with. */
+/**
+ * Tests reports against golden files. Each golden file is the unchanged result of {@code inspect} in a release, and its
+ * name begins with that release.
+ */
 class MemberReportTest {
 
   private static final Path GOLDEN = SourceFile.root().resolve("rafty-vertx/tests/src/test/resources/formats/reports");
@@ -63,7 +66,7 @@ class MemberReportTest {
     return new JsonObject(MemberReport.read(json).toJson().encode());
   }
 
-  /** The status of the golden leader, if it responds with that report. */
+  /** Returns the status of the leader from the golden files, if that leader responds with the given report. */
   private static ServerStatus status(JsonObject report) throws IOException {
     NodeState own = new NodeState("a", Role.LEADER, 2, Optional.empty(), Optional.of("a"), 5, 5, 5, 5,
       MemberReport.read(golden(LEADER)).state().configuration().orElseThrow(), true, "");
@@ -77,7 +80,7 @@ class MemberReportTest {
     // Only af37554 has the field "level", which no later release reads.
     String expected = Files.readString(GOLDEN.resolve(name)).replaceFirst("\"level\":\\w+,", "");
     String written = report.toJson().encode();
-    // The reader adds the impact of a condition, which fdcaaf62 does not state.
+    // The reader adds the impact of each condition, because reports of fdcaaf62 do not contain it.
     assertEquals(expected, name.startsWith("fdcaaf62") ? written.replaceAll(",\"impact\":\"\\w+\"", "") : written);
     assertEquals(name.contains("leader"), report.state().isLeader());
     assertEquals(Optional.of(!name.contains("stopped")), report.state().running());

@@ -28,21 +28,21 @@ class ReportKeysTest {
   private static final Pattern LITERAL = Pattern.compile("\"([a-z]\\w*)\"");
   private static final Pattern OBTAINS_REPORT = Pattern.compile("\\b(MemberReport|MemberState|Inspection|UpgradeSurvey"
     + "|Report)\\b|[.:]inspect\\b|\\.(report|inspection)\\(\\)|\"report\"|Overview\\.report|\"/status/cluster\"");
-  /** Names of options, folders, tags and fields of other messages. */
+  /** Keys of a report that are also the names of options, folders, tags, or fields of other messages. */
   private static final Set<String> COMMON_WORDS = Set.of("backlog", "disk", "events", "groups", "leaderCommit",
     "maxVoters", "quota", "schemas", "version", "witness");
   private static final Map<String, Set<String>> OTHER_FORMATS = Map.ofEntries(
-    // the response in a comparison of replicas
+    // keys of the response in a comparison of replicas
     Map.entry("ReplicaDivergenceDetector", Set.of("fingerprint")),
-    // the request for a recorded schema
+    // a key of the request for a recorded schema
     Map.entry("SchemaRecovery", Set.of("lastApplied")),
-    // the cluster manager's description of a data folder
+    // a key of the cluster manager's description of a data folder
     Map.entry("FolderReport", Set.of("followers")),
-    // the requests of operators
+    // keys of the requests of operators
     Map.entry("RaftRouter", Set.of("address", "id", "index")),
-    // the unit of a meter
+    // this word is also the unit of a meter
     Map.entry("PolledMeters", Set.of("bytes")),
-    // the status of a cluster, which surrounds the reports
+    // keys of the status of a cluster, which surrounds the reports
     Map.entry("ServerHealthFinding", Set.of("detail", "kind", "subject")),
     Map.entry("ServerStatus", Set.of("address", "detail", "id", "role")),
     Map.entry("ClusterPoller", Set.of("ago")),
