@@ -3,19 +3,19 @@ import io.vertx.core.shareddata.ClusterSerializable;
 import java.io.Serializable;
 
 /**
- * The classes of an application whose objects are in the fixtures of the cluster manager. The data names them as they
- * are named here, without a package.
+ * The classes of an application whose objects are in the fixtures of the cluster manager. The stored data refers to
+ * these classes by name, so they must keep their names and have no package.
  */
 public final class ClusteredStore {
 
   private ClusteredStore() {
   }
 
-  /** Stored by Java's serialization. */
+  /** An object that is stored with Java serialization. */
   public record Seat(String row, int number) implements Serializable {
   }
 
-  /** Stored by its own methods. */
+  /** An object that is stored with its own {@code ClusterSerializable} methods. */
   public static final class Note implements ClusterSerializable {
 
     private String text;
@@ -25,7 +25,7 @@ public final class ClusteredStore {
       this("");
     }
 
-    /** A note in ASCII. */
+    /** Creates a note. The text must be ASCII. */
     public Note(String text) {
       this.text = text;
     }

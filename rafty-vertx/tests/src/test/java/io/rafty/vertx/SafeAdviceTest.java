@@ -15,7 +15,10 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** No message and no page advises to destroy data: whoever obeys it on every server would lose everything. */
+/**
+ * Checks that no message and no page advises destroying data. An operator who followed such advice on every server
+ * would lose everything.
+ */
 @Tag("full")
 class SafeAdviceTest {
 
@@ -42,7 +45,10 @@ class SafeAdviceTest {
     assertEquals(List.of(), found);
   }
 
-  /** The byte before a text in a class file is its length, which may look like a letter. So each text appears twice. */
+  /**
+   * Extracts the texts of a class file. The length byte before a text may look like a letter, so each text is returned
+   * twice: with and without its first character.
+   */
   private static String texts(String bytes) {
     return TEXT.matcher(bytes).results().map(MatchResult::group).filter(text -> text.contains(" "))
       .map(text -> text + " | " + text.substring(1)).collect(Collectors.joining(" | "));

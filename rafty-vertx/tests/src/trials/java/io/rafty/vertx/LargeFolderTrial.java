@@ -11,7 +11,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A folder with a file that is larger than the heap, and than any {@code int}. */
+/** Tests a folder with a file that is larger than the heap, and whose size does not fit into an {@code int}. */
 class LargeFolderTrial {
 
   private final Vertx vertx = Vertx.vertx();
