@@ -16,7 +16,10 @@ import io.rafty.vertx.spi.PeersProvider;
 import io.rafty.vertx.spi.SnapshotStore;
 import java.lang.reflect.InvocationTargetException;
 
-/** Gives every server a log, a snapshot store and peers that work, but that the node takes for the application's. */
+/**
+ * Gives every server a log, a snapshot store and peers that work, but that the node treats as custom implementations of
+ * an application.
+ */
 class CustomParts implements Plant, Nodes {
 
   private static <T> T disguised(Class<T> type, T part) {

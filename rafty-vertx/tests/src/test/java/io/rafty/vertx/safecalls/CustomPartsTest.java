@@ -38,7 +38,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Clusters whose log, snapshot store and transport are those of an application. */
+/** Tests clusters that use an application's own log, snapshot store and transport. */
 @Simulated
 @Tag("full")
 class CustomPartsTest {
@@ -50,7 +50,7 @@ class CustomPartsTest {
     return Depth.seeds(count).mapToLong(number -> number % 5 == 4 ? SimRun.withJournal(number) : number);
   }
 
-  /** A node that stops itself without a reason is a violation, so no check may raise a false alarm. */
+  /** Correct parts must trigger none of the node's checks. The run fails if a node stops itself without a reason. */
   @ParameterizedTest
   @MethodSource("seeds")
   void correctPartsPassAllChecksUnderFaults(long seed) {

@@ -28,8 +28,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * All code that an application gives to the node of one server. While this object is armed, one method of that code
- * misbehaves.
+ * All code that an application gives to the node of one server. While the fault is switched on ({@code armed}), one
+ * method of that code misbehaves.
  */
 final class FaultyApplication implements Plant, Nodes {
 
@@ -37,7 +37,7 @@ final class FaultyApplication implements Plant, Nodes {
   /** The only command at which a faulty codec misbehaves. */
   static final String GARBAGE = "garbage";
 
-  /** The interfaces that applications implement, the more special ones first. */
+  /** The interfaces that applications implement. A subtype comes before its supertype. */
   static final List<Class<?>> TYPES = List.of(DiskStateMachine.class, BatchStateMachine.class, StateMachine.class,
     ChunkSource.class, Codec.class, Handler.class, RaftMeasurements.class, Log.class, SnapshotStore.class,
     SnapshotStore.Writer.class, SnapshotStore.Reader.class, PeersProvider.class, Peer.class);
@@ -64,7 +64,7 @@ final class FaultyApplication implements Plant, Nodes {
     return calls;
   }
 
-  @SuppressWarnings("unchecked") // the forwarder has an interface of the object, and that is all that its users know
+  @SuppressWarnings("unchecked") // the proxy implements an interface of the object, and callers use only that interface
   private <T> T wrapped(T part) {
     if (part instanceof Future<?> future) {
       return (T) future.map(this::wrapped);
@@ -144,7 +144,7 @@ final class FaultyApplication implements Plant, Nodes {
     });
   }
 
-  /** True if one log line or condition has named both the method and what it does. */
+  /** True if one log line or condition has named both the method and its misbehaviour. */
   boolean isNamed() {
     String name = type.getName().substring(type.getPackageName().length() + 1).replace('$', '.') + "." + method + "()";
     return reports.stream().anyMatch(report -> report.contains(name) && misbehaviour.isShownBy(report));

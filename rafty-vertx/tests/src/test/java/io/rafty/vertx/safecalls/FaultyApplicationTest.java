@@ -29,10 +29,10 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Each method that an application implements misbehaves in each way, on one server of five. The others must go on, that
- * server must keep up or say why it does not, all its calls must end, and a corrected version must heal it. For storage
- * and transport, the server must name the method and the cause, unless all servers recover from a Future that fails or
- * does not complete.
+ * Each method that an application implements misbehaves in each way, on one server of five. The other servers must keep
+ * working. The faulty server must keep up or say why it cannot, must complete all its calls, and must recover when a
+ * corrected version is deployed. For storage and transport, the server must name the method and the cause, unless all
+ * servers recover from a Future that fails or does not complete.
  */
 @Simulated
 @Tag("full")
@@ -46,7 +46,7 @@ class FaultyApplicationTest {
     "ChunkSource.forEachWhile", "ChunkSource.toFolder", "Codec.encode", "Codec.decode",
     "RaftMeasurements.handlerFailed", "RaftMeasurements.writeDiscarded", "RaftMeasurements.consumerLag",
     "RaftMeasurements.stateSize", "RaftMeasurements.timersWaiting");
-  /** The methods of a peer whose failure changes nothing. */
+  /** The methods of a peer that are only hints, so their failure has no effect. */
   private static final Set<String> HINTS = Set.of("warmUp", "heardFrom", "onFailing");
   private static final long ENOUGH_MILLIS = 25_000;
 
@@ -58,7 +58,10 @@ class FaultyApplicationTest {
   private boolean waitsRightly;
   private boolean recovered = true;
 
-  /** The long search tries all faults, and CI those of the storage and the transport and a sample of the rest. */
+  /**
+   * Returns the faults to test. The long search tries all faults. CI tries the faults of storage and transport, and a
+   * sample of the rest.
+   */
   static Stream<Arguments> faults() {
     List<Arguments> faults = new ArrayList<>();
     for (Class<?> type : FaultyApplication.TYPES.stream().filter(each -> each != BatchStateMachine.class).toList()) {
@@ -83,7 +86,7 @@ class FaultyApplicationTest {
   void aFaultyApplicationHarmsOnlyItsOwnServer(Class<?> type, String method, Misbehaviour misbehaviour) {
     application = new FaultyApplication(type, method, misbehaviour);
     waitsRightly = misbehaviour == Misbehaviour.NEVER_ENDS;
-    // a snapshot is replaced if a copy of a database is needed just after its sync
+    // the node calls replace only if it needs a copy of the database just after a sync, so sync often
     boolean replaces = method.equals("replace");
     cluster = SimCluster.of(1).plant(application).limits(options -> options.setSessionTimeout(600_000).setTailBytes(0)
       .setMaxPendingRequests(8).setHeartbeatInterval(250).setDiskCheckInterval(method.equals("check") ? 4_000 : 0)
@@ -152,7 +155,7 @@ class FaultyApplicationTest {
     cluster.heal();
   }
 
-  /** Goes on until the cluster has acknowledged enough commands for some snapshots. */
+  /** Sends commands until the cluster has acknowledged enough commands to trigger a few snapshots. */
   private void write() {
     long end = cluster.world().millis() + ENOUGH_MILLIS;
     for (int wanted = acknowledged.size() + 30; acknowledged.size() < wanted; cluster.run(50)) {

@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.lang.reflect.Method;
 import java.lang.reflect.ParameterizedType;
 
-/** What an application's method may do instead of its work. */
+/** The ways in which an application's method can misbehave. */
 enum Misbehaviour {
 
   THROWS_A_CHECKED_EXCEPTION, THROWS_AN_ERROR, RETURNS_NULL, FAILS, SUCCEEDS_WITH_NULL, NEVER_ENDS;
@@ -17,13 +17,13 @@ enum Misbehaviour {
       case THROWS_A_CHECKED_EXCEPTION, THROWS_AN_ERROR -> true;
       case RETURNS_NULL -> !method.getReturnType().isPrimitive();
       case FAILS, NEVER_ENDS -> future;
-      // nobody can tell a false report of success, and an empty result may be null
+      // a false success of a Future<Void> cannot be detected, and apply and query may return null as an empty result
       case SUCCEEDS_WITH_NULL -> future && !method.getName().matches("apply|query")
         && ((ParameterizedType) method.getGenericReturnType()).getActualTypeArguments()[0] != Void.class;
     };
   }
 
-  /** True if a text names this cause. */
+  /** True if the text names this misbehaviour. */
   boolean isShownBy(String text) {
     return switch (this) {
       case THROWS_A_CHECKED_EXCEPTION, THROWS_AN_ERROR, FAILS -> text.contains("planted");
