@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Test;
 
 /** The leader advances the cluster time when a state machine's alarm is due, and every server streams the events. */
 @Simulated
-@SuppressWarnings("deprecation") // Service.of is released
+@SuppressWarnings("deprecation") // the deprecated Service.of must keep working
 class AlarmsAndChangesTest {
 
   private final SimCluster cluster = SimCluster.of(3).machines(() -> SERVICE.keepChanges(2000).newMachine())

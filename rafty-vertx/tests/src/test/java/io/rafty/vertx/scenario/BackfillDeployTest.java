@@ -20,7 +20,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** When a backfill begins in a cluster, and what the leader reports about it. */
+/** Tests when a backfill begins in a cluster, and what the leader reports about it. */
 @Simulated
 class BackfillDeployTest {
 

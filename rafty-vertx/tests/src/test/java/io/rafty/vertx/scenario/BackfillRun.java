@@ -31,7 +31,7 @@ import java.util.stream.IntStream;
 /**
  * A backfill after a rolling deployment, while commands add, change, remove and clear entries, and under crashes,
  * partitions, leader changes and snapshots. Each command and each visit appends to a journal in the state. At the end,
- * a model replays that journal, and judges the visits.
+ * a model replays that journal, and checks the visits.
  */
 final class BackfillRun {
 
@@ -47,7 +47,10 @@ final class BackfillRun {
   /** The map begins with the even keys below this number. Commands also use larger keys. */
   private static final int KEYS = 1600;
   private static final int MAX_ROUNDS = 5_000;
-  /** The function removes, emits an event, or schedules a command for the keys that these numbers divide. */
+  /**
+   * The backfill removes the keys that are multiples of this number. The next two numbers select the keys for which it
+   * emits an event or schedules a command.
+   */
   private static final int REMOVED = 23;
   private static final int EMITTING = 7;
   private static final int SCHEDULING = 11;
@@ -57,8 +60,8 @@ final class BackfillRun {
   /**
    * One line of the journal.
    *
-   * @param revision that of the entry after a command, or the revision that a visit has seen
-   * @param ended whether the backfill had ended before
+   * @param revision the entry's revision after a command, or the revision that a visit has seen
+   * @param ended whether the backfill had already ended
    */
   record Line(Kind kind, int key, long revision, boolean ended) {
   }
@@ -97,7 +100,10 @@ final class BackfillRun {
   private final SimCluster cluster;
   private final RandomGenerator random;
   private final Service<State, Integer> service;
-  /** The function throws in one of so many calls. That makes the steps small, and sometimes pauses the backfill. */
+  /**
+   * On average, the backfill function throws once in this many calls. That makes the steps small, and sometimes pauses
+   * the backfill.
+   */
   private final int callsPerFailure;
   private final boolean clears;
   private final List<Violation> violations = new ArrayList<>();
@@ -132,7 +138,7 @@ final class BackfillRun {
     new BackfillRun(seed).play();
   }
 
-  /** Code without the backfill, whose handlers do not write the new value. It may already have the new field. */
+  /** Code without the backfill, whose handlers do not write the new value. This code may already have the new field. */
   private static Service<?, Integer> oldCode(boolean hasField) {
     if (hasField) {
       return Service.create("items", State.class, Integer.class)
@@ -245,7 +251,7 @@ final class BackfillRun {
     for (int burst = 1 + random.nextInt(3); burst > 0; burst--) {
       any().map(server -> service.on(server.node())).ifPresent(node -> {
         node.request(randomChange()).onFailure(this::checkFailure);
-        // a query makes the leader undo its uncommitted writes, which must not be what keeps the backfill correct
+        // a query makes the leader undo its uncommitted writes, so queries are rare: the backfill must not rely on them
         if (random.nextInt(20) == 0) {
           node.readLocal(new Audit()).onSuccess(this::check).onFailure(this::checkFailure);
         }
@@ -348,7 +354,10 @@ final class BackfillRun {
     demand(ONCE, owed.isEmpty() && !visited.isEmpty(), () -> "it has visited " + visited.size() + ", but not " + owed);
   }
 
-  /** Does not throw, because an exception in the callback of a Future would be lost. */
+  /**
+   * Records a violation unless the promise holds. Does not throw, because an exception in the callback of a Future
+   * would be lost.
+   */
   private void demand(String promise, boolean holds, Supplier<String> otherwise) {
     if (!holds && violations.isEmpty()) {
       violations.add(new Violation(promise, otherwise.get()));

@@ -26,8 +26,8 @@ import java.util.stream.LongStream;
 
 /**
  * A consumer that often fails or hangs, and a migration after a rolling upgrade, under crashes, partitions, leader
- * changes and snapshots. An operator skips some events whose calls hang. The state keeps hardly any event for other
- * readers.
+ * changes and snapshots. An operator skips some events whose calls hang. The service keeps hardly any events beyond
+ * those that the consumer needs.
  */
 public final class BackgroundRun {
 
@@ -55,7 +55,9 @@ public final class BackgroundRun {
   record Audit() implements Query<Totals> {
   }
 
-  /** The sum is that of the orders from version 1 on. */
+  /**
+   * From version 1 on, the stored {@code sum} must equal {@code ofOrders}, which the query computes from the orders.
+   */
   record Totals(int version, long sum, long ofOrders, long events) {
   }
 
@@ -77,7 +79,7 @@ public final class BackgroundRun {
 
   private BackgroundRun(long seed, Plant plant) {
     cluster = SimCluster.of(seed).plant(plant).unwrapped();
-    // a planted bug has a recorded seed, whose run must not change
+    // a planted bug is caught by a recorded seed, so runs with a planted bug must not change
     boolean erases = plant == Plant.NONE && cluster.world().split("erasure").nextInt(3) == 0;
     cluster.limits(options -> options.setTailBytes(0).setSnapshots(options.getSnapshots().setLogBytes(20_000))
       .setEraseWithin(erases ? 2_000 : 0));
@@ -163,7 +165,10 @@ public final class BackgroundRun {
     return call.outcome.future();
   }
 
-  /** The servers' clocks count whole milliseconds. */
+  /**
+   * True if the earlier call has ended, was for an earlier event, or has exceeded its time limit. The check allows 1 ms
+   * of rounding, because the servers' clocks count whole milliseconds.
+   */
   private static boolean mayBeOverlapped(Call earlier, Call later) {
     return earlier.outcome.future().isComplete() || earlier.event < later.event
       || later.beganAt - earlier.beganAt >= CALL_LIMIT.toMillis() - 1;
@@ -180,7 +185,7 @@ public final class BackgroundRun {
     });
   }
 
-  /** Also skips events that were handled meanwhile, which must have no effect. */
+  /** Skips an event, even if it has been handled meanwhile. Skipping a handled event must have no effect. */
   private void skip(long event) {
     any().ifPresent(server -> {
       finish(event);
@@ -257,7 +262,10 @@ public final class BackgroundRun {
     cluster.servers().stream().filter(server -> !server.running()).forEach(SimServer::start);
   }
 
-  /** An exception within a consumer would only be retried. */
+  /**
+   * Records a violation unless the promise holds. Does not throw, because an exception within a consumer would only
+   * cause a retry.
+   */
   private void demand(boolean holds, String promise, String otherwise) {
     if (!holds) {
       violations.add(new Violation(promise, otherwise));

@@ -23,7 +23,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The results of a batch keep within their share of the heap. Each command names the size of its result. */
+/** The results of a batch must stay within their share of the heap. Each command specifies the size of its result. */
 @Simulated
 class BatchResultsTest {
 

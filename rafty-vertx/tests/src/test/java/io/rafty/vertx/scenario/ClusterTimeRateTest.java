@@ -21,9 +21,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Data expires late, but never early: between any two commands, less cluster time passes than real time. Each server
- * counts the time since the last command for itself, so restarts in idle periods make the counts differ. Leaders then
- * change while their last command is committed, only stored, or not sent at all.
+ * Data expires late, but never early: between any two commands, cluster time must not advance faster than real time.
+ * Each server counts the time since the last command for itself, so restarts in idle periods make the counts differ.
+ * Leaders then change while their last command is committed, only stored, or not sent at all.
  */
 @Simulated
 class ClusterTimeRateTest {
@@ -80,7 +80,7 @@ class ClusterTimeRateTest {
       cluster.start("1", "2", "3");
     }
 
-    /** Nothing is sent for a while. Then a follower may restart, and may become the leader. */
+    /** Sends nothing for a while. Then a follower may restart, and may become the leader. */
     void idle() {
       cluster.run(random.nextLong(500, 4_000));
       SimServer follower = Story.followers(cluster).get(random.nextInt(2));
@@ -95,7 +95,7 @@ class ClusterTimeRateTest {
       }
     }
 
-    /** The leader gets a last command, and is lost. Further commands wait for its successor. */
+    /** Sends the leader a last command, and then makes the leader fail. Further commands wait for its successor. */
     void loseLeader() {
       SimServer leader = Story.leader(cluster);
       List<SimServer> followers = Story.followers(cluster);

@@ -63,7 +63,7 @@ class ConsumerSagaTest {
   private final Set<Long> paid = new TreeSet<>();
   private boolean isDown;
 
-  /** Each group has a different leader, so that a leader learns only from reports what the other group needs. */
+  /** Each group has a different leader, so that each leader can learn what the other group needs only from reports. */
   private void start(boolean withStuckGroup) {
     List<String> servers = List.of("a", "b", "c");
     servers.forEach(id -> heaps.reset(id, 32 << 20));

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A running server replaces what is damaged on its disk, from the state that it has in memory. */
+/** A running server replaces damaged files on its disk, using the state that it has in memory. */
 @Simulated
 class DamageTest extends Story {
 
@@ -83,7 +83,7 @@ class DamageTest extends Story {
     return follower;
   }
 
-  /** The proof that nothing damaged is left: a start reads all that it needs. */
+  /** Restarts the server to prove that no damage is left, since a start reads every file that the server needs. */
   private void restarts(SimServer server) {
     assertFalse(isDamaged(server));
     server.crash();
@@ -195,7 +195,7 @@ class DamageTest extends Story {
     List.copyOf(cluster.servers()).forEach(this::restarts);
   }
 
-  /** Returns the times at which pieces of the log are checked. */
+  /** Starts a single server. Returns a list that collects the times at which pieces of its log are checked. */
   private List<Long> startAlone() {
     List<Long> pieces = new ArrayList<>();
     cluster.plant(new Plant() {

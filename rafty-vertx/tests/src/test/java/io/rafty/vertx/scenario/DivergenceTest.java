@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A replica whose state differs is named, for as long as it differs. */
+/** A replica whose state differs from the other replicas is reported for as long as the difference lasts. */
 @Simulated
 class DivergenceTest {
 
@@ -28,7 +28,7 @@ class DivergenceTest {
   private final Tallies tallies = new Tallies();
   private final SimCluster cluster = tallies.cluster;
 
-  /** Returns the first entry whose result differs. */
+  /** Changes the state of one server only. Returns the index of the first entry whose result differs. */
   private long diverge(String id) {
     tallies.add(1);
     cluster.run(100);

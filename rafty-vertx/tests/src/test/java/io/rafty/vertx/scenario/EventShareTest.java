@@ -38,7 +38,7 @@ class EventShareTest {
 
   private static final List<String> SERVERS = List.of("a", "b", "c");
   private static final long MIB = 1 << 20;
-  /** Its share for events is 2 MiB, and a single service may borrow 4 MiB more. */
+  /** With this heap, the share for events is 2 MiB, and a single service may borrow 4 MiB more. */
   private static final long SMALL_HEAP = 32 * MIB;
   private static final int EVENT_BYTES = 20_000;
 
@@ -117,7 +117,7 @@ class EventShareTest {
       return node().request(new Say(times, "x")).onSuccess(acknowledged::addAll);
     }
 
-    /** Emits until that is rejected, and returns the rejection. */
+    /** Emits events until a command is rejected, and returns the rejection. */
     private Throwable fill() {
       Future<?> last = Future.succeededFuture();
       for (int i = 0; i < 500 && last.succeeded(); i++) {

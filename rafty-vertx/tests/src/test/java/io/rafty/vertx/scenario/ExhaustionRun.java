@@ -72,7 +72,7 @@ public final class ExhaustionRun {
   private final SimCluster cluster;
   private final RandomGenerator dice;
   private final Service<Hall, Long> correct;
-  /** The same without the scheduled command, as after a rename. */
+  /** The same service without the scheduled command, as if that command had been renamed. */
   private final Service<Hall, Long> renamed;
   private final Set<Long> held = new TreeSet<>();
   private final Set<Long> consumed = new TreeSet<>();

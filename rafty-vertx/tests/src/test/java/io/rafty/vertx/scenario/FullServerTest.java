@@ -32,7 +32,10 @@ class FullServerTest {
     return cluster.leader().orElseThrow();
   }
 
-  /** No disk answers until all requests are made, and have reached the leader. */
+  /**
+   * Fills a server with open commands. All disks are stalled until the requests have been sent and have reached the
+   * leader.
+   */
   private void fill(SimServer full) {
     cluster.servers().forEach(server -> server.disk().stall(true));
     for (int i = 0; i < LIMIT; i++) {

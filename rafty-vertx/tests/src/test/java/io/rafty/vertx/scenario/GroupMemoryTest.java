@@ -21,7 +21,10 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** The groups of a server keep within one heap together. Each is a cluster of its own here, with a clock of its own. */
+/**
+ * The groups of a server must fit into one heap together. In this test, each group is a separate cluster with its own
+ * clock.
+ */
 @Simulated
 class GroupMemoryTest {
 

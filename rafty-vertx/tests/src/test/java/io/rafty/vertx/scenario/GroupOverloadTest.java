@@ -63,7 +63,10 @@ class GroupOverloadTest {
     return sent;
   }
 
-  /** A group whose server has another group with more than 4 MiB of requests, which stay open. */
+  /**
+   * Returns a group that shares its server with another group. That other group has more than 4 MiB of requests that
+   * stay open.
+   */
   private SimCluster groupWithBusyNeighbor() {
     SimCluster neighbor = group(1);
     stallFollowers(neighbor, true);

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A server with a service watches its real heap, and advises only a quota that this heap can hold. */
+/** A server with a service watches its real heap, and recommends only a quota that this heap can hold. */
 @Simulated
 class HeapWatchTest implements HeapMeter {
 

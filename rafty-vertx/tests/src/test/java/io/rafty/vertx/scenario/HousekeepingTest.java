@@ -16,7 +16,7 @@ import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The options that remove unreachable members, and take snapshots at intervals. */
+/** Tests the options that remove unreachable members, and take snapshots at intervals. */
 @Simulated
 class HousekeepingTest {
 

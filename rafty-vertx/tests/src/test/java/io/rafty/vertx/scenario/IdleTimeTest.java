@@ -10,7 +10,7 @@ import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import org.junit.jupiter.api.Test;
 
-/** Cluster time in a cluster that gets no commands while its leader changes. */
+/** Tests the cluster time in a cluster that gets no commands while its leader changes. */
 @Simulated
 class IdleTimeTest {
 

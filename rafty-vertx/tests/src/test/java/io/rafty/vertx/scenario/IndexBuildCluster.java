@@ -29,11 +29,14 @@ final class IndexBuildCluster {
   enum Code {
     INDEXED,
     WITHOUT_INDEX,
-    /** Its digests differ from those of all other servers. */
+    /** Code whose digests differ from the digests of all other servers. */
     DIVERGED,
-    /** It has a new field without a version. */
+    /** Code that has added a field without declaring a version. */
     CHANGED_SCHEMA,
-    /** A release that neither reports nor reads a follower's fitness, as far as its acknowledgements are concerned. */
+    /**
+     * An earlier release, whose acknowledgements do not say whether a follower is fit to lead. It also ignores that
+     * information in the acknowledgements that it receives.
+     */
     EARLIER_RELEASE,
     EARLIER_RELEASE_WITH_CHANGED_SCHEMA
   }
@@ -136,7 +139,7 @@ final class IndexBuildCluster {
     });
   }
 
-  /** Uses up the time of a slice, as a real build does, but allows no step. */
+  /** Uses up each time slice as a real index build does, but lets the build make no progress. */
   private static BooleanSupplier withoutProgress(BooleanSupplier mayBuild) {
     return () -> {
       boolean hasTime = true;
@@ -147,7 +150,7 @@ final class IndexBuildCluster {
     };
   }
 
-  /** Rewrites acknowledgements as an earlier release writes and reads them. */
+  /** Rewrites acknowledgements to imitate how an earlier release writes and reads them. */
   private final class Releases implements Plant {
 
     @Override

@@ -20,7 +20,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A server that builds its indexes does not lead while a voter that has them could. Server 'a' is preferred. */
+/**
+ * A server that is still building its indexes does not lead if a voter with complete indexes could lead instead. Server
+ * 'a' is the preferred leader.
+ */
 @Simulated
 class IndexBuildLeadershipTest {
 
@@ -42,7 +45,7 @@ class IndexBuildLeadershipTest {
     assertTrue(isBuilding(a));
   }
 
-  /** The leader of each term that begins or continues within that time. */
+  /** Runs for the given time, and returns the leader of each term that begins or continues meanwhile. */
   private List<String> leadersWithin(long millis) {
     List<String> leaders = new ArrayList<>();
     long term = 0;
@@ -154,7 +157,10 @@ class IndexBuildLeadershipTest {
     assertEquals(1, leadersWithin(10_000).size());
   }
 
-  /** The leader hands over as soon as it finds its divergence, so its successor has not heard of that yet. */
+  /**
+   * The leader hands over as soon as it finds that it has diverged, so its successor does not know about the divergence
+   * yet.
+   */
   @Test
   void aBuildingServerDoesNotReturnTheLeadershipToADivergedLeader() {
     sim.servers().forEach(server -> cluster.start(server, server == a ? Code.DIVERGED : Code.INDEXED,

@@ -36,7 +36,7 @@ class IndexDeployTest {
   record Count(int price) implements Query<Long> {
   }
 
-  /** The default keeps the test quick. */
+  /** The number of records. The default is small enough to keep the test quick. */
   private static final int RECORDS = Integer.getInteger("rafty.index.records", 100_000);
   private static final int PER_COMMAND = 20_000;
   private static final Index<Shop, Integer, Integer, Integer> BY_PRICE =

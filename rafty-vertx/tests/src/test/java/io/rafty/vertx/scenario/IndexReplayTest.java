@@ -20,7 +20,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A server that starts with a long log builds its indexes after the replay, but never waits without end. */
+/**
+ * A server that starts with a long log builds its indexes after the replay, but does not postpone the build forever.
+ */
 @Simulated
 @Tag("full")
 class IndexReplayTest {

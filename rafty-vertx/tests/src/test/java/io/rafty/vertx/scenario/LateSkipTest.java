@@ -15,8 +15,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * The entry that skips a command is so far behind that command in the log that many messages lie between the two. No
- * server may apply the command before it has received the skip.
+ * The entry that skips a command comes so long after that command in the log that many messages lie between the two
+ * entries. No server may apply the command before it has received the skip.
  */
 @Simulated
 class LateSkipTest {
@@ -33,7 +33,7 @@ class LateSkipTest {
     return cluster.leader().orElseThrow();
   }
 
-  /** Skips the command, and restarts these servers with a version that could apply it. Returns its index. */
+  /** Skips the command, and restarts these servers with a version that could apply it. Returns the command's index. */
   private long skipAndCorrect(Predicate<SimServer> present) {
     cluster.request(leader().id(), PoisonTest.POISON);
     for (int i = 0; i < COMMANDS_BETWEEN; i++) {

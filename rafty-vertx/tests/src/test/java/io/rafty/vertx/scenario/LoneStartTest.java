@@ -18,7 +18,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The first server of a cluster has no peers. When it loses its disk, it looks just as it did on its first day. */
+/**
+ * The first server of a cluster has no peers. When it loses its disk, its next start looks just like its very first
+ * start.
+ */
 @Simulated
 public class LoneStartTest extends Story {
 

@@ -38,7 +38,7 @@ final class MigrationRun {
 
   private static final List<String> IDS = List.of("a", "b", "c");
   private static final int DEPLOYMENTS_PER_SEED = 4;
-  /** Enough for several steps of the first size. */
+  /** Enough elements for several migration steps of the initial size. */
   private static final int ELEMENTS = 500;
   private static final int PAUSES = 4;
   /** A failed migration is retried after 10 s. */
@@ -115,7 +115,7 @@ final class MigrationRun {
     new SplittableRandom(seed).longs(DEPLOYMENTS_PER_SEED).forEach(each -> new MigrationRun(each).play());
   }
 
-  /** Prefers the first elements, because the first step also creates the new collections. */
+  /** Picks random elements. Prefers the first elements, because the first step also creates the new collections. */
   private NavigableSet<Integer> someElements(int count) {
     NavigableSet<Integer> elements = new TreeSet<>();
     while (elements.size() < count) {

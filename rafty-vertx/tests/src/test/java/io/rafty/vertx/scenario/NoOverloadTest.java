@@ -25,7 +25,10 @@ class NoOverloadTest extends Story {
   /** Each message takes 150 ms, so a command through a follower takes 600 ms. */
   private static final Network.Weather SLOW_LINKS = new Network.Weather(0, 0, 150_000, 150_000, 0);
 
-  /** Each command and each query says how many milliseconds it takes. Queries run in parallel. */
+  /**
+   * Starts a cluster in which each command and each query specifies how many milliseconds it takes. Queries run in
+   * parallel.
+   */
   private SimCluster started() {
     SimCluster cluster = newCluster();
     ToLongFunction<Buffer> millis = body -> body.toString().equals("urgent") ? 0 : Long.parseLong(body.toString());
@@ -98,7 +101,10 @@ class NoOverloadTest extends Story {
     assertEquals(0, overloaded(sent), "rejected reads of " + sent.size());
   }
 
-  /** The callers of one event loop share a thread, so the renewals come from the thread of the other commands. */
+  /**
+   * The urgent commands stand for lease renewals. They come from the same thread as the other commands, as they do when
+   * the callers share an event loop.
+   */
   @Test
   void urgentCommandsAreAcceptedFarBelowTheLimitOfOpenRequests() {
     SimCluster cluster = started();
@@ -134,7 +140,7 @@ class NoOverloadTest extends Story {
     assertLimitEnds(cluster, id);
   }
 
-  /** Three times the capacity of the state machine, for 8 s. */
+  /** Sends commands at three times the capacity of the state machine, for 8 s. */
   private static void overload(SimCluster cluster, String id) {
     for (int i = 0; i < 800; i++) {
       cluster.request(id, "30");
@@ -142,7 +148,7 @@ class NoOverloadTest extends Story {
     }
   }
 
-  /** Sends 100 commands a second that cost nothing. After 20 s, none may be rejected. */
+  /** Sends 100 commands a second that cost nothing. After 20 s, no command may be rejected. */
   private static void assertLimitEnds(SimCluster cluster, String id) {
     List<Long> rejectedInTenSeconds = new ArrayList<>();
     for (int round = 0; round < 3; round++) {

@@ -17,7 +17,7 @@ import java.util.OptionalInt;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A follower comes back with an old copy of its own disk, as after a virtual machine was set back to a snapshot. */
+/** A follower comes back with an old copy of its own disk, as after a virtual machine was reverted to a snapshot. */
 @Simulated
 public class OldDiskTest extends Story {
 

@@ -20,7 +20,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A state machine gets more commands than it can apply. Each command says how many milliseconds it takes. */
+/** A state machine gets more commands than it can apply. Each command specifies how many milliseconds it takes. */
 @Simulated
 public class OverloadTest extends Story {
 
@@ -39,7 +39,10 @@ public class OverloadTest extends Story {
     return load(cluster, id, seconds, commands, 0);
   }
 
-  /** The same, but that share of the commands may first wait for their turn, as those of a burst do. */
+  /**
+   * Sends 200 commands a second. The fraction {@code lateShare} of the commands may wait before being rejected, as the
+   * commands of a burst do.
+   */
   private static List<Future<Buffer>> load(SimCluster cluster, String id, int seconds, IntFunction<String> commands,
                                            double lateShare) {
     List<Future<Buffer>> sent = new ArrayList<>();
@@ -127,7 +130,7 @@ public class OverloadTest extends Story {
     assertEquals(440, answered(sent));
   }
 
-  /** As in a JVM that has just started: at the measured speed, the burst would take 50 s. */
+  /** The first commands are slow, as in a JVM that has just started. At their speed, the burst would take 50 s. */
   @Test
   @Tag("full")
   public void aBurstSucceedsThatIsMuchFasterThanTheCommandsBeforeIt() {

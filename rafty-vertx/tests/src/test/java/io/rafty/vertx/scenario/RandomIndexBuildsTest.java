@@ -21,8 +21,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Any number of servers restart and build their indexes, with random priorities and zones, beside one server that runs
- * other code. The cluster must get a leader, the leadership must not circle, and a building server must not lead for
- * long while a fit voter could. More seeds with {@code -Drafty.sim.builds.seeds=500}.
+ * other code. The cluster must get a leader, the leadership must not move in circles, and a building server must not
+ * lead for long if a fit voter could lead instead. Run more seeds with {@code -Drafty.sim.builds.seeds=500}.
  */
 @Simulated
 @Tag("full")

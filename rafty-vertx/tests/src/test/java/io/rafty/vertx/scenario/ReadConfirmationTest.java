@@ -14,7 +14,7 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Which reads of a follower are confirmed by a response of the leader. Each message takes 10 ms. */
+/** Tests which reads of a follower are confirmed by a response of the leader. Each message takes 10 ms. */
 @Simulated
 class ReadConfirmationTest extends Story {
 

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A read replica serves, and never votes. Its id begins with an r. */
+/** A read replica serves requests, but never votes. In these tests, the id of a read replica begins with "r". */
 @Simulated
 public class ReadReplicaTest extends Story {
 

@@ -11,7 +11,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Servers that must join their cluster a second time. */
+/** Tests servers that must join their cluster a second time. */
 @Simulated
 class RejoinTest {
 

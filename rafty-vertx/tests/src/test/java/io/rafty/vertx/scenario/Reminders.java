@@ -8,7 +8,7 @@ import java.time.Duration;
 import java.util.Map;
 
 /** A service whose reminders ring after a delay. Each command and each ring is an event. */
-@SuppressWarnings("deprecation") // Service.of is released
+@SuppressWarnings("deprecation") // the deprecated Service.of must keep working
 final class Reminders {
 
   record Open(Map<Long, Long> deadlines) {

@@ -24,7 +24,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A server with a bad copy sets it aside and joins again, if the others commit without it. */
+/**
+ * A server with a bad copy of the data moves that copy aside and joins again, provided that the other servers can
+ * commit without this server.
+ */
 @Simulated
 class RepairTest extends Story {
 

@@ -38,7 +38,7 @@ public class ReplayTest extends Story {
     return server;
   }
 
-  /** For five seconds, each write is answered at once, and the server does not lead. */
+  /** Checks for five seconds that each write is answered at once, and that the replaying server does not lead. */
   private static void staysOut(SimCluster cluster, SimServer replaying) {
     for (int i = 0; i < 10; i++) {
       assertFalse(leader(cluster) == replaying, "it leads");

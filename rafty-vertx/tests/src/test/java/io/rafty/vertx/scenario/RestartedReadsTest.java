@@ -20,7 +20,7 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What a server reads locally after a restart without a majority. */
+/** Tests what a server reads locally after a restart without a majority. */
 @Simulated
 class RestartedReadsTest {
 
@@ -58,7 +58,7 @@ class RestartedReadsTest {
     assertEquals("new", cluster.await(readAfterStart(server)));
   }
 
-  /** The stops fall before, into and after the periodic write of the applied mark. */
+  /** The server stops before, during and after the periodic write of its last applied index. */
   @Test
   void aCleanRestartKeepsTheLastStateWheneverTheServerStops() {
     for (int writes = 1; writes <= 8; writes++) {

@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Servers restart with one of two releases at random, among crashes and partitions. Afterwards, a full deployment or a
- * rollback must give a working cluster that has every acknowledged command. More seeds with
+ * rollback must give a working cluster that has every acknowledged command. Run more seeds with
  * {@code -Drafty.sim.schema.seeds=500}.
  */
 @Simulated
@@ -55,7 +55,7 @@ class SchemaDaysTest {
     .command(Archive.class, (users, archive, step) -> null)
     .query(Names.class, (users, names, now) -> users.active);
 
-  /** Uses its new fields without a look at the version. */
+  /** A release that uses its new fields without checking the version. */
   private static final Service<Indexed, Void> INDEXING = Service.create("users", Indexed.class)
     .migration(1, Indexed::active, (users, name, step) -> users.known.add(name))
     .command(Register.class, (users, register, step) ->
@@ -136,7 +136,9 @@ class SchemaDaysTest {
     Shops.FIRST.on(any().node()).request(new Shops.Add(item)).onSuccess(done -> acknowledged.add(item));
   }
 
-  /** Restarts the servers that lack the release one by one, and returns the values that all servers then have. */
+  /**
+   * Restarts the servers that do not run the release yet one by one, and returns the values that all servers then have.
+   */
   private List<String> finish(Service<?, ?> release, Query<List<String>> query) {
     for (SimServer server : cluster.servers()) {
       if (!server.running() || !release.equals(releases.get(server.id()))) {

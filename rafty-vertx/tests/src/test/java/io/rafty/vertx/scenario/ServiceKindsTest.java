@@ -41,9 +41,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** How nodes run {@link Service#create}, and keep it apart from {@code Service.of}. */
+/**
+ * Tests how nodes run a service from {@link Service#create}, and how they tell it from a service from
+ * {@code Service.of}.
+ */
 @Simulated
-@SuppressWarnings("deprecation") // Service.of is released
+@SuppressWarnings("deprecation") // the deprecated Service.of must keep working
 class ServiceKindsTest {
 
   record Notes(List<String> all, Map<String, Set<String>> tags) {
@@ -245,7 +248,7 @@ class ServiceKindsTest {
     String message = assertThrows(StateMachineError.class, check.apply(Service.of("notes", Notes.class))::run)
       .getMessage();
     assertTrue(message.contains("after it had changed the state"), message);
-    // a transaction may refuse late, and may draw random numbers
+    // a transaction may reject its command after making changes, and may draw random numbers
     check.apply(Service.create("notes", Notes.class)).run();
   }
 }

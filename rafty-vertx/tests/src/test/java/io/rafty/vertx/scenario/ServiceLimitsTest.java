@@ -30,7 +30,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The quota across servers, postponed timers, and a consumer that an operator frees. */
+/** Tests the quota across servers, postponed timers, and a consumer that an operator unblocks. */
 @Simulated
 class ServiceLimitsTest {
 
@@ -91,7 +91,7 @@ class ServiceLimitsTest {
     cluster.run(5_000);
   }
 
-  /** Returns how many notes of 100 kB were accepted. */
+  /** Sends notes of 100 kB, and returns how many were accepted. */
   private int fill(SimServer server, int atMost) {
     int added = 0;
     while (added < atMost && causeOf(NOTES.on(server.node()).request(new Add(100_000))).isEmpty()) {
@@ -190,7 +190,7 @@ class ServiceLimitsTest {
     cluster.machines(before::newMachine).start("a", "b", "c").run(5_000);
     IntStream.range(0, 4).forEach(part ->
       cluster.await(before.on(leader().node()).request(new Plan(part * timers / 4, timers / 4))));
-    // the source of a failed migration stays locked
+    // the collection that a failed migration visits stays locked
     Service<Notes, String> after = planning.migration(1, Notes::all, (notes, text, step) -> text.charAt(1))
       .command(Ring.class, (notes, ring, step) -> {
         runs[0]++;

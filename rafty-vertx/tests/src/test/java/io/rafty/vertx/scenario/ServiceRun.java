@@ -25,8 +25,9 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
- * Reminders and readers while servers crash, are cut off, and need snapshots. Each reader gets each event once and in
- * order, whichever servers it moves between; each reminder rings once, and never before its time has really passed.
+ * Runs reminders and event readers while servers crash, are cut off, and need snapshots. Each reader gets each event
+ * once and in order, whichever servers it moves between. Each reminder rings once, and never before its time has really
+ * passed.
  */
 public final class ServiceRun {
 
@@ -39,7 +40,7 @@ public final class ServiceRun {
   private final SimCluster cluster;
   private final RandomGenerator dice;
   private final List<Reader> readers = Stream.generate(Reader::new).limit(4).toList();
-  /** For each acknowledged reminder, the earliest time of the world at which it may ring. */
+  /** For each acknowledged reminder, the earliest simulated time at which it may ring. */
   private final Map<Long, Long> earliest = new HashMap<>();
   private final Map<Long, Long> firstHeard = new HashMap<>();
 
@@ -54,7 +55,7 @@ public final class ServiceRun {
     new ServiceRun(SimCluster.of(seed).plant(plant), SERVICE).play();
   }
 
-  /** The same with {@link Service#create}. */
+  /** Plays a seed with a service from {@link Service#create}. */
   static void runTransactions(long seed) {
     new ServiceRun(SimCluster.of(seed).unwrapped(), Reminders.TRANSACTIONS).play();
   }

@@ -30,7 +30,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What callers and operators see of consumers and migrations that are in trouble. */
+/** Tests what callers and operators see of consumers and migrations that are in trouble. */
 @Simulated
 class ServiceTasksTest {
 

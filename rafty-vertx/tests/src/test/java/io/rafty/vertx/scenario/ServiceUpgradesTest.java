@@ -75,7 +75,7 @@ class ServiceUpgradesTest {
               Map<String, List<Way>> nested, Cell<Optional<Way>> last) {
   }
 
-  /** Stores something of version 1 in that place. */
+  /** Stores data that only version 1 knows in the given place. */
   record Store(String place) implements Command<String> {
   }
 
@@ -299,7 +299,10 @@ class ServiceUpgradesTest {
     assertTheAdviceHelps();
   }
 
-  /** Behaves like a release of the library that ignores schemas, and so omits them from its snapshots. */
+  /**
+   * Returns a state machine that behaves like a release of the library that ignores schemas, and so omits them from its
+   * snapshots.
+   */
   private static StateMachine ignoringSchemas() {
     StateMachine machine = Shops.FIRST.newMachine();
     StateMachine withSchema = Shops.FIRST.newMachine();

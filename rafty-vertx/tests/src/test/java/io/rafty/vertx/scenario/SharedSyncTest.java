@@ -44,7 +44,7 @@ public class SharedSyncTest extends Story {
       .onSuccess(done -> latencies.add(cluster.world().micros() - began));
   }
 
-  /** Each caller takes up to 200 microseconds to send its next command. Returns the median latency. */
+  /** Each caller takes up to 200 microseconds to send its next command. Returns the median latency of the commands. */
   private long closedLoop(SimCluster cluster, int callers) {
     SplittableRandom random = new SplittableRandom(1);
     long own = ++round;
@@ -98,7 +98,7 @@ public class SharedSyncTest extends Story {
     assertAtMost(1, alone, closedLoop(cluster, 1));
   }
 
-  /** Such a caller waits for the rest of the sync in progress, and then for its own sync. */
+  /** An independent caller waits only for the rest of the sync in progress, and then for its own sync. */
   @Test
   public void independentCallersWaitForNobody() {
     SimCluster cluster = cluster(DISK_MICROS, 50);

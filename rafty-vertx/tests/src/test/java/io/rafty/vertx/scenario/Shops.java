@@ -12,7 +12,9 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 
-/** Releases of one application, which stores a list of items. Each differs from {@link #FIRST} in its own way. */
+/**
+ * Releases of one application, which stores a list of items. Each release differs from {@link #FIRST} in its own way.
+ */
 final class Shops {
 
   record Add(String item) implements Command<Void> {
@@ -84,7 +86,7 @@ final class Shops {
     (shop, item) -> shop.lines.add(new Line(item, 1)), shop -> items(shop.lines));
   static final Service<?, Void> WITH_LOG_AS_SET = shop(WithLogAsSet.class,
     (shop, item) -> shop.lines.add(new Line(item, 1)), shop -> items(shop.lines));
-  /** Moves the items to a new collection. */
+  /** A release that moves the items to a new collection. */
   static final Service<Moving, Void> MIGRATING = Service.create("shop", Moving.class)
     .migration(1, Moving::lines, (shop, line, step) -> shop.items.put(step.newId(), line.item))
     .command(Add.class, (shop, add, step) -> {

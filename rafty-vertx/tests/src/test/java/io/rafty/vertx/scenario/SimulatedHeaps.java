@@ -13,7 +13,10 @@ import java.lang.reflect.Proxy;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Gives each simulated server a heap. The servers of several clusters that have the same id share it, as groups do. */
+/**
+ * Gives each simulated server a heap. Servers with the same id in different clusters share one heap, as the groups of a
+ * server do.
+ */
 final class SimulatedHeaps implements Plant {
 
   private final Map<String, HeapUsage> heaps = new HashMap<>();

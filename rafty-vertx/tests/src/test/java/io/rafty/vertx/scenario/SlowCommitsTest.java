@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A commit that takes long is no overload by itself: nothing is rejected that can be answered in time. */
+/** A slow commit alone is not an overload. The node must not reject a request that it can answer in time. */
 @Simulated
 class SlowCommitsTest extends Story {
 

@@ -15,7 +15,7 @@ import java.util.OptionalLong;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Three servers with snapshots of 8 MiB, each of which takes a quarter of a second. One is due about every 8 s. */
+/** Three servers take snapshots of 8 MiB. A snapshot takes a quarter of a second, and is due about every 8 s. */
 @Simulated
 @Tag("full")
 class StaggeredSnapshotsTest extends Story {

@@ -16,7 +16,10 @@ import java.util.OptionalInt;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A voter whose disk stands still answers every heartbeat. It must be treated no better than a dead one. */
+/**
+ * A voter whose disk is stalled still answers every heartbeat. The cluster must rely on it no more than on a dead
+ * voter.
+ */
 @Simulated
 public class StalledVoterTest extends Story {
 

@@ -47,7 +47,7 @@ class StoredSchemaTest {
     noAlarm.check();
   }
 
-  /** Starts three servers with the first release. The leader is a. */
+  /** Starts three servers with the first release. Server "a" is the leader. */
   private void start(UnaryOperator<RaftOptions> optionsOfC) {
     cluster.machines(Shops.FIRST::newMachine);
     IDS.forEach(id -> cluster.add(id, IDS));
@@ -319,7 +319,7 @@ class StoredSchemaTest {
     assertWell();
   }
 
-  /** Removes the schemas from the reports of c while {@code hides} is true. */
+  /** Removes the schemas from the reports of server "c" while {@code hides} is true. */
   private record ReportsWithoutSchema(BooleanSupplier hides) implements Plant {
 
     @Override

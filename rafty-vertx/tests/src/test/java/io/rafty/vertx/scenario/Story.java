@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** Tests in virtual time that can also be played with a planted bug. */
+/** The base class of tests in virtual time that can also be run against a planted bug. */
 public abstract class Story {
 
   /** The name under which a failed assertion counts as a violation. */

@@ -49,7 +49,7 @@ final class Tallies {
     return cluster.request(leader().id(), command.toString());
   }
 
-  /** Returns the index of the command. */
+  /** Adds a number, and returns the log index of the command. */
   long add(long number) {
     cluster.await(send(number));
     return leader().state().lastApplied();

@@ -41,7 +41,7 @@ final class Tally implements StateMachine {
     return this;
   }
 
-  /** Its results tell nothing about its state, but its digest does. */
+  /** Makes the results reveal nothing about the state, so that only the digest can show a divergence. */
   Tally withDigestOnly() {
     hidesSum = true;
     digests = true;

@@ -13,7 +13,7 @@ final class TimedMachine implements StateMachine {
   private final SimCluster cluster;
   private final ToLongFunction<String> millis;
 
-  /** Creates a machine for which each command takes so many milliseconds. */
+  /** Creates a machine for which each command takes the given number of milliseconds. */
   TimedMachine(SimCluster cluster, ToLongFunction<String> millis) {
     this.cluster = cluster;
     this.millis = millis;

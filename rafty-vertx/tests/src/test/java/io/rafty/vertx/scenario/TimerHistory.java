@@ -17,8 +17,8 @@ final class TimerHistory {
   /**
    * A command, or a timer if it has a delay. It reads one collection, and changes one collection.
    *
-   * @param timerKey the timer that it sets or cancels, if any
-   * @param scheduled what it schedules under that key; empty if it cancels the timer
+   * @param timerKey the timer that the operation sets or cancels, if any
+   * @param scheduled what the operation schedules under that key; empty if it cancels the timer
    */
   record Operation(long id, int delayMillis, int reads, int writes, int eventLetters, Optional<String> timerKey,
                    Optional<Operation> scheduled) implements Command<Void> {

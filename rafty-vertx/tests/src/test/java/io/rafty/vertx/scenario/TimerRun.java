@@ -131,7 +131,7 @@ final class TimerRun {
     return "t" + random.nextInt(KEYS);
   }
 
-  /** A delay of 0 makes a command, and any other delay a timer. */
+  /** Returns a random operation: a command if the delay is 0, and a timer otherwise. */
   private Operation operation(String key, int delayMillis) {
     boolean isTimer = delayMillis > 0;
     int writes = random.nextInt(COLLECTIONS);

@@ -26,7 +26,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The invariants of uncommitted transactions stop a node whose library is wrong, and no application can break them. */
+/**
+ * The invariants of uncommitted transactions stop a node if the library has a bug. No application can break these
+ * invariants.
+ */
 @Simulated
 class TransactionInvariantsTest {
 
@@ -46,7 +49,10 @@ class TransactionInvariantsTest {
     }
   }
 
-  /** What the next constructor does. A simulation runs on the thread of its test. */
+  /**
+   * Code that the next constructor call runs. A ThreadLocal is enough, because a simulation runs on the thread of its
+   * test.
+   */
   private static final ThreadLocal<Runnable> IN_CONSTRUCTOR = new ThreadLocal<>();
   private static final Service<Notes, Void> NOTES = Service.create("notes", Notes.class)
     .query(Shops.Items.class, (notes, query, now) -> List.copyOf(notes.all))
@@ -119,7 +125,7 @@ class TransactionInvariantsTest {
     assertEquals(List.of("once"), cluster.await(service.on(cluster.server("b").node()).read(new Shops.Items())));
   }
 
-  /** Once the flag is set, that method of each state machine is replaced. */
+  /** Once the flag is set, the named method of each state machine calls {@code replacement} instead. */
   private void sabotage(boolean[] flag, String methodName, Supplier<Object> replacement) {
     cluster.machines(() -> {
       StateMachine machine = NOTES.newMachine();

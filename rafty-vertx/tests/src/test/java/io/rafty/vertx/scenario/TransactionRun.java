@@ -26,9 +26,10 @@ import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 
 /**
- * Random handlers, which differ in each process and each call, under crashes, partitions, leader changes and retries.
- * The events give the order of the commands. All responses must fit a model that runs them in that order, and that
- * order must respect the real time: so the history is linearizable, and no acknowledged outcome has changed.
+ * Runs random handlers, which differ in each process and each call, under crashes, partitions, leader changes and
+ * retries. The events give the order of the commands. All responses must fit a model that runs them in that order, and
+ * that order must respect real time. This shows that the history is linearizable, and that no acknowledged outcome has
+ * changed.
  */
 public final class TransactionRun {
 
@@ -46,14 +47,14 @@ public final class TransactionRun {
   record Look() implements Query<View> {
   }
 
-  /** What a query has seen, and how many commands had been applied. Each of them has emitted one event. */
+  /** What a query has seen, and how many commands had been applied. Each command has emitted one event. */
   record View(Seen seen, long events) {
   }
 
   record Done(int id, long seed) {
   }
 
-  /** The state after so many successful commands. */
+  /** The digest of the state after {@code position} successful commands. */
   record Seen(long position, int digest) {
 
     static Seen of(Tree tree) {
@@ -61,7 +62,10 @@ public final class TransactionRun {
     }
   }
 
-  /** A command, with the highest position that any response had when it was first sent, and its responses. */
+  /**
+   * A command and its responses. {@code after} is the highest position that any response had reported when the command
+   * was first sent.
+   */
   private record Call(long after, Set<Object> outcomes) {
   }
 
@@ -136,7 +140,7 @@ public final class TransactionRun {
       return;
     }
     boolean repeats = !shortSessions && calls.size() > 10 && dice.nextInt(3) == 0;
-    // even ids have a key
+    // only commands with even ids have an idempotency key, so only those are repeated
     int id = repeats ? (calls.size() - 1 - dice.nextInt(8)) / 2 * 2 : calls.size();
     if (!repeats) {
       calls.add(new Call(highestPosition, new HashSet<>()));

@@ -33,7 +33,8 @@ import java.util.stream.Stream;
 final class TypeChangeRun {
 
   /**
-   * Where the changed type is used. For each place except the last two, a version has a state record named after it.
+   * Where the changed type is used. For each place except the last two, each version has a state record that is named
+   * after the place.
    */
   enum Place {
     STATE_RECORD, VALUE_RECORD, NESTED_COLLECTION, MAP_KEY, SET_ELEMENT, SEALED_INTERFACE, CELL, EVENT, TIMER
@@ -68,7 +69,7 @@ final class TypeChangeRun {
     this.inSnapshot = inSnapshot;
   }
 
-  /** Returns false if the new version has refused. Fails if a value is lost or changed. */
+  /** Returns false if the new version has refused to run on the old data. Fails if a value is lost or changed. */
   boolean keepsValues(Class<?> before, Class<?> after) {
     String where = place + (inSnapshot ? " in a snapshot" : " in the log");
     Service<Object, Object> previous = service(before);
@@ -91,7 +92,7 @@ final class TypeChangeRun {
     }
     deploy(next);
     boolean refused = observe().isEmpty() || conditions().contains("data-unreadable");
-    // a snapshot would make a loss permanent
+    // take a snapshot, because it would make any loss of values permanent
     Future<?> snapshot = server.node().snapshot().onSuccess(reader -> reader.close());
     cluster.runUntil("a snapshot or a refusal", 30_000, () -> snapshot.isComplete() || !server.running());
     if (!refused) {
@@ -121,7 +122,7 @@ final class TypeChangeRun {
     cluster.run(600);
   }
 
-  /** Empty if the server does not respond with its values. */
+  /** Returns the server's values as text, or empty if the server does not respond with them. */
   private Optional<String> observe() {
     cluster.run(isPending() ? 2 * TIMER_MILLIS : 0);
     Future<String> state = service.on(server.node()).read(new Show());
@@ -198,7 +199,10 @@ final class TypeChangeRun {
     }
   }
 
-  /** The same text for the same values, whatever their types. A field with the name "added" is left out. */
+  /**
+   * Converts a value to text. Equal values give the same text, whatever their types. A field with the name "added" is
+   * left out.
+   */
   private static String text(Object value) {
     if (value instanceof Record) {
       Map<String, Optional<Object>> fields = fields(value);

@@ -28,16 +28,18 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Deploys each kind of change to each {@link Place} of a type, with the data in a snapshot and only in the log. Either
- * every value is kept, or the server refuses and the old code starts again. The types are compiled from the table.
+ * every value is kept, or the server refuses the change and the old code can start again. The types are compiled from
+ * the table.
  */
 @Simulated
 @Tag("full")
 class TypeChangeTableTest {
 
   /**
-   * One row. A version is a type, optionally followed by a semicolon and the declarations that it needs.
+   * One row of the table. Each version ({@code before} and {@code after}) is a type, optionally followed by a semicolon
+   * and the declarations that it needs.
    *
-   * @param outcomes a letter for each place: K for kept, R for refused, and a dash if it is not tried
+   * @param outcomes a letter for each place: K for kept, R for refused, and a dash if the place is not tried
    * @param values   expressions of the old type
    */
   record Change(String name, String outcomes, String before, String after, String values) {
@@ -68,7 +70,8 @@ class TypeChangeTableTest {
   private static final String LISTED = "T; record T(List<String> a) {}";
   private static final String ONE_LISTED = "new T(List.of(\"x\"))";
 
-  // The places: state record, value record, nested collection, map key, set element, sealed, cell, event, timer.
+  // The letters of the outcomes stand for these places, in order: state record, value record, nested collection, map
+  // key, set element, sealed, cell, event, timer.
   private static final List<Change> CHANGES = List.of(
     new Change("nothing", "-KKKKKKKK", PAIR, PAIR, PAIRS),
 

@@ -19,14 +19,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The version that all members have reached, and results that differ between versions. */
+/** Tests the version that all members have reached, and results that differ between versions. */
 @Simulated
 class VersionsTest {
 
   private final Tallies tallies = new Tallies();
   private final SimCluster cluster = tallies.cluster;
 
-  /** Counts commands. Its results name its own version, and the one that all have reached. */
+  /** Counts commands. Each result contains the machine's own version, and the version that all members have reached. */
   private static final class Counting implements StateMachine {
 
     private final int version;
@@ -162,7 +162,10 @@ class VersionsTest {
     assertEquals("2 by 2 in 2", tallies.read("b"));
   }
 
-  /** The reports of "c" arrive late, so the old server joins before, during or after the leader's last survey. */
+  /**
+   * The reports of "c" arrive late, so the old server joins before, during or after the leader's last poll of the
+   * members' versions.
+   */
   @ParameterizedTest
   @ValueSource(ints = {0, 300, 600, 900, 1200})
   @Tag("full")
