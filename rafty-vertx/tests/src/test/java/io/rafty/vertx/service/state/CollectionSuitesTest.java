@@ -44,7 +44,7 @@ class CollectionSuitesTest {
 
   private static final SingleValueView.Type NO_CELLS = new SingleValueView.Type(Void.class, () -> null);
 
-  /** A test uses only a few collections at a time. */
+  /** A small pool of stores, which is enough because a test uses only a few collections at a time. */
   private final List<StateStore> stores = Stream.generate(() -> new StateStore(State.class, NO_CELLS,
     extension -> new TypeSerializers(new SerializationSettings() { }, extension))).limit(8).toList();
   private int next;
