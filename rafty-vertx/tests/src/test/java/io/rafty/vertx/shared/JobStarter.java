@@ -8,7 +8,7 @@ public final class JobStarter {
   private JobStarter() {
   }
 
-  /** As {@link RaftSharedData#every}. */
+  /** Starts a job as {@link RaftSharedData#every} does. */
   public static PeriodicJob start(RaftSharedData shared, JobDefinition job) {
     return shared.start(job);
   }
