@@ -9,10 +9,13 @@ import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.Optional;
 
-/** A {@link Journal} with bugs: it fails at each poisonous command, until a version that refuses it is deployed. */
+/**
+ * A {@link Journal} with bugs: it fails at each poisonous command, until a version that rejects that command is
+ * deployed.
+ */
 final class Application {
 
-  /** Makes a command fill the log, but not the state. */
+  /** Padding that makes a command take up room in the log, but not in the state. */
   static final String PADDING = " ".repeat(100);
 
   private static final String POISON = "poison-";
@@ -20,7 +23,7 @@ final class Application {
   private int bugs;
   private int fixed;
 
-  /** A command at which all versions so far fail. */
+  /** Returns a new command at which all versions deployed so far fail. */
   String poison() {
     return POISON + ++bugs;
   }
@@ -30,12 +33,12 @@ final class Application {
     fixed = bugs;
   }
 
-  /** The state machine of a process that starts now. */
+  /** Returns the state machine for a process that starts now. */
   StateMachine machine() {
     return new Version(new Journal(), fixed);
   }
 
-  /** The same machine with a transaction for each batch: after a failure, no command has an outcome. */
+  /** Wraps a machine so that each batch is one transaction. After a failure, no command of the batch has an outcome. */
   StateMachine inTransactions(StateMachine machine) {
     return new Transactions(machine, fixed);
   }

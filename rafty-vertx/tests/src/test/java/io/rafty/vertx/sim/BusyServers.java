@@ -16,8 +16,8 @@ import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 
 /**
- * Servers on which work takes time. Each has one event loop for all of its groups. Each group is a cluster of its own,
- * with its own disks, links and invariants. Servers are numbered from 0.
+ * Servers on which work takes time. Each server has one event loop for all of its groups. Each group is a cluster of
+ * its own, with its own disks, links and invariants. Servers are numbered from 0.
  */
 final class BusyServers {
 
@@ -32,7 +32,7 @@ final class BusyServers {
   private final Map<String, Integer> numbers = new HashMap<>();
   private long answered;
 
-  /** Starts the servers. A single group is a plain node. */
+  /** Starts the servers. If there is only one group, it runs as a plain node. */
   BusyServers(long seed, Plant plant, int servers, int groupCount, UnaryOperator<RaftOptions> options) {
     world = new World(seed);
     random = world.split("busy servers");
@@ -72,7 +72,7 @@ final class BusyServers {
     return loops;
   }
 
-  /** The server that runs a node. */
+  /** Returns the number of the server that runs a node. */
   int numberOf(SimServer node) {
     return numbers.get(node.id());
   }
@@ -99,7 +99,7 @@ final class BusyServers {
     return this;
   }
 
-  /** Stops a server for some time, from a moment in the future on. */
+  /** Pauses a server for {@code millis}, starting after {@code afterMillis}. */
   void pause(int server, long afterMillis, long millis) {
     world.after(1000 * afterMillis, () -> {
       world.tell("server " + server + " is paused for " + millis + " ms");
@@ -108,13 +108,13 @@ final class BusyServers {
     });
   }
 
-  /** Starves a server from now on. */
+  /** Starves a server of CPU time from now on. */
   Starvation starve(int server, long longestWaitMillis) {
     world.tell("server " + server + " is starved, and waits up to " + longestWaitMillis + " ms for the CPU");
     return Starvation.begin(world, world.split(), loops.get(server), longestWaitMillis);
   }
 
-  /** Another thread sends a node the same command or read many times, all at once. */
+  /** Sends a node the same command or read many times, all at once, as if from another thread. */
   void send(SimServer node, int times, KvCommand request) {
     Buffer body = KvCommand.CODEC.encode(request);
     for (int i = 0; i < times; i++) {
@@ -129,7 +129,7 @@ final class BusyServers {
     world.after(random.nextLong(2_000_000 / perSecond), () -> sendSteadily(perSecond));
   }
 
-  /** The requests that have succeeded. */
+  /** The number of requests that have succeeded. */
   long answered() {
     return answered;
   }

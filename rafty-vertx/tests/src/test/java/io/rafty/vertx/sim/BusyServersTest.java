@@ -10,7 +10,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Seeded runs in which work takes time: {@code -Drafty.sim.busy.seeds=N} of each. */
+/**
+ * Seeded runs in which work takes time. {@code -Drafty.sim.busy.seeds=N} sets the number of seeds for each kind of run.
+ */
 @Simulated
 @Tag("full")
 class BusyServersTest {
@@ -38,7 +40,10 @@ class BusyServersTest {
     check(1, seed -> assertShort(LoadRuns.floodOfCommands(seed, Plant.NONE, groups, 60_000)));
   }
 
-  /** Allows a pass enough time for its own budget, the rest of the previous budget, and the messages. */
+  /**
+   * Checks the longest pass of an event loop. A pass gets enough time for its own budget, the rest of the previous
+   * budget, and the messages.
+   */
   private static void assertShort(long longestPassMicros) {
     assertTrue(longestPassMicros < 25_000, "a pass took " + longestPassMicros + " microseconds");
   }

@@ -15,7 +15,7 @@ import java.util.function.Function;
 /** The production code, in an environment in which some methods are replaced. */
 interface ChangedEnv extends Nodes, Plant {
 
-  /** Replaces methods by their names. Each function gets the arguments. */
+  /** Returns the environment with the named methods replaced. Each replacement receives the arguments of the call. */
   static Env with(Env env, Map<String, Function<Object[], Object>> methods) {
     return (Env) Proxy.newProxyInstance(Env.class.getClassLoader(), new Class<?>[] {Env.class}, (it, method, given) -> {
       Function<Object[], Object> replacement = methods.get(method.getName());

@@ -17,8 +17,9 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /**
- * Keeps the state of a machine in memory in a {@link SimDatabase}. Every call takes time, and does its work at the end,
- * as on a worker. A call that overlaps with one that it must not overlap with is a violation.
+ * Turns an in-memory state machine into one that stores its state in a {@link SimDatabase}. Every call takes time and
+ * does its work at the end, as on a worker thread. Calls that overlap although the contract forbids it are reported as
+ * a violation.
  */
 final class DatabaseMachine implements DiskStateMachine {
 
@@ -26,7 +27,7 @@ final class DatabaseMachine implements DiskStateMachine {
   private static final int LONGEST_MILLIS = 3_000;
 
   private final StateMachine state;
-  /** The same state, as the judges see it. */
+  /** The state machine through which the invariant checks observe the same state. */
   private final StateMachine observed;
   private final SimServer server;
   private final SimCluster cluster;
@@ -160,7 +161,7 @@ final class DatabaseMachine implements DiskStateMachine {
       observed.restore(index, ChunkSource.of(image)).onSuccess(done -> database.restore(index, image))));
   }
 
-  /** Reads at once, and answers later. */
+  /** Reads the state at once, but responds after a delay. */
   @Override
   public Future<Buffer> query(Buffer query) {
     if (List.of("open", "apply", "restore", "close").contains(busyWith)) {

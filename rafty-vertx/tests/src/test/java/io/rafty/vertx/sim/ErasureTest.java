@@ -50,7 +50,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The option {@code eraseWithin}: each test searches all files of all servers when the stated time is over. */
+/** Tests the option {@code eraseWithin}. Each test searches all files of all servers when the stated time is over. */
 @Simulated
 class ErasureTest {
 
@@ -78,7 +78,7 @@ class ErasureTest {
   private boolean consumerFails;
   private int requests;
 
-  /** A name is in the state, in an event, and in the results of both commands. */
+  /** A service that puts a name into its state, into an event, and into the results of both commands. */
   @SuppressWarnings("deprecation")
   private Service<People, String> service() {
     Service<People, String> service = (store == Store.SERVICE ? Service.create("people", People.class, String.class)
@@ -142,7 +142,7 @@ class ErasureTest {
     }
   }
 
-  /** Leaves the secret in the snapshots and in the logs. */
+  /** Puts the secret and removes it again, which leaves it in the snapshots and in the logs. */
   private void putAndRemoveSecret() {
     put("kept", "survivor");
     put(SECRET, SECRET);
@@ -426,7 +426,7 @@ class ErasureTest {
     assertTrue(delay(first()).endsWith("the log keeps old entries, because it cannot erase"), delay(first()));
   }
 
-  /** Reads the events after a number, until the stream fails. */
+  /** Reads the events that follow the given event number, until the stream fails. */
   private Future<Void> read(long after, List<String> events) {
     Promise<Void> ended = Promise.promise();
     people().changes(after).exceptionHandler(ended::fail).handler(change -> events.add(change.event()));

@@ -88,7 +88,7 @@ final class EventLoopEnv extends SimEnv {
     }
   }
 
-  /** What happens outside the loop's tasks is the work of other threads. */
+  /** Charges work to the current task. Work outside the loop's tasks belongs to other threads, and is not counted. */
   private void work(long itemNanos, long bytes) {
     if (loop.taskNanos() > 0) {
       loop.work(itemNanos, bytes);

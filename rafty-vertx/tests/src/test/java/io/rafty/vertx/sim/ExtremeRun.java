@@ -25,9 +25,11 @@ public final class ExtremeRun {
   public static final String SAME_OUTCOME = "same outcome";
 
   private static final int FAULTS = 2;
-  /** The simulated logs are in memory, and the judges keep all entries. */
+  /**
+   * Limits the size of commands, because the simulated logs are in memory and the invariant checks keep all entries.
+   */
   private static final int LARGEST_COMMAND = 3 << 20;
-  /** More than any request takes here, with all its round trips. */
+  /** More time than any request takes here, with all its round trips. */
   private static final long ENOUGH_MILLIS = 500;
   /** The time that TCP needs to retry a connection attempt, and to retransmit data that was lost a few times. */
   private static final long TCP_MILLIS = 3_000;
@@ -37,7 +39,7 @@ public final class ExtremeRun {
   private final OptionEnds ends;
   private final RaftOptions options;
   private final NoAlarm noAlarm = new NoAlarm();
-  /** The longest that an idle follower waits for its leader. */
+  /** The longest time that an idle follower waits for its leader. */
   private final long idleTimeout;
 
   private ExtremeRun(long seed, Plant plant) {
@@ -91,7 +93,7 @@ public final class ExtremeRun {
     return cluster.servers().stream().mapToLong(server -> server.state().term()).max().orElseThrow();
   }
 
-  /** Lets timeouts that a fault has started run out, and waits until all servers have the same state. */
+  /** Waits for the timeouts that a fault has started, and then until all servers have the same state. */
   private void settle() {
     cluster.run(TCP_MILLIS + 3 * options.getMaxElectionTimeout());
     cluster.runUntil("all servers are up to date", TCP_MILLIS + 20 * idleTimeout + snapshotMillis(),
@@ -135,7 +137,7 @@ public final class ExtremeRun {
     boolean reads = random.nextInt(3) == 0;
     for (SimServer server : cluster.servers()) {
       Future<Buffer> outcome = reads ? server.node().read(request) : server.node().request(request);
-      // a connection that a fault has left half open fails the first attempt; the next follows within two heartbeats
+      // the first attempt fails on a connection that a fault has left half open; a retry follows within two heartbeats
       long deadline = cluster.world().millis() + ENOUGH_MILLIS
         + Math.max(RaftOptions.DEFAULT_REQUEST_TIMEOUT, 2 * options.getHeartbeatInterval());
       cluster.runUntil("the request ends", Integer.MAX_VALUE,
@@ -162,7 +164,7 @@ public final class ExtremeRun {
       || (options.getMaxHops() == 0 && !server.state().isLeader() && reason == Reason.NOT_LEADER);
   }
 
-  /** One server fails for some election timeouts, while requests of all sizes are open everywhere. */
+  /** One server fails for a few election timeouts, while requests of all sizes are open everywhere. */
   private void fault() {
     for (SimServer server : cluster.servers()) {
       server.node().request(SizedMachine.asking(resultBytes(), commandBytes()));

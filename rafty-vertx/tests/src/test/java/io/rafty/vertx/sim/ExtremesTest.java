@@ -16,7 +16,9 @@ class ExtremesTest {
       seed -> ExtremeRun.run(seed, Plant.NONE));
   }
 
-  /** In this seed, a follower has room for one request, and has forwarded one to a leader that then loses power. */
+  /**
+   * In this seed, a follower has room for one request, and has forwarded a request to a leader that then loses power.
+   */
   @Test
   void whatAFormerLeaderLeavesUnansweredTakesNoRoom() {
     ExtremeRun.run(615, Plant.NONE);

@@ -8,13 +8,16 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** How long servers that have enough CPU time need to replace a leader, in virtual time. */
+/** Measures how long servers that have enough CPU time need to replace a leader, in virtual time. */
 @Simulated
 class FailoverTimeTest {
 
   private static final int SEEDS = Integer.getInteger("rafty.sim.failover.seeds", 15);
 
-  /** The earlier of two timeouts between 500 and 1,000 ms has a median of 646 ms. With leases, voters wait 500 ms. */
+  /**
+   * Explains the expected times: the earlier of two random timeouts between 500 and 1,000 ms has a median of 646 ms.
+   * With leases, voters wait 500 ms.
+   */
   @ParameterizedTest(name = "{0}, leases {1}")
   @CsvSource({"KILLED, false, 15", "KILLED, true, 520", "FROZEN, false, 720", "CUT_OFF, false, 720"})
   @Tag("full")

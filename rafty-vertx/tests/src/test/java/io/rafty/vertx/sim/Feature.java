@@ -3,12 +3,12 @@ package io.rafty.vertx.sim;
 import java.util.List;
 import java.util.Set;
 
-/** The features that a {@link SimRun} combines. Most faults in production need two of them. */
+/** The features that a {@link SimRun} combines. Most bugs in production appear only where two features meet. */
 enum Feature {
 
   /** The logs write through a journal, and a majority bootstraps the cluster while a server is down. */
   GROUP,
-  /** The state machine has a version, as that of a {@code Service} with {@code @Since}. */
+  /** The state machine has a version, like the state machine of a {@code Service} with {@code @Since}. */
   VERSIONS,
   REPAIR,
   DATABASE,
@@ -24,7 +24,7 @@ enum Feature {
   /** Most servers have the option eraseWithin. */
   ERASURE;
 
-  /** The name of each pair of these features, as {@link Coverage} counts it. */
+  /** Returns the name of each pair of these features, as {@link Coverage} counts it. */
   static List<String> pairs(Set<Feature> features) {
     return features.stream().sorted().flatMap(one -> features.stream().sorted()
       .filter(other -> one.compareTo(other) < 0).map(other -> "features: " + one + " with " + other)).toList();

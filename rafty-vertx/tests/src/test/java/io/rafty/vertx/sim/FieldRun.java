@@ -21,8 +21,8 @@ public final class FieldRun {
   private final List<String> troubles = new ArrayList<>();
 
   private FieldRun(long seed, Plant plant) {
-    // no proxy buffers the streams here: behind such a proxy, single requests overtake each other, and waste much of a
-    // saturated link
+    // no buffering proxy is used here, because behind such a proxy single requests overtake each other and waste much
+    // of a saturated link
     cluster = SimCluster.of(seed).plant(plant).overHttpInOneOf(3, 0);
     random = cluster.world().split("field");
     long logBytes = random.nextBoolean() ? 0 : 500_000;
@@ -41,7 +41,7 @@ public final class FieldRun {
     load = new Load(cluster);
   }
 
-  /** Returns the troubles that were played. Throws a {@link Violation} if an invariant is broken. */
+  /** Returns the faults that were played. Throws a {@link Violation} if an invariant is broken. */
   public static List<String> run(long seed, Plant plant) {
     FieldRun run = new FieldRun(seed, plant);
     try {
@@ -61,7 +61,7 @@ public final class FieldRun {
     sites.forEach(Site::start);
     cluster.run(3_000);
     new TrueStatus(cluster, sites, load).keepAsking();
-    // in a quiet cluster, no write shows what is broken
+    // a quiet cluster has no writes that would reveal what is broken
     boolean quiet = random.nextInt(4) == 0;
     for (int left = 1 + random.nextInt(3); left > 0; left--) {
       if (!quiet) {
@@ -132,8 +132,9 @@ public final class FieldRun {
   }
 
   /**
-   * Resets a server to an old disk image. No protocol survives if all servers that know of a promise forget it. So only
-   * a follower is reset, while all servers are healthy, and the next fault waits until that follower has caught up.
+   * Resets a server to an old disk image. No protocol survives if all servers that have stored a vote or an entry
+   * forget it. So only a follower is reset, and only while all servers are healthy, and the next fault waits until that
+   * follower has caught up.
    */
   private void setBack(Site site) {
     Runnable restore = site.server().image();

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 /**
  * Faults during floods of requests. The clients of the other runs wait for their responses, so they never fill a queue
  * or a window. Here a server has thousands of open requests of all ages, and a fault lasts about as long as their
- * timeout. First attempts and retries therefore wait, expire and are rejected side by side. {@link TrueOutcomes} judges
+ * timeout. First attempts and retries therefore wait, expire and are rejected side by side. {@link TrueOutcomes} checks
  * what the callers are told.
  */
 public final class FloodRun {
@@ -42,7 +42,7 @@ public final class FloodRun {
     timeout = random.nextLong(1_500, 5_000);
     this.sessions = sessions;
     long sessionTimeout = random.nextInt(4) == 0 ? timeout : RaftOptions.DEFAULT_SESSION_TIMEOUT;
-    // a server with a low limit rejects what other servers forward to it
+    // a server with a low limit rejects the requests that other servers forward to it
     Map<String, Integer> maxPending = new HashMap<>();
     IDS.forEach(id -> maxPending.put(id, random.nextInt(3) == 0 ? random.nextInt(500, 1_500) : 8 * MAX_FLOOD));
     boolean leases = random.nextBoolean();
@@ -60,12 +60,15 @@ public final class FloodRun {
     return SimCluster.onEventLoops(world, server -> loops.get(server.id()));
   }
 
-  /** Returns what has happened. Throws a {@link Violation} if an invariant is broken. */
+  /** Returns the events that the run has covered. Throws a {@link Violation} if an invariant is broken. */
   public static Coverage run(long seed, Plant plant) {
     return new FloodRun(seed, plant, seed % 5 != 4).run(FloodRun::play);
   }
 
-  /** Ends leaders while they owe responses. Half of the seeds have no sessions that could hide a wrong retry. */
+  /**
+   * Makes leaders fail while they have unanswered requests. Half of the seeds have no sessions that could hide a wrong
+   * retry.
+   */
   public static Coverage runWithLostLeaders(long seed, Plant plant) {
     return new FloodRun(seed, plant, seed % 2 == 1).run(FloodRun::loseLeaders);
   }
@@ -84,7 +87,10 @@ public final class FloodRun {
     }
   }
 
-  /** The commands are in the log when the leader ends, and there may be no next leader before their deadline. */
+  /**
+   * Makes leaders fail after commands have reached the log. The commands may time out before the next leader is
+   * elected.
+   */
   private void loseLeaders() {
     cluster.start(IDS.toArray(String[]::new));
     for (int round = 0; round < 2 * ROUNDS; round++) {
@@ -113,7 +119,7 @@ public final class FloodRun {
   private void reuseKeys() {
     for (String id : IDS) {
       SimServer server = cluster.add(id, IDS);
-      // A forgotten key counts as new, so the judges could not demand that a key is applied only once.
+      // Keys must not expire: an expired key counts as new, so its command could rightly be applied again.
       server.options(options -> options.setSessionTimeout(RaftOptions.DEFAULT_SESSION_TIMEOUT));
     }
     cluster.servers().forEach(SimServer::start);
@@ -195,7 +201,7 @@ public final class FloodRun {
     return cluster.servers().stream().filter(other -> other != server);
   }
 
-  /** Commands still take effect, but the flooded server learns of that late or never. */
+  /** Injects a fault in which commands still take effect, but the flooded server learns of that late or never. */
   private void hideOutcomes(SimServer flooded) {
     SimServer leader = leader();
     long millis = random.nextLong(timeout / 4, 3 * timeout / 2);
@@ -215,7 +221,7 @@ public final class FloodRun {
     SimServer victim = random.nextInt(4) == 0 ? flooded : leader();
     if (!victim.running()) {
       victim.start();
-      // a start that is interrupted by a stop fails, which the judges would take for a node that has stopped itself
+      // let the start finish: a stop would make it fail, which the checks would mistake for a node that stopped itself
       cluster.run(START_MILLIS);
       return;
     }

@@ -21,8 +21,8 @@ final class HttpTransport implements Transport {
   private final SimServer server;
   private final Host host;
   /**
-   * The simulation's addresses, which can be any text. Each gets an IP address that ends with its position in this
-   * list.
+   * The simulation's addresses, which can be any text. Each address gets an IP address that ends with its position in
+   * this list.
    */
   private final List<String> addresses = new ArrayList<>();
   private SimProcess process;

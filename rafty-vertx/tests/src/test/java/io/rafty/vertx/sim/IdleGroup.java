@@ -9,17 +9,18 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 
 /**
- * One of many groups on its servers, as {@code RaftGroups} runs it: idle most of the time, with timers on a common
- * beat, and woken by the heartbeat that the groups share. Its leaders are lost in ways that close no connection.
+ * One of many groups on its servers, as {@code RaftGroups} runs it: idle most of the time, with timers that fire
+ * together with those of the other groups, and woken by the heartbeat that the groups share. Its leaders fail in ways
+ * that close no connection.
  */
 public final class IdleGroup {
 
-  /** The name of the invariant: an idle group replaces a silent leader about as soon as a busy one does. */
+  /** The name of the invariant: an idle group replaces a silent leader about as soon as a busy group does. */
   public static final String SHARED_HEARTBEAT = "shared heartbeat";
 
   private static final String GROUP = "/groups/idle";
   private static final long TIMEOUT = RaftOptions.DEFAULT_MAX_ELECTION_TIMEOUT;
-  /** Two beats to notice the silence, and time for a few split votes. */
+  /** Allows two shared heartbeats to notice the silence, and time for a few split votes. */
   private static final long FAILOVER = 7 * TIMEOUT;
   private static final int LEADERS = 6;
 

@@ -16,7 +16,7 @@ import java.util.function.Function;
 /**
  * The production code, in an environment that has a heap of a certain size.
  *
- * @param hosting gives the hosting of the server with an id
+ * @param hosting returns the host settings for a server's id
  */
 public record InHeap(long heap, Function<String, HostSettings> hosting) implements ChangedEnv {
 

@@ -12,8 +12,8 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /**
- * What happens to the cluster of an {@link Operator}, mistakes included. A server loses its data only while all servers
- * are healthy, so a majority always has what was acknowledged, unless the operator accepts the loss.
+ * Random incidents in the cluster of an {@link Operator}, including human mistakes. A server loses its data only while
+ * all servers are healthy, so a majority always has what was acknowledged, unless the operator accepts the loss.
  */
 final class Incidents {
 
@@ -42,17 +42,20 @@ final class Incidents {
     this.ids = operator.servers().stream().map(SimServer::id).toList();
   }
 
-  /** What has happened so far. */
+  /** Describes the incidents so far. */
   List<String> told() {
     return told;
   }
 
-  /** A server that has acknowledged a command right after it was restored beside a working majority. */
+  /**
+   * Returns a server that has wrongly acknowledged a command right after it was restored while a majority was still
+   * working.
+   */
   Optional<String> usurper() {
     return usurper;
   }
 
-  /** One of the troubles in which no folder is touched. */
+  /** Plays a random incident that leaves all data folders intact. */
   void trouble() {
     switch (random.nextInt(11)) {
       case 0, 1, 2 -> outage();
@@ -65,7 +68,7 @@ final class Incidents {
     }
   }
 
-  /** One of the troubles, mistakes and disasters that cost folders. */
+  /** Plays a random failure or mistake in which data folders are lost or replaced. */
   void loss() {
     if (!allWell()) {
       return;
@@ -89,7 +92,7 @@ final class Incidents {
     }
   }
 
-  /** Enough commands for a snapshot or two. */
+  /** Sends enough commands for a snapshot or two. */
   void load() {
     for (int round = 0; round < 4; round++) {
       running().ifPresent(server -> send(server, 20));
@@ -138,7 +141,7 @@ final class Incidents {
       && (!each.running() || each.state().configuration().equals(members)))) {
       tell("an outage of " + server.id(), server::crash);
       operator.broken(Optional.of(server));
-      // machines like to break when the power fails
+      // machines often break during a power failure
       if (random.nextBoolean()) {
         powerCut();
       }
@@ -182,8 +185,8 @@ final class Incidents {
   }
 
   /**
-   * Starts a server from an old folder, and delays the next incident. A server that has forgotten its promises is safe
-   * only until a second server fails.
+   * Starts a server from an old folder, and delays the next incident. A server that has forgotten its votes and entries
+   * is safe only until a second server fails.
    */
   private void oldFolder() {
     operator.startAnOldFolder();
@@ -235,7 +238,7 @@ final class Incidents {
     grow(survivor);
   }
 
-  /** The steps of the manual, but now and then one folder is forgotten. */
+  /** Grows a cluster from its first server as the manual describes, but sometimes forgets to move one folder aside. */
   private void grow(SimServer first) {
     startFirst(first);
     cluster.run(2_000);

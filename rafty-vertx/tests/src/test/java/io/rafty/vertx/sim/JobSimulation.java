@@ -28,8 +28,9 @@ import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 
 /**
- * One seed of periodic jobs on five servers, with deployments and, unless it is calm, all faults of {@link Chaos}.
- * Besides the rules of {@link SimJobs}, it checks the claims in the log, and the commands that servers send.
+ * One seed of periodic jobs on five servers, with deployments. Unless the run is calm, it also has all faults of
+ * {@link Chaos}. Besides the rules of {@link SimJobs}, this class checks the claims in the log, and the commands that
+ * servers send.
  */
 final class JobSimulation {
 
@@ -54,9 +55,9 @@ final class JobSimulation {
   private final SimJobs jobs;
   private final Map<String, Deployment> deployments = new HashMap<>();
   private final List<Violation> violations = new ArrayList<>();
-  /** By log index. */
+  /** The claims, by their log index. */
   private final Map<Long, Claim> claims = new TreeMap<>();
-  /** The request for the lock with which each token has claimed a period. */
+  /** For each fencing token, the lock request with which it has claimed a period. */
   private final Map<Long, ClaimId> requests = new HashMap<>();
 
   /** {@code bug} may replace the commands that the jobs send. */
@@ -80,7 +81,7 @@ final class JobSimulation {
     FIVE.forEach(id -> cluster.add(id, FIVE, Operators.clockRate(random, mix)).start());
   }
 
-  /** Throws the first {@link Violation}. */
+  /** Runs the simulation, and throws the first {@link Violation}, if any. */
   Coverage run() {
     Optional<Chaos> chaos = calm ? Optional.empty()
       : Optional.of(new Chaos(cluster, mix, Rarities.NONE, Selection.ALL));

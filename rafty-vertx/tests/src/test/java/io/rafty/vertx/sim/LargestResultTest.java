@@ -14,7 +14,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** On the production transport, a result at its limit, and one beyond it, end alike on all servers. */
+/**
+ * Checks on the production transport that a result at the size limit has the same outcome on all servers, and that a
+ * larger result does too.
+ */
 @Simulated
 class LargestResultTest {
 

@@ -3,14 +3,16 @@ package io.rafty.vertx.sim;
 /** The ways to lose a leader. */
 enum LeaderLoss {
 
-  /** Its connections close. */
+  /** The leader is killed, so its connections close. */
   KILLED,
-  /** Its process stands still. */
+  /** The leader's process is paused. */
   FROZEN,
-  /** It keeps running, and all its packets are lost. */
+  /** The leader keeps running, but all its packets are lost. */
   CUT_OFF;
 
-  /** Loses the leader of the first group, and returns the milliseconds until another server has committed an entry. */
+  /**
+   * Makes the leader of the first group fail, and returns the milliseconds until another server has committed an entry.
+   */
   long failover(BusyServers servers) {
     SimCluster cluster = servers.groups().get(0);
     SimServer leader = servers.leader();
@@ -22,7 +24,7 @@ enum LeaderLoss {
     return untilReplaced(servers, leader);
   }
 
-  /** The milliseconds until another server leads, and has committed an entry of its term. */
+  /** Returns the milliseconds until another server leads, and has committed an entry of its term. */
   static long untilReplaced(BusyServers servers, SimServer leader) {
     return servers.runUntil("another server leads", 60_000, () -> leader.cluster().leader()
       .filter(next -> next != leader && next.durableTermAt(next.state().commitIndex()) == next.state().term())

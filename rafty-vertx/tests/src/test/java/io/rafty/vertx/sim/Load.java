@@ -2,7 +2,7 @@ package io.rafty.vertx.sim;
 
 import io.vertx.core.buffer.Buffer;
 
-/** Callers that send commands to the leader at a steady rate, whether earlier ones are answered or not. */
+/** Callers that send commands to the leader at a steady rate, without waiting for the responses to earlier commands. */
 final class Load {
 
   static final int PER_SECOND = 100;

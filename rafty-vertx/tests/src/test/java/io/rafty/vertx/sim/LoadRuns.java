@@ -6,10 +6,13 @@ import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 
-/** Runs in which servers are short of CPU time, but none fails. Each throws a {@link Violation} if a leader changes. */
+/**
+ * Scenarios in which servers are short of CPU time, but no server fails. Each scenario throws a {@link Violation} if a
+ * leader changes.
+ */
 public final class LoadRuns {
 
-  /** Nearly the default of {@code maxPendingRequests}. A leader needs 1.5 s to take so many requests. */
+  /** Nearly the default of {@code maxPendingRequests}. A leader needs 1.5 s to accept this many requests. */
   private static final int FLOOD = 60_000;
 
   private LoadRuns() {
@@ -20,17 +23,23 @@ public final class LoadRuns {
     floodOfReads(seed, plant, 1);
   }
 
-  /** The same for all groups that one server leads. Returns the longest pass of any event loop, in microseconds. */
+  /**
+   * Sends a flood of reads to all groups that one server leads. Returns the longest pass of any event loop, in
+   * microseconds.
+   */
   static long floodOfReads(long seed, Plant plant, int groups) {
     return flood(new BusyServers(seed, plant, 3, groups, UnaryOperator.identity()), FLOOD, KvCommand.get("load"));
   }
 
-  /** The same with so many commands. */
+  /** Sends a flood of commands instead of reads. Returns the longest pass of any event loop, in microseconds. */
   static long floodOfCommands(long seed, Plant plant, int groups, int commands) {
     return flood(new BusyServers(seed, plant, 3, groups, UnaryOperator.identity()), commands, BusyServers.SMALL_PUT);
   }
 
-  /** All servers stand still together, five times, for up to nearly the time that lateness may excuse. */
+  /**
+   * Pauses all servers at the same time, five times. A pause lasts up to nearly the longest delay that a server can
+   * excuse as its own lateness.
+   */
   public static void commonPauses(long seed, Plant plant) {
     commonPauses(drawServers(seed, plant, 1));
   }
@@ -59,7 +68,10 @@ public final class LoadRuns {
     servers.run(2_000);
   }
 
-  /** Three or five servers, whose leaders must stay. The seed chooses leases, load, and the slowdown of idle groups. */
+  /**
+   * Starts three or five servers, whose leaders must not change. The seed chooses leases, load, and the slowdown of
+   * idle groups.
+   */
   static BusyServers drawServers(long seed, Plant plant, int groups) {
     int slowdown = List.of(groups == 1 ? 0 : 50, 3, 10).get((int) (seed % 3));
     BusyServers servers = new BusyServers(seed, plant, seed % 5 == 4 ? 5 : 3, groups,

@@ -4,7 +4,7 @@ package io.rafty.vertx.sim;
 final class LocalReads {
 
   private final SimServer server;
-  /** The last command that a read has seen, in this process or since the last unclean end. */
+  /** The index of the last command that a read has seen. It survives a clean restart, but not a crash. */
   private long seen;
   private boolean logFailed;
   private boolean closed;
@@ -13,7 +13,7 @@ final class LocalReads {
     this.server = server;
   }
 
-  /** A log is being opened. */
+  /** Records that the server is opening its log. */
   void opening() {
     if (!closed || logFailed) {
       seen = 0;
@@ -24,7 +24,7 @@ final class LocalReads {
     logFailed = false;
   }
 
-  /** The log could not store how far it was applied. */
+  /** Records that the log could not store its last applied index. */
   void logFailed() {
     logFailed = true;
   }
@@ -33,12 +33,12 @@ final class LocalReads {
     closed = true;
   }
 
-  /** The server has an empty disk. */
+  /** Records that the server now has an empty disk. */
   void forget() {
     seen = 0;
   }
 
-  /** A read sees the state after the command or snapshot at that index. */
+  /** Checks a read that sees the state after the command or snapshot at that index. */
   void read(long index) {
     long before = seen;
     seen = index;

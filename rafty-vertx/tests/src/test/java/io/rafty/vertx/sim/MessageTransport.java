@@ -4,7 +4,10 @@ import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.spi.Peer;
 import java.util.random.RandomGenerator;
 
-/** The worst that the contract of a peer allows: single messages, which may be lost, doubled and reordered. */
+/**
+ * The least reliable transport that the contract of a peer allows. It sends single messages, which may be lost,
+ * duplicated and reordered.
+ */
 record MessageTransport(SimCluster cluster, SimServer server) implements Transport {
 
   @Override

@@ -10,7 +10,7 @@ import java.util.Map;
  */
 final class Names {
 
-  /** The old machine is gone, and nothing answers there. */
+  /** An address at which nothing answers, because the old machine is gone. */
   static final String SILENCE = "a black hole";
 
   private final World world;
@@ -20,7 +20,7 @@ final class Names {
     this.world = world;
   }
 
-  /** For this time, calls of a server to that name arrive at another address. */
+  /** For the given time, routes the caller's requests for {@code name} to the address {@code instead}. */
   void mislead(SimServer caller, String name, String instead, long micros) {
     List<String> key = List.of(caller.id(), name);
     stale.put(key, instead);

@@ -9,10 +9,10 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
- * Reports the requests that a transport passes to a node, and their answers, to the judges.
+ * Reports the requests that a transport passes to a node, and their answers, to the invariant checks.
  *
  * @param ended  true once the node's process has ended
- * @param caller the server that has sent the request which is being passed
+ * @param caller the server that has sent the request that is being passed to the node
  */
 record ObservedEndpoint(SimServer server, RaftEndpoint node, BooleanSupplier ended, Supplier<SimServer> caller)
   implements RaftEndpoint, PeerRequestAdapter {
@@ -22,7 +22,8 @@ record ObservedEndpoint(SimServer server, RaftEndpoint node, BooleanSupplier end
     SimServer from = caller.get();
     SimCluster cluster = from.cluster();
     boolean foreign = cluster != server.cluster();
-    // Operators give a new server only addresses of its own cluster: without a cluster id, it would join any other one.
+    // Operators give a new server only addresses of its own cluster: without a cluster id, it would join any other
+    // cluster.
     if (foreign && request instanceof JoinRequest join && join.clusterId().isEmpty()) {
       return Future.failedFuture("nobody is at " + server.address());
     }

@@ -77,7 +77,10 @@ final class Operator {
     return cluster.server(said.group(1));
   }
 
-  /** Reads why servers have ended, asks one for the status, acts, and waits a little. */
+  /**
+   * Reads the exit messages of stopped servers, asks a running server for the status, follows the advice, and waits a
+   * little.
+   */
   void round() {
     receipts.sendToAll();
     servers().stream().filter(server -> lastWords.containsKey(server.id())).forEach(this::visit);
@@ -113,7 +116,7 @@ final class Operator {
     });
   }
 
-  /** Empty if the server ends before it answers. */
+  /** Asks a server for the status. Returns empty if the server stops before it answers. */
   Optional<ClusterStatus> status(SimServer server) {
     return Optional.ofNullable(answer(server, ClusterStatus.of(server.node())).result());
   }
@@ -208,7 +211,7 @@ final class Operator {
     }
   }
 
-  /** As the manual says: the servers of the cluster that is given up get empty folders. */
+  /** Chooses between two clusters as the manual describes: the servers of the abandoned cluster get empty folders. */
   private void choose(SimServer server) {
     cluster.coverage().count("choices between two clusters");
     receipts.giveUp(server.durableHardState().clusterId());
@@ -237,7 +240,7 @@ final class Operator {
     });
   }
 
-  /** Puts an old folder back, unless its server leads. */
+  /** Restarts a random server from an old copy of its folder, unless that server is the leader. */
   void startAnOldFolder() {
     if (!setAside.isEmpty()) {
       setAside.get(random.nextInt(setAside.size())).run();

@@ -10,16 +10,18 @@ import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
 
 /**
- * A cluster meets a dozen {@link Incidents}, and only an {@link Operator} who follows its advice helps it. The state is
- * in memory, in memory with batches, or on disk.
+ * A cluster suffers a dozen {@link Incidents}. Its only help is an {@link Operator} who follows the cluster's advice.
+ * The state is in memory, in memory with batches, or on disk.
  */
 public final class OperatorRun {
 
-  /** Following the advice never loses an acknowledged command that a majority still holds. */
+  /** The name of an invariant: following the advice never loses an acknowledged command that a majority still holds. */
   public static final String SAFE_ADVICE = "safe advice";
-  /** With a healthy majority, commits resume. */
+  /** The name of an invariant: with a healthy majority, commits resume. */
   public static final String COMMITS_RESUME = "commits resume";
-  /** A server that is restored or recovered beside a working majority acknowledges nothing. */
+  /**
+   * The name of an invariant: a server that is restored or recovered while a majority still works acknowledges nothing.
+   */
   public static final String AUTHORITY = "authority";
 
   private static final int INCIDENTS = 12;
@@ -64,7 +66,7 @@ public final class OperatorRun {
     };
   }
 
-  /** Returns what has happened. Throws a {@link Violation} if an invariant is broken. */
+  /** Returns the events that the run has covered. Throws a {@link Violation} if an invariant is broken. */
   public static Coverage run(long seed, Plant plant) {
     OperatorRun run = new OperatorRun(seed, plant);
     try {
@@ -109,7 +111,10 @@ public final class OperatorRun {
     work("no command is acknowledged", () -> receipts.servedAfter(sent));
   }
 
-  /** Repairs the broken machine, and follows the advice until there is none. Then nothing may be missing. */
+  /**
+   * Repairs the broken machine, and follows the advice until no advice is left. Afterwards, no acknowledged command may
+   * be missing.
+   */
   private void heal() {
     operator.broken(Optional.empty());
     work("the cluster does not get well", incidents::allWell);

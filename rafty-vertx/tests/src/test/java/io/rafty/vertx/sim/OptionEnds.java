@@ -13,10 +13,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Some options at an end of their allowed range. The ranges are those that the validation names, so a new option is
- * drawn without a change here.
+ * A random choice of options, each at the minimum or maximum of its allowed range. The ranges come from the validation,
+ * so new options are included without a change to this class.
  *
- * @param values by name, as in the manual
+ * @param values the values, by the option names that the manual uses
  */
 record OptionEnds(SortedMap<String, Number> values) {
 
@@ -24,19 +24,21 @@ record OptionEnds(SortedMap<String, Number> values) {
 
   private static final String SNAPSHOTS = "snapshots";
   private static final Pattern RANGE = Pattern.compile("allowed: (\\d+) to ([\\d.]+)$");
-  /** These depend on each other. */
+  /** The timer options, whose allowed ranges depend on each other. */
   private static final Set<String> TIMERS = Set.of("heartbeatInterval", "minElectionTimeout", "maxElectionTimeout");
-  /** These are drawn apart, so that recorded seeds keep their other options. */
+  /** These options use a separate random generator, so that recorded seeds keep their values for the other options. */
   private static final List<String> ADDED = List.of("removeUnreachableAfter", "snapshots.interval");
-  /** Its range depends on sessionTimeout, so {@link SimRun} draws it as a feature. */
+  /** The range of this option depends on sessionTimeout, so {@link SimRun} chooses it as a feature. */
   private static final String ERASURE = "eraseWithin";
-  /** A file has its whole size from the beginning, and the simulated ones are in memory. */
+  /**
+   * Limits the file size, because files are allocated in full when they are created, and simulated files are in memory.
+   */
   private static final long LARGEST_FILE = 1 << 18;
   private static final SortedMap<String, Range> RANGES = ranges();
 
   private record Range(Number min, Number max) {
 
-    /** 0 often switches something off, and then 1 is the hard case. */
+    /** Returns the minimum. If the minimum is 0, sometimes returns 1, because 0 often switches a feature off. */
     Number low(RandomGenerator random) {
       return min.equals(0L) && max instanceof Long && random.nextBoolean() ? 1 : min;
     }
@@ -72,7 +74,10 @@ record OptionEnds(SortedMap<String, Number> values) {
     return text.contains(".") ? (Number) Double.valueOf(text) : (Number) Long.valueOf(text);
   }
 
-  /** Puts about a third of the options at an end, but no timer, and none of those that are kept. */
+  /**
+   * Sets about a third of the options to their minimum or maximum. The timer options and the options in {@code kept}
+   * are left alone.
+   */
   static OptionEnds draw(RandomGenerator random, Set<String> kept) {
     SortedMap<String, Number> values = new TreeMap<>();
     RANGES.keySet().stream().filter(name -> !kept.contains(name) && !TIMERS.contains(name) && !ADDED.contains(name))
@@ -89,8 +94,8 @@ record OptionEnds(SortedMap<String, Number> values) {
   }
 
   /**
-   * The same with timers, up to the ends of their ranges and of what they allow each other. An election timeout has at
-   * most 300 heartbeats, and a snapshot is not slowed down beside quick ones, since each costs time to simulate.
+   * Adds timer options, with values up to the limits of their ranges. To keep the simulation fast, an election timeout
+   * spans at most 300 heartbeats, and snapshots are not throttled if heartbeats are frequent.
    */
   OptionEnds withTimers(RandomGenerator random) {
     Range range = RANGES.get("minElectionTimeout");

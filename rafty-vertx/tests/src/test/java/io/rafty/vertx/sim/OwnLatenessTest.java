@@ -9,7 +9,10 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A server does not count its own lateness against others, but that must not keep a cluster from failing over. */
+/**
+ * A server that was delayed itself does not blame other servers for the delay. That tolerance must not keep a cluster
+ * from failing over.
+ */
 @Simulated
 class OwnLatenessTest {
 
@@ -25,7 +28,10 @@ class OwnLatenessTest {
     });
   }
 
-  /** The survivor refuses its vote for a limited time, and then needs a slice for each step of the election. */
+  /**
+   * The survivor refuses its vote for a limited time, and then has to wait for a CPU time slice at each step of the
+   * election.
+   */
   @Test
   void aFrozenLeaderIsReplacedWithTheVoteOfAStarvedSurvivor() {
     long wait = 800;

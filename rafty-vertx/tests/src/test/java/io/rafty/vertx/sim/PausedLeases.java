@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 
 /**
- * Tries to get a stale read from a lease. Any servers are paused or starved, often beside a leader that is cut off,
- * while clients read and write everywhere. A server that has been replaced as the leader gets a read at once.
+ * Tries to get a stale read from a lease. Random servers are paused or starved of CPU time, often while a leader is cut
+ * off. Meanwhile, clients read and write everywhere. A server that has been replaced as the leader gets a read at once.
  */
 public final class PausedLeases {
 

@@ -20,7 +20,9 @@ class PeriodicJobSimulationTest {
   private static final long SEEDS = Depth.of("rafty.jobs.seeds", 8, 100);
   private static final long FROM = Depth.firstSeed("rafty.sim.from");
   private static final int SEEDS_FOR_A_BUG = 10;
-  /** More seeds are played until all required events have happened, but no more than this. */
+  /**
+   * The maximum number of seeds. Below this limit, the test plays more seeds until all required events have happened.
+   */
   private static final long NEVER = 40;
   private static final List<String> MUST_HAPPEN = List.of("job: succeeded", "job: failed", "job: moved",
     "job: interrupted", "job: closed during a run", "job: overlaps a run that has lost its lease",

@@ -40,12 +40,15 @@ final class Receipts {
     return sent;
   }
 
-  /** True if the wanted cluster has acknowledged a command that was sent after the first {@code commands} commands. */
+  /**
+   * True if a cluster that the operator wants to keep has acknowledged a command that was sent after the first
+   * {@code commands} commands.
+   */
   boolean servedAfter(int commands) {
     return lastServed >= commands;
   }
 
-  /** True unless that cluster was made by mistake, or replaced on purpose. */
+  /** True if the operator wants to keep that cluster: it was neither created by mistake nor replaced on purpose. */
   boolean isWanted(String clusterId) {
     return wanted.contains(clusterId);
   }
@@ -61,7 +64,10 @@ final class Receipts {
     return now;
   }
 
-  /** The operator begins anew with one of these clusters, and accepts the loss of all other commands. */
+  /**
+   * Records that the operator starts over with one of these clusters and the given commands, and accepts the loss of
+   * all other commands.
+   */
   void beginWith(Collection<String> clusterIds, Map<String, String> commands) {
     wanted.clear();
     wanted.addAll(clusterIds);
@@ -69,7 +75,10 @@ final class Receipts {
     owed.putAll(commands);
   }
 
-  /** The operator was told that this cluster may have commands of its own, and gives them up. */
+  /**
+   * Records that the operator gives up this cluster's commands, after being told that the cluster may have commands of
+   * its own.
+   */
   void giveUp(String clusterId) {
     wanted.remove(clusterId);
     owed.values().removeIf(clusterId::equals);

@@ -9,7 +9,10 @@ final class Rot {
   private Rot() {
   }
 
-  /** Deletes, cuts, overwrites or changes one bit of any file that is not set aside; returns what it has done. */
+  /**
+   * Damages a random file that is not set aside: deletes, truncates or overwrites the file, or flips one bit. Returns a
+   * description of the damage.
+   */
   static String anyFile(SimDisk disk, RandomGenerator random) {
     List<String> names = disk.list().stream()
       .filter(name -> disk.durableLength(name) > 0 && !name.endsWith(".part") && !name.contains("/")).toList();
@@ -18,7 +21,7 @@ final class Rot {
     }
     String name = names.get(random.nextInt(names.size()));
     int length = disk.durableLength(name);
-    // a large file is mostly zeros
+    // a large file is mostly zeros, so often pick an offset near its start
     int offset = random.nextInt(random.nextBoolean() ? length : Math.min(length, 2_000));
     int kind = random.nextInt(5);
     switch (kind) {

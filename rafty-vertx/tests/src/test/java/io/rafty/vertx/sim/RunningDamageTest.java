@@ -20,9 +20,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Files of running servers are damaged, cut or deleted, on any number of servers, while commands go on and disks are
- * replaced. No server stops, no command is lost, and in the end all start again from their disks. Runs {@code
- * -Drafty.sim.damage.seeds=N} seeds.
+ * Files of running servers are damaged, truncated or deleted, on any number of servers, while commands go on and disks
+ * are replaced. No server stops, no command is lost, and in the end all servers start again from their disks. Runs
+ * {@code -Drafty.sim.damage.seeds=N} seeds.
  */
 @Simulated
 @Tag("full")

@@ -7,8 +7,8 @@ import java.util.Optional;
 import java.util.random.RandomGenerator;
 
 /**
- * The files of an application's database, which outlive a process. A kill keeps all that was written; a loss of power
- * goes back to any state since the last sync.
+ * The files of an application's database, which outlive a process. Killing the process keeps everything that was
+ * written. A power loss reverts the files to a random state since the last sync.
  */
 public final class SimDatabase {
 
@@ -24,22 +24,22 @@ public final class SimDatabase {
   private int restores;
   private boolean failsAfterWrite;
 
-  /** The last entry in the database. */
+  /** The index of the last entry in the database. */
   public long index() {
     return latest().index();
   }
 
-  /** How often it was synced. */
+  /** How often the database was synced. */
   public int syncs() {
     return syncs;
   }
 
-  /** How often it was copied into a snapshot. */
+  /** How often the database was copied into a snapshot. */
   public int copies() {
     return copies;
   }
 
-  /** How often it was replaced by a snapshot. */
+  /** How often the database was replaced by a snapshot. */
   public int restores() {
     return restores;
   }

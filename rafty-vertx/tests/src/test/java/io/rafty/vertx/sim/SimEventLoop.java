@@ -12,8 +12,8 @@ import java.util.function.Supplier;
  * the messages that have arrived, queues the timers that are due, and runs tasks until there are none left or a second
  * is over. Messages and timers that become due meanwhile wait for the next pass.
  *
- * <p>The code of a task runs at one instant of the world's time. Its clock advances with its work, and the loop then
- * stays busy for as long. The messages of a task leave at the end of that time.
+ * <p>The code of a task runs at one instant of simulated time. The task's own clock advances with its work, and the
+ * loop then stays busy for the same amount of time. The messages of a task leave at the end of that time.
  */
 final class SimEventLoop {
 
@@ -37,7 +37,7 @@ final class SimEventLoop {
   private long taskNanos;
   /** True from the arrival of work until there is none left. */
   private boolean active;
-  /** When the current task ends, unless the loop is stopped before. */
+  /** The time at which the current task ends, unless the loop is stopped first. */
   private long busyUntil;
   /**
    * The number of the latest scheduled continuation. Earlier continuations are ignored, because the simulated world
@@ -64,12 +64,12 @@ final class SimEventLoop {
     add(tasks, task);
   }
 
-  /** A timer is due. It runs after the next reading of messages. */
+  /** Queues the task of a timer that is due. The task runs after the loop has next read its messages. */
   void timerDue(Runnable task) {
     add(dueTimers, task);
   }
 
-  /** A message has arrived at a socket. */
+  /** Queues the handler of a message that has arrived at a socket. */
   void arrived(Runnable handler) {
     add(unread, handler);
   }
@@ -79,7 +79,7 @@ final class SimEventLoop {
     written.add(departure);
   }
 
-  /** The current task works on one item. */
+  /** Charges the current task with the CPU time for one item. */
   void work(long itemNanos, long bytes) {
     taskNanos += itemNanos + bytes * costs.perByte();
   }

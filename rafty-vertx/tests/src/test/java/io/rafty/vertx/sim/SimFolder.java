@@ -8,7 +8,7 @@ import io.rafty.vertx.spi.SnapshotStore;
 import io.vertx.core.Future;
 import java.util.concurrent.Callable;
 
-/** The disks of a machine as one data folder. A file in a subfolder has its whole path as its name. */
+/** Presents the disks of a machine as one data folder. A file in a subfolder has its whole path as its name. */
 record SimFolder(SimDisks disks, boolean twoFileSystems) implements RepairableFolder.Disks {
 
   @Override

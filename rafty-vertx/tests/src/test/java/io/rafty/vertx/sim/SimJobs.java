@@ -25,7 +25,7 @@ public final class SimJobs {
   public static final String SIGNALLED = "a closed run is signalled";
   public static final String COUNTED = "runs and failures are counted";
 
-  /** The runs of the first job are often longer than its period and the lease. Those of the second job are short. */
+  /** The runs of the first job are often longer than its period and the lease. The runs of the second job are short. */
   public static final List<Kind> KINDS = List.of(new Kind("slow", 1_000, 7_000), new Kind("rare", 8_000, 1_000));
 
   /** The clocks of a simulation are up to 5% fast or slow. */
@@ -38,7 +38,7 @@ public final class SimJobs {
   public record Kind(String name, long periodMillis, int longestRunMillis) {
   }
 
-  /** One call of {@code every}. */
+  /** A job as one process runs it, which is the result of one call of {@code every}. */
   public final class Participant {
 
     private final Kind kind;
@@ -46,7 +46,7 @@ public final class SimJobs {
     private final BooleanSupplier alive;
     private final PeriodicJob handle;
     private Optional<Run> latest = Optional.empty();
-    /** Until when the lease of a run must be renewed; the largest value while the job is open. */
+    /** The time until which the lease of a run must be renewed. It is {@code Long.MAX_VALUE} while the job is open. */
     private long renewedUntil = Long.MAX_VALUE;
     private long begun;
     private long failed;
@@ -69,7 +69,7 @@ public final class SimJobs {
       return closed;
     }
 
-    /** Tells the judge that the job was just closed, and for how long the lease of its run must be renewed. */
+    /** Records that the job was just closed, and for how long the lease of its run must be renewed. */
     public void wasClosed(long millis) {
       renewedUntil = Math.min(renewedUntil, world.millis() + millis);
       latest.filter(Run::isActive).ifPresent(run -> {
@@ -169,7 +169,10 @@ public final class SimJobs {
       next + " begins before the lease of " + old + " can have expired");
   }
 
-  /** A run begins after its claim: within a moment without faults, and otherwise within its lease. */
+  /**
+   * Checks that the next run has a larger token, and begins a period after the previous run. The check allows for the
+   * delay between a claim and its run, which is short unless there are faults.
+   */
   private void checkOrder(Run previous, Run next) {
     check(next.view.token() > previous.view.token(), GROWING_TOKENS, next + " follows " + previous);
     double least = next.owner.kind.periodMillis() * (1 - DRIFT) - (calm ? CALM_START_MILLIS : 2 * LEASE_MILLIS);

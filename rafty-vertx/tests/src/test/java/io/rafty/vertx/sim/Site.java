@@ -20,7 +20,7 @@ final class Site {
   private boolean hangs;
   private long appliesUntil = NEVER;
 
-  /** Takes time, and has no state worth mentioning. */
+  /** A state machine whose commands take time, and whose state does not matter. */
   private final class Machine implements StateMachine {
 
     @Override
@@ -70,7 +70,7 @@ final class Site {
     storesUntil = Math.min(storesUntil, cluster.world().millis());
   }
 
-  /** Both disks stand still for ever. */
+  /** Stalls both disks forever. */
   void stall() {
     server.disk().stall(true);
     server.disks().journal().stall(true);
@@ -78,7 +78,7 @@ final class Site {
     storesUntil = Math.min(storesUntil, cluster.world().millis());
   }
 
-  /** The next command never returns. */
+  /** Makes the state machine hang forever in its next command. */
   void hang() {
     hangs = true;
   }

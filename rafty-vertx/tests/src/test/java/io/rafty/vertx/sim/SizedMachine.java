@@ -7,7 +7,10 @@ import io.vertx.core.buffer.Buffer;
 import java.util.List;
 import java.util.Optional;
 
-/** A state machine whose results have the size that the first byte of a command or query chooses. It counts bytes. */
+/**
+ * A state machine in which the first byte of a command or query selects the size of the result. Its state is the total
+ * size of all commands.
+ */
 final class SizedMachine implements StateMachine {
 
   /**
@@ -18,12 +21,15 @@ final class SizedMachine implements StateMachine {
 
   private long applied;
 
-  /** A command or query of at least one byte. */
+  /**
+   * Returns a command or query of {@code ownBytes} bytes that asks for a result of {@code resultBytes} bytes.
+   * {@code ownBytes} must be at least 1.
+   */
   static Buffer asking(int resultBytes, int ownBytes) {
     return Buffer.buffer(new byte[ownBytes]).setByte(0, (byte) RESULT_BYTES.indexOf(resultBytes));
   }
 
-  /** The bytes of all commands so far. */
+  /** The total size in bytes of all commands so far. */
   long applied() {
     return applied;
   }

@@ -15,8 +15,8 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /**
- * Three servers with the default timeouts, whose links become slow. Nothing fails, so the judges ask for a fair share:
- * no election, 70 % of the link in use, and at most 1.2 times the needed bytes sent.
+ * Three servers with the default timeouts, whose links become slow. Nothing fails, so the checks require that no
+ * election happens, that 70 % of the link's bandwidth is used, and that at most 1.2 times the needed bytes are sent.
  */
 public final class SlowLinks implements Observer {
 
@@ -37,7 +37,7 @@ public final class SlowLinks implements Observer {
   private int open;
   private int failed;
 
-  /** A state of a fixed size, whatever the commands are. */
+  /** A state machine whose state has a fixed size, whatever the commands are. */
   private record Ballast(int bytes) implements StateMachine {
 
     @Override
@@ -70,12 +70,15 @@ public final class SlowLinks implements Observer {
     term = leader.state().term();
   }
 
-  /** The same with a small state and the default options. */
+  /** Starts a cluster with a small state and the default options. */
   public SlowLinks(long seed, Plant plant) {
     this(seed, plant, 0, UnaryOperator.identity());
   }
 
-  /** The same with a snapshot after every so many bytes of commands, in logs that may be compacted after each. */
+  /**
+   * Starts a cluster that takes a snapshot after every {@code logBytes} bytes of commands. The logs may be compacted
+   * after each snapshot.
+   */
   public static SlowLinks snapshotting(long seed, Plant plant, int stateBytes, long logBytes) {
     return new SlowLinks(seed, plant, stateBytes,
       options -> options.setSnapshots(new SnapshotOptions().setLogBytes(logBytes)));
@@ -95,7 +98,7 @@ public final class SlowLinks implements Observer {
     restored += server == follower ? 1 : 0;
   }
 
-  /** Slows the links between the leader and both followers down. */
+  /** Slows down the links between the leader and both followers. */
   public SlowLinks limit(double megabits, long roundTripMillis) {
     cluster.servers().forEach(to -> limit(to, megabits, roundTripMillis));
     return this;
@@ -136,7 +139,10 @@ public final class SlowLinks implements Observer {
     });
   }
 
-  /** Stops a follower until the log has left it behind, and starts it again behind a slow link. */
+  /**
+   * Stops a follower until the leader has compacted the entries that the follower needs. Then restarts the follower
+   * behind a slow link.
+   */
   public SlowLinks followerReturns(double megabits, long roundTripMillis) {
     long has = follower.state().lastIndex();
     follower.kill();
@@ -161,7 +167,10 @@ public final class SlowLinks implements Observer {
     return share;
   }
 
-  /** Commands go on at a share of the follower's link, which is enough for it to catch up after one snapshot. */
+  /**
+   * Sends commands at the fraction {@code share} of the follower's bandwidth. The follower must catch up with a single
+   * snapshot.
+   */
   public void catchesUpBeside(double share) {
     for (int step = 0; restored == 0 || leader.state().commitIndex() - follower.state().lastApplied() > 5; step++) {
       demand(restored <= 1 && step < 3_000, "the follower has not caught up, after " + restored + " snapshots");
@@ -171,7 +180,10 @@ public final class SlowLinks implements Observer {
     sameLeader();
   }
 
-  /** Commands go on at a multiple of the follower's link. The leader's log must stay below so many bytes. */
+  /**
+   * Sends commands at {@code share} times the follower's bandwidth. The leader's log must stay smaller than
+   * {@code bytes}.
+   */
   public void keepsTheLogBelow(long bytes, double share) {
     for (int step = 0; step < 500; step++) {
       load(share);
@@ -181,7 +193,10 @@ public final class SlowLinks implements Observer {
     sameLeader();
   }
 
-  /** However many commands wait at the leader, the link soon holds no more than it carries in half a second. */
+  /**
+   * Checks that, however many commands wait at the leader, the data in flight soon drops below what the link carries in
+   * half a second.
+   */
   public void keepsTheQueueShort() {
     for (int i = 0; i < 300; i++) {
       ask(50_000);
@@ -191,7 +206,7 @@ public final class SlowLinks implements Observer {
     demand(inFlight > 0 && inFlight < bytesPerSecond / 2, inFlight + " bytes are in flight");
   }
 
-  /** The follower's disk of snapshots stands still for a moment, a second from now. */
+  /** Stalls the follower's snapshot disk for 300 ms, starting a second from now. */
   public SlowLinks withAHiccup() {
     cluster.world().after(1_000_000, () -> follower.snapshotDisk().stall(true));
     cluster.world().after(1_300_000, () -> follower.snapshotDisk().stall(false));
@@ -203,7 +218,9 @@ public final class SlowLinks implements Observer {
     cluster.run(20);
   }
 
-  /** A follower loses power behind a full link. Returns the milliseconds until the leader reports it as lost. */
+  /**
+   * Cuts the power of a follower whose link is saturated. Returns the milliseconds until the leader reports it as lost.
+   */
   public long noticesADeath() {
     for (int i = 0; i < 8; i++) {
       ask(500_000);

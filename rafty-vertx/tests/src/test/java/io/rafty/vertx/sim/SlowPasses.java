@@ -9,7 +9,10 @@ import io.rafty.vertx.spi.PeersProvider;
 import io.rafty.vertx.spi.SnapshotStore;
 import java.util.Map;
 
-/** The production code on an event loop whose passes take 10 ms, so that bulk work lasts although computing is free. */
+/**
+ * The production code on an event loop whose passes take 10 ms, so that bulk work takes time although computation is
+ * free in the simulation.
+ */
 public record SlowPasses() implements ChangedEnv {
 
   @Override

@@ -6,7 +6,7 @@ import io.rafty.vertx.message.RequestVote;
 public final class SlowVotes {
 
   private static final long VOTE_MICROS = 2_000_000;
-  /** Time for the waits to double three times, and for a few split votes. */
+  /** Enough time for the election timeouts to double three times, and for a few split votes. */
   private static final long ELECTION_MILLIS = 45_000;
 
   private SlowVotes() {

@@ -4,7 +4,10 @@ import io.rafty.vertx.Depth;
 import io.rafty.vertx.Simulated;
 import org.junit.jupiter.api.Test;
 
-/** Seeded runs that a cluster under random faults seldom gets into: {@code -Drafty.sim.special.seeds=N} of each. */
+/**
+ * Seeded runs of situations that random faults seldom produce. {@code -Drafty.sim.special.seeds=N} sets the number of
+ * seeds for each kind of run.
+ */
 @Simulated
 class SpecialRunsTest {
 

@@ -25,14 +25,14 @@ final class Starvation {
     this.longestWaitMicros = 1000 * longestWaitMillis;
   }
 
-  /** Begins with a wait. Each wait lasts between half of the longest wait and all of it. */
+  /** Starts starving the loop, beginning with a wait. Each wait lasts between 50 % and 100 % of the longest wait. */
   static Starvation begin(World world, RandomGenerator random, SimEventLoop loop, long longestWaitMillis) {
     Starvation starvation = new Starvation(world, random, loop, longestWaitMillis);
     starvation.waitForSlice();
     return starvation;
   }
 
-  /** The loop has the CPU from now on. */
+  /** Ends the starvation, so the loop has the CPU from now on. */
   void end() {
     ended = true;
     endWait();

@@ -22,9 +22,9 @@ class SteadyLoadTest {
   private static final int COMMANDS = 2_000;
 
   /**
-   * A command needs a round trip and a sync. It also waits for the sync in progress, for half of it on average, but
-   * never for room in the window. Syncs vary by a fifth. Messages leave once a millisecond, and links have a small
-   * delay of their own.
+   * A command needs a round trip and a sync. It also waits for the sync in progress, on average for half a sync, but
+   * never for room in the replication window. Syncs vary by a fifth. Messages leave once a millisecond, and links have
+   * a small delay of their own.
    */
   @ParameterizedTest(name = "syncs of {0} us, round trips of {1} us")
   @CsvSource({"3000, 1000", "10000, 1000", "200, 50000", "3000, 50000"})

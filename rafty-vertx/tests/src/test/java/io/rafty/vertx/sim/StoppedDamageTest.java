@@ -116,7 +116,10 @@ class StoppedDamageTest {
       }
     }
 
-    /** After a crash, the end of a log may be torn anyway, so only a stopped server can notice any damage there. */
+    /**
+     * Damages a server's files. Arbitrary damage requires a clean stop, because after a crash a damaged end of the log
+     * looks like a torn write.
+     */
     private void damage(SimServer server) {
       if (random.nextBoolean()) {
         cluster.await(server.stop());

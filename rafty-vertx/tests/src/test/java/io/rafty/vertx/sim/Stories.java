@@ -4,13 +4,13 @@ import io.rafty.vertx.sim.story.StoryEvent;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** The story of a run, as text. */
+/** Formats the events of a run as text. */
 public final class Stories {
 
   private Stories() {
   }
 
-  /** The last lines of the story, without commits. */
+  /** Returns the last lines of the run's events, leaving out commits. */
   public static String last(int lines, World world) {
     List<StoryEvent> told = world.story().stream().filter(event -> event.kind() != StoryEvent.Kind.COMMIT).toList();
     return told.subList(Math.max(0, told.size() - lines), told.size()).stream().map(StoryEvent::toString)

@@ -7,7 +7,7 @@ import io.rafty.vertx.scenario.TransactionRun;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** No guarantee depends on where bulk work pauses. */
+/** Checks that no guarantee depends on the points at which bulk work pauses. */
 @Simulated
 @Tag("full")
 class TinyBudgetTest {

@@ -15,12 +15,12 @@ sealed interface Transport permits MessageTransport, HttpTransport {
 
   Peer connect(String address);
 
-  /** The process has ended, and its kernel closes its connections. */
+  /** Called when the process has been killed, so its kernel closes its connections. */
   void killed();
 
-  /** The process has ended, and nobody is told. */
+  /** Called when the machine has lost power, so no other server is notified. */
   void poweredOff();
 
-  /** Breaks the connections to another server, which notices it. */
+  /** Breaks the connections to another server. That server notices the break. */
   void disconnectFrom(SimServer other);
 }

@@ -29,7 +29,7 @@ final class TrueDepartures implements Observer {
     committed = Math.max(committed, state.commitIndex());
   }
 
-  /** The server has reported that it has left. */
+  /** Called when the server reports that it has left. */
   void left(SimServer server) {
     Configuration members = committedMembers();
     List<String> others = members.everybody().stream()
@@ -42,7 +42,10 @@ final class TrueDepartures implements Observer {
     }
   }
 
-  /** The most up-to-date log has all committed entries (Raft paper, section 5.4.1). */
+  /**
+   * Returns the committed configuration from the most up-to-date log, which has all committed entries (Raft paper,
+   * section 5.4.1).
+   */
   private Configuration committedMembers() {
     return cluster.servers().stream().max(Comparator.comparingLong((SimServer each) -> each.durableTermAt(
         each.durableIndex())).thenComparingLong(SimServer::durableIndex)).orElseThrow().durableEntries().stream()

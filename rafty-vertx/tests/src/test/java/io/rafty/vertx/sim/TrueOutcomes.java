@@ -18,9 +18,15 @@ import java.util.Optional;
  */
 public final class TrueOutcomes implements Observer {
 
-  /** A rejected command is never applied, and no command is applied twice. A result is that of its own command. */
+  /**
+   * The name of an invariant: a rejected command is never applied, no command is applied twice, and each caller gets
+   * the result of its own command.
+   */
   public static final String NAME = "true outcomes";
-  /** A read sees every command that was acknowledged, or seen by a read, before the read began. */
+  /**
+   * The name of an invariant: a read sees every command that was acknowledged, or seen by a read, before the read
+   * began.
+   */
   public static final String FRESH_READS = "fresh reads";
 
   /** What is known about a request. */
@@ -71,7 +77,7 @@ public final class TrueOutcomes implements Observer {
   /** The highest count that a caller has seen. */
   private long seen;
 
-  /** Gives the cluster its state machines, so no server may have started yet. */
+  /** Installs the cluster's state machines, so it must be called before any server starts. */
   TrueOutcomes(SimCluster cluster) {
     this.cluster = cluster;
     cluster.machines(Counter::new).watch(this);

@@ -35,7 +35,7 @@ final class TrueStatus {
     cluster.world().after(500_000, this::keepAsking);
   }
 
-  /** Voters that are gone for long may lose their votes. */
+  /** Returns the current voters. A server that has been gone for long may have lost its vote. */
   private List<Site> voters() {
     return sites.stream().filter(site -> cluster.leader()
       .map(leader -> leader.state().configuration().voters().contains(site.id())).orElse(true)).toList();

@@ -12,6 +12,9 @@ package io.rafty.vertx.sim;
  */
 record WorkCosts(long task, long message, long request, long entry, long apply, long perByte) {
 
-  /** A slow core, on which the JIT compiler has not finished. A leader commits about 20,000 commands per second. */
+  /**
+   * The costs on a slow core, on which the JIT compiler has not finished. A leader commits about 20,000 commands per
+   * second.
+   */
   static final WorkCosts SLOW_CORE = new WorkCosts(5_000, 20_000, 25_000, 5_000, 15_000, 2);
 }

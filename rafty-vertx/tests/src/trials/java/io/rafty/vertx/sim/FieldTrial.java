@@ -3,7 +3,7 @@ package io.rafty.vertx.sim;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Many more seeds of the runs that have judges of their own. */
+/** Runs many more seeds of the simulations that have their own checks. */
 @Timeout(3600)
 class FieldTrial {
 

@@ -20,7 +20,7 @@ public final class NoAlarm implements Observer {
     }
   }
 
-  /** Called at the end of a run, so that an invariant that knows the cause of a real difference comes first. */
+  /** Called at the end of a run, so that a more specific invariant can report the cause of a real divergence first. */
   public void check() {
     alarm.ifPresent(why -> {
       throw new Violation("equal replicas", why);

@@ -5,8 +5,8 @@ import io.rafty.vertx.sim.SimServer;
 import io.rafty.vertx.sim.Violation;
 
 /**
- * While no server has failed and all are equally short of CPU time, a leader stays, and no term begins. Another server
- * would lead no better, and an election adds to the load.
+ * While no server has failed and all are equally short of CPU time, the leader must stay, and no new term may begin.
+ * Another server would lead no better, and an election adds to the load.
  */
 public final class SteadyLeader implements Observer {
 

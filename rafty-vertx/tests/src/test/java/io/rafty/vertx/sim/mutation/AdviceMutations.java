@@ -28,7 +28,7 @@ final class AdviceMutations {
       bug("The copy for a follower waits for a commit", OperatorRun.COMMITS_RESUME,
         new Edit("protocol/raft/Membership", "return appliedAt(lastApplied).configuration();",
           "return isPlacedAt(lastApplied) ? appliedAt(lastApplied).configuration() : Configuration.NONE;"),
-        // only copies wait: the snapshot that notes a skip is spared
+        // limit the bug to copies, so that it does not affect the snapshot that records a skip
         new Edit("protocol/SnapshotProtocol", "replica.membership().inState(index).clusterId()",
           "replica.applied().skipped().unnoted().isEmpty() ? replica.membership().inState(index).clusterId()"
             + " : replica.clusterId()")));

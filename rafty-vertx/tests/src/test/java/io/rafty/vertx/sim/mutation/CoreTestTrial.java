@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * A randomized test of the module {@code core} as the judge of planted bugs. The tests of that module are not on this
+ * Uses a randomized test of the module {@code core} to catch planted bugs. The tests of that module are not on this
  * class path, so the test is compiled together with each bug.
  *
  * @param test      the file of the test below the root package, without {@code .java}
@@ -21,7 +21,10 @@ record CoreTestTrial(String test, String method, String invariant) implements Tr
 
   private static final Path SOURCES = SourceFile.root().resolve("rafty-vertx/core/src/test/java");
 
-  /** A bug that the test must catch. Throws if the edit or the method does not fit the code, without planting it. */
+  /**
+   * Returns a bug that the test must catch. Throws if the edit or the method does not fit the code. This check does not
+   * plant the bug.
+   */
   Mutation catches(String name, String file, String text, String instead) {
     List<MutatedSources.Edit> edits = List.of(new MutatedSources.Edit(file, text, instead));
     MutatedSources.edited(edits);

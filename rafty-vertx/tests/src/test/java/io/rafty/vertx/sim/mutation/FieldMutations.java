@@ -15,7 +15,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** Planted bugs that show where disks are lost, stall or go back in time, and where state machines are slow. */
+/** Planted bugs that show only when disks are lost, stall or go back in time, or when state machines are slow. */
 final class FieldMutations {
 
   private FieldMutations() {

@@ -8,7 +8,7 @@ import io.rafty.vertx.sim.IdleGroup;
 import io.rafty.vertx.sim.SimRun;
 import java.util.List;
 
-/** Planted bugs that show only in idle groups, beside a journal, or when servers go for good. */
+/** Planted bugs that show only in idle groups, with a shared journal, or when servers leave permanently. */
 final class GroupMutations {
 
   private static final String LEASES = "Dissertation 6.4.1";

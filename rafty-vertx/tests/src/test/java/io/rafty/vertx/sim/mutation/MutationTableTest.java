@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests the renewal of a mutation table, using two sample bugs. */
+/** Tests how a mutation table is regenerated, using two sample bugs. */
 @Simulated
 class MutationTableTest {
 

@@ -17,7 +17,9 @@ import java.util.function.Consumer;
 /** Planted bugs in the code that the simulator replaces: real files, the real clock, and the server of groups. */
 final class RealMutations {
 
-  /** On a busy machine, a stall can wake an idle group, and so do the work of a shared heartbeat that is broken. */
+  /**
+   * The number of attempts. On a busy machine, a stall can wake an idle group, which hides a broken shared heartbeat.
+   */
   private static final int ATTEMPTS = 3;
 
   static final Hunt HUNT = new Hunt("real.md", ATTEMPTS, List.of(
@@ -34,7 +36,7 @@ final class RealMutations {
     pulse("The heartbeat that groups share wakes none of them", "RaftGroups", "silentServer + GroupName.path(name)",
       "silentServer")));
 
-  /** Loads the whole library again, and the judges with it. */
+  /** Loads the whole library again with the mutated classes, together with the tests that must catch the bug. */
   private static final class Loader extends ClassLoader {
 
     private final Map<String, byte[]> mutated;

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The code that the simulator replaces has judges of its own, which must catch the bugs that are planted there. */
+/** The code that the simulator replaces has its own tests, which must catch the bugs that are planted there. */
 @Tag("full")
 class RealWorldTest {
 

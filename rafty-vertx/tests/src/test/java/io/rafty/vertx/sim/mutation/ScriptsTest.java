@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("full")
 class ScriptsTest {
 
-  /** These include the seeds with which the scripts have caught their planted bugs. */
+  /** Returns a few seeds, including the seeds with which the scripts have caught their planted bugs. */
   static IntStream fewSeeds() {
     return Depth.seeds(Depth.of(4, 4, 9));
   }

@@ -10,7 +10,7 @@ import io.rafty.vertx.sim.SimRun;
 import io.rafty.vertx.sim.mutation.MutatedSources.Edit;
 import java.util.List;
 
-/** Planted bugs of the production transport. Random runs find them; none has a script. */
+/** Planted bugs of the production transport. Random runs find them; no bug has a scripted scenario. */
 final class TransportMutations {
 
   private static final String SOURCE = "The transport";

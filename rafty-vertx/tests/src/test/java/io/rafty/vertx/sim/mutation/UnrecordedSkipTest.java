@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 @Tag("full")
 class UnrecordedSkipTest implements Plant {
 
-  /** Has no state, and fails at one command. */
+  /** A state machine that has no state, and fails at one particular command. */
   private static final class Frail implements StateMachine {
 
     @Override

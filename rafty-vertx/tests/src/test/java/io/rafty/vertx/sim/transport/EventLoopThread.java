@@ -8,8 +8,8 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A thread that Vert.x takes for an event loop, on which the simulated processes take turns. On any other thread, the
- * transport would hop to its context at each call, which it does not in production.
+ * A thread that Vert.x treats as an event loop, on which the simulated processes take turns. On any other thread, the
+ * transport would hop to its context at each call, which it does not do in production.
  */
 public final class EventLoopThread extends VertxThread {
 
@@ -31,7 +31,7 @@ public final class EventLoopThread extends VertxThread {
     }
   }
 
-  /** Runs the work on such a thread, waits for it, and throws what it has thrown. */
+  /** Runs the work on such a thread, waits for it, and rethrows its exception, if any. */
   public static void play(Runnable work) {
     if (Thread.currentThread() instanceof EventLoopThread) {
       work.run();

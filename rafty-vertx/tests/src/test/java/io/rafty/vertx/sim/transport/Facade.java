@@ -33,7 +33,9 @@ public final class Facade implements InvocationHandler {
     this.matches = MATCHES.get(target.getClass());
   }
 
-  /** The object as an instance of the interface. The meter does not count what it does. */
+  /**
+   * Returns the object as an instance of the interface. The meter does not count the object's work as production code.
+   */
   public static <T> T of(Class<T> type, Object target, Meter meter) {
     return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, new Facade(target, meter)));
   }

@@ -16,7 +16,7 @@ import java.util.random.RandomGenerator;
 public final class Host {
 
   /**
-   * How the connections behave that a host opens.
+   * The behaviour of the connections that a host opens.
    *
    * @param window    the bytes that may be on their way or unread, in each direction
    * @param splits    the share of packets that end at a random byte
@@ -24,7 +24,7 @@ public final class Host {
    */
   public record Tuning(int window, double splits, boolean heldBack) {
 
-    /** A large window, no split packets, and no proxy. */
+    /** The default behaviour: a large window, no split packets, and no proxy. */
     public static final Tuning PLAIN = new Tuning(4 << 20, 0, false);
   }
 
@@ -41,9 +41,9 @@ public final class Host {
   private int boots;
 
   /**
-   * A machine with power, but no process.
+   * Creates a machine that has power, but no process yet.
    *
-   * @param id        its name in the network
+   * @param id        the machine's name in the network
    * @param addresses finds the machine at an IP address
    */
   public Host(String id, World world, Network network, Tuning tuning, Meter meter, Function<String, Host> addresses) {
@@ -56,19 +56,19 @@ public final class Host {
     this.addresses = addresses;
   }
 
-  /** Its name in the network. */
+  /** The machine's name in the network. */
   public String id() {
     return id;
   }
 
-  /** Starts a process, and the machine if it is off. */
+  /** Starts a process, and switches the machine on if it is off. */
   public SimProcess start(RandomGenerator own, SimClock clock, Runnable afterTask) {
     powered = true;
     process = Optional.of(new SimProcess(this, world, own, clock, afterTask));
     return process.get();
   }
 
-  /** Ends the process: its connections are closed, and new ones refused. */
+  /** Ends the process: its connections are closed, and new connections are refused. */
   public void kill() {
     end(true);
   }
@@ -86,7 +86,7 @@ public final class Host {
     ended.ifPresent(each -> each.end(kernelLives));
   }
 
-  /** Breaks all connections between this machine and the other, as a firewall does that has lost its state. */
+  /** Breaks all connections between this machine and the other, like a firewall that has lost its state. */
   public void resetConnectionsWith(Host other) {
     process.ifPresent(own -> own.sockets().stream().filter(socket -> socket.remote() == other).forEach(Socket::abort));
   }
@@ -123,12 +123,15 @@ public final class Host {
     return powered;
   }
 
-  /** Changes whenever the kernel forgets its connections. */
+  /** A counter that changes whenever the kernel forgets its connections. */
   int boots() {
     return boots;
   }
 
-  /** Adds to the bytes that all connections have on their way to a machine, and returns the sum. */
+  /**
+   * Adds {@code more} to the number of bytes in flight from this machine to the other machine, over all connections.
+   * Returns the new total.
+   */
   long inFlightTo(Host other, long more) {
     return inFlight.merge(other, more, Long::sum);
   }

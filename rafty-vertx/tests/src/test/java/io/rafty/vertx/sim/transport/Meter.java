@@ -9,20 +9,20 @@ public interface Meter {
   /** Counts nothing. */
   Meter NONE = new Meter() { };
 
-  /** Says whether the code that runs from now on is production code, or the simulator. Returns what held before. */
+  /** Sets whether the code that runs from now on is production code, or the simulator. Returns the previous setting. */
   default boolean production(boolean runs) {
     return false;
   }
 
-  /** An event loop begins a task. */
+  /** Called when an event loop begins a task. */
   default void turn() {
   }
 
-  /** A process tries to open a connection. */
+  /** Called when a process tries to open a connection. */
   default void connects() {
   }
 
-  /** Gets each write to one direction of a new connection. */
+  /** Returns a consumer that receives each write to one direction of a new connection. */
   default Consumer<Buffer> writes() {
     return written -> { };
   }

@@ -12,7 +12,7 @@ import java.util.function.Consumer;
 final class Outflow {
 
   private static final int PACKET_BYTES = 8 << 10;
-  /** Netty's default marks of a full queue. */
+  /** Netty's default high and low water marks for the write queue. */
   private static final int HIGH_WATER = 64 << 10;
   private static final int LOW_WATER = 32 << 10;
 
@@ -36,7 +36,10 @@ final class Outflow {
     this.packets = packets;
   }
 
-  /** Completes when the kernel has taken all of it. Until then its buffer is read, as Netty does. */
+  /**
+   * Queues a part, and completes when the kernel has taken all of it. As in Netty, the part's buffer may be read until
+   * then.
+   */
   Future<Void> write(Part part) {
     Write write = new Write(part, Promise.promise());
     waiting.add(write);
@@ -82,7 +85,7 @@ final class Outflow {
     return new Part.Data(data.bytes().getBuffer(taken - length, taken));
   }
 
-  /** Fails the writes that wait. */
+  /** Fails the writes that are still waiting. */
   void drop() {
     List<Write> dropped = List.copyOf(waiting);
     waiting.clear();

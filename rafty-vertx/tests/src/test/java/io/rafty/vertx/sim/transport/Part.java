@@ -3,7 +3,7 @@ package io.rafty.vertx.sim.transport;
 import io.vertx.core.MultiMap;
 import io.vertx.core.buffer.Buffer;
 
-/** What travels over a connection, in order. */
+/** One part of a request or response. Parts travel over a connection in order. */
 sealed interface Part {
 
   /** The head of a request for that path, or of a response with status 200. */
@@ -17,7 +17,7 @@ sealed interface Part {
   /** The end of a body, or of the connection. */
   enum End implements Part { BODY, CONNECTION }
 
-  /** The bytes that count for the window. */
+  /** The number of bytes that count against the flow control window. */
   default int length() {
     return this instanceof Data data ? data.bytes().length() : 0;
   }

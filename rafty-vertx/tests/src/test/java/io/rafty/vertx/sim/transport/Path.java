@@ -9,7 +9,7 @@ import java.util.function.BooleanSupplier;
  */
 final class Path {
 
-  /** The waits of Linux before it repeats data, or an attempt to connect, for the first time. */
+  /** How long Linux waits before it first retransmits data, or first repeats an attempt to connect. */
   static final long DATA_MICROS = 200_000;
   static final long CONNECT_MICROS = 1_000_000;
 
@@ -48,14 +48,15 @@ final class Path {
     return to;
   }
 
-  /** Sends a packet that is not repeated. */
+  /** Sends a packet once, without retransmission. */
   void sendOnce(Runnable arrival) {
     send(0, 0, () -> false, arrival);
   }
 
   /** Sends a packet until it arrives, is no longer wanted, or the sender loses power. */
   void send(int bytes, long waitMicros, BooleanSupplier wanted, Runnable arrival) {
-    // TCP shares a link fairly, so a connection waits behind its own data, but hardly behind that of a busier one
+    // TCP shares a link fairly, so a packet waits behind the data of its own connection, but hardly waits behind the
+    // data of a busier connection
     boolean overtakes = 2 * inFlight < from.inFlightTo(to, bytes) - bytes;
     inFlight += bytes;
     Runnable loss = () -> {

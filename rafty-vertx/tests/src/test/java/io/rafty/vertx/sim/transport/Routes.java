@@ -9,7 +9,10 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 
-/** The router of a process, behind a {@link Facade}: each exact path has only its last handler. */
+/**
+ * The router of a process, behind a {@link Facade}: it matches only exact paths, and keeps only the last handler of
+ * each path.
+ */
 final class Routes {
 
   private final Map<String, Handler<RoutingContext>> handlers = new HashMap<>();

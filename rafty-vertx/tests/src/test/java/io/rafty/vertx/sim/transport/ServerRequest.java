@@ -12,7 +12,10 @@ import io.vertx.core.http.HttpVersion;
 import io.vertx.ext.web.RoutingContext;
 import java.io.IOException;
 
-/** The server's end of one HTTP request, behind a {@link Facade} for its routing context and one for the request. */
+/**
+ * The server's end of one HTTP request, behind a {@link Facade} for its routing context and another facade for the
+ * request.
+ */
 final class ServerRequest implements Socket.User {
 
   private final SimProcess process;
@@ -57,7 +60,7 @@ final class ServerRequest implements Socket.User {
     return headers.get(name);
   }
 
-  /** No earlier handler has put anything into the routing context. */
+  /** Returns null, because no earlier handler has put anything into the routing context. */
   public Object get(String key) {
     return null;
   }

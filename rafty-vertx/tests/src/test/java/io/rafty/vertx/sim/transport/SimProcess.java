@@ -32,12 +32,12 @@ public final class SimProcess extends SimEnv {
     this.routes = new Routes();
   }
 
-  /** Its Vert.x instance, which has timers, one context, and an HTTP client. */
+  /** The process's Vert.x instance, which has timers, one context, and an HTTP client. */
   public Vertx vertx() {
     return vertx.facade();
   }
 
-  /** The router on its port, which knows only exact paths. */
+  /** The router on the process's port, which knows only exact paths. */
   public Router router() {
     return routes.facade();
   }
@@ -47,7 +47,7 @@ public final class SimProcess extends SimEnv {
     return caller.orElseThrow();
   }
 
-  /** True once it was killed, or has lost power. */
+  /** True once the process was killed, or has lost power. */
   public boolean hasEnded() {
     return ended;
   }
@@ -88,7 +88,7 @@ public final class SimProcess extends SimEnv {
     caller = callerIsCertain ? caller : Optional.of(sender);
   }
 
-  /** Calls production code from the simulator's. */
+  /** Calls production code from simulator code. */
   void handle(Runnable handler) {
     boolean before = meter.production(true);
     try {
@@ -138,7 +138,7 @@ public final class SimProcess extends SimEnv {
     });
   }
 
-  /** Ends the process. Its sockets are closed if its kernel lives on. */
+  /** Ends the process. Its sockets are closed if the kernel keeps running. */
   void end(boolean kernelLives) {
     ended = true;
     die();

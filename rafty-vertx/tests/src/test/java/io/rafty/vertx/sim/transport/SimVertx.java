@@ -18,7 +18,7 @@ import java.util.Map;
 /** The Vert.x instance of a process, behind a {@link Facade}. */
 final class SimVertx {
 
-  /** The transport only asks for its options: it looks up no name, since all hosts are numbers. */
+  /** The transport only reads the options of this resolver. It looks up no name, since all hosts are IP addresses. */
   private static final NameResolver RESOLVER = borrowResolver();
 
   private final SimProcess process;
@@ -105,7 +105,7 @@ final class SimVertx {
       return facade;
     }
 
-    /** There is no thread to wake. */
+    /** The simulation has no Netty thread to wake. */
     public Object nettyEventLoop() {
       return null;
     }

@@ -9,15 +9,18 @@ import java.util.function.Consumer;
 /** One end of a TCP connection: ordered, with flow control, and broken only by a close or a reset. */
 final class Socket {
 
-  /** What a process does with its socket. Called on its event loop, except when it ends. */
+  /**
+   * The callbacks through which a process uses its socket. They run on the process's event loop, except when the
+   * process ends.
+   */
   interface User {
 
     void received(Part part);
 
-    /** The queue of writes is no longer full. */
+    /** Called when the write queue is no longer full. */
     void drained();
 
-    /** The other end has closed or reset the connection, or this process has ended. */
+    /** Called when the other end has closed or reset the connection, or this process has ended. */
     void broken(IOException why);
   }
 
@@ -26,7 +29,7 @@ final class Socket {
    */
   private enum State { OPEN, CLOSED, GONE }
 
-  /** The headers of TCP and IP, and the length of an HTTP chunk. */
+  /** The bytes that a packet needs for the TCP and IP headers, and for the length of an HTTP chunk. */
   private static final int PACKET_OVERHEAD = 60;
 
   private final SimProcess process;
@@ -94,7 +97,7 @@ final class Socket {
       in.arrived(number, packet);
       scheduleRead();
     } else if (packet != Part.End.CONNECTION) {
-      // if the reset is lost, the sender repeats its packet, and gets another
+      // if the reset is lost, the sender repeats its packet, and gets another reset
       path.renewed().send(0, Path.DATA_MICROS, other::isKnown, other::reset);
     }
   }
@@ -144,7 +147,7 @@ final class Socket {
     }
   }
 
-  /** Closes the connection, behind what was written. */
+  /** Closes the connection after the data that was already written has been sent. */
   void close() {
     if (state == State.OPEN) {
       state = State.CLOSED;
@@ -152,7 +155,7 @@ final class Socket {
     }
   }
 
-  /** Request and response have ended, so the connection would return to its pool. */
+  /** Called when the request and the response have ended, at which point a real connection would return to its pool. */
   void release() {
     if (state == State.OPEN) {
       state = State.CLOSED;
