@@ -42,7 +42,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Each kind of condition in turn: the exit code, the health check, the meters and the page agree with its impact. */
+/**
+ * Checks for each kind of condition that the exit code, the health check, the meters and the page agree with the
+ * condition's impact.
+ */
 @Tag("full")
 class ConditionsAgreeTest {
 
@@ -60,7 +63,7 @@ class ConditionsAgreeTest {
   void start() {
     List<String> ids = List.of("a", "b", "c");
     InProcessPeers peers = InProcessPeers.create();
-    // no election in between: after the first, only a long pause of the machine would cause one
+    // with these long timeouts, only a long pause of the machine could cause a second election
     RaftOptions options = new RaftOptions().setMinElectionTimeout(4000).setMaxElectionTimeout(6000)
       .setRequestTimeout(600_000);
     ids.forEach(id -> nodes.add(RaftNode.create(vertx, new RaftOptions(options).setNodeId(id).setAddress(id),
@@ -74,7 +77,7 @@ class ConditionsAgreeTest {
     router.get("/status/cluster").handler(context -> Diagnosis.of(observer).map(Diagnosis::toJson)
       .onSuccess(json -> context.json(garbled ? garble(json) : json)));
     RaftRouter.create(vertx, observer, options.setNodeId("a")).mountClients(router);
-    // a page of its own for each kind, whose first view is fresh
+    // each kind gets its own page, because only the first view of a page is sure to be fresh
     Stream.of(HealthConditionKind.values()).forEach(kind -> ClusterPage.create(vertx, observer)
       .mount(router, "/" + kind));
     port = vertx.createHttpServer().requestHandler(router).listen(0, HOST).await().actualPort();

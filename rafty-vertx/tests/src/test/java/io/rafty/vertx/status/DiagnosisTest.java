@@ -22,7 +22,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What the status says about repairs, handovers and missing servers, whatever the messages are. */
+/**
+ * Tests what the status reports about repairs, handovers and missing servers, regardless of the wording of its
+ * messages.
+ */
 @Simulated
 class DiagnosisTest {
 
