@@ -23,7 +23,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
 
-/** What {@code rafty backup}, {@code restore} and {@code recover --offline} do, to the disks of simulated servers. */
+/** Simulates what {@code rafty backup}, {@code restore} and {@code recover --offline} do to the disks of servers. */
 public final class SimulatedTool {
 
   /** The content of a backup file. */
@@ -33,7 +33,7 @@ public final class SimulatedTool {
   private final SimCluster cluster;
   private final ToolContext context;
 
-  /** The tool of that cluster's operator. */
+  /** Creates the tool for a cluster. */
   public SimulatedTool(SimCluster cluster) {
     RandomGenerator random = cluster.world().split("tool");
     this.cluster = cluster;

@@ -12,7 +12,9 @@ import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import java.util.zip.CheckedInputStream;
 
-/** Copies and compares folders. Lock files are left out: they are empty, and opening one would release its lock. */
+/**
+ * Copies and compares folders. Lock files are left out: they are empty, and opening a lock file would release its lock.
+ */
 final class FileTree {
 
   private FileTree() {

@@ -35,7 +35,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code rafty migrate}, and what the other commands and a server say about data of af37554. */
+/** Tests {@code rafty migrate}, and what the other commands and a server say about data of af37554. */
 class LegacyDataMigrationTest {
 
   private static final Buffer THREE = OldFolder.members("c", "a:1", "b:1", "c:1");
@@ -57,7 +57,7 @@ class LegacyDataMigrationTest {
     return program;
   }
 
-  /** The command fails, and leaves all files as they were. */
+  /** Checks that the command fails with this exit code and text, and leaves all files unchanged. */
   private void refuses(int code, String text, Object... args) throws IOException {
     Map<String, String> before = contents(temporary);
     says(code, text, args);

@@ -19,8 +19,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The files are copied after every step of a migration, and at every read while it converts, as a kill would leave
- * them. From each copy, another run reaches the same bytes as a run that was never killed.
+ * The files are copied after every step of a migration, and at every read while it converts, to capture what a kill
+ * would leave. From each copy, a second run must produce the same bytes as a run that was never killed.
  */
 @Simulated
 @Tag("full")
@@ -31,7 +31,7 @@ class MigrationCrashTest {
 
   private final List<Path> killed = new ArrayList<>();
 
-  /** Copies a folder whenever the migration has done something, and its content is new. */
+  /** Copies the folder after each action of the migration that has changed the folder's content. */
   private final class Killer extends MigrationFileOperations implements MigrationProgress {
 
     private final Path folder;
@@ -74,7 +74,7 @@ class MigrationCrashTest {
     }
   }
 
-  /** Until the migration is complete, no server starts with the data, and each says what to do. */
+  /** Checks that the data is either valid, or rejected with the advice to run {@code rafty migrate}. */
   private static void assertRefusedOrWhole(Path place) {
     Program verified = Program.run("verify", place);
     assertTrue(verified.code() == 0 || verified.err().contains("rafty migrate"), () -> place + ": " + verified);

@@ -19,7 +19,7 @@ final class OldFolder {
   private long first;
   private long last;
 
-  /** Begins a folder whose log begins after an entry. */
+  /** Creates a folder whose log begins after the entry with the index {@code base}. */
   OldFolder(Path folder, long base) throws IOException {
     this.folder = Files.createDirectories(folder);
     this.last = base;
@@ -49,7 +49,7 @@ final class OldFolder {
     return frame(term, 0, Buffer.buffer(new byte[9]).appendBuffer(command), true);
   }
 
-  /** The first entry of a write whose other entries never reached the disk. */
+  /** Appends the first entry of a write whose other entries never reached the disk. */
   OldFolder tornWrite(long term) {
     return frame(term, 0, Buffer.buffer(new byte[9]), false);
   }
@@ -73,7 +73,7 @@ final class OldFolder {
     return this;
   }
 
-  /** Writes the hard state of cluster "c", with a vote for "b". A base has term 1. */
+  /** Writes the hard state of cluster "c", with a vote for "b". If {@code base} is not 0, that entry has term 1. */
   OldFolder hardState(long term, long joinIndex, long durableIndex, long base) throws IOException {
     ByteBuffer file = ByteBuffer.allocate(4 * 4096);
     for (int at = 0; at < 4; at++) {
@@ -87,7 +87,7 @@ final class OldFolder {
     return this;
   }
 
-  /** Writes a snapshot without sessions, whose data fills so many blocks. */
+  /** Writes a snapshot without sessions, whose data fills the given number of blocks. */
   OldFolder snapshot(long index, long term, Buffer members, int blocks) throws IOException {
     Path file = Files.createDirectories(folder.resolve("snapshots"))
       .resolve(String.format(Locale.ROOT, "%019d-%019d.snapshot", index, term));

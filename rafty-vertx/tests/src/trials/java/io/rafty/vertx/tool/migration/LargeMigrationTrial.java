@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code rafty migrate} as a process with a heap of 128 MB, on 500 MB of log and 500 MB of snapshot. */
+/** Runs {@code rafty migrate} as a process with a heap of 128 MB, on 500 MB of log and 500 MB of snapshot. */
 class LargeMigrationTrial {
 
   private static final int SEGMENTS = 32;
