@@ -90,7 +90,9 @@ class DelayedBodyTest {
 
   private enum Framing { LENGTH, CHUNKS, HTTP_2 }
 
-  /** What the handler in front does. The authentication handlers of Vert.x resume the request. */
+  /**
+   * What the handler before the route does with the request. The authentication handlers of Vert.x resume the request.
+   */
   private enum Delay { NONE, WAIT, RESUME_AND_WAIT, PAUSE, PAUSE_AND_WAIT, OTHER_THREAD, RESUME_ON_OTHER_THREAD,
     REJECT, REJECT_WITH_END_HANDLER, REROUTE, WAIT_FOR_BYTES }
 
@@ -144,7 +146,7 @@ class DelayedBodyTest {
       .setDataFolder(folder.resolve("data").toString()).setSecurity(keys.options("server")
         .setRequireCertificates(false).setSecretPath(Files.writeString(folder.resolve("secret"), SECRET).toString()));
     for (Framing framing : Framing.values()) {
-      // one connection, so that a request which blocks it is noticed
+      // use a single connection, so that the test notices a request that blocks the connection
       clients.put(framing, vertx.httpClientBuilder().with(new TlsCallers(vertx, keys).options().setUseAlpn(true)
           .setProtocolVersion(framing == Framing.HTTP_2 ? HttpVersion.HTTP_2 : HttpVersion.HTTP_1_1))
         .with(new PoolOptions().setHttp1MaxSize(1))
@@ -405,7 +407,7 @@ class DelayedBodyTest {
     return send(call, framing, delay, (call.body.length() + 1) / 2);
   }
 
-  /** The first part travels with the headers, so it arrives while the handler waits. */
+  /** Sends a request. The first part of its body travels with the headers, so it arrives while the handler waits. */
   private String send(Call call, Framing framing, Delay delay, int firstPart) {
     return await(Future.<String>future(response -> vertx.runOnContext(start -> clients.get(framing)
       .request(call.method, port, HOST, call.path).compose(request -> {

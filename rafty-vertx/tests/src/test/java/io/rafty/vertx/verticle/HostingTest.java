@@ -68,7 +68,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Each option that involves the host takes effect, or is reported, in each way of hosting a node. */
+/** Each option that involves the host takes effect, or is reported as ineffective, in each way of hosting a node. */
 class HostingTest {
 
   private static final String HOST = "127.0.0.1";

@@ -25,7 +25,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Whatever is wrapped around a command on its way, only the command counts for {@code maxCommandBytes}. */
+/**
+ * Checks that only the command itself counts against {@code maxCommandBytes}, and not the envelopes that are added on
+ * its way.
+ */
 @Tag("full")
 class LargestCommandTest {
 

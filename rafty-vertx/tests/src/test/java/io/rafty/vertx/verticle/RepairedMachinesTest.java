@@ -40,13 +40,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a repair leaves in each kind of state machine. Server 0 leads, and server 2 is repaired. */
+/** Tests what a repair leaves in each kind of state machine. Server 0 leads, and server 2 is repaired. */
 class RepairedMachinesTest {
 
   private static final int SERVERS = 3;
   private static final long PATIENCE_MILLIS = 20_000;
 
-  /** The files of a database with all commands in one text. Only a sync makes a change durable. */
+  /** The files of a database that stores all commands as one text. Only a sync makes a change durable. */
   private static final class Disk {
 
     private record Version(long index, String text) {
@@ -58,7 +58,7 @@ class RepairedMachinesTest {
     private volatile Future<Void> applying = Future.succeededFuture();
     private volatile int restores;
     private volatile int batches;
-    /** A restore closes the database first, as that of the RocksDB example does. */
+    /** A restore closes the database first, as in the RocksDB example. */
     private volatile boolean closed;
     private volatile boolean usedWhileClosed;
   }
@@ -206,7 +206,7 @@ class RepairedMachinesTest {
     assertEquals("x y z", Waiting.answer(() -> node(2).machine("added").read(Buffer.buffer())).toString());
   }
 
-  /** A negative offset counts from the end. */
+  /** Flips one bit of a file. A negative offset counts from the end. */
   private static void flip(Path file, int offset) throws IOException {
     byte[] bytes = Files.readAllBytes(file);
     bytes[offset < 0 ? bytes.length + offset : offset] ^= 1;
@@ -352,7 +352,7 @@ class RepairedMachinesTest {
     assertEquals("xyz", repaired.written.text());
   }
 
-  /** Stores its state itself, as state machines did before there was {@link DiskStateMachine}. */
+  /** A state machine that stores its state itself, as state machines did before there was {@link DiskStateMachine}. */
   private record Stored(Disk files) implements StateMachine {
 
     @Override

@@ -19,8 +19,8 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 /**
- * Judges the heartbeat that groups share, on real servers. The server that leads an idle group freezes, and closes no
- * connection. Another must lead before the group's own timeouts can have ended.
+ * Tests the heartbeat that groups share, on real servers. The server that leads an idle group freezes, and closes no
+ * connection. Another server must become the leader before the group's own timeouts can have expired.
  */
 public final class SilentServer implements Consumer<Path> {
 
