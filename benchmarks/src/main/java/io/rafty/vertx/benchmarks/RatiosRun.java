@@ -72,7 +72,10 @@ final class RatiosRun {
     return session;
   }
 
-  /** Round 0 does not count, because a load that a JVM sees for the first time makes it compile again. */
+  /**
+   * Measures the rows of one cluster. Round 0 is only a warm-up, because a JVM compiles again when it sees a load for
+   * the first time.
+   */
   private void measure(List<RatioRow> ofCluster, List<Side> sides) throws InterruptedException {
     for (int round = 0; round <= rounds; round++) {
       for (RatioRow row : ofCluster) {

@@ -48,7 +48,7 @@ final class AeronClient implements AutoCloseable {
     return session.offer(command, 0, command.capacity());
   }
 
-  /** Delivers the answers that have come, and returns their number. */
+  /** Delivers the answers that have arrived, and returns their number. */
   int poll() {
     int answers = 0;
     for (int more = session.pollEgress(); more > 0; more = session.pollEgress()) {

@@ -64,7 +64,8 @@ final class AeronMember implements Contender.Server {
    *
    * @param members the ids and endpoints of all members, in Aeron's notation
    * @param buffers the folder of its media driver
-   * @param closing shared by all members, since closing one causes an election among the others
+   * @param closing true once any member is closing. All members share this flag, because closing a member causes an
+   *     election among the others
    */
   AeronMember(int id, String members, String archiveEndpoint, Path folder, Path buffers, AtomicBoolean closing) {
     this.buffers = buffers;

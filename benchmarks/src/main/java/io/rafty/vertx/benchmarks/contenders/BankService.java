@@ -36,7 +36,7 @@ public final class BankService implements Workload {
   record Open(long first, int count) implements Command<Void> {
   }
 
-  /** Returns the new balance of the receiver. */
+  /** A transfer between two accounts. Its result is the new balance of the receiver. */
   record Transfer(long from, long to, long cents) implements Command<Long> {
   }
 

@@ -20,7 +20,7 @@ public record Baseline(Path folder) {
   /** Appended to the name of a subject, this names the same subject running on the baseline's library. */
   public static final String SUFFIX = " of the " + NAME;
 
-  /** Tells a child process where its library must come from. */
+  /** The system property that tells a child process from which folder its library must be loaded. */
   private static final String EXPECTED = "rafty.benchmarks.library";
 
   /** The jars of the library, and of Vert.x in the version that it was built with. */
@@ -28,13 +28,13 @@ public record Baseline(Path folder) {
     return folder.resolve(Path.of("benchmarks", "target", "lib"));
   }
 
-  /** A subject whose JVM finds those jars before this program's own. */
+  /** Returns a subject whose JVM has the baseline's {@link #jars()} first on its class path. */
   public Subject subject(String name) {
     return Subject.of(name).with(List.of("-D" + EXPECTED + "=" + jars(), "-cp",
       jars() + File.separator + "*" + File.pathSeparator + System.getProperty("java.class.path")));
   }
 
-  /** A sentence for the report. */
+  /** Returns a sentence about the baseline for the report. */
   public String note() {
     ProcessBuilder git = new ProcessBuilder("git", "--git-dir=.git", "describe", "--always", "--dirty", "--abbrev=8",
       "--exclude=*").directory(folder.toFile());
@@ -49,7 +49,7 @@ public record Baseline(Path folder) {
   /**
    * Called in a child process before it measures anything.
    *
-   * @throws IllegalStateException if the subject is of the baseline, but the library comes from elsewhere
+   * @throws IllegalStateException if the subject should run on the baseline's library, but another library was loaded
    */
   public static void checkLoaded(String subject) throws URISyntaxException {
     Path loaded = Path.of(RaftNode.class.getProtectionDomain().getCodeSource().getLocation().toURI());

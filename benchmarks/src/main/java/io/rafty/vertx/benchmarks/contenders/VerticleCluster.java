@@ -39,7 +39,10 @@ public final class VerticleCluster {
     return new VerticleCluster(nodes);
   }
 
-  /** Starts a cluster whose state machine does nothing, and returns its commands of the default size. */
+  /**
+   * Starts a cluster whose state machine does nothing. The returned workload sends commands of the default size to the
+   * leader.
+   */
   public static Workload startEmpty(Setup setup) throws InterruptedException {
     VerticleCluster cluster = start(setup, NodeVerticle.Nothing::new);
     Buffer command = Buffer.buffer(new byte[Work.PAYLOAD]);

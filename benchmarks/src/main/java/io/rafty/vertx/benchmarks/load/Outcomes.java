@@ -36,7 +36,7 @@ final class Outcomes implements Answer {
     return succeeded.sum() + rejected.sum() + unknown.sum() + otherFailures.sum();
   }
 
-  /** The failures of requests that were sent during that many seconds. */
+  /** Returns the failure counts as a sample. Rejections are given per second, for a measurement of this duration. */
   Sample failures(double seconds) {
     return Sample.of(Metric.REJECTED, rejected.sum() / seconds).with(Metric.UNKNOWN, unknown.doubleValue())
       .with(Metric.FAILURES, otherFailures.doubleValue());

@@ -3,7 +3,7 @@ package io.rafty.vertx.benchmarks.load;
 /** A running cluster, as the source of the requests of each measurement. */
 public interface Workload {
 
-  /** The request for one measurement, which goes to the server that has the wanted role at this moment. */
+  /** Returns the request for one measurement. The request goes to the server that currently has the wanted role. */
   Request request(Work work) throws InterruptedException;
 
   /**

@@ -73,7 +73,7 @@ public record SlowSyncs(Path library) {
     return new SlowSyncs(library);
   }
 
-  /** The command that goes before {@code java}. */
+  /** Returns the command prefix that starts {@code java} with the preloaded library. */
   public List<String> launcher() {
     return List.of("env", "LD_PRELOAD=" + library);
   }

@@ -113,7 +113,7 @@ final class PostgresCluster implements AutoCloseable {
     try {
       Runtime.getRuntime().removeShutdownHook(atExit);
     } catch (IllegalStateException shuttingDown) {
-      // the hook is already stopping them
+      // the shutdown hook is already stopping the servers
       return;
     }
     stop();

@@ -11,7 +11,7 @@ interface Chart {
 
   String title();
 
-  /** True if nothing was measured for it. */
+  /** True if there are no measurements for this chart. */
   boolean isEmpty();
 
   String svg();

@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 /** Chooses and labels the figures of the manual and README. Each figure is in one table of the manual. */
 record ManualTables(Results results) {
 
-  /** The text of each generated block of the page Performance, by the name in its markers. */
+  /** Returns the text of each generated block of the page "Performance", by the name in the block's markers. */
   Map<String, String> blocks() {
     Map<String, String> blocks = new LinkedHashMap<>();
     blocks.put("charts", CallersChart.all(results).stream().map(Chart::asciidoc).collect(Collectors.joining()));

@@ -17,7 +17,7 @@ record Table(List<String> head, List<List<String>> rows) {
     return "| " + String.join(" | ", cells) + " |\n";
   }
 
-  /** As a section of a Markdown page. */
+  /** Formats the table as a section of a Markdown page. */
   String markdown(String title) {
     return rows.isEmpty() ? "" : "### " + title + "\n\n" + markdown();
   }

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import org.junit.jupiter.api.Test;
 
-/** The check after the transfers. */
+/** Tests the check of the accounts' total that follows the transfers. */
 class BankServiceTest {
 
   @Test

@@ -8,7 +8,7 @@ import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The rate of a flood, and how its outcomes are counted. */
+/** Tests the rate of a flood, and how its outcomes are counted. */
 class OverloadTest {
 
   @Test

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What a report says about its run. */
+/** Tests what a report says about its run. */
 class MachineTest {
 
   @Test

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** From the output of pgbench to the figures of PostgreSQL. These tests need no installation. */
+/** Tests how the output of pgbench becomes the figures of PostgreSQL. PostgreSQL need not be installed. */
 class PostgresTransfersTest {
 
   private static final String OUTPUT = """

@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** Runs the installed PostgreSQL, if there is one. */
+/** Runs the transfers against a real PostgreSQL, if it is installed. */
 class PostgresTrial {
 
   @Test
