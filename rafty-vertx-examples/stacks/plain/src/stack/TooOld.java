@@ -6,7 +6,10 @@ import io.rafty.vertx.cluster.RaftClusterOptions;
 import io.vertx.core.Vertx;
 import java.util.List;
 
-/** For Vert.x 4: starts it beside the jar of the cluster manager, and prints what the library's options say. */
+/**
+ * Starts Vert.x 4 with the cluster manager's jar on the class path. Then prints the errors with which the library's
+ * option classes reject that version.
+ */
 public final class TooOld {
 
   private TooOld() {

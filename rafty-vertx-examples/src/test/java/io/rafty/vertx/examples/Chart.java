@@ -31,7 +31,9 @@ final class Chart {
     this.copy = folder.resolve("chart");
   }
 
-  /** Without Helm, the test is skipped, unless {@code -Drafty.helm=required} is set. */
+  /**
+   * Copies the chart into the folder. Without Helm, the test is skipped, unless {@code -Drafty.helm=required} is set.
+   */
   static Chart in(Path folder) throws IOException {
     Chart chart = new Chart(folder);
     assumeTrue("required".equals(System.getProperty("rafty.helm"))
@@ -49,7 +51,7 @@ final class Chart {
   }
 
   Shell.End run(String... command) throws IOException {
-    // Helm warns about the permissions of a user's own file
+    // use a KUBECONFIG that does not exist, because Helm may warn about the permissions of the user's own file
     return Shell.run(folder, Map.of("KUBECONFIG", folder.resolve("none").toString()), List.of(command));
   }
 
@@ -65,7 +67,7 @@ final class Chart {
     return run(command.toArray(String[]::new));
   }
 
-  /** The objects by their kind and name. */
+  /** Renders the chart with these values, and returns its objects by their kind and name. */
   Map<String, JsonObject> objects(String values) throws IOException {
     Shell.End end = template(values);
     assertEquals(0, end.code(), end::printed);
@@ -78,7 +80,7 @@ final class Chart {
     return end.printed();
   }
 
-  /** The notes in one line. */
+  /** Renders the chart's notes, and returns them as one line. */
   String notes(String values) throws IOException {
     return objects(values).get("ConfigMap notes").getJsonObject("data").getString("text").replaceAll("\\s+", " ");
   }

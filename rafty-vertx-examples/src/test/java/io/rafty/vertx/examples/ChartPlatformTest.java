@@ -40,7 +40,7 @@ class ChartPlatformTest {
     chart = Chart.in(folder);
   }
 
-  /** The pods of a server, a backup, the access to the backups, and the hook. */
+  /** Returns the pod definitions of the servers, the backup job, the pod for access to the backups, and the hook. */
   private static List<JsonObject> pods(Map<String, JsonObject> all) {
     return List.of(at(all.get("StatefulSet shop"), "spec.template"),
       at(all.get("CronJob shop-backup"), "spec.jobTemplate.spec.template"), all.get("Pod shop-backups"),

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What the chart rejects, makes harmless or explains when servers are installed already. */
+/** Tests which changes the chart rejects, makes harmless or explains when it upgrades installed servers. */
 @DisabledOnOs(OS.WINDOWS)
 class ChartUpgradeTest {
 

@@ -52,7 +52,7 @@ class ListingsTest {
     }
   }
 
-  /** Only the tables of the benchmarks are included. A git host shows a link to them. */
+  /** Only the benchmark tables may use {@code include::}, which a git host shows as a link. */
   @Test
   void noPageIncludesCode() throws IOException {
     for (Path page : pages()) {
@@ -89,7 +89,7 @@ class ListingsTest {
       + "----"));
   }
 
-  /** The text of {@code PATH}, {@code PATH#TAG} or {@code PATH#TAG,TAG}. */
+  /** Returns the text of a listing. The source has the form {@code PATH}, {@code PATH#TAG} or {@code PATH#TAG,TAG}. */
   private static String text(Path root, String source) {
     String[] pathAndTags = source.split("#");
     String file = read(root.resolve(pathAndTags[0]));

@@ -25,7 +25,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Programs on the module path, on each JDK of {@code -Drafty.jdks=FOLDER,FOLDER} or else on this one. */
+/**
+ * Runs programs on the module path. It uses each JDK in {@code -Drafty.jdks=FOLDER,FOLDER}, or by default the JDK that
+ * runs the test.
+ */
 @DisabledOnOs(OS.WINDOWS)
 class ModulePathTest {
 

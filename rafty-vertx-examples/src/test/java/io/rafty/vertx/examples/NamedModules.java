@@ -26,7 +26,10 @@ public final class NamedModules {
     return Path.of(module.location().orElseThrow());
   }
 
-  /** Some jars without a descriptor cannot be modules at all. */
+  /**
+   * Returns the module of a class path entry if it has a descriptor. The finder throws for some jars without a
+   * descriptor, because they cannot even be automatic modules.
+   */
   private static Stream<ModuleReference> explicitModule(String entry) {
     try {
       return ModuleFinder.of(Path.of(entry)).findAll().stream().filter(module -> !module.descriptor().isAutomatic());

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What the examples use, and what the manual tells a user to use, is API, and compiles on the module path. */
+/** The examples, and the types that the manual recommends, use only the API and compile on the module path. */
 @Tag("full")
 class OnlyApiTest {
 
@@ -45,7 +45,10 @@ class OnlyApiTest {
   private static final Pattern TYPE = Pattern.compile("\\b(?:(?:[A-Z][a-z0-9]+){2,}\\b|[A-Z][a-z]+(?=[(<]|\\.\\w))");
   private static final Pattern DECLARED = Pattern.compile("\\b(?:class|enum|interface|record) ([A-Z]\\w*)");
 
-  /** This package is exported for the sake of {@code Env} alone, so the compiler does not object to the rest. */
+  /**
+   * Matches the types of the package {@code node}, except {@code Env}. That package is exported only for {@code Env},
+   * so the compiler does not report a use of its other types.
+   */
   private static final Pattern OF_NODE = Pattern.compile("io\\.rafty\\.vertx\\.node\\.(?!Env\\b)[\\w.]+");
 
   @TempDir
@@ -129,7 +132,7 @@ class OnlyApiTest {
       .collect(Collectors.joining(",\n", "package manual; class Named { Class<?>[] all = {\n", "}; }")));
   }
 
-  /** No class file is written, which saves time. */
+  /** Compiles the sources as a module, and returns the problems. No class file is written, which saves time. */
   private List<String> objectionsTo(List<Path> sources) throws IOException {
     List<String> objections = new ArrayList<>();
     for (Path source : sources) {

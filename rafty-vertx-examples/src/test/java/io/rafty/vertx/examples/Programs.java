@@ -41,7 +41,7 @@ public final class Programs {
     return new PrintStream(bytes, true, StandardCharsets.UTF_8);
   }
 
-  /** What {@code example} makes of its arguments, without starting a server. */
+  /** Returns the options that {@code example} parses from these arguments and variables. No server is started. */
   public static JsonObject understood(List<String> args, Map<String, String> variables) {
     try {
       ExampleOptions options = ExampleOptions.parse(args, variables);

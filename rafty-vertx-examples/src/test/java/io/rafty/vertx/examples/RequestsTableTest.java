@@ -147,7 +147,7 @@ class RequestsTableTest {
   @ValueSource(strings = {"/members", "/page/members"})
   void aMemberCanBePostedAsItIsListed(String path) throws IOException {
     int port = json.get(0).port;
-    // waits for the election, before which there are no members
+    // this request waits for the election, before which there are no members
     send(json.get(1), "", json.get(1).body);
     String listed = send(new Route(port, "GET", "/members", ""), "", "");
     JsonObject member = new JsonObject(listed.substring(listed.indexOf('{'))).getJsonArray("members").getJsonObject(0);
@@ -211,7 +211,7 @@ class RequestsTableTest {
         + (headers.startsWith("Transfer") ? "" : "Content-Length: " + body.length() + "\r\n") + "\r\n" + body)
         .getBytes(StandardCharsets.ISO_8859_1));
       String answer = new String(socket.getInputStream().readAllBytes(), StandardCharsets.ISO_8859_1);
-      // until the server has elected itself
+      // retry until the server has elected itself
       return status(answer).equals("503") ? send(route, headers, VERTX.timer(50).map(body).await()) : answer;
     }
   }

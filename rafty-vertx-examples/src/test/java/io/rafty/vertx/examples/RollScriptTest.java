@@ -26,7 +26,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 @DisabledOnOs(OS.WINDOWS)
 class RollScriptTest {
 
-  /** By default, the set has three replicas. Another set has an old pod. The requests are recorded. */
+  /**
+   * A stand-in for kubectl that records its requests. The StatefulSet has three replicas by default, and an unrelated
+   * StatefulSet has an old pod.
+   */
   private static final String KUBECTL = """
     echo "$*" >> "$REQUESTS"
     case "$*" in
@@ -53,7 +56,7 @@ class RollScriptTest {
   @TempDir
   private Path folder;
 
-  /** A pod is "old" or "new", has a state, and may have a mode. */
+  /** Runs the script. Each pod is described as "old" or "new", with a state and an optional mode. */
   private Shell.End roll(String set, String template, String states, String... options) throws IOException {
     String[] each = states.split(", ");
     String pods = IntStream.range(0, each.length).mapToObj(i -> {

@@ -27,7 +27,7 @@ class ShutdownTest {
 
     @Override
     public void reset() {
-      // the handlers stay
+      // do nothing, so that the log handlers are kept
     }
   }
 

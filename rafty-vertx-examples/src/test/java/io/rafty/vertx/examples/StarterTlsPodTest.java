@@ -15,7 +15,9 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The script {@code raise-ids} against the starter project, with secrets and a key in the format of cert-manager. */
+/**
+ * Runs the script {@code raise-ids} against the starter project, with secrets and a key in the format of cert-manager.
+ */
 @EnabledOnOs(OS.LINUX)
 @Tag("full")
 class StarterTlsPodTest {

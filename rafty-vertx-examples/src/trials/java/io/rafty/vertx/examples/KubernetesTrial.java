@@ -228,7 +228,7 @@ class KubernetesTrial {
       assertEquals(before, uids(SERVERS), commands);
     }
 
-    // by hand, the script asks the cluster, so the claims may still exist
+    // when it is run by hand, the script asks the cluster for its members, so the claims need not be deleted first
     perform("Remove the members", "kubectl exec $NAME-0 -- rafty remove $NAME-3 $NAME-4\n\"$CHART\"/roll $NAME", 3);
     assertTrue(Collections.disjoint(before, uids(SERVERS)), "all pods are new");
     writer.assertStock(writer.writes(), 1);

@@ -70,7 +70,7 @@ final class PodWriter {
       .toList();
   }
 
-  /** Returns all requests, once three that began after this call have been acknowledged. */
+  /** Waits until three requests that began after this call have been acknowledged, and then returns all requests. */
   List<Write> afterNewWrites() throws IOException, InterruptedException {
     namespace.run("until [ $(kubectl logs writer | tail -n +" + (writes().size() + 2) + " | grep -c ' 200$') -ge 3 ]\n"
       + "do sleep 0.5; done");

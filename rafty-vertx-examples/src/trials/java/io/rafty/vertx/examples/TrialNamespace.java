@@ -13,7 +13,10 @@ import java.util.concurrent.TimeUnit;
 /** A shell whose {@code kubectl} and {@code helm} use one namespace of the cluster that {@code kubectl} points to. */
 final class TrialNamespace {
 
-  /** A drain is limited to the trial's own pods, and the node is noted so that it can be uncordoned after a failure. */
+  /**
+   * A wrapper for kubectl. It limits a drain to the trial's own pods, and records the node, so that the node can be
+   * uncordoned after a failure.
+   */
   private static final String KUBECTL = """
     #!/bin/sh
     if [ "$1" = drain ]; then

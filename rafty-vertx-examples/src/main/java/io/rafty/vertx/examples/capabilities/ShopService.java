@@ -10,7 +10,7 @@ import io.vertx.core.Vertx;
 import java.util.Map;
 import java.util.Optional;
 
-/** The service with which "Writing a service" begins. */
+/** The first example service on the manual's page "Writing a service". */
 final class ShopService {
 
   // tag::service[]

@@ -13,7 +13,10 @@ final class Forms {
 
   private static final int MIN_PASSWORD_LENGTH = 8;
 
-  /** Front ends send back whole objects, including fields that cannot be changed. */
+  /**
+   * A request body. Unknown fields are ignored, because front ends send back whole objects, including fields that
+   * cannot be changed.
+   */
   @JsonIgnoreProperties(ignoreUnknown = true)
   interface Form { }
 

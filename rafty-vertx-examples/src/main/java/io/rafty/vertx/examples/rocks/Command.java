@@ -23,7 +23,7 @@ sealed interface Command {
   JsonObject toJson();
 
   /**
-   * Sets a value. The result is 1 if it has replaced another, otherwise 0.
+   * Sets a value. The result is 1 if the key already had a value, otherwise 0.
    *
    * @param ttlMillis its time to live; 0 for ever
    */
@@ -56,7 +56,7 @@ sealed interface Command {
     }
   }
 
-  /** Deletes a value. The result is 1 if there was one, otherwise 0. */
+  /** Deletes a value. The result is 1 if the key had a value, otherwise 0. */
   record Delete(String key) implements Command {
 
     public Delete {

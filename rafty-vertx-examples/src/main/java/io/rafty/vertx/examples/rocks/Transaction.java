@@ -47,7 +47,7 @@ final class Transaction implements AutoCloseable {
   private final WriteBatchWithIndex changes;
   private final ReadOptions reading;
 
-  /** {@code earliest} is a time before which no value has its deadline. */
+  /** Begins a transaction. {@code earliest} is a lower bound for the deadlines of all values. */
   Transaction(RocksDB db, long earliest) throws RocksDBException {
     this.earliest = earliest;
     this.db = db;
@@ -61,7 +61,7 @@ final class Transaction implements AutoCloseable {
       .map(stored -> new Progress(stored.getLong(), stored.getLong())).orElse(new Progress(0, 0));
   }
 
-  /** The earliest deadline that has been committed. */
+  /** Returns the earliest deadline of any value in the database. */
   static long earliestIn(RocksDB db) throws RocksDBException {
     try (RocksIterator all = db.newIterator()) {
       all.seekToFirst();
@@ -70,7 +70,7 @@ final class Transaction implements AutoCloseable {
     }
   }
 
-  /** Reads what has been committed. */
+  /** Reads the committed entry of a key. */
   static Optional<Entry> read(RocksDB db, String key) throws RocksDBException {
     return entry(db.get(valueKey(key)));
   }

@@ -56,7 +56,10 @@ interface Role {
     };
   }
 
-  /** This also covers a stream, which stays bound to the path and the state machine of the request that opens it. */
+  /**
+   * True for a POST to this path and state machine. This also covers a stream, which stays bound to the path and the
+   * state machine of the request that opens it.
+   */
   private static boolean posts(RoutingContext context, String path, String machine) {
     return is(context, "POST", path)
       && machine.equals(Objects.requireNonNullElse(context.request().getHeader(MachineName.HEADER), ""));

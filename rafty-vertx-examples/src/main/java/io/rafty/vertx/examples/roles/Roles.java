@@ -22,7 +22,10 @@ import java.util.regex.Pattern;
  */
 record Roles(Map<String, Role> byDigest) implements Handler<RoutingContext> {
 
-  /** The minimum length also keeps the digest of an unset variable from admitting callers without a token. */
+  /**
+   * Matches a bearer token. The minimum length also prevents a caller without a token from matching the digest of an
+   * unset variable.
+   */
   private static final Pattern BEARER = Pattern.compile("(?i)Bearer +([!-~]{32,})");
 
   Roles {

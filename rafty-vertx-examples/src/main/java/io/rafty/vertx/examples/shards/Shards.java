@@ -36,7 +36,7 @@ record Shards<E>(List<ServiceNode<E>> all) {
 
   record Layout(Cell<Integer> count) { }
 
-  /** Stores the number of shards unless there is a number already, and returns the stored number. */
+  /** Stores the number of shards unless a number is already stored. The result is the stored number. */
   record StoreCount(int count) implements Command<Integer> { }
 
   /** The shard of a key. Never change this hash. CRC-32 is the same in every JVM, and in other languages. */

@@ -105,7 +105,7 @@ class UpgradeTest {
   }
 
   @Test
-  @SuppressWarnings("deprecation") // only the servers of Service.of run a handler each
+  @SuppressWarnings("deprecation") // only with Service.of does every server run the handlers
   @Tag("full")
   void theCheckFindsAVersionThatChangesTheStateTooEarly() {
     Service<Old.Board, Old.Post> old = Service.of("board", Old.Board.class, Old.Post.class)

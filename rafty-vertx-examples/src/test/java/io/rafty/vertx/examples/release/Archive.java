@@ -21,7 +21,7 @@ public record Archive(String release, String name) {
 
   private static final String PACKED = ".tar.gz";
 
-  /** The archive of that name of each release that has one. */
+  /** Returns the archives with this name, from all releases that have such an archive. */
   public static List<Archive> named(String name) throws IOException {
     try (Stream<Path> releases = Files.list(Checksums.OF_PROJECT.releases())) {
       return releases.sorted().map(release -> new Archive(release.getFileName().toString(), name))
@@ -29,7 +29,10 @@ public record Archive(String release, String name) {
     }
   }
 
-  /** The archive of that name, if {@code -Drafty.release=NAME} asks to record a release that does not have it yet. */
+  /**
+   * Returns the archive to record under this name. Empty unless {@code -Drafty.release=NAME} names a release that lacks
+   * this archive.
+   */
   public static Optional<Archive> toRecord(String name) {
     return Listing.recordedRelease().map(release -> new Archive(release, name))
       .filter(archive -> Files.notExists(archive.file(PACKED)));
@@ -53,7 +56,7 @@ public record Archive(String release, String name) {
     Checksums.OF_PROJECT.record(file(PACKED), packed.toByteArray());
   }
 
-  /** Writes its files and folders into that folder. */
+  /** Extracts the archive into the given folder. */
   public void unpack(Path into) throws IOException {
     try (var in = new TarArchiveInputStream(new GZIPInputStream(Files.newInputStream(file(PACKED))))) {
       for (TarArchiveEntry entry = in.getNextEntry(); entry != null; entry = in.getNextEntry()) {
@@ -66,7 +69,7 @@ public record Archive(String release, String name) {
     }
   }
 
-  /** What the release had acknowledged when it wrote the data. */
+  /** Returns what the release had acknowledged when it wrote the data. */
   public JsonObject contents() throws IOException {
     return new JsonObject(Files.readString(file(".json")));
   }

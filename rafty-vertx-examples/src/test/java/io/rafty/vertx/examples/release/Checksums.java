@@ -19,7 +19,7 @@ import java.util.stream.Stream;
  * The checksums of all fixtures and golden files that were released, as {@code sha256sum} writes them. Lines are only
  * ever added, so a file that is deleted and recorded again does not match.
  *
- * @param resources has the list, and the folders {@code releases} and {@code formats}
+ * @param resources the folder that contains the list of checksums, and the folders {@code releases} and {@code formats}
  */
 record Checksums(Path resources) {
 
@@ -77,7 +77,7 @@ record Checksums(Path resources) {
     return faults;
   }
 
-  /** The first checksum of a file counts. */
+  /** Reads the list of checksums. If a file is listed twice, its first checksum counts. */
   private Map<String, String> listed() throws IOException {
     Map<String, String> listed = new TreeMap<>();
     for (String line : Files.readAllLines(resources.resolve(LIST), StandardCharsets.UTF_8)) {

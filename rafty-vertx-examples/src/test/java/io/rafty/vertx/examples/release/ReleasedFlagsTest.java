@@ -30,12 +30,15 @@ import org.junit.jupiter.api.Test;
 @Tag("full")
 class ReleasedFlagsTest {
 
-  /** A flag where the help defines it, and not where a description mentions it. */
+  /** Matches a flag where the help defines it, but not where a description mentions it. */
   private static final Pattern FLAG = Pattern.compile("(?m)^ {2,6}(?:(-\\w), )?(--[\\w-]+)(\\[=|=)?");
   private static final Pattern COMMAND = Pattern.compile("(?m)^ {2}([a-z]+) ");
   private static final Pattern EXIT_CODE = Pattern.compile("(?m)^ {1,4}(\\d+) ");
 
-  /** A value for each flag of one server of the example, which also has a variable. */
+  /**
+   * A sample value for each flag that configures a single server of the example. Each such flag also has an environment
+   * variable.
+   */
   private static final Map<String, String> OF_ONE_SERVER = Map.of("id", "b", "host", "127.0.0.1", "port", "9000",
     "address", "b:9000", "peers", "c:1, d:2", "client-port", "9001", "data", "folder", "tls", "keys");
 
@@ -88,7 +91,10 @@ class ReleasedFlagsTest {
     return help.contains(heading) ? help.substring(help.indexOf(heading)) : "";
   }
 
-  /** Only a process of its own can be given a variable. Its help shows the resulting default. */
+  /**
+   * Lists {@code RAFTY_SERVERS} if the client's help shows its value as the default. The client runs in a separate
+   * process, because a variable cannot be set for this process.
+   */
   private void listVariableOfClient() throws IOException {
     ProcessBuilder help = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
       "-XX:TieredStopAtLevel=1", "-cp", System.getProperty("java.class.path"), KeyValueClient.class.getName(),
@@ -119,7 +125,10 @@ class ReleasedFlagsTest {
     }
   }
 
-  /** The help of the example is only a text, so this lists what each flag does. */
+  /**
+   * Lists the effect of each flag of the example. Its help is written by hand, so the help does not prove that a flag
+   * works.
+   */
   private void listExample() {
     List<String> one = List.of("--id", "a");
     OF_ONE_SERVER.forEach((name, value) -> {
@@ -160,7 +169,7 @@ class ReleasedFlagsTest {
     });
   }
 
-  /** The number of servers, and the options of the last one. */
+  /** Returns the number of servers, and the options of the last server. */
   private static Map<String, Object> summary(JsonObject understood) {
     JsonArray servers = understood.getJsonArray("servers", new JsonArray());
     Map<String, Object> summary = Listing.flat(understood.copy().put("servers", servers.size())

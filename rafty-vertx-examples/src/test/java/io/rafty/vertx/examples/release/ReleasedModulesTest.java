@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
  */
 class ReleasedModulesTest {
 
-  /** Maven does not put these on a program's module path, unless the program asks for them. */
+  /** Maven does not put these modules on a program's module path, unless the program asks for them. */
   private static final List<String> OPTIONAL = List.of("info.picocli", "io.rafty.vertx.cluster",
     "io.vertx.codegen.api", "io.vertx.healthcheck", "io.vertx.web.client", "micrometer.core", "org.jspecify");
 

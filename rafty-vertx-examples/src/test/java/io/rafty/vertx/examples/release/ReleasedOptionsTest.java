@@ -69,7 +69,10 @@ class ReleasedOptionsTest {
     listEffect(variable + shown, new ClusterOptionsLoader(Map.of(variable, text), new Properties()));
   }
 
-  /** A value that needs further options, such as a certificate without its key, is refused and promises nothing. */
+  /**
+   * Lists the options that a setting changes. A setting that is rejected because it needs further options, such as a
+   * certificate without its key, is not listed.
+   */
   private void listEffect(String setting, ClusterOptionsLoader configured) {
     Map<String, Object> defaults = own(new RaftClusterOptions().toJson());
     Map<String, Object> read;

@@ -22,7 +22,7 @@ class ReleasedRoutesTest {
   private static final String FORM = "Content-Type: application/x-www-form-urlencoded";
   private static final String OF_SERVER = "Content-Type: application/x-rafty";
   private static final String OF_PAGE = "X-Rafty: cluster-page";
-  /** Reads the key "k". */
+  /** An encoded command that reads the key "k". */
   private static final String COMMAND = "\1\1" + "\377".repeat(8) + "\0\0\0\1k";
   private static final String TO_ITSELF = "{\"to\": \"1\"}";
   private static final String ITSELF = "{\"id\": \"1\"}";

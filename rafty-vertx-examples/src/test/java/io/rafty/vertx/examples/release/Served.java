@@ -41,7 +41,7 @@ record Served(Vertx vertx, int port) implements AutoCloseable {
     return server;
   }
 
-  /** Starts a server with one group of keys and values, and waits until that has a leader. */
+  /** Starts a server with one key-value group, and waits until the group has a leader. */
   static Served groups(Path dataFolder, String group) throws IOException {
     Served server = new Served(Vertx.vertx(), FreePorts.take(1).get(0));
     RaftGroups groups = RaftGroups.create(new RaftOptions().setNodeId("1").setHost("127.0.0.1").setPort(server.port)

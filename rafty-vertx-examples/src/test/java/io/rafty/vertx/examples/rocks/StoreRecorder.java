@@ -89,7 +89,10 @@ final class StoreRecorder {
     }
   }
 
-  /** Writes, deletes and expires values, and counts once. {@code inSnapshot} says whether a snapshot will follow. */
+  /**
+   * Writes, deletes and expires values, and adds to the counter once. {@code inSnapshot} says whether a snapshot will
+   * follow.
+   */
   private void fill(String part, int count, boolean inSnapshot) {
     for (int number = 0; number < count; number++) {
       put(part + "-" + number, 0);
@@ -120,7 +123,7 @@ final class StoreRecorder {
     values.put(key, value);
   }
 
-  /** The body of the answer. */
+  /** Asserts the status 200, and returns the body of the response. */
   private static String succeeded(Future<String> request) {
     String answer = request.await();
     assertTrue(answer.startsWith("200 "), answer);

@@ -93,7 +93,7 @@ class LargeStateTrial {
     return restarts.stream().sorted().toList().get(RESTARTS / 2);
   }
 
-  /** From the start of the process, after kill -9, to its first linearizable read. */
+  /** Kills and restarts a server several times. Returns the seconds from each start to the first linearizable read. */
   private List<Double> restarts(int port, int values) throws IOException {
     Path marker = Files.createFile(files(port).resolve("db/not-replaced"));
     List<Double> seconds = new ArrayList<>();
@@ -178,7 +178,7 @@ class LargeStateTrial {
     return folder.resolve("data").resolve("store-" + port);
   }
 
-  /** Files may vanish meanwhile, which {@link Files#walk} does not tolerate. */
+  /** Returns the size of a folder. It avoids {@link Files#walk}, which fails if a file vanishes during the walk. */
   private static long megabytes(Path folder) {
     return bytes(folder.toFile()) / 1_000_000;
   }

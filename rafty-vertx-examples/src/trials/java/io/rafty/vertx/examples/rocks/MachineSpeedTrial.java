@@ -99,7 +99,7 @@ class MachineSpeedTrial {
     return rounds.stream().mapToDouble(figure).sorted().toArray()[rounds.size() / 2];
   }
 
-  /** The geometric mean of the ratios of neighbouring rounds, with two standard errors on either side. */
+  /** The geometric mean of the ratios of neighbouring rounds. The bounds are two standard errors below and above it. */
   private record Ratio(double mean, double low, double high) {
 
     static Ratio of(List<Round> ours, List<Round> theirs, ToDoubleFunction<Round> figure) {
@@ -118,7 +118,7 @@ class MachineSpeedTrial {
     }
   }
 
-  /** Does nothing, on the event loop. */
+  /** A state machine that does nothing, on the event loop. */
   private static class Inline implements StateMachine {
 
     @Override
@@ -137,7 +137,7 @@ class MachineSpeedTrial {
     }
   }
 
-  /** Does nothing, on a worker. */
+  /** A state machine that does nothing, on a worker thread. */
   private static final class OnWorker extends Inline implements BatchStateMachine {
 
     private final Vertx vertx;
@@ -155,7 +155,10 @@ class MachineSpeedTrial {
     }
   }
 
-  /** Hides from the node that the store takes batches. The node then does not close it. */
+  /**
+   * A wrapper that hides from the node that the store takes batches. As a side effect, the node does not close the
+   * store.
+   */
   private record OneByOne(Store store) implements StateMachine {
 
     @Override
