@@ -197,7 +197,8 @@ class NamesTableTest {
   }
 
   /**
-   * A complete lookup matters because the cluster manager declares an unresponsive node dead if the result lacks it.
+   * A partial DNS answer must not pass for complete, because the cluster manager declares an unresponsive node dead if
+   * a complete answer lacks it.
    */
   @Test
   void aPartOfAnAnswerFindsServersButIsNeverTakenForTheWhole() {
