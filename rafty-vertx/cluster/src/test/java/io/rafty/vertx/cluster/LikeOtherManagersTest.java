@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What applications that come from another cluster manager expect. */
+/** Tests the behaviour that applications expect if they come from another cluster manager. */
 @Tag("full")
 class LikeOtherManagersTest {
 

@@ -39,7 +39,7 @@ class SilentPeerTest {
         filler.connect(server.getLocalSocketAddress(), 200);
       }
     } catch (SocketTimeoutException full) {
-      // as intended
+      // the backlog is now full, as intended
     }
     return server.getLocalPort();
   }

@@ -33,7 +33,7 @@ public final class ClusterOptionsLoader {
   private static final String RESOURCE = "rafty-cluster.json";
   private static final Pattern WORD = Pattern.compile("_([a-z])");
 
-  /** {@code source} is the name of the property or variable. */
+  /** A property or variable that is set. {@code source} is its name. */
   private record Setting(String source, Settings settingsOfSource) {
 
     String text() {

@@ -29,7 +29,10 @@ public record ApplicationIdentity(String clusterName, String dns, String program
     return of(options, thisProgram);
   }
 
-  /** Programs on one machine form one cluster, except for tests and for programs with their own data folders. */
+  /**
+   * Creates the identity of this node. With the default options, all programs on one machine form one cluster, except
+   * for tests and for programs with their own data folders.
+   */
   static ApplicationIdentity of(RaftClusterOptions options, String program) {
     boolean bare = new NodeAddresses(options).onLoopback()
       && options.getPort() == RaftClusterOptions.DEFAULT_PORT

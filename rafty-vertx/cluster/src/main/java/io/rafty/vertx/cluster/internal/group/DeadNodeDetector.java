@@ -105,7 +105,10 @@ public final class DeadNodeDetector {
     lastMissing = Map.of();
   }
 
-  /** The declaration lasts until a node responds or joins at the address, or this node is healthy again. */
+  /**
+   * Declares the nodes at these addresses dead. The declaration lasts until a node responds or joins at the address, or
+   * until this node is healthy again.
+   */
   void declareDead(Collection<String> addresses) {
     self.host().log(Env.Level.WARNING, "an operator has declared the nodes at " + addresses + " dead");
     declaredDead.addAll(addresses);
@@ -185,7 +188,10 @@ public final class DeadNodeDetector {
     }
   }
 
-  /** Called when a group with members at these addresses has regained its quorum. Roll calls no longer poll them. */
+  /**
+   * Called when a group with members at these addresses has regained its quorum. Roll calls no longer poll these
+   * addresses.
+   */
   void reached(Set<String> addresses) {
     calls.keySet().removeAll(addresses);
   }

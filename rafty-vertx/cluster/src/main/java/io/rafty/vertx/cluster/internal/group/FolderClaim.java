@@ -18,13 +18,14 @@ import java.util.stream.Stream;
 
 /**
  * Asks the other nodes for a <em>rival</em>, which is a node with a copy of this node's data folder, before the folder
- * is opened. A rival wins if it serves, or if it has a newer log while there is no sign of a quorum or a fork. That is
- * final, or this node would open an outdated folder as soon as the rival restarts. This node waits for any other rival
- * that is open, has a newer log, or has an equal log and a smaller id.
+ * is opened. A rival wins if it serves, or if it has a newer log while there is no sign of a quorum or a fork. That
+ * decision is final, because this node would otherwise open an outdated folder as soon as the rival restarts. This node
+ * waits for any other rival that is open, has a newer log, or has an equal log and a smaller id.
  *
  * <p>This is the one-bit algorithm for mutual exclusion. A node opens its folder only after a roll call during which it
- * was {@link Stage#CLAIMING}, and in which no rival was claiming or open. A node that sees a better rival withdraws
- * its claim, so that the best rival gets through. A silent node is no rival, or a folder could never move.
+ * was {@link Stage#CLAIMING}, and in which no rival was claiming or open. A node that sees a better rival withdraws its
+ * claim, so that the best rival gets through. A node that does not respond is not a rival, because a folder could
+ * otherwise never move.
  */
 final class FolderClaim {
 
@@ -133,9 +134,9 @@ final class FolderClaim {
   }
 
   /**
-   * True if a rival may win just by having a newer log. It may not if there is a fork, since the newer log may belong
-   * to the losing side. Nor may it if a quorum serves the data, since that quorum has all acknowledged writes and can
-   * judge the rival.
+   * True if a rival may win just by having a newer log. That is not allowed after a fork, since the newer log may
+   * belong to the losing side. It is not allowed either while a quorum serves the data, since that quorum has all
+   * acknowledged writes and can judge the rival.
    */
   private static boolean logsDecide(RollCall roll) {
     List<MarkerHistory> histories = roll.answers().values().stream()

@@ -252,7 +252,10 @@ public final class FolderGuard {
     }
   }
 
-  /** True if the term and the log are as they were read, so that no other node relies on this replica. */
+  /**
+   * True if the replica's term and log have not changed since the folder was read, so that no other node relies on this
+   * replica.
+   */
   private boolean isUnused(Replica<?> own) {
     NodeState state = own.node().state();
     return !own.established() && state.term() == termWhenRead && state.lastIndex() == folder.lastIndex();

@@ -55,7 +55,7 @@ public record FolderReport(Stage stage, String memberId, String cluster, String 
   }
 
   static FolderReport of(Fields json) {
-    // A folder in a stage that a later release has added may be in use.
+    // An unknown stage comes from a later release. It counts as OPEN, because the folder may be in use.
     Stage stage = Stream.of(Stage.values()).filter(known -> known.name().equals(json.text("stage"))).findFirst()
       .orElse(Stage.OPEN);
     return new FolderReport(stage, json.text("memberId"), json.text("cluster"),

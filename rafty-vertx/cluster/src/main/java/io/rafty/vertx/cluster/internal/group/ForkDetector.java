@@ -39,7 +39,7 @@ final class ForkDetector {
   private List<String> followers = List.of();
   private long term;
   private long termBegin;
-  /** When a folder was last seen at another address than the configuration has for it. */
+  /** The last time that a data folder was seen at an address other than its address in the configuration. */
   private Optional<Long> movedAt = Optional.empty();
   /** The cause of the marker that this replica has yet to commit as the leader of {@link #term}. */
   private Optional<Cause> due = Optional.empty();
@@ -50,11 +50,14 @@ final class ForkDetector {
   private long nextSuspicion;
   /** While this replica leads: when a marker is due for each follower that is silent. */
   private final Map<String, Long> silences = new HashMap<>();
-  /** Since when this replica has known of a fork without having a quorum. */
+  /** The time since which this replica has known of a fork without having a quorum. */
   private Optional<Long> outvotedSince = Optional.empty();
   private Optional<String> forkAt = Optional.empty();
 
-  /** {@code giveWay} receives the address of a node of the side that stays in service. */
+  /**
+   * Creates the detector. If this replica must give way, {@code giveWay} receives the address of a node on the side
+   * that stays in service.
+   */
   ForkDetector(Self self, Replica<?> own, Consumer<String> giveWay) {
     this.self = self;
     this.own = own;
@@ -244,7 +247,10 @@ final class ForkDetector {
     }
   }
 
-  /** Time for several elections, and for the directories of the two sides to merge. */
+  /**
+   * How long this replica observes a sign of a fork before it acts. That is enough time for several elections, and for
+   * the directories of the two sides to merge.
+   */
   private long patience() {
     return 2 * self.timing().nodeTimeout();
   }

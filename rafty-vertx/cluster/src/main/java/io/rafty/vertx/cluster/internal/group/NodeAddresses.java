@@ -36,7 +36,10 @@ public record NodeAddresses(RaftClusterOptions options) {
       .setSecurity(options.getSecurity()).setMaxCommandBytes(maxCommandBytes());
   }
 
-  /** A conditional write carries two values. Half of the default limit is plenty for its key and other fields. */
+  /**
+   * Returns a command size limit with room for a conditional write, which carries two values. Half of the default limit
+   * is plenty for its key and other fields.
+   */
   int maxCommandBytes() {
     int usual = RaftOptions.DEFAULT_MAX_COMMAND_BYTES;
     return Math.max(usual, usual / 2 + 2 * options.getSharedData().getMaxValueBytes());

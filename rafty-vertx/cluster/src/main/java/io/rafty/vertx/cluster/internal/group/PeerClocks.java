@@ -23,7 +23,7 @@ public final class PeerClocks {
   }
 
   private final Self self;
-  /** By address. */
+  /** The latest clock reading of each node, by the node's address. */
   private final Map<String, Reading> readings = new TreeMap<>();
 
   PeerClocks(Self self) {

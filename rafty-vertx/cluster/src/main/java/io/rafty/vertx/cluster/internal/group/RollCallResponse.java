@@ -51,7 +51,10 @@ public record RollCallResponse(ApplicationIdentity application, String nodeId, S
 
     static final Comparator<ReplicaInfo> BY_AGE = Comparator.comparing(ReplicaInfo::cluster, ClusterId.OLDEST_FIRST);
 
-    /** When two clusters meet, the larger one survives, so that a stray node cannot harm it. Ties go to the older. */
+    /**
+     * Orders clusters by which of them survives when they meet. The larger cluster survives, so that a stray node
+     * cannot harm it. If their sizes are equal, the older cluster survives.
+     */
     static final Comparator<ReplicaInfo> BY_RANK = Comparator.comparingLong(ReplicaInfo::size)
       .reversed().thenComparing(BY_AGE);
 

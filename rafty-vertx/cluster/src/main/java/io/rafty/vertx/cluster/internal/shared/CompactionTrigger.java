@@ -15,12 +15,18 @@ final class CompactionTrigger {
 
   private Future<?> taking = Future.succeededFuture();
 
-  /** The bytes of commands between two snapshots. It grows with the capacity, since a snapshot visits all entries. */
+  /**
+   * Returns the bytes of commands between two snapshots. This distance grows with the capacity, since a snapshot visits
+   * all entries.
+   */
   static long logBytes(SharedDataOptions options) {
     return Math.min(options.getMaxBytes(), (long) (HeapShare.heap() * options.getMaxHeapShare())) / 8;
   }
 
-  /** Called at each tick for a replica in memory. After a failure, the next tick tries again. */
+  /**
+   * Takes a snapshot if that would free memory. Called at each tick for an in-memory replica, so a failed snapshot is
+   * retried at the next tick.
+   */
   void tick(Replica<SharedStateMachine> own) {
     if (taking.isComplete() && own.hasMajority() && own.machine().snapshotWouldFreeMemory()) {
       taking = own.node().snapshot().compose(SnapshotStore.Reader::close);

@@ -34,7 +34,7 @@ public final class HeldLockTracker {
     this.data = data;
   }
 
-  /** Must be called, and the lock released, on the node's thread. */
+  /** Acquires a lock. Call this method on the node's thread, and release the lock on that thread too. */
   public Future<FencedLock> lock(String name, long timeoutMillis) {
     return request(name, timeoutMillis).compose(lock -> {
       if (closing) {

@@ -44,7 +44,7 @@ final class SharedDataHandover {
     directory.get().ifPresent(nodes -> aside.removeIf(id -> nodes.machine().node(id).isEmpty()));
   }
 
-  /** The number of nodes that have a copy, or will take one. */
+  /** The number of nodes that have a copy of the shared data, or will take a copy. */
   long takers(Replica<Directory> nodes) {
     List<String> members = group.replica().map(Replica::nodesWithAddress).orElse(List.of());
     return nodes.machine().nodes().stream().filter(node -> members.contains(node.id()) || !aside.contains(node.id()))

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Which processes on one machine form a cluster without any option. */
+/** Tests which processes on one machine form a cluster if no option is set. */
 class ApplicationIdentityTest {
 
   private static final String TESTS = "/p/target/surefire/surefirebooter-1.jar /p";

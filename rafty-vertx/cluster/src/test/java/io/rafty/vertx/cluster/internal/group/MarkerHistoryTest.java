@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** When the markers of two replicas prove a fork, and how the markers are stored. */
+/** Tests when the markers of two replicas prove a fork, and how the markers are stored. */
 class MarkerHistoryTest {
 
   private static final Marker FIRST = new Marker(3, Cause.ELECTION, 1, 2, 17, 1);
