@@ -19,7 +19,7 @@ class EncodedEntryListTest {
 
   private final Random random = new Random(4);
 
-  /** Mostly contiguous commands of one term. */
+  /** Returns random entries. Most are commands that continue the index and the term of the previous entry. */
   private List<LogEntry> plain(int count) {
     List<LogEntry> entries = new ArrayList<>();
     for (long index = 1, term = 1; entries.size() < count; index += random.nextInt(30) == 0 ? 3 : 1) {

@@ -38,7 +38,10 @@ import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A folder becomes chunks, and chunks replace a folder. In the maps, a name that ends with "/" is a folder. */
+/**
+ * Tests how a folder is written as chunks, and how chunks replace a folder. In the maps of files, a name that ends with
+ * "/" is a folder.
+ */
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs links, permissions and sparse files")
 class FolderSnapshotTest {
 

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a server tells the balancers of the other servers. */
+/** Tests what a server tells the balancers of the other servers. */
 class GroupCoordinatorTest {
 
   private static final class NoDeletions implements GroupCoordinator.DeletionHandler {
@@ -69,7 +69,7 @@ class GroupCoordinatorTest {
 
     int leads = leads(coordinator);
     while (leads < 0) {
-      // the group still has its place in the start queue
+      // ask again, because the group still has its place in the start queue
       leads = leads(coordinator);
     }
 

@@ -34,7 +34,7 @@ class BulkTasksTest implements Env {
     }
   }
 
-  /** The task takes four milliseconds. */
+  /** Submits a task that takes four milliseconds. */
   private void submit(BulkTasks throttle, int number) {
     throttle.run(() -> {
       done.add(number);

@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** What a starting node logs about a restore that takes longer than a call may take. */
+/** Tests what a starting node logs about a restore that takes longer than the time limit for a call. */
 class LongRestoreTest {
 
   private static final int CHUNK_BYTES = 1_000;

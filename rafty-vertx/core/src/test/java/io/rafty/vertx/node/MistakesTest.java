@@ -25,7 +25,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What a node says and does about a state machine that is slow, large, incomplete or used twice. */
+/** Tests how a node reacts to a state machine that is slow, large, incomplete or used twice. */
 class MistakesTest {
 
   private final List<String> warnings = new ArrayList<>();

@@ -40,7 +40,7 @@ class BuiltInPeersTest {
 
   private static final RequestVote VOTE = PeerConformanceMessages.votes().get(0);
 
-  /** Fails when a message gets a field that the kit does not vary. */
+  /** Fails when a message gets a field that {@link PeerConformance} does not vary. */
   @Test
   void theKitVariesEveryFieldOfEveryMessage() throws ReflectiveOperationException {
     Map<Class<?>, List<Object>> byType = PeerConformance.allMessages().collect(Collectors.groupingBy(Object::getClass));

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** What a backfill adds to the recorded schema, to entries and to snapshots. */
+/** Tests what a backfill adds to the recorded schema, to entries and to snapshots. */
 class BackfillFormatTest {
 
   record Shop(Map<String, Integer> prices) {

@@ -26,7 +26,7 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** The steps of a backfill, and what happens beside them. */
+/** Tests the steps of a backfill, and what happens between those steps. */
 class BackfillTest {
 
   record User(String name, Set<String> tags, @Since(1) Optional<String> login, @Since(1) List<String> notes) {
@@ -137,7 +137,7 @@ class BackfillTest {
     run(first, db -> {
       assertFalse(Service.isBackfilled(db.users, 1));
       assertEquals(List.of(0L, 10L), db.visited);
-      // this removes both keys of the position, and adds keys before, between and after them
+      // remove the last visited key and the key at which the backfill ends, and add keys before, between and after them
       db.users.keySet().removeAll(Set.of(10L, 30L, 50L));
       Stream.of(5L, 20L, 45L, 51L).forEach(key -> db.users.put(key, User.named("new " + key)));
     });

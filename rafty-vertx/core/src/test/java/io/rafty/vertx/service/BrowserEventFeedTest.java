@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What browsers get from {@link ServiceNode#serveChanges}, and what they cost. */
+/** Tests what browsers get from {@link ServiceNode#serveChanges}, and what they cost the server. */
 class BrowserEventFeedTest {
 
   private static final String HOST = "127.0.0.1";
@@ -46,7 +46,7 @@ class BrowserEventFeedTest {
   record Text(String value) {
   }
 
-  /** Its annotation makes the server decode and encode it for browsers. */
+  /** An event whose annotation makes the server decode it, and encode it again for browsers. */
   record Said(@JsonProperty("said") Text text) {
   }
 

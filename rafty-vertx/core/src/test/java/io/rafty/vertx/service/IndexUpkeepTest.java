@@ -20,7 +20,9 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Who pays for the upkeep of an index, and which writes cause it. */
+/**
+ * Tests which writes cause the upkeep of an index, and that the upkeep does not count against a handler's time limit.
+ */
 class IndexUpkeepTest {
 
   record Message(List<String> reactions) {
@@ -49,7 +51,7 @@ class IndexUpkeepTest {
     return room.members;
   }).unique();
   private final ScriptedService<Chat, Void> service = new ScriptedService<>(WITHOUT.index(byMember));
-  /** The code without the index, whose entries a server applies without indexing them. */
+  /** A leader that runs the code without the index. Other servers apply its entries without indexing them. */
   private final ScriptedService<Chat, Void> old = new ScriptedService<>(WITHOUT);
 
   IndexUpkeepTest() {
@@ -246,7 +248,7 @@ class IndexUpkeepTest {
     assertEquals(2, calls);
 
     service.leader.apply(old.run(chat -> chat.rooms.remove(1)));
-    // an index that had kept the keys of all those entries would be too far behind for a lookup
+    // if the index had kept the keys of the removed entries, it would be too far behind for this lookup
     assertEquals("1", count());
   }
 

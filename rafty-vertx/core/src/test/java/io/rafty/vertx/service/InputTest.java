@@ -27,7 +27,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What the leader lets into the log. */
+/** Tests which commands the leader lets into the log. */
 @SuppressWarnings("deprecation") // Service.of is released, so it is still tested
 class InputTest {
 
@@ -149,7 +149,10 @@ class InputTest {
     assertEquals(0, fuzzer.waitFor(), output);
   }
 
-  /** Changes valid commands. What the leader accepts must be readable from the log, and writable again. */
+  /**
+   * Mutates valid commands at random. Each command that the leader accepts must be readable from the log, and writable
+   * again.
+   */
   public static void main(String[] args) {
     int firstSeed = Integer.parseInt(args[0]);
     int count = Integer.parseInt(args[1]);

@@ -7,7 +7,7 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.Test;
 
-/** An interruption ends a call that blocks, and reaches nothing else. */
+/** An interruption ends a call that blocks, and affects no other code. */
 class InterruptibleCallTest {
 
   @Test

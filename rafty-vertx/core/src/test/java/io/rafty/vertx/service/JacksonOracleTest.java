@@ -20,7 +20,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Puts each way to hide a field into each place, and compares the effect with that in jackson-databind. */
+/**
+ * Tries each annotation that hides a field in each possible place, and compares its effect with that in
+ * jackson-databind.
+ */
 class JacksonOracleTest {
 
   private static final String HEADER = """
@@ -29,7 +32,7 @@ class JacksonOracleTest {
     import java.lang.annotation.*;
     """;
 
-  /** Annotations for a member. */
+  /** The annotations for a field or a method, by their name in the samples. */
   private static final Map<String, String> WAYS = new TreeMap<>(Map.of(
     "None", "",
     "Ignore", "@JsonIgnore",
@@ -55,7 +58,7 @@ class JacksonOracleTest {
   private static final String PLAIN_BEAN = BEAN.formatted("", "", "");
   private static final String NAMED = "@JsonProperty(\"name\") String name";
 
-  /** The annotation goes to the place of the number sign. */
+  /** The places for an annotation, as source code in which the annotation replaces the {@code #}. */
   private static final Map<String, String> PLACES = new TreeMap<>(Map.ofEntries(
     Map.entry("component", "record Sample(String name, # String secret) { }"),
     Map.entry("accessor", "record Sample(String name, String secret) { # public String secret() { return secret; } }"),
@@ -76,7 +79,7 @@ class JacksonOracleTest {
     Map.entry("setterOfPrefixedField", prefixed("mSecret", "", "#")),
     Map.entry("setterOfIsField", prefixed("isSecret", "", "#"))));
 
-  /** {@code @JsonIgnore} is not allowed on a parameter, except in a bundle. */
+  /** The places on a parameter. {@code @JsonIgnore} is not allowed there, except in a bundle. */
   private static final Map<String, String> PARAMETERS = new TreeMap<>(Map.of(
     "canonicalParameter", "record Sample(String name, String secret) { Sample(String name, # String secret) {"
       + " this.name = name; this.secret = secret; } }",
@@ -115,7 +118,10 @@ class JacksonOracleTest {
       + " { }\n";
   }
 
-  /** Each annotation in a bundle, and that bundle in another one that also contains itself. */
+  /**
+   * Returns the source of two annotation bundles for each annotation. The first bundle contains the annotation. The
+   * second bundle contains the first bundle, and also itself.
+   */
   private static String bundles() {
     StringBuilder source = new StringBuilder(bundle("BackReference", "@JsonBackReference"));
     for (Map<String, String> ways : List.of(WAYS, CLASS_WAYS)) {
@@ -125,7 +131,10 @@ class JacksonOracleTest {
     return source.toString();
   }
 
-  /** The source of each sample, by a name that consists of its place, its way and its form. */
+  /**
+   * Returns the source of each sample. A sample's name consists of the place, the annotation, and whether the
+   * annotation is direct or in a bundle.
+   */
   private static Map<String, String> samples() {
     Map<String, String> all = new TreeMap<>(OTHERS);
     PLACES.forEach((place, source) -> WAYS.forEach((way, annotation) -> {

@@ -16,7 +16,7 @@ class KeptWritesTest {
   record Users(Map<Integer, String> names, @Since(1) Map<String, Integer> byName) {
   }
 
-  /** Stands for any error within a comparison, such as a full heap or stack. */
+  /** A key whose comparison can fail. The failure stands for any error, such as a full heap or stack. */
   record Key(int number) implements Comparable<Key> {
 
     private static boolean failing;

@@ -45,7 +45,7 @@ class MigrationSourceWritesTest {
   record State(Sources top, List<Sources> owners, @Since(1) List<Integer> visited) {
   }
 
-  /** A write, which gets the current element. */
+  /** The kinds of write. Each write receives the element that the migration is visiting. */
   enum Write {
     LIST_REPLACE(Sources::list, true, (all, current) -> all.list.set(all.list.indexOf(current), -current)),
     LIST_REPLACE_OTHER(Sources::list, false, (all, current) -> all.list.set(all.list.indexOf(other(current)), 0)),

@@ -176,7 +176,7 @@ class OverlookedAnnotationsTest {
     assertEquals("{'author':{}}", form.response(form.accepted("{'author':{'name':'ann'}}")));
   }
 
-  /** Runs in the shaded library. */
+  /** An application that runs against the shaded library. */
   public static final class Application implements Supplier<List<String>> {
 
     @JsonInclude(JsonInclude.Include.NON_NULL)

@@ -18,7 +18,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What a full service still accepts, and how its estimate follows the state. */
+/** Tests what a full service still accepts, and how its estimated size follows the state. */
 class QuotaTest {
 
   record User(String name, List<String> posts, Map<Integer, Set<Long>> likes) {

@@ -47,7 +47,7 @@ class RandomIndexesTest {
 
   private static final int KEYS = 10;
   private static final int CODES = 30;
-  /** Gives a map more than the 16,384 entries that a lookup indexes before it gives up. */
+  /** With this stride, a map has more than the 16,384 entries that a lookup indexes before it gives up. */
   private static final int LARGE_STRIDE = 1_700;
   private static final Function<Item, List<Integer>> MARKS =
     item -> item.marks.values().stream().flatMap(Set::stream).toList();
@@ -68,7 +68,10 @@ class RandomIndexesTest {
   private RandomGenerator random;
   /** The distance between the keys that handlers write often. The other entries of a map lie between these keys. */
   private int stride = 1;
-  /** A lookup finishes the build of a small map, so there are none for so many rounds after a restore. */
+  /**
+   * The remaining rounds in which no lookups are made. A lookup would finish the index build of a small map, so lookups
+   * pause after a restore.
+   */
   private int roundsWithoutLookups;
   private boolean hasDuplicate;
 
@@ -101,7 +104,10 @@ class RandomIndexesTest {
     playBuilds(12);
   }
 
-  /** A request cannot finish the build for such a map, or catch up with a write to all of it, and is rejected. */
+  /**
+   * In a large map, one request cannot finish the index build, or catch up with a write to all entries. Such a request
+   * is rejected.
+   */
   @ParameterizedTest
   @MethodSource("seedsOfLargeMaps")
   @Tag("full")
@@ -154,7 +160,10 @@ class RandomIndexesTest {
     leader.machine.discardUncommitted();
   }
 
-  /** The indexes are built one after the other, so this many steps may end within any of them. */
+  /**
+   * Returns a random number of build steps. The indexes are built one after the other, so the steps may end within any
+   * index.
+   */
   private int someBuildSteps() {
     return random.nextInt(2 + stride / 2);
   }
@@ -166,7 +175,7 @@ class RandomIndexesTest {
     return status;
   }
 
-  /** Commits the entries between the frequent keys, which earlier commands may have removed. */
+  /** Adds the entries that lie between the frequently written keys, since earlier commands may have removed them. */
   private void fill() {
     for (int part = 0; part < KEYS; part++) {
       int first = part * stride;
@@ -181,7 +190,7 @@ class RandomIndexesTest {
   private void compareAllServers() {
     List<Replica<State>> servers = List.of(leader, follower, follower.restored());
     for (Replica<State> server : servers) {
-      // withdraws the entries in flight, which may leave more entries to index than one call takes
+      // a query undoes the uncommitted writes, which may leave more entries to index than one call can handle
       service.read(server, state -> "");
       maintain(server, Integer.MAX_VALUE);
       assertEquals(IndexStatus.READY, maintain(server, 0));
@@ -306,7 +315,7 @@ class RandomIndexesTest {
       .<IndexRange.Entry<Integer, Integer, V>, Integer>comparing(IndexRange.Entry::indexKey)
       .thenComparing(IndexRange.Entry::key);
     Comparator<IndexRange.Entry<Integer, Integer, V>> order = descending ? ascending.reversed() : ascending;
-    // comes first, so that a rejected lookup costs no scan
+    // look up before scanning the map, so that a rejected lookup costs no scan
     List<List<Integer>> found = index.all(state).entries()
       .map(entry -> List.of(entry.indexKey(), entry.key())).toList();
     List<IndexRange.Entry<Integer, Integer, V>> all = map.entrySet().stream()

@@ -37,7 +37,10 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("full")
 class RandomKeysTest {
 
-  /** Stands for the clock: while it is set, the constructor of a value rejects a third of the stored values. */
+  /**
+   * Simulates the passing of time. While this flag is set, the constructor of a value rejects a third of the stored
+   * values.
+   */
   private static final ThreadLocal<Boolean> EXPIRED = ThreadLocal.withInitial(() -> false);
 
   /** Equality respects the case, but the order does not. */
@@ -152,7 +155,7 @@ class RandomKeysTest {
       K key = keys.get();
       return switch (random.nextInt(20)) {
         case 0, 1 -> map.remove(key);
-        // replaces the key, or moves the value
+        // remove the entry, and put its value back under the same key or under a random key
         case 2, 3 -> map.containsKey(key) ? map.put(random.nextBoolean() ? key : keys.get(), map.remove(key)) : null;
         case 4 -> map.putIfAbsent(key, values.get());
         case 5 -> map.computeIfAbsent(key, absent -> values.get());

@@ -53,7 +53,7 @@ class RandomTransactionsTest {
   private Tree model = RandomHandler.emptyModel();
   private RandomGenerator random;
 
-  /** Leaves the cell as it was, so the model need not do the same. */
+  /** Writes the cell many times, and ends with its original value, so the model need not do the same. */
   private static void overwrite(Cell<Long> cell, int times) {
     long value = cell.get();
     for (int left = times - 1; left >= 0; left--) {

@@ -79,7 +79,7 @@ final class Replica<S> {
     return outcome;
   }
 
-  /** The estimate once all deleted data is released. */
+  /** Releases all deleted data, and then returns the estimated heap usage. */
   long settledHeapBytes() {
     for (boolean more = true; more; ) {
       more = machine.releaseDeleted();

@@ -20,7 +20,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-/** Whatever a command stores is read back before it is logged, and must then be what the handler has left. */
+/** Every value that a command stores is read back before it is logged, and must then equal the handler's value. */
 class RereadTest {
 
   record Escaped(String html) {

@@ -23,7 +23,7 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** The steps of a migration, and what happens beside them. */
+/** Tests the steps of a migration, and what happens between those steps. */
 class StateMigrationRunnerTest {
 
   record Shop(Map<Long, String> orders, List<String> notes, Cell<Long> total,

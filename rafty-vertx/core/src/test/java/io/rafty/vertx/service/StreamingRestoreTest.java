@@ -14,7 +14,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** A node judges a restore by its reading, so a service must not read the whole snapshot before it begins to parse. */
+/**
+ * A node measures the progress of a restore by the chunks that were read. A service must therefore not read the whole
+ * snapshot before it begins to parse.
+ */
 class StreamingRestoreTest {
 
   private static final int ITEMS = 1_000;

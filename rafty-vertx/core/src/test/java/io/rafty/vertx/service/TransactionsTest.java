@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What ordinary Java does to the state of {@link Service#create}. */
+/** Tests how ordinary Java code affects the state of {@link Service#create}. */
 class TransactionsTest {
 
   record Customer(String name, List<String> orders) {

@@ -24,10 +24,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** A leader that keeps its evaluations must never differ from a server that decodes each entry. */
+/**
+ * A leader that keeps the writes of its handlers in its state must never differ from a server that decodes each entry.
+ */
 class UncommittedStateTest {
 
-  /** Its constructor changes some values each time they are read. */
+  /** A record whose constructor changes some values each time they are read. */
   record Drifting(int value) {
     Drifting {
       value += value % 7 == 1 ? 7 : 0;
@@ -65,7 +67,7 @@ class UncommittedStateTest {
     .command(Flat.class, UncommittedStateTest::flat);
 
   private final Replica<State> leader = new Replica<>(SERVICE);
-  /** Evaluates each command alone, and then decodes its entry. */
+  /** The reference replica, which evaluates each command alone, and then decodes the command's entry. */
   private final Replica<State> model = new Replica<>(SERVICE);
   private final Deque<Entry> log = new ArrayDeque<>();
   private ChunkSource chunks;
@@ -113,7 +115,7 @@ class UncommittedStateTest {
     RandomGenerator random = new SplittableRandom(seed);
     model.apply(leader.commit(new Pad()));
     for (int round = 0; round < 600; round++) {
-      // without readers, many entries are in flight
+      // odd seeds never read the state, so that many entries stay uncommitted
       int action = random.nextInt(seed % 2 == 0 ? 100 : 92);
       if (round == 300) {
         leader.machine.versionReached(1);

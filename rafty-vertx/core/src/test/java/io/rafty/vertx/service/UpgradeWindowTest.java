@@ -21,7 +21,10 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What handlers may do with new fields between the first upgraded server and the reached version. */
+/**
+ * Tests what handlers may do with new fields after the first server is upgraded, and before the cluster reaches the new
+ * version.
+ */
 class UpgradeWindowTest {
 
   enum Status { HELD, @Since(1) EXPIRED }

@@ -52,7 +52,7 @@ public final class Ledger implements LeaderExecutedStateMachine {
     return inBatch;
   }
 
-  /** What the last entry has said about its leader. */
+  /** Returns the flag {@code distinctKeys} with which the last entry was applied. */
   boolean hadDistinctKeys() {
     return distinctKeys;
   }

@@ -19,7 +19,10 @@ import java.io.IOException;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** The notes in a snapshot, the snapshot without its states on disk, and the first entry of a term. */
+/**
+ * Tests the formats of the notes in a snapshot, of a snapshot that omits the states on disk, and of the first entry of
+ * a term.
+ */
 class NotesFormatTest {
 
   private static final class Database implements DiskStateMachine {

@@ -147,7 +147,7 @@ class StoredStateTest {
     return done;
   }
 
-  /** It was taken before the state machine was added. */
+  /** Returns a snapshot that was taken before the state machine with the database was added. */
   private static Buffer snapshotWithoutTheDatabase(long index) {
     return snapshot(SessionMachine.of(StateMachines.of(new Ledger())), index, true);
   }
@@ -187,7 +187,7 @@ class StoredStateTest {
     assertEquals(singly, machine.checksum().orElseThrow().save());
   }
 
-  /** To refuse the command would make this server differ from those that can read it. */
+  /** If this server rejected the command, it would differ from the servers that can read the command. */
   @Test
   void aServerStopsAtACommandThatItCannotReadAlthoughTheLeaderCould() {
     machine.commandCheck()
@@ -317,7 +317,7 @@ class StoredStateTest {
     assertTrue(restore(1, snapshotWithoutTheDatabase(1)).succeeded());
   }
 
-  /** Such a snapshot cannot repair another server. */
+  /** A snapshot that lacks a state machine with commands cannot repair another server. */
   @Test
   void aSnapshotIsOutgrownByTheFirstCommandOfAStateMachineThatItLacks() {
     index = 3;

@@ -113,7 +113,7 @@ class TransactionEntriesTest {
     assertFalse(entries().isDuplicate(keyed("old", 1, "a")));
   }
 
-  /** Otherwise this server would decide differently from those that have applied the whole log. */
+  /** Otherwise this server would decide differently from the servers that have applied the whole log. */
   @Test
   void aSnapshotKeepsWhatDecidesAboutTheNextEntry() {
     reachVersion(1);

@@ -265,14 +265,14 @@ class DeletedGroupsTest {
     lose(world.data(2, "orders"));
     RaftOptions alone = world.options(2).setPeers(List.of());
     stop(2);
-    // without a registry and without peers, so that it does not learn that the group exists
+    // start the server without a registry and without peers, so that it does not learn that the group exists
     lose(register(2));
     RaftGroups isolated = RaftGroups.create(world.options(2).setAddress("").setPeers(List.of()));
     await(world.vertx.deployVerticle(isolated));
     await(world.vertx.deployVerticle(isolated.verticle("orders", alone, KeyValueStateMachine.create())));
     until("it has founded another cluster", () -> isolated.nodes().get("orders").state().isLeader());
     await(world.vertx.undeploy(isolated.deploymentID()));
-    // at another address, so that the leader does not find it
+    // start the server at another address, so that the leader does not find it
     RaftGroups moved = RaftGroups.create(world.options(2).setAddress(""));
     world.servers.set(2, RaftGroups.create(world.options(2)));
     await(world.vertx.deployVerticle(moved));

@@ -65,7 +65,7 @@ class ServiceGroupsTest {
       IntStream.range(0, fill.entries).forEach(key -> prices.cents.put(key, 0));
       return null;
     });
-  /** The function counts the visits of each entry. */
+  /** The backfill adds 1 to each value, so the values show how often each entry was visited. */
   private static final Service<Prices, Void> RAISED = PRICES
     .backfill(1, Prices::cents, (prices, entry, step) -> entry.setValue(entry.getValue() + 1))
     .query(BackfilledSum.class, (prices, sum, now) -> Service.isBackfilled(prices.cents, 1)

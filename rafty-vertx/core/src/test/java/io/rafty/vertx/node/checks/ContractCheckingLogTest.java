@@ -86,7 +86,7 @@ class ContractCheckingLogTest {
     return start();
   }
 
-  /** Uses the log as a node does, and names each stage. */
+  /** Uses the log as a node does. Before each step, it sets {@code stage} to the name of that step. */
   private void lifeOfAServer() {
     start();
     await(log.append(state(1), List.of(configuration(1, "cluster", SELF), configuration(2, "cluster", SELF),
@@ -242,7 +242,7 @@ class ContractCheckingLogTest {
     await(log.append(state(5), List.of(configuration(1, "earlier", new ServerId("b", 1)),
       configuration(2, "cluster", new ServerId("a", 3)))));
     assertEquals(2, restart().lastIndex());
-    // a crash between a leader's snapshot and the hard state that follows it
+    // simulate a crash after a leader's snapshot was installed, but before the following hard state was written
     await(log.compact(50, 9));
     assertEquals(50, restart().baseIndex());
   }

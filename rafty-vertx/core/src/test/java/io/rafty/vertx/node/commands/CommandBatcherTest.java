@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-/** When a leader's commands enter its log. */
+/** Tests when a leader's commands enter its log. */
 class CommandBatcherTest {
 
   private static final boolean WRITING = true;

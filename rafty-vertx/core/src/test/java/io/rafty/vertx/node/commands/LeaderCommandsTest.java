@@ -67,7 +67,7 @@ class LeaderCommandsTest {
     new AtomicInteger(),
     new StateQuota(context, core, null, null, null, new HeapUsage(1 << 30, HeapMeter.NONE)));
 
-  /** A turn follows only if the router asks for it. */
+  /** Sets up the leader. Its loop runs a turn only when the router asks for a turn. */
   @BeforeEach
   void start() {
     time.pass(bench.now());
@@ -147,7 +147,7 @@ class LeaderCommandsTest {
     assertEquals(reason, assertInstanceOf(RejectedException.class, outcome.cause()).reason());
   }
 
-  /** The next command has to wait, because the log has an entry whose writes its handler could not see. */
+  /** Makes the next command wait, by leaving an entry in the log whose writes the next handler could not see. */
   private Future<Answer> blockHandlers() {
     applyAll();
     Future<Answer> blocking = send("a");
@@ -283,7 +283,7 @@ class LeaderCommandsTest {
     assertEquals("ab", ledger.committed());
   }
 
-  /** With a place of its own in the queue, the copy could be applied after the original was rejected. */
+  /** If the resent copy had its own place in the queue, it could be applied after the original was rejected. */
   @Test
   void aResentCommandSharesTheRejectionOfItsWaitingOriginal() {
     blockHandlers();

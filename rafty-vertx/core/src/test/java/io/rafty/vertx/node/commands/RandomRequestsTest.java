@@ -150,7 +150,10 @@ class RandomRequestsTest implements Env {
     schedule(random.nextLong(timeout / 2), outageFollows ? this::beginOutage : this::changeWeather);
   }
 
-  /** This server leads without noticing that its commands take effect, and then follows a leader that is silent. */
+  /**
+   * Begins an outage. At first this server leads, but does not learn that its commands take effect. Then it follows a
+   * leader that never responds.
+   */
   private void beginOutage() {
     long timeout = options.getRequestTimeout();
     weather = new Weather(0, Reason.NO_LEADER, 0, 1, 1, 20);
@@ -169,7 +172,7 @@ class RandomRequestsTest implements Env {
     return List.of(0.0, 0.0, 0.1, 0.5, 1.0).get(random.nextInt(5));
   }
 
-  /** Two or three bursts fill the forwarding window. */
+  /** Sends a random number of requests. Two or three such bursts fill the forwarding window. */
   private void sendBurst() {
     for (int left = random.nextInt(ForwardingWindow.capacity(options)); left > 0 && !stopped; left--) {
       int number = requests.size();

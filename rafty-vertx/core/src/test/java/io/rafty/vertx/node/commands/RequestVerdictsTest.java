@@ -337,7 +337,7 @@ class RequestVerdictsTest {
     assertTrue(request.succeeded());
   }
 
-  /** The number of a client's command says nothing about its place in the table. */
+  /** The sequence number that a client gives its command says nothing about the command's place in the table. */
   @Test
   void aCommandOfAClientNeverGetsTheLocalResultOfAnotherCommand() {
     ofClient(2, 1);

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** At which entries the servers begin their snapshots. */
+/** Tests at which entries the servers begin their snapshots. */
 class SnapshotStaggerTest {
 
   private static final long DISTANCE = 124_000_000;
@@ -32,7 +32,10 @@ class SnapshotStaggerTest {
     return stagger;
   }
 
-  /** The early snapshots of a server whose previous snapshot ends at {@code first}, in batches of 100 entries. */
+  /**
+   * Returns the indexes at which a server takes early snapshots. Its previous snapshot ends at {@code first}, and it
+   * applies entries in batches of 100.
+   */
   private static List<Long> turns(SnapshotStagger stagger, long first, int entryBytes) {
     List<Long> turns = new ArrayList<>();
     long previous = first;

@@ -21,8 +21,8 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 /**
- * The fresh servers of a group found it without an absent minority, if a majority vouches that the group is new. Every
- * other case must wait: the absent servers may be running the group already.
+ * New servers bootstrap a group without an absent minority, if a majority vouches that the group is new. In every other
+ * case they must wait, because the absent servers may already be running the group.
  */
 class FoundingByMajorityTest {
 
@@ -34,7 +34,9 @@ class FoundingByMajorityTest {
   private List<String> ids = List.of("a", "b", "c");
   private List<String> readReplicas = List.of();
 
-  /** A fresh server that has waited long enough, and vouches. */
+  /**
+   * A server without a cluster. It has waited long enough for the absent servers, and vouches that the group is new.
+   */
   private final class Server {
 
     private final Replica replica;
@@ -92,7 +94,7 @@ class FoundingByMajorityTest {
     answers.put("at-" + id, new JoinResponse(CoreBench.server(id), standing, configuration, 0, "", peers));
   }
 
-  /** A leader then needs a majority of all three, so two attempts cannot both get one. */
+  /** A leader then needs a majority of all three servers, so two bootstrap attempts cannot both elect a leader. */
   @Test
   void anAbsentServerBecomesAVoterWithoutAnIncarnation() {
     new Server("b").answers();
@@ -114,7 +116,7 @@ class FoundingByMajorityTest {
     new Server("a").founds();
   }
 
-  /** It may have lost its disk, and be the only one of the present servers that the running group knows. */
+  /** Such a server may have lost its disk, and be the only present server that the running group knows. */
   @Test
   void aServerThatDoesNotVouchDoesNotCount() {
     new Server("b").withoutVouching().answers();
@@ -123,7 +125,10 @@ class FoundingByMajorityTest {
     new Server("a").withoutVouching().waits("waiting for a response from at-c");
   }
 
-  /** Such a server must describe itself to the founder, which is also how a server vouches. */
+  /**
+   * A server with a zone must describe itself to the bootstrapping server. It uses the same description to vouch, so
+   * the two must not be confused.
+   */
   @Test
   void aServerWithAZoneDoesNotVouchByNamingIt() {
     Server b = new Server("b").withoutVouching();
@@ -154,7 +159,7 @@ class FoundingByMajorityTest {
     assertEquals(ids, new Server("b").founds().voters());
   }
 
-  /** The first server founds the cluster then, whether it vouches or not. */
+  /** In that case the first server bootstraps the cluster, whether it vouches or not. */
   @Test
   void ifAllServersArePresentNoMajorityCompetesWithTheFirst() {
     new Server("a").withoutVouching().answers();
@@ -172,14 +177,14 @@ class FoundingByMajorityTest {
     new Server("a").waits("discovered a cluster at at-d");
   }
 
-  /** Majorities of different lists need not overlap. */
+  /** If servers have different address lists, their majorities need not overlap. */
   @Test
   void aMajorityMustAgreeOnTheAddresses() {
     answer("b", Standing.FRESH, new Server("b").founding.offer(), List.of("at-a", "at-b", "at-x"));
     new Server("a").waits("at-b was given the addresses");
   }
 
-  /** Otherwise the cluster would have fewer voters than the majority was counted among. */
+  /** Otherwise the majority would have been counted among more servers than the new cluster has voters. */
   @Test
   void theIdOfEveryAbsentServerMustBeKnown() {
     new Server("b").answers();
@@ -238,7 +243,10 @@ class FoundingByMajorityTest {
     a.founds();
   }
 
-  /** Only an attempt that a majority begins with gets a leader, and this server may be the one that is missing. */
+  /**
+   * A bootstrap attempt gets a leader only if a majority starts with its configuration, and this server may be needed
+   * for that majority.
+   */
   @Test
   void ofTwoAttemptsByMajoritiesAServerJoinsThatWhichListsIt() {
     answer("a", Standing.FOUNDED, new Configuration("c1", List.of(absent("a").in(1), absent("b"), absent("c"))),

@@ -40,7 +40,7 @@ final class FreshServer {
     turn();
   }
 
-  /** The server {@link CoreBench#ME}, which an earlier process may have introduced to others. */
+  /** Creates the server {@link CoreBench#ME}. An earlier process may have introduced it to other servers. */
   static FreshServer of(UnaryOperator<RaftOptions> settings) {
     return new FreshServer(settings, emptyLog("a"));
   }
@@ -49,7 +49,7 @@ final class FreshServer {
     return of(UnaryOperator.identity());
   }
 
-  /** A server in its very first process, which draws its incarnation. */
+  /** Creates a server at its very first start, at which it chooses a random incarnation. */
   static FreshServer withoutIdentity() {
     return new FreshServer(UnaryOperator.identity(), new RecoveredLog(HardState.EMPTY, 0, List.of(), List.of()));
   }
@@ -134,13 +134,13 @@ final class FreshServer {
     return all.get(all.size() - 1);
   }
 
-  /** The last question to that address is answered. */
+  /** Delivers a response to the last request that was sent to this address. */
   FreshServer answer(String address, JoinResponse response) {
     core.answered(now, takeQuestionTo(address), response);
     return pass(0);
   }
 
-  /** The last question to that address fails. */
+  /** Fails the last request that was sent to this address. */
   FreshServer lose(String address) {
     core.lost(now, takeQuestionTo(address));
     return pass(0);

@@ -21,7 +21,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The voter 'a' of five has just started. It campaigns before its election timeout only if nobody leads. */
+/**
+ * The server 'a', one of five voters, has just started. It campaigns before its election timeout only if there is no
+ * leader.
+ */
 class GreetingsTest {
 
   private static final List<String> VOTERS = List.of("a", "b", "c", "d", "e");
@@ -74,7 +77,7 @@ class GreetingsTest {
     assertTrue(campaignsAtOnce());
   }
 
-  /** It may have promised a leader not to vote just before it stopped. */
+  /** Just before it stopped, the server may have promised a leader not to vote. */
   @Test
   void withLeasesItWaitsForTheTimeout() {
     server = started(true);

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Whom the server 'a' asks for its place in the cluster, how often, and what it says about itself. */
+/** Tests which servers 'a' asks for its place in the cluster, how often it asks, and what it says about itself. */
 class IntroductionsTest {
 
   private static final long HEARTBEAT = RaftOptions.DEFAULT_HEARTBEAT_INTERVAL;
@@ -50,7 +50,7 @@ class IntroductionsTest {
       .toList();
   }
 
-  /** The questions of the next milliseconds. */
+  /** Lets {@code millis} pass, and returns the join requests that the server has sent. */
   private static List<Ready.SendJoin> questions(CoreBench server, long millis) {
     long end = server.now() + millis;
     while (server.now() < end) {
@@ -123,7 +123,7 @@ class IntroductionsTest {
     assertTrue(followUps >= 3 && followUps <= 15, followUps + " requests");
   }
 
-  /** Its only peer may be the leader, and fail before the new server has the log. */
+  /** The new server's only known peer may be the leader, which may fail before the new server has the log. */
   @ParameterizedTest
   @EnumSource(names = {"PENDING", "ACCEPTED"})
   void aNewServerAlsoAsksTheVotersThatTheLeaderHasNamed(Standing standing) {
@@ -132,7 +132,10 @@ class IntroductionsTest {
     assertEquals(List.of("at-b", "at-c"), server.pass(HEARTBEAT).asked());
   }
 
-  /** A server may have thousands of groups. But a founder needs answers that are recent. */
+  /**
+   * A group asks less often because a server may have thousands of groups. But the server that bootstraps a group needs
+   * recent answers.
+   */
   @Test
   void aFreshGroupAsksLessOftenUntilThereIsASignOfLife() {
     FreshServer group = FreshServer.of(options -> options.setAddress(GROUP).setIdleSlowdown(10)).discovers("at-b");
@@ -147,7 +150,7 @@ class IntroductionsTest {
     assertEquals(List.of("at-b"), group.pass(HEARTBEAT).asked());
   }
 
-  /** The leader forgets where it has found a server after an election timeout. */
+  /** After an election timeout, the leader forgets the address at which it has found a server. */
   @ParameterizedTest
   @EnumSource(names = {"PENDING", "UNREACHABLE"})
   void aGroupThatHasBackedOffAsksAgainWhileTheLeaderRemembersItsAddress(Standing standing) {
@@ -217,7 +220,7 @@ class IntroductionsTest {
     return server.sync().reply(call) instanceof Ready.AppendReply;
   }
 
-  /** A leader of an earlier release would give it a vote as soon as it has caught up. */
+  /** A leader of an earlier release would make the read replica a voter as soon as it has caught up. */
   @Test
   void aReadReplicaFollowsEachLeaderOnlyOnceThatLeaderHasConfirmedItsRole() {
     Configuration known = OTHERS.with(SELF.placed("", true));

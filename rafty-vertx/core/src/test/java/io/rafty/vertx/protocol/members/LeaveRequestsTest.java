@@ -19,7 +19,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Servers ask 'a', the leader of 'a', 'b' and 'c', to remove them. They stop as soon as it says that they are out. */
+/**
+ * Servers ask 'a', the leader of 'a', 'b' and 'c', to remove them. Each stops as soon as the leader confirms its
+ * removal.
+ */
 class LeaveRequestsTest {
 
   private static final long TIMEOUT = RaftOptions.DEFAULT_MAX_ELECTION_TIMEOUT;

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** The server 'a' wants to leave. It must not stop while a cluster may still count on it. */
+/** The server 'a' wants to leave. It must not stop while a cluster may still depend on it. */
 class LeavingTest {
 
   private static final Configuration OTHERS = new Configuration(CoreBench.CLUSTER,
@@ -71,7 +71,7 @@ class LeavingTest {
     assertEquals(List.of(), requests());
   }
 
-  /** The request would remove the original. */
+  /** The request of a copy would remove the original server from the cluster. */
   @Test
   void aServerThatMayBeACopyDoesNotAskToLeave() {
     CoreBench moved = CoreBench.of(options -> options.setAddress("elsewhere"), List.of("a", "b", "c"), 1, 1);

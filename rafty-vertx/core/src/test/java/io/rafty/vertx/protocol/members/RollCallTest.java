@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** The leader 'a' changes the voters only if they have shown, for this very change, that they can commit it. */
+/** The leader 'a' changes the voters only after they have shown that they can commit this particular change. */
 class RollCallTest {
 
   private static final long HEARTBEAT = RaftOptions.DEFAULT_HEARTBEAT_INTERVAL;
@@ -85,7 +85,10 @@ class RollCallTest {
     assertEquals(List.of("a", "b", "c"), voters());
   }
 
-  /** Four voters would depend on the new server. In a quiet cluster, only its admission reveals the stalled disk. */
+  /**
+   * With four voters and a stalled disk, commits would depend on the new server. In a quiet cluster, only the entry
+   * that admits the new server reveals the stalled disk.
+   */
   @Test
   void aNewServerGetsNoAdditionalVoteUntilTheVotersHaveStoredItsAdmission() {
     leader = CoreBench.of(List.of("a", "b", "c"), 1, 1).elected().followedBy("b", "c");

@@ -170,7 +170,9 @@ class SingleNodeBootstrapTest {
     return member.turn().taken().stream().anyMatch(sent -> sent.address().equals("at-d"));
   }
 
-  /** A cluster that has, or once had, other members is no accident of a start with an empty disk. */
+  /**
+   * A cluster that has, or once had, other members cannot have been created by accident, by a start with an empty disk.
+   */
   @Test
   void onlyAClusterThatHasAlwaysBeenOneServerGivesWay() {
     assertTrue(suspectsARival(List.of("a"), same -> same));
@@ -209,7 +211,7 @@ class SingleNodeBootstrapTest {
     assertTrue(server.note().startsWith("this group already exists as cluster old"), server.note());
   }
 
-  /** A restarted server waits for so long before it leads alone. */
+  /** A restarted server waits just as long before it leads alone. */
   @ParameterizedTest
   @ValueSource(ints = {0, 20})
   void aNewServerListensForAsLongAsAnIdleLeaderMayNeedToCall(int idleSlowdown) {

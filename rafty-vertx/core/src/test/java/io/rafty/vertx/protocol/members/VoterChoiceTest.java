@@ -19,7 +19,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Which members the leader 'a' lets vote, and which it removes. A member's id says its zone, if it has one. */
+/**
+ * Tests which members the leader 'a' lets vote, and which it removes. A member's id begins with its zone, if it has a
+ * zone.
+ */
 class VoterChoiceTest {
 
   private static final long TIMEOUT = RaftOptions.DEFAULT_MAX_ELECTION_TIMEOUT;
@@ -201,7 +204,7 @@ class VoterChoiceTest {
     assertFalse(isMember("d!"));
   }
 
-  /** This leader has not seen whether they were voters. */
+  /** The current leader does not know whether the learners that it has inherited were once voters. */
   @ParameterizedTest
   @ValueSource(ints = {0, 3})
   void anInheritedLearnerIsRemovedOnlyIfItIsAReadReplicaOrAVoterHasJoinedAfterIt(int maxVoters) {
@@ -230,7 +233,7 @@ class VoterChoiceTest {
     votersAre("a", "b");
   }
 
-  /** The cluster would depend on each of the two other voters. */
+  /** After such a move, the cluster would need both of the other voters for a majority. */
   @Test
   void withoutMaxVotersZonesMoveNoVoteWhileAVoterThatWouldStayIsSilent() {
     settings.setZone("x");

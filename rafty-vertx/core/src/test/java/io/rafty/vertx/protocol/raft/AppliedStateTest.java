@@ -31,7 +31,10 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-/** What the follower 'a' says and does about its state machine. It has a configuration and three commands. */
+/**
+ * Tests how the follower 'a' reports and handles the progress of its state machine. Its log has a configuration and
+ * three commands.
+ */
 class AppliedStateTest {
 
   private static final long TIMEOUT = RaftOptions.DEFAULT_MAX_ELECTION_TIMEOUT;
@@ -87,7 +90,7 @@ class AppliedStateTest {
     assertEquals(5 * TIMEOUT, server.appendAnswer(server.append(1, "b", 4, 1, 4)).applyDelay());
   }
 
-  /** As the leader, it would keep all callers waiting. */
+  /** If such a server became the leader, it would keep all callers waiting. */
   @Test
   void aServerThatIsFarBehindLetsTheOthersCampaignFirst() {
     state.delay(5 * TIMEOUT);

@@ -99,14 +99,14 @@ class FollowerHealthTest {
     assertTrue(health.isResponsive("c"));
   }
 
-  /** It would lose its vote to a learner whose answer has merely arrived first. */
+  /** Otherwise the follower would lose its vote to a learner whose answer has merely arrived first. */
   @Test
   void aFollowerStillCountsAsNewAfterOneMissedHeartbeat() {
     leader.leads(2 * RaftOptions.DEFAULT_HEARTBEAT_INTERVAL, "b");
     assertTrue(health.isNew("c"));
   }
 
-  /** The report numbers the voters, and another configuration numbers them differently. */
+  /** The report identifies voters by their position, which differs between configurations. */
   @Test
   void aReportOfUnreachableVotersCountsOnceTheFollowerHasTheCurrentConfiguration() {
     leader.cannotCall("c", 1);
@@ -117,7 +117,7 @@ class FollowerHealthTest {
     assertTrue(health.cannotCall("c", "a"));
   }
 
-  /** The changes of the followers' conditions since the last call. */
+  /** Returns the changes of the followers' conditions since the last call. */
   private List<String> reported() {
     events.clear();
     leader.core().describe(conditions);
@@ -150,7 +150,7 @@ class FollowerHealthTest {
     assertEquals(List.of(), conditions.all());
   }
 
-  /** It can no longer tell whether they have recovered. */
+  /** A deposed leader can no longer tell whether its followers have recovered. */
   @Test
   void aDeposedLeaderForgetsTheConditionsOfItsFollowers() {
     leader.leads(2 * TIMEOUT, "b");
@@ -161,7 +161,9 @@ class FollowerHealthTest {
     assertEquals(List.of(), conditions.all());
   }
 
-  /** Its data folder is an old copy. What it had acknowledged must not count towards a commit. */
+  /**
+   * The follower's data folder is an old copy. The entries that it had acknowledged must not count towards a commit.
+   */
   @Test
   void aFollowerThatRefusesWhatItHadAcknowledgedIsReportedAndGetsTheEntriesAgain() {
     Ready.SendAppend heartbeat = leader.followedBy("b", "c").passToDeadline().appendsTo("c").get(0);
@@ -184,7 +186,9 @@ class FollowerHealthTest {
     assertFalse(health.storesSlowly("b") || health.storesSlowly("c"));
   }
 
-  /** A member may be removed for its silence, and nobody knows how long it was silent before this term. */
+  /**
+   * A member may be removed for being silent, and the new leader does not know how long it was silent before this term.
+   */
   @Test
   void theSilenceOfAMemberCountsFromTheElection() {
     leader.leads(5 * TIMEOUT, "b");

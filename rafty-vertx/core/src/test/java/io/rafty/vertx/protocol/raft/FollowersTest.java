@@ -13,7 +13,10 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 
-/** The leader 'a' has the voters 'b' and 'c', and the learners 'l' and 'm', at which it does not look in every turn. */
+/**
+ * The leader 'a' has the voters 'b' and 'c', and the learners 'l' and 'm'. It does not check the learners in every
+ * turn.
+ */
 class FollowersTest {
 
   private static final long BEAT = RaftOptions.DEFAULT_HEARTBEAT_INTERVAL;
@@ -59,7 +62,7 @@ class FollowersTest {
     assertEquals(List.of(index), leader.appendsTo("l").stream().map(sent -> sent.message().leaderCommit()).toList());
   }
 
-  /** There may be hundreds of learners. */
+  /** There may be hundreds of learners, so checking them for each read would be expensive. */
   @Test
   void aReadCostsNoLookAtTheLearners() {
     leader.core().readIndex(leader.now(), 77);
@@ -84,7 +87,7 @@ class FollowersTest {
     return messages;
   }
 
-  /** It would need a snapshot. */
+  /** Otherwise the learner would need a snapshot. */
   @Test
   void theLogKeepsWhatALiveLearnerLacks() {
     long index = leader.propose(Buffer.buffer("x"));
@@ -99,7 +102,7 @@ class FollowersTest {
     assertEquals(List.of("b", "c", "l"), receivers(sentAndAnswered(BEAT)));
   }
 
-  /** The leader expects answers at the usual pace from then on. */
+  /** Once the leader is awake, it expects answers at the usual pace. */
   @Test
   void learnersGetTheUsualHeartbeatsAsSoonAsAnIdleLeaderWakes() {
     CoreBench idle = CoreBench.with(options -> options.setIdleSlowdown(50),

@@ -15,7 +15,9 @@ import io.vertx.core.buffer.Buffer;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The timers of 'a' in one of many groups of a server, which must not overload that server. */
+/**
+ * Tests the timers of 'a' in one of the many groups of a server. Together, the groups must not overload that server.
+ */
 class GroupTimingTest {
 
   private static final long BEAT = RaftOptions.DEFAULT_HEARTBEAT_INTERVAL;
@@ -32,7 +34,7 @@ class GroupTimingTest {
         CoreBench.member("c", MemberRole.VOTER, 0)), 1, 1);
   }
 
-  /** The milliseconds until the server asks for pre-votes, which nobody answers. */
+  /** Returns the milliseconds until the server asks for pre-votes. No server answers these requests. */
   private long nextCampaign() {
     long start = group.now();
     group.taken();
@@ -53,7 +55,7 @@ class GroupTimingTest {
     }
   }
 
-  /** The server is overloaded, and multiplies its election timeouts. */
+  /** Simulates an overloaded server, which multiplies its election timeouts by this factor. */
   private void stretch(int factor) {
     options.setMinElectionTimeout(factor * MIN).setMaxElectionTimeout(factor * MAX);
     group.core().stretched(group.now(), factor);
@@ -85,7 +87,7 @@ class GroupTimingTest {
     List.of(1, 1, 2).forEach(this::assertWaits);
   }
 
-  /** Nobody would tell them that another server is back. */
+  /** Nothing would tell such a node or group that another server is back. */
   @Test
   void neitherASingleNodeNorAGroupThatNeverRestsCampaignsLessOften() {
     group = node("at-a", 10);
@@ -107,7 +109,7 @@ class GroupTimingTest {
     assertWaits(1);
   }
 
-  /** Thousands of groups would campaign at the same moment. */
+  /** Without a random timeout, thousands of groups would campaign at the same moment. */
   @Test
   void theReturnOfAnotherServerLateInTheWaitBeginsARandomTimeout() {
     hasNoLeaderForLong();
@@ -122,7 +124,7 @@ class GroupTimingTest {
     assertWaits(1);
   }
 
-  /** The election would be cut short, and the next one too. */
+  /** A shorter wait would cut the running election short, and the next election too. */
   @Test
   void theReturnOfAnotherServerDoesNotShortenTheWaitForAnElection() {
     hasNoLeaderForLong();
@@ -143,7 +145,7 @@ class GroupTimingTest {
     assertWaits(16);
   }
 
-  /** The servers of its followers may not be overloaded, and would campaign. */
+  /** The followers may run on servers that are not overloaded, and would campaign after the usual timeout. */
   @Test
   void anOverloadedLeaderSendsFewerHeartbeatsButEnoughForTheUsualTimeout() {
     group.elected().followedBy("b", "c");
@@ -156,7 +158,7 @@ class GroupTimingTest {
     }
   }
 
-  /** Elections and suspicions come to all groups of a server at once, but requests do not. */
+  /** Elections and suspected failures hit all groups of a server at the same time, but requests do not. */
   @Test
   void aGroupRestsSoonAfterItsElectionButNotAfterARead() {
     group.elected().followedBy("b", "c").leads(MIN, "b", "c");
@@ -166,7 +168,7 @@ class GroupTimingTest {
     assertEquals(BEAT, heartbeatInterval());
   }
 
-  /** Otherwise it would rest again at once, and notice only much later that its followers are gone. */
+  /** Otherwise the leader would become idle again at once, and notice only much later that its followers are gone. */
   @Test
   void aSuspectedLeaderRestsAgainOnlyOnceItsFollowersHaveAnswered() {
     group.elected().followedBy("b", "c").leads(4 * MAX, "b", "c");
@@ -181,7 +183,7 @@ class GroupTimingTest {
     assertEquals("c", assertThrows(RejectedException.class, group.core()::admit).leaderId());
   }
 
-  /** It was only a suggestion of that moment. */
+  /** The suggestion to hand the group to a less busy server holds only for the moment at which it is made. */
   @Test
   void aVoterThatIsUnreachableDoesNotGetTheGroupLater() {
     group.elected().followedBy("b", "c").passToDeadline().appendsTo("c")

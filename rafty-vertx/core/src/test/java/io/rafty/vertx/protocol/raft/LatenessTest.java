@@ -28,7 +28,7 @@ class LatenessTest {
     return bench;
   }
 
-  /** The timer is due now, and fires after so many milliseconds. */
+  /** Fires the timer that is due now with a delay of {@code millis}. */
   private static CoreBench late(CoreBench bench, long millis) {
     bench.core().timerSet(bench.now(), bench.now());
     bench.pass(millis).core().timerSet(bench.now(), Long.MAX_VALUE);

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** How a follower reports its fitness. Servers of other releases read these values, so they must not change. */
 class LeaderFitnessTest {
 
-  /** An earlier release takes every value from 2147483647 on for a state that is unavailable. */
+  /** An earlier release interprets every value from 2147483647 on as an unavailable state. */
   @ParameterizedTest
   @CsvSource({"FIT,0,0", "FIT,501,501", "FIT,2147483647,2147483647", "PREPARING,0,4294967296",
     "PREPARING,700,4294967996", "HANDS_OVER,0,8589934592"})

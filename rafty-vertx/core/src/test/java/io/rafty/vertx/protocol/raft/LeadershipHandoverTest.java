@@ -115,7 +115,10 @@ class LeadershipHandoverTest {
     assertEquals(Reason.INVALID_CHANGE, refusal(server.request(Kind.CHANGE, Buffer.buffer("{\"add\":7}"))));
   }
 
-  /** The leader asks the follower to take over, and expects it to have the entries up to {@code prevLogIndex}. */
+  /**
+   * Tells a follower to take over, and returns the number of votes that it requests. The leader expects the follower to
+   * have the entries up to {@code prevLogIndex}.
+   */
   private static int votesAskedWhenToldToTakeOver(UnaryOperator<RaftOptions> options, long prevLogIndex) {
     CoreBench follower = CoreBench.of(options, List.of("a", "b", "c"), 2, 1, 2);
     follower.core().receive(follower.now(), 77, new AppendEntries(CoreBench.CLUSTER, CoreBench.ME, 2,

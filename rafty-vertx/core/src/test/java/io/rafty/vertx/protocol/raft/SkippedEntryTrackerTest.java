@@ -61,14 +61,17 @@ class SkippedEntryTrackerTest {
     assertEquals(Optional.empty(), state.appliedThoughSkipped());
   }
 
-  /** A server that contains the entry stops when it learns of the decision, and never applies the decision. */
+  /**
+   * A server whose state contains the entry stops when it learns of the decision to skip, and so never applies that
+   * decision.
+   */
   @Test
   void aDatabaseThatHasReachedTheDecisionHasLeftTheEntryOut() {
     skipped.startedWith(5, index -> false);
     assertEquals(Optional.empty(), state.appliedThoughSkipped());
   }
 
-  /** A server that restored such a snapshot would take its state for one that contains the entry. */
+  /** A server that restored such a snapshot would wrongly assume that its state contains the skipped entry. */
   @Test
   void noSnapshotForOthersBeginsBetweenTheEntryAndTheDecision() {
     skipped.passedOver(3);

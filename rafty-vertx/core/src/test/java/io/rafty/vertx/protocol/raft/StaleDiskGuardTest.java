@@ -9,7 +9,7 @@ import io.rafty.vertx.protocol.CoreBench;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The data folder of 'a' is an old copy with two entries of term 1. Its leader 'b' has more, and then dies. */
+/** The data folder of 'a' is an old copy with two entries of term 1. Its leader 'b' has more entries, and then dies. */
 class StaleDiskGuardTest {
 
   private final CoreBench server = CoreBench.of(List.of("a", "b", "c"), 1, 1, 1);
@@ -18,7 +18,7 @@ class StaleDiskGuardTest {
     return server.sync().pass(RaftOptions.DEFAULT_MAX_ELECTION_TIMEOUT);
   }
 
-  /** It may have voted for that leader, and forgotten it. */
+  /** The server may have voted for that leader, and lost the record of its vote. */
   @Test
   void itDoesNotVoteInATermWhoseLeaderItHasHeard() {
     server.append(3, "b", 2, 1, 0);
@@ -26,7 +26,7 @@ class StaleDiskGuardTest {
     assertTrue(server.wins(4, "c", 9, 2));
   }
 
-  /** The entries may have been committed with its own acknowledgement. */
+  /** The entries may have been committed with an acknowledgement that this server has forgotten. */
   @Test
   void itVotesOnlyForACandidateThatHasTheCommittedEntries() {
     server.append(3, "b", 9, 3, 9);

@@ -22,13 +22,13 @@ import java.util.Map;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 
-/** Which followers the leader 'a' passes over as its successor, because they could not serve well. */
+/** Tests which followers the leader 'a' passes over as its successor, because they could not serve well. */
 class SuccessorTest {
 
   private static final long TIMEOUT = RaftOptions.DEFAULT_MAX_ELECTION_TIMEOUT;
   private static final long BEAT = RaftOptions.DEFAULT_HEARTBEAT_INTERVAL;
 
-  /** What the followers report. A follower stores everything, unless it has a limit here. */
+  /** These maps hold what the followers report. A follower stores all entries, unless {@code storesUpTo} limits it. */
   private final Map<String, Long> storesUpTo = new HashMap<>();
   private final Map<String, Long> applyDelay = new HashMap<>();
   private final Map<String, Long> cannotCall = new HashMap<>();
@@ -55,7 +55,10 @@ class SuccessorTest {
     }
   }
 
-  /** The server to which the leader begins to hand over within that time. The leader's disk finishes no write. */
+  /**
+   * Returns the server to which the leader begins to hand over within {@code millis}, or "nobody". The leader's disk
+   * finishes no write meanwhile.
+   */
   private String successorWithin(long millis) {
     for (long passed = 0; passed < millis && !leader.leadership().transferring(); passed += BEAT) {
       followersAnswer();
@@ -65,7 +68,7 @@ class SuccessorTest {
       ? assertThrows(RejectedException.class, leader.core()::admit).leaderId() : "nobody";
   }
 
-  /** The server that the leader picks if an operator names none. */
+  /** Returns the successor that the leader picks if an operator requests a transfer without a target. */
   private String choice() {
     assertEquals("nobody", successorWithin(2 * BEAT));
     leader.request(CommandRequest.Kind.TRANSFER, Buffer.buffer());
@@ -101,7 +104,7 @@ class SuccessorTest {
     assertEquals("c", choice());
   }
 
-  /** It could not catch up before the transfer is given up. */
+  /** The voter with the stalled disk could not catch up before the transfer times out. */
   @Test
   void aVoterWithAStalledDiskIsPassedOverEvenForOneThatAppliesSlowly() {
     leads(5, 0);
@@ -110,7 +113,7 @@ class SuccessorTest {
     assertEquals("c", choice());
   }
 
-  /** It would have to step down as soon as the change is complete. */
+  /** The leaving voter would have to step down as soon as the change is complete. */
   @Test
   void duringAChangeOfVotersAVoterThatIsLeavingIsPassedOver() {
     leader = CoreBench.with(UnaryOperator.identity(), List.of(voter("a", 0), voter("b", 5), voter("c", 0)), 1, 1);
@@ -151,7 +154,7 @@ class SuccessorTest {
     assertEquals("c", successorWithin(10 * TIMEOUT));
   }
 
-  /** All disks are slow, so leadership would move in circles. */
+  /** If all disks are slow, each new leader would otherwise hand over again. */
   @Test
   void aLeaderWithASlowDiskStaysIfTheOtherDisksAreHardlyFaster() {
     leads(0, 0);

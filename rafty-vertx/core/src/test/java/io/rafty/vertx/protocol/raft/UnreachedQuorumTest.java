@@ -94,7 +94,7 @@ class UnreachedQuorumTest {
     assertTrue(leader.core().isLeader());
   }
 
-  /** Entries could not reach it while it was down, which says nothing about the network. */
+  /** No entries could reach the follower while it was down, which says nothing about the network. */
   @Test
   void aFollowerThatComesBackGetsTheWholeTimeToReceiveItsEntries() {
     leader.leads(20_000, "b");
@@ -106,7 +106,7 @@ class UnreachedQuorumTest {
     assertTrue(leader.core().isLeader());
   }
 
-  /** The operator has chosen that timeout because large commands take so long. */
+  /** The operator has chosen a long request timeout because large commands take that long. */
   @Test
   void aLeaderWaitsLongerThanTheRequestTimeoutForItsEntriesToArrive() {
     CoreBench patient = CoreBench.of(options -> options.setRequestTimeout(20_000), List.of("a", "b"), 1, 1).elected()

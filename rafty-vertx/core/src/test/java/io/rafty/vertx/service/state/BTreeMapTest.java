@@ -37,7 +37,7 @@ class BTreeMapTest {
 
   /** Enough keys for three levels of nodes, so that branches are split and merged too. */
   private static final int MANY_KEYS = 12_000;
-  /** Letters on both sides of the limits of a rank's bytes. */
+  /** Characters just below and above the limits at which a character fits into a byte of a key's rank. */
   private static final String LETTERS = "\0a\u007f\u0080\u00fe\u00ff\u0100\uffff";
   private static final List<IntFunction<Object>> KEY_TYPES = List.of(
     number -> number - 50,
@@ -45,7 +45,7 @@ class BTreeMapTest {
     number -> "prefix".repeat(number % 2) + letters(number / 2),
     number -> new UUID((number / 3 - 10) * 1_000_000_000_000_000L, number % 3 - 1),
     number -> Instant.ofEpochSecond(number / 3 - 10, number % 3),
-    // has no ranks, and pairs of different keys that compare as equal
+    // this type has no ranks, and has pairs of different keys that compare as equal
     number -> BigDecimal.valueOf(number / 2).setScale(number % 2));
 
   private RandomGenerator random;
@@ -152,7 +152,7 @@ class BTreeMapTest {
       map -> map.higherKey(key), map -> map.entrySet().contains(Map.entry(key, key)),
       map -> map.entrySet().contains(new AbstractMap.SimpleEntry<>(key, null)),
       map -> map.subMap(key, other).isEmpty(), map -> map.headMap(key).lastKey(), map -> map.tailMap(key).firstKey());
-    // a TreeMap visits a whole range to find its size
+    // often skip the size of a large map, because a TreeMap visits a whole range to find its size
     reads.stream().skip(keys == MANY_KEYS && random.nextInt(10) > 0 ? 1 : 0)
       .forEach(read -> assertAgrees(view.andThen(read)));
     long script = random.nextLong();
