@@ -71,7 +71,7 @@ public final class MigrateCommand implements Callable<Integer> {
     }
   }
 
-  /** Shows a bar for each step, and a line for each place that is done. */
+  /** Shows a progress bar for each step, and prints a line for each folder or backup that is done. */
   private final class Report implements MigrationProgress, AutoCloseable {
 
     private final JsonArray places = new JsonArray();

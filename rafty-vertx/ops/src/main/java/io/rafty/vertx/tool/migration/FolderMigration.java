@@ -55,7 +55,7 @@ final class FolderMigration {
     this.progress = progress;
   }
 
-  /** True if the folder has anything of af37554 in use, or the remains of an interrupted migration. */
+  /** True if the folder still uses any file of release af37554, or has the remains of an interrupted migration. */
   private boolean needed() throws IOException {
     return LegacyDataMigration.read(folder, disk -> OldHardState.isIn(disk) || OldHardState.isMarked(disk))
       || !oldSnapshots().isEmpty() || Files.exists(work) || Files.exists(snapshotWork) || originalWasUsed();

@@ -3,7 +3,7 @@ package io.rafty.vertx.tool.migration;
 import io.rafty.vertx.CorruptLogException;
 import io.rafty.vertx.log.Disk;
 
-/** The message about a file that release af37554 would refuse, too. */
+/** Builds the message about a damaged file, which release af37554 would refuse too. */
 final class LegacyDamageMessage {
 
   private LegacyDamageMessage() {

@@ -20,9 +20,9 @@ import java.util.stream.Collectors;
  */
 public final class LegacyDataMigration {
 
-  /** The folder, or the suffix of the backup, that keeps the original. */
+  /** The name of the folder that keeps the original files. For a backup, it is the suffix of the kept original. */
   static final String ORIGINAL = "af37554";
-  /** The folder, or its suffix, in which new files are written. */
+  /** The name of the folder in which new files are written, or the suffix of that name. */
   static final String WORK = "rafty-migration";
 
   /** Reads from a folder. */
@@ -47,7 +47,7 @@ public final class LegacyDataMigration {
    * Migrates the data folder of a stopped server, with all its groups.
    *
    * @param snapshots where the snapshots are, if not in the data folder
-   * @throws MigrationException                 if something is in the way
+   * @throws MigrationException                 if the migration cannot begin or continue
    * @throws LogUnavailableException            if a running server uses the folder
    * @throws CorruptLogException                if af37554 would find data damaged; the other groups are migrated
    */

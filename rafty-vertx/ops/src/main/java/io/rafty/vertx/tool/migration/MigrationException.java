@@ -3,13 +3,13 @@ package io.rafty.vertx.tool.migration;
 /** A migration cannot begin or go on. The message names the file, and says what to do. */
 public final class MigrationException extends RuntimeException {
 
-  /** What is in the way. */
+  /** The reasons why a migration cannot begin or continue. */
   public enum Reason {
-    /** There is no data at the place, or only a part of it. */
+    /** The given path has no data, or only a part of the data. */
     NO_DATA,
     /** The path at which the original would be kept already exists. */
     OCCUPIED,
-    /** The new files cannot be given to the owner of the old ones. */
+    /** The new files cannot be given to the owner of the old files. */
     NOT_OWNER
   }
 
@@ -20,7 +20,7 @@ public final class MigrationException extends RuntimeException {
     this.reason = reason;
   }
 
-  /** What is in the way. */
+  /** Returns why the migration cannot begin or continue. */
   public Reason reason() {
     return reason;
   }

@@ -10,8 +10,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Reads a log of af37554 once, and ends it where that release would. A last write that a crash has torn is left out,
- * and damage to durable data is an error.
+ * Reads a log of af37554 once, and finds the same end of the log as that release would. A last write that a crash has
+ * torn is left out, and damage to durable data is an error.
  */
 final class OldLog {
 

@@ -74,7 +74,7 @@ final class OldSessions {
       Key key = new Key(in.readLong(), in.readLong());
       byte[] answer = bytes(in);
       keys.put(id, key);
-      // id, timeout, digest, floor, last use, last entry, lowest number, count of answers, the answer
+      // the fields: id, timeout, digest, floor, last use, last entry, lowest number, number of answers, answer
       out.accept(Buffer.buffer().appendLong(id.high()).appendLong(id.low()).appendLong(key.expires()).appendLong(digest)
         .appendLong(0).appendLong(0).appendLong(key.index()).appendLong(1).appendInt(1).appendInt(answer.length)
         .appendBytes(answer));

@@ -60,7 +60,7 @@ public final class ConsumersCommand implements Callable<Integer> {
   }
 
   private JsonArray pendingEvents(Cluster cluster) {
-    // the tab asks for hidden fields too
+    // the leading tab makes the server include hidden fields in its answer
     Reply reply = cluster.post("/query", machine, "\t{\"rafty.pendingEvents\":{}}");
     return reply.as(json -> json.getJsonArray("pendingEvents")).orElseThrow(() -> reply instanceof Reply.Answer answer
       && !Set.of(401, 403, 503).contains(answer.status())
