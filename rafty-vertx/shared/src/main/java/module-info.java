@@ -1,5 +1,5 @@
 /** Locks, elections, counters, maps and services that the cluster keeps. */
-// the module that gets the internal package is compiled later
+// javac warns about the module to which the internal package is exported, because that module is compiled later
 @SuppressWarnings("module")
 module io.rafty.vertx.shared {
   requires transitive io.rafty.vertx;

@@ -8,7 +8,7 @@ import io.vertx.core.Future;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Who holds a lock or a semaphore, and how many wait. */
+/** Tests who is reported to hold a lock or a semaphore, and how many requests wait for it. */
 class LockStatusTest {
 
   private static final long PATIENT = 60_000;

@@ -40,7 +40,7 @@ class PeriodicJobTest {
   private static final Duration DAILY = Duration.ofDays(1);
 
   private final Vertx vertx = Vertx.vertx();
-  /** The lease survives a stalled machine. */
+  /** The lease is so long that it does not expire even if the machine stalls. */
   private final SharedDataOptions options = new SharedDataOptions().setLeaseMillis(Waiting.HANGS);
   private final BlockingQueue<JobRun> begun = new LinkedBlockingQueue<>();
   private final CountDownLatch mayEnd = new CountDownLatch(1);

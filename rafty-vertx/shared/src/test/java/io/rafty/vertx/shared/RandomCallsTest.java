@@ -97,7 +97,7 @@ class RandomCallsTest {
       }
     }
 
-    /** Leases expire as early as they may. */
+    /** Lets time pass. Each tick is applied as a command, so that leases expire as early as they may. */
     private void pass(int millis) {
       for (int passed = 0; passed < millis; passed += TICK_MILLIS) {
         clock.pass(TICK_MILLIS);

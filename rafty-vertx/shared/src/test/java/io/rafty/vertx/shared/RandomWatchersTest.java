@@ -113,7 +113,10 @@ class RandomWatchersTest {
     }
   }
 
-  /** Checks the answer to one poll. A poll that waits claims that there are no changes. */
+  /**
+   * Checks the answer to one poll, and returns true if the watcher lags. A poll that would wait counts as the answer
+   * that there are no changes.
+   */
   private static boolean lags(Shared shared, String map, long after, List<Long> revisions, String run) {
     Future<SharedReply> poll = shared.ask(new Query.Changes(1, after, map, ""));
     shared.ask(new Query.Forget(1));

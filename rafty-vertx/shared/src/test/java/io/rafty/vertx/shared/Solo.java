@@ -27,7 +27,7 @@ public final class Solo {
     }
   };
   public final Shared state = new Shared();
-  /** The failure of linearizable reads, if they fail. */
+  /** If present, linearizable reads fail with this exception. */
   public Optional<Throwable> outage = Optional.empty();
   public int mostOpenCommands;
   private int openCommands;

@@ -17,7 +17,7 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** When a watch ends, and what is then known of it. */
+/** Tests when a watch ends, and what the application then learns about it. */
 class WatchTest {
 
   private static final String LARGE = "x".repeat(100_000);

@@ -19,7 +19,7 @@ public final class LockRequestThrottle {
   private int inFlight;
   private boolean draining;
 
-  /** Queues {@code send}. Its slot is freed when its Future completes. */
+  /** Queues a command of a lock request. {@code send} occupies a slot until its Future completes. */
   public void claim(Supplier<Future<?>> send) {
     enqueue(claims, send);
   }

@@ -3,7 +3,7 @@ package io.rafty.vertx.shared.format;
 /** An element of the state that counts against its limits. Items are immutable, so snapshots share them. */
 public interface QuotaCountedItem {
 
-  /** The {@link #size()} of an item with this name and value: 64 bytes, and two for each character of the name. */
+  /** The {@link #size()} of an item: 64 bytes, plus two bytes for each character of its name, plus its value. */
   static long sizeOf(String name, int valueBytes) {
     return 64 + 2L * name.length() + valueBytes;
   }

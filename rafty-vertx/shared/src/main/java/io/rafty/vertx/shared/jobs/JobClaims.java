@@ -39,7 +39,7 @@ final class JobClaims {
   private final Runnable sessionClosed = this::close;
   /** Fails when this object has ended, and never succeeds. */
   private final Promise<Void> ended = Promise.promise();
-  /** What is being waited for: the end of the period, or a delay. */
+  /** Completes when the current wait is over. The wait is for the end of the period, or for a delay. */
   private Promise<Void> waiting = Promise.promise();
   private boolean waitingUntilDue;
   private @Nullable Candidacy request;
@@ -61,7 +61,7 @@ final class JobClaims {
     watch.compose(Watch::ended).onFailure(this::end);
   }
 
-  /** True if this object belongs to that session, and has not ended. */
+  /** True if this object belongs to the given session, and has not ended. */
   boolean isOpenIn(JobSession current) {
     return session.equals(current) && !ended.future().isComplete();
   }

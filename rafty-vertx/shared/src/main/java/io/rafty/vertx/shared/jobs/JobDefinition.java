@@ -25,7 +25,7 @@ public record JobDefinition(String name, Duration period, Job job, JobThreads th
     return StateAccess.JOB_KIND + name;
   }
 
-  /** Rounded up, so that claims are never closer than the period. */
+  /** The period in milliseconds. It is rounded up, so that two claims are never less than a period apart. */
   long periodMillis() {
     return period.plusNanos(999_999).toMillis();
   }

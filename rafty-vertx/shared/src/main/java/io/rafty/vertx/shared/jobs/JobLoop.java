@@ -111,7 +111,10 @@ final class JobLoop implements PeriodicJob {
     return claims;
   }
 
-  /** Asks for the session again, because the data may have gone out of service during the wait. */
+  /**
+   * Claims the period, and runs the job. It gets the session again first, because the shared data may have gone out of
+   * service during the wait for the lock.
+   */
   private Future<Void> claimAndRun(JobClaims current, FencedLock lock) {
     return sessions.get()
       .compose(session -> !closing && current.isOpenIn(session) ? current.claim(lock) : Future.succeededFuture(false))

@@ -14,7 +14,10 @@ import java.util.Optional;
  */
 public final class LoggingMapWatch implements Watch {
 
-  /** A watch may fail before its caller has had time to call {@link #ended}. */
+  /**
+   * A failure is logged only after this delay, because a watch may fail before its caller has had time to call
+   * {@link #ended}.
+   */
   private static final long GRACE_MILLIS = 100;
 
   private final Watch watch;

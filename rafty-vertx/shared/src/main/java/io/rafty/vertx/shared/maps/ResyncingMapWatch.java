@@ -37,7 +37,10 @@ public final class ResyncingMapWatch<K, V> implements Watch {
     this.ended = access.env().promise();
   }
 
-  /** Called on the context of the {@code RaftSharedData}, with the first state if that has been read. */
+  /**
+   * Starts the watch, from {@code first} if the state has already been read. Called on the context of the
+   * {@code RaftSharedData}.
+   */
   public void begin(Optional<MapState<K, V>> first) {
     access.addCloseHook(closing);
     ended.future().onComplete(over -> access.removeCloseHook(closing));

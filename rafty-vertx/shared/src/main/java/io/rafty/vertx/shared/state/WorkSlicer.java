@@ -23,7 +23,10 @@ public final class WorkSlicer {
   private final Supplier<Optional<Env>> env;
   private long spent;
 
-  /** Pauses in the environment that {@code env} returns at the time, and not at all if it returns none. */
+  /**
+   * Creates a slicer that asks {@code env} for the environment at each pause. Without an environment, it does not
+   * pause.
+   */
   public WorkSlicer(Supplier<Optional<Env>> env) {
     this.env = env;
   }
@@ -33,7 +36,7 @@ public final class WorkSlicer {
     return new WorkSlicer(() -> Optional.ofNullable(Vertx.currentContext()).map(context -> Env.of(context.owner())));
   }
 
-  /** The work of encoding or decoding items. */
+  /** Returns the units of work for encoding or decoding this many items and bytes. */
   public static int units(int items, int bytes) {
     return items + bytes / BYTES_PER_UNIT;
   }

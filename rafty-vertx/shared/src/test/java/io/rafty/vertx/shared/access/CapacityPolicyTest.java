@@ -30,7 +30,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The limits follow the heap, keep room for locks and counters, and say what they refuse. */
+/** The limits depend on the heap, and keep room for locks and counters. Their errors name the exceeded option. */
 class CapacityPolicyTest {
 
   private static final long SHARE_BYTES = 2 << 20;
@@ -61,7 +61,10 @@ class CapacityPolicyTest {
     assertTrue(full.getMessage().contains(text), full.getMessage());
   }
 
-  /** Makes a call each millisecond until one fails for this option. Returns how many have succeeded. */
+  /**
+   * Makes a call each millisecond until a call exceeds the limit of this option. Returns the number of calls that have
+   * succeeded.
+   */
   private int fill(String option, Function<Integer, Future<?>> call) {
     for (int done = 0; ; done++) {
       Future<?> last = solo.ended(call.apply(done));

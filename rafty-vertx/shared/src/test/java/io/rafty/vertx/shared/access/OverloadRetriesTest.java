@@ -163,7 +163,7 @@ class OverloadRetriesTest {
         } else if (sent.isEmpty()) {
           afterDelay();
         } else {
-          // Two calls may have equal commands.
+          // Compare by identity, because two calls may have equal commands.
           int call = IntStream.range(0, calls.size()).filter(i -> calls.get(i) == sent.element().command())
             .findFirst().orElseThrow();
           if (endAtRandom(random)) {
