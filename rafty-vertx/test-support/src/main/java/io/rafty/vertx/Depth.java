@@ -16,7 +16,7 @@ public final class Depth {
   private static final String LEVEL = System.getProperty("rafty.search", "full");
 
   private static final String FROM = "rafty.search.from";
-  /** Drawn seeds begin above those that tests and trials use anyway. */
+  /** A random first seed is at least this large, so that it lies above the seeds that tests and trials use anyway. */
   private static final int LOWEST_DRAWN_SEED = 2_000_000;
   /** This limit leaves room for tests that multiply an int seed by a small factor. */
   private static final int HIGHEST_FIRST_SEED = 100_000_000;
@@ -55,12 +55,12 @@ public final class Depth {
     return IntStream.range(FIRST_SEED, FIRST_SEED + count);
   }
 
-  /** The number of seeds, runs or states of a search. */
+  /** Returns the number of seeds, runs or states for the current level. A quick search gets a share of {@code full}. */
   public static int of(int full, int inLongSearch) {
     return of((full + QUICK_DIVISOR - 1) / QUICK_DIVISOR, full, inLongSearch);
   }
 
-  /** A number that is chosen for each level. */
+  /** Returns the argument that belongs to the current level. */
   public static int of(int quick, int full, int inLongSearch) {
     return switch (LEVEL) {
       case "quick" -> quick;
