@@ -25,8 +25,8 @@ final class AutoAdvancingEnv extends SimEnv {
   }
 
   /**
-   * False when the application's state machine calls it, because that runs on another thread while the node's thread
-   * waits.
+   * Returns false if the application's state machine is the caller. The state machine runs on another thread, while the
+   * node's thread waits.
    */
   @Override
   public boolean inContext() {

@@ -30,7 +30,7 @@ final class CommandHistory {
   private final Set<String> withTransactions = new HashSet<>();
   private final Map<String, Long> synced = new HashMap<>();
 
-  /** Remembers how to show a command that will come back from the log as bytes. */
+  /** Remembers the label of a command, because the command will come back from the log as plain bytes. */
   void sending(CommandOrQuery command) {
     labelled.put(CommandOrQuery.of(command.machine(), command.bytes()), command);
   }

@@ -20,7 +20,7 @@ final class EventConsumerRunner {
 
   private final Simulation simulation;
   private final Queue<Runnable> requests = new ConcurrentLinkedQueue<>();
-  /** For each pending call, completes when the call has ended or has sent a request. */
+  /** A promise for each pending call. It completes when the call has ended or has sent a request. */
   private final Queue<Promise<Void>> open = new ConcurrentLinkedQueue<>();
 
   EventConsumerRunner(Simulation simulation) {

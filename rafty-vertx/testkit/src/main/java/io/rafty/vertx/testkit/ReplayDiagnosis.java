@@ -81,7 +81,7 @@ final class ReplayDiagnosis {
     });
   }
 
-  /** Looks for the cause of a difference, at the entries at which servers have resumed. */
+  /** Looks for the cause of a difference. It begins with the entries at which servers have loaded a stored state. */
   Optional<String> explain(List<Long> resumptions) {
     if (commands.isEmpty()) {
       return Optional.empty();
@@ -281,7 +281,7 @@ final class ReplayDiagnosis {
     return difference;
   }
 
-  /** Applies one batch, and compares. */
+  /** Applies one batch, and compares the results and the state with those of the reference instance. */
   private Optional<String> step(StateMachineUnderTest machine, int from, int to) {
     int at = from;
     for (CommandInProgress applied : machine.apply(commands.subList(from, to))) {

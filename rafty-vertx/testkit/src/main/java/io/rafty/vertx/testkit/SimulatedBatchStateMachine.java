@@ -13,7 +13,7 @@ import java.util.random.RandomGenerator;
 sealed class SimulatedBatchStateMachine extends SimulatedStateMachine implements BatchStateMachine
     permits SimulatedDiskStateMachine {
 
-  /** Long enough for the next batch to have several commands. */
+  /** The maximum delay of a batch. It is long enough for the next batch to collect several commands. */
   private static final int BATCH_MICROS = 5000;
 
   SimulatedBatchStateMachine(Simulation simulation, SimEnv env, StateMachineUnderTest machine, RandomGenerator random) {

@@ -18,7 +18,7 @@ import java.util.random.RandomGenerator;
 /** A server of the simulated cluster. Its disks and its folder outlive its processes. */
 final class SimulatedServer {
 
-  /** Small, because a simulated file is copied whenever it grows. */
+  /** Log segments are small, because a simulated file is copied whenever it grows. */
   private static final int SEGMENT_BYTES = 16 << 10;
 
   private record Incarnation(AutoAdvancingEnv env, RaftNode node, StateMachineInstances instance,

@@ -32,8 +32,8 @@ final class SimulatedService extends SimulatedStateMachine implements Transactio
 
   private final Simulation simulation;
   /**
-   * Cached, because it is needed in each turn, and each call waits for another thread. The node calls {@link
-   * #incompatibility} whenever the status may have changed.
+   * The status is cached, because the node needs it in each turn, and each call waits for another thread. The node
+   * calls {@link #incompatibility} whenever the status may have changed.
    */
   private @Nullable SchemaStatus schemaStatus;
 

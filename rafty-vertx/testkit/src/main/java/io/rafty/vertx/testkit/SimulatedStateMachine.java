@@ -25,7 +25,7 @@ import java.util.random.RandomGenerator;
 sealed class SimulatedStateMachine implements StateMachine permits SimulatedBatchStateMachine, SimulatedService {
 
   static final int CALL_MICROS = 300;
-  /** Long enough for commands to be applied between two chunks. */
+  /** The maximum delay of a snapshot chunk. It is long enough for commands to be applied between two chunks. */
   private static final int CHUNK_MICROS = 30_000;
 
   private final Simulation simulation;
@@ -74,7 +74,7 @@ sealed class SimulatedStateMachine implements StateMachine permits SimulatedBatc
     return origin;
   }
 
-  /** True once it has declined a snapshot, which is allowed. */
+  /** True once the state machine has declined to take a snapshot, which is allowed. */
   boolean takesNoSnapshots() {
     return takesNoSnapshots;
   }

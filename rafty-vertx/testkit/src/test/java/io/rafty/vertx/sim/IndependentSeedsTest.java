@@ -22,7 +22,7 @@ class IndependentSeedsTest {
   void noTwoSeedsOrConcernsShareADrawAtAnyPlace() {
     for (long seed = -SEEDS / 2; seed < SEEDS / 2; seed++) {
       World world = new World(seed);
-      // the last two have the same hash code
+      // the names "Aa" and "BB" have the same hash code
       for (String concern : List.of("", "faults", "life 1", "life 2", "Aa", "BB")) {
         drawsNothingKnown(world.split(concern), "'" + concern + "' of seed " + seed);
         drawsNothingKnown(world.split(concern).split(), "a part of '" + concern + "' of seed " + seed);

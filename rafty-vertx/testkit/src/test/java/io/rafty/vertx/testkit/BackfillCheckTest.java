@@ -13,7 +13,10 @@ import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The test kit calls the function of a backfill a second time for each entry, and for what handlers write. */
+/**
+ * The test kit calls the function of a backfill a second time for each entry. It also calls the function for the
+ * entries that handlers write.
+ */
 class BackfillCheckTest {
 
   record Links(Map<Long, String> urls) {
