@@ -102,7 +102,7 @@ final class StateMachineFailureRecords {
   }
 
   /**
-   * Passes a range of entries to a consumer. Ends early if a leader's entries or snapshot have replaced the log
+   * Passes a range of entries to a callback. Ends early if a leader's entries or snapshot have replaced the log
    * meanwhile.
    */
   private void read(long from, long to, Consumer<LogEntry> each, Runnable then) {
