@@ -14,8 +14,9 @@ import java.util.function.Supplier;
  * The environment of a node, as supplied by its owner.
  *
  * @param busyLeaders counts the nodes of the server that wait for a commit
- * @param idleLeaders tells whether an idle leader may not yet have contacted a node without peers. It is called on the
- *   node's thread, and is empty if the node may bootstrap a cluster at once
+ * @param idleLeaders for a node without peers, which waits for an existing cluster to contact it before it bootstraps
+ *   its own. The supplier returns true while that wait must go on, because an idle leader sends heartbeats less often.
+ *   The supplier is called on the node's thread. Without a supplier, the node may bootstrap at once
  * @param quiet true if the owner reports on the cluster, so that the node logs only failures, and problems with disks
  *   and keys
  * @param memory the node's part of the memory that it shares with other groups

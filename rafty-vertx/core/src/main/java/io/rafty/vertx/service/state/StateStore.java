@@ -514,8 +514,8 @@ public final class StateStore {
   }
 
   /**
-   * Releases what a committed entry has replaced. The larger the entry is, the more of the removed collections are
-   * released.
+   * Drops the undo records of a committed entry, and queues the collections that it has removed for the sweeper. Then
+   * sweeps a part of that queue, which is larger for a larger entry.
    */
   private void release(StateChange committed, int entryBytes) {
     undoLog.dropOldest(committed.undoRecords);

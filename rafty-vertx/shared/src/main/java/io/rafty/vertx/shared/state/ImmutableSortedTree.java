@@ -154,7 +154,7 @@ public final class ImmutableSortedTree<T> implements Iterable<T> {
     return from(element -> false);
   }
 
-  /** The elements from a position on. */
+  /** Iterates in order, starting at the first element for which {@code before} is false. */
   Iterator<T> from(Predicate<T> before) {
     Deque<Node<T>> path = new ArrayDeque<>();
     descend(root, before, path);
