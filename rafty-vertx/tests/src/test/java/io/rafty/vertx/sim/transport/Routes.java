@@ -6,6 +6,7 @@ import io.vertx.ext.web.Route;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
@@ -27,6 +28,15 @@ final class Routes {
 
   public Object getMetadata(String key) {
     return null;
+  }
+
+  public List<Route> getRoutes() {
+    return List.of();
+  }
+
+  /** A route without a path is never called. */
+  public Route route() {
+    return route("");
   }
 
   public Route route(HttpMethod method, String path) {
