@@ -1,5 +1,6 @@
 package io.rafty.vertx.http;
 
+import io.rafty.vertx.http.exchange.BodyReservations;
 import io.rafty.vertx.http.exchange.PausedBody;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;
@@ -34,8 +35,12 @@ public final class Routes {
    * reader of these requests must resume them, as a {@code BodyHandler} does.
    */
   public static Route withBody(Router router, HttpMethod method, String path) {
-    PausedBody.reserve(router.route(method, path), Pattern.compile(path.endsWith("*")
-      ? pattern(path.substring(0, path.length() - 1)) + "(/.*)?" : pattern(path) + "/?"));
+    if (BodyReservations.supports(path)) {
+      BodyReservations.add(router, Objects.requireNonNull(method, "method"), path);
+    } else {
+      PausedBody.reserve(router.route(method, path), Pattern.compile(path.endsWith("*")
+        ? pattern(path.substring(0, path.length() - 1)) + "(/.*)?" : pattern(path) + "/?"));
+    }
     // Vert.x lets a BodyHandler or an authentication handler follow only a handler of this type
     PlatformHandler onConnectionThread = context -> PausedBody.proceed(context, context::next);
     return router.route(method, path).handler(onConnectionThread);
@@ -99,7 +104,8 @@ public final class Routes {
 
   /** True if a request matches a route that was created with {@link #withBody}. */
   static boolean keepsBody(Router router, HttpMethod method, String path) {
-    return router.getRoutes().stream().anyMatch(route -> PausedBody.reserves(route, method, path));
+    return router.getRoutes().stream()
+      .anyMatch(route -> BodyReservations.reserves(route, method, path) || PausedBody.reserves(route, method, path));
   }
 
   private static void collect(Router router, String above, String path, SortedSet<String> into) {

@@ -56,7 +56,7 @@ public final class PausedBody {
    * @param paths matches the same paths as the route
    */
   public static void reserve(Route route, Pattern paths) {
-    route.putMetadata(KEY, paths).order(NEXT_ORDER.getAndIncrement()).handler(PausedBody::pause);
+    moveToFront(route).putMetadata(KEY, paths).handler(PausedBody::pause);
   }
 
   /** True if the route was passed to {@link #reserve}, and matches such a request. */
@@ -72,7 +72,7 @@ public final class PausedBody {
    * @param reserves tells, from the method and the wildcard's value, whether the other router reserves the body
    */
   public static void reserveAhead(Route route, BiPredicate<HttpMethod, String> reserves) {
-    route.order(NEXT_ORDER.getAndIncrement()).handler(context -> {
+    moveToFront(route).handler(context -> {
       if (reserves.test(context.request().method(), Objects.requireNonNullElse(context.pathParam("*"), ""))) {
         pause(context);
       } else {
@@ -81,7 +81,12 @@ public final class PausedBody {
     });
   }
 
-  private static void pause(RoutingContext context) {
+  static Route moveToFront(Route route) {
+    return route.order(NEXT_ORDER.getAndIncrement());
+  }
+
+  /** Keeps the body of this request, and passes the request to the next handler. */
+  static void pause(RoutingContext context) {
     if (context.request().isEnded()) {
       context.next();
       return;
