@@ -161,9 +161,11 @@ public final class RaftRouter {
   /** Mounts only the routes for clients and operators. On a shared router, call {@link #mountPeers} first. */
   public void mountClients(Router router) {
     gate.mountingClients(router);
-    // before any route with a path parameter, because Vert.x parses the query there
-    CHANGING.forEach(path -> router.route(path.replace(":id", "*")).handler(this::readable));
-    CHANGING.forEach(path -> router.route(path).handler(BrowserGate.origins()));
+    for (String path : CHANGING) {
+      // before any route with a path parameter, because Vert.x parses the query there
+      Route checks = router.route(path.replace(":id", "*")).handler(this::readable);
+      (path.contains(":id") ? router.route(path) : checks).handler(BrowserGate.origins());
+    }
     // the secret comes first, because the rejection of a foreign request names this cluster
     SecretGate clients = SecretGate.clients(security);
     ClusterGate cluster = new ClusterGate(node);
