@@ -21,7 +21,6 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
-import java.util.regex.Pattern;
 
 /**
  * The routes {@code GET}, {@code HEAD}, {@code PUT} and {@code DELETE /kv/{key}} of a {@link KeyValueStateMachine}, on
@@ -31,8 +30,6 @@ import java.util.regex.Pattern;
 public final class KvRoutes {
 
   private static final int ATTEMPTS = 16;
-  /** The router drops a last slash and resolves dots, so that {@code users/} would be the key {@code users}. */
-  private static final Pattern ONE_KEY = Pattern.compile("/kv/[^/]+$");
   private static final List<HttpMethod> READING = List.of(HttpMethod.GET, HttpMethod.HEAD);
 
   private final TypedNode<KvCommand, KvResult> node;
@@ -48,16 +45,26 @@ public final class KvRoutes {
    */
   public static void mount(Router router, ReplicatedMachine machine, int maxValueBytes) {
     KvRoutes routes = new KvRoutes(machine);
-    // the gate has no route of its own, for which the router would match the path and parse the query once more
-    Routes.reading(router, "/kv/:key").handler(routes::get);
-    Routes.withBody(router, HttpMethod.PUT, "/kv/:key").handler(BrowserGate.origins())
-      .handler(context -> Bodies.read(context, maxValueBytes, body -> routes.put(context, body)));
-    router.delete("/kv/:key").handler(BrowserGate.origins()).handler(routes::delete);
+    // a single route, because the router runs a regular expression for each route with a path parameter
+    Routes.withBody(router, HttpMethod.PUT, "/kv/:key")
+      .method(HttpMethod.GET).method(HttpMethod.HEAD).method(HttpMethod.DELETE)
+      .handler(BrowserGate.origins()).handler(context -> routes.serve(context, maxValueBytes));
   }
 
   /** As {@link #mount(Router, ReplicatedMachine, int)}, for the state machine without a name. */
   public static void mount(Router router, RaftNode node, int maxValueBytes) {
     mount(router, (ReplicatedMachine) node, maxValueBytes);
+  }
+
+  private void serve(RoutingContext context, int maxValueBytes) {
+    HttpMethod method = context.request().method();
+    if (method.equals(HttpMethod.PUT)) {
+      Bodies.read(context, maxValueBytes, body -> put(context, body));
+    } else if (method.equals(HttpMethod.DELETE)) {
+      delete(context);
+    } else {
+      get(context);
+    }
   }
 
   private void get(RoutingContext context) {
@@ -94,7 +101,7 @@ public final class KvRoutes {
   private static void checked(RoutingContext context, Consumer<ETagPrecondition> then) {
     if (Routes.hasUtf8Path(context)) {
       try {
-        if (!ONE_KEY.matcher(context.request().path()).find()) {
+        if (!endsWithOneKey(context.request().path())) {
           throw new MalformedMessageException("the path must end with /kv/ and one key: write a slash in a key as %2F,"
             + " and make sure that no proxy decodes it");
         }
@@ -103,6 +110,12 @@ public final class KvRoutes {
         Statuses.fail(context, e);
       }
     }
+  }
+
+  /** The router drops a last slash and resolves dots, so that {@code users/} would be the key {@code users}. */
+  private static boolean endsWithOneKey(String path) {
+    int key = path.lastIndexOf('/') + 1;
+    return key < path.length() && path.startsWith("/kv/", key - "/kv/".length());
   }
 
   private void write(RoutingContext context, LongFunction<KvCommand> ofVersion) {
