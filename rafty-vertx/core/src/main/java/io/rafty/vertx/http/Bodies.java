@@ -35,6 +35,8 @@ public final class Bodies {
   /** How many bytes of a rejected body may still arrive before the connection is closed. */
   private static final long PATIENCE = 1 << 20;
 
+  /** Shared by all requests, so it is never appended to or handed out. */
+  private static final Buffer NO_BYTES = Buffer.buffer(0);
   private static final char REPLACEMENT_CHARACTER = 0xFFFD;
   private static final String FULL = "unread responses have reached their memory limit";
   private static final Pattern WIDE = Pattern.compile("(?i)charset=\"?(utf-?(16|32)|ucs)");
@@ -43,7 +45,7 @@ public final class Bodies {
   private final int limit;
   private final Handler<Buffer> then;
   private final MemoryLimit.Share share;
-  private Buffer body = Buffer.buffer();
+  private Buffer body = NO_BYTES;
   private long announced;
   private long received;
   private boolean refused;
@@ -201,8 +203,8 @@ public final class Bodies {
       share.whole();
       if (!refused && !MissedBody.rejects(context, received)) {
         // the request refers to this object, and may be kept long after its answer
-        Buffer whole = body;
-        body = Buffer.buffer();
+        Buffer whole = body.length() == 0 ? Buffer.buffer() : body;
+        body = NO_BYTES;
         waiting = true;
         Runnable handOver = () -> {
           waiting = false;
@@ -287,7 +289,7 @@ public final class Bodies {
 
   private void letGo() {
     refused = true;
-    body = Buffer.buffer();
+    body = NO_BYTES;
     release();
   }
 

@@ -39,7 +39,7 @@ public final class PausedBody {
   private final Thread arrivalThread = Thread.currentThread();
   private final @Nullable Context arrivalContext = Vertx.currentContext();
   private final boolean mayHaveBody;
-  private Buffer arrived = Buffer.buffer(0);
+  private @Nullable Buffer arrived;
   private volatile boolean released;
   private volatile long timer = NO_TIMER;
 
@@ -124,19 +124,21 @@ public final class PausedBody {
   /** Returns the bytes that were kept so far. The caller must set its own handler, and resume the request. */
   public static Buffer take(RoutingContext context) {
     PausedBody body = context.get(KEY);
-    return body == null ? Buffer.buffer(0) : body.release();
+    Buffer kept = body == null ? null : body.release();
+    return kept == null ? Buffer.buffer(0) : kept;
   }
 
   private void keep(Buffer piece) {
     if (!released) {
-      arrived.appendBuffer(piece);
+      Buffer kept = arrived;
+      arrived = (kept == null ? Buffer.buffer(piece.length()) : kept).appendBuffer(piece);
       request.pause();
     }
   }
 
-  private Buffer release() {
+  private @Nullable Buffer release() {
     Buffer kept = arrived;
-    arrived = Buffer.buffer(0);
+    arrived = null;
     released = true;
     if (timer != NO_TIMER) {
       connection.owner().cancelTimer(timer);
