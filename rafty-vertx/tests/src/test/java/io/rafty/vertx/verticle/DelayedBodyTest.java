@@ -173,7 +173,8 @@ class DelayedBodyTest {
       Stream.of("/exchange", "/batch").forEach(path -> assertWhole(stream(path, WireCodec.CONTENT_TYPE)));
     }
     for (Framing framing : Framing.values()) {
-      Call put = new Call(HttpMethod.PUT, prefix + "/kv/" + framing, JSON, Buffer.buffer("do not ship the order"), 201);
+      Call put = new Call(HttpMethod.PUT, prefix + "/kv/orders%2F" + framing, JSON,
+        Buffer.buffer("do not ship the order"), 201);
       assertEquals("201 ", send(put, framing, Delay.RESUME_AND_WAIT));
       assertEquals("200 do not ship the order",
         send(new Call(HttpMethod.GET, put.path, JSON, Buffer.buffer(), 200), Framing.LENGTH, Delay.WAIT));

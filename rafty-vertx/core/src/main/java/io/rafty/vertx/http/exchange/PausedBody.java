@@ -69,11 +69,14 @@ public final class PausedBody {
    * Keeps the bodies of requests that are on their way to another router.
    *
    * @param route    a new route with a wildcard, which becomes one of the first of its router
-   * @param reserves tells, from the method and the wildcard's value, whether the other router reserves the body
+   * @param reserves tells, from the method and the rest of the path, whether the other router reserves the body
    */
   public static void reserveAhead(Route route, BiPredicate<HttpMethod, String> reserves) {
     moveToFront(route).handler(context -> {
-      if (reserves.test(context.request().method(), Objects.requireNonNullElse(context.pathParam("*"), ""))) {
+      // the wildcard's parameter is decoded, so an escaped slash in it would look like the end of a segment
+      String path = context.normalizedPath();
+      int start = Math.min(path.length(), BodyReservations.mountPointLength(context) + route.getPath().length());
+      if (reserves.test(context.request().method(), path.substring(start))) {
         pause(context);
       } else {
         context.next();
