@@ -1,5 +1,6 @@
 package io.rafty.vertx.cost;
 
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -8,18 +9,33 @@ import java.util.stream.Collectors;
 /**
  * What all servers together spend on one command, or in one second: a row of a table.
  *
- * @param counts in the order of {@link #NAMES}
+ * @param names  the columns of the table
+ * @param counts in the order of the names
  */
-record Cost(String of, List<Double> counts) {
+record Cost(String of, List<String> names, List<Double> counts) {
 
-  static final List<String> NAMES = List.of("bytes", "turns", "messages", "writes", "syncs");
+  private static final String HEADER = "| cost of | ";
 
-  static Cost parse(String row) {
-    List<String> cells = Arrays.stream(row.split("\\|")).map(String::strip).skip(1).toList();
-    return new Cost(cells.get(0), cells.stream().skip(1).map(Double::valueOf).toList());
+  /** Reads the rows of all tables in a text. */
+  static List<Cost> parse(String text) {
+    List<Cost> costs = new ArrayList<>();
+    List<String> names = List.of();
+    for (String line : text.lines().toList()) {
+      List<String> cells = Arrays.stream(line.split("\\|")).map(String::strip).skip(1).toList();
+      if (line.startsWith(HEADER)) {
+        names = cells.subList(1, cells.size());
+      } else if (isRow(line)) {
+        costs.add(new Cost(cells.get(0), names, cells.stream().skip(1).map(Double::valueOf).toList()));
+      }
+    }
+    return costs;
   }
 
-  static boolean isRow(String line) {
+  static String header(List<String> names) {
+    return HEADER + String.join(" | ", names) + " |";
+  }
+
+  private static boolean isRow(String line) {
     return line.matches("\\|[^|]+(\\| [\\d.]+ )+\\|");
   }
 

@@ -80,7 +80,7 @@ final class CountedCluster {
     sending = false;
     run(1);
     requireLeaders();
-    return new Cost(what, all.counts().stream().map(sum -> sum / counted).toList());
+    return new Cost(what, all.names(), all.counts().stream().map(sum -> sum / counted).toList());
   }
 
   /** The cost of a second without requests. */

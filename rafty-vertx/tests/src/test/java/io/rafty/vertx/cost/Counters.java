@@ -5,11 +5,14 @@ import io.rafty.vertx.http.FrameCounter;
 import io.rafty.vertx.sim.transport.Meter;
 import io.vertx.core.buffer.Buffer;
 import java.lang.management.ManagementFactory;
+import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
 
 /** Counts what the production code of a simulation does. What the simulator allocates is left out. */
 final class Counters implements Meter {
+
+  static final List<String> NAMES = List.of("bytes", "turns", "messages", "writes", "syncs");
 
   private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
 
@@ -64,7 +67,7 @@ final class Counters implements Meter {
     writes = 0;
     syncs = 0;
     work.run();
-    return new Cost(what, LongStream.of(bytes, turns, messages, writes, syncs)
+    return new Cost(what, NAMES, LongStream.of(bytes, turns, messages, writes, syncs)
       .mapToObj(count -> (double) count / units).toList());
   }
 }
