@@ -7,6 +7,7 @@ import io.rafty.vertx.service.Command;
 import io.rafty.vertx.service.Query;
 import io.rafty.vertx.service.Service;
 import io.rafty.vertx.service.ServiceNode;
+import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -46,7 +47,7 @@ final class BulkImport {
     });
 
   /** Imports a file with one JSON object on each line. It blocks, so call it on your own thread, such as main. */
-  static void importFile(ServiceNode<Void> users, String name, Path file) throws IOException, InterruptedException {
+  static void importFile(Vertx vertx, ServiceNode<Void> users, String name, Path file) throws IOException {
     long done = users.read(new ImportedLines(name)).await();
     try (Stream<String> lines = Files.lines(file)) {
       for (Iterator<String> rest = lines.skip(done).iterator(); rest.hasNext(); ) {
@@ -55,12 +56,12 @@ final class BulkImport {
           JsonObject line = new JsonObject(rest.next());
           batch.add(new User(line.getString("email"), line.getString("name")));
         }
-        done = send(users, new Import(name, done, batch));
+        done = send(vertx, users, new Import(name, done, batch));
       }
     }
   }
 
-  static long send(ServiceNode<Void> users, Import batch) throws InterruptedException {
+  static long send(Vertx vertx, ServiceNode<Void> users, Import batch) {
     for (int retries = 0; ; retries++) {
       try {
         return users.request(batch).await();
@@ -69,7 +70,7 @@ final class BulkImport {
           && rejected.reason() == RejectedException.Reason.TOO_LARGE)) {
           throw e;
         }
-        Thread.sleep(100L * retries);
+        vertx.timer(100L * (retries + 1)).await();
       }
     }
   }

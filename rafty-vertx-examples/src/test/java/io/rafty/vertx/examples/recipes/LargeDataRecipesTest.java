@@ -18,6 +18,7 @@ import io.rafty.vertx.service.Service;
 import io.rafty.vertx.service.ServiceNode;
 import io.rafty.vertx.testkit.TestCluster;
 import io.vertx.core.Future;
+import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonObject;
@@ -31,6 +32,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -43,6 +45,13 @@ class LargeDataRecipesTest {
 
   private static final Service<Db, Void> USERS =
     BulkImport.USERS.query(AllUsers.class, (db, all, now) -> List.copyOf(db.users().values()));
+
+  private final Vertx vertx = Vertx.vertx();
+
+  @AfterEach
+  void closeVertx() {
+    vertx.close().await();
+  }
 
   /** Reads all pages. After each page, it deletes the article at which the next page continues, and adds another. */
   private static List<Long> readWhileChanging(ServiceNode<Void> blog, Function<Optional<Long>, Query<Page>> query) {
@@ -112,7 +121,7 @@ class LargeDataRecipesTest {
     List<User> expected = users(2500);
     Path file = Files.write(folder.resolve("users.jsonl"), lines(expected));
     try (TestCluster cluster = TestCluster.create(1, server -> USERS.newMachine())) {
-      BulkImport.importFile(USERS.on(unreliable(cluster.node("s1"))), "old", file);
+      BulkImport.importFile(vertx, USERS.on(unreliable(cluster.node("s1"))), "old", file);
       assertEquals(expected, USERS.on(cluster.node("s1")).read(new AllUsers()).await());
     }
   }
@@ -128,13 +137,14 @@ class LargeDataRecipesTest {
     try (TestCluster cluster = TestCluster.create(3, server -> USERS.newMachine())) {
       String first = cluster.leader();
       ServiceNode<Void> users = USERS.on(cluster.node(cluster.followers().get(0)));
-      assertThrows(DecodeException.class, () -> BulkImport.importFile(USERS.on(cluster.node(first)), "old", file));
+      assertThrows(DecodeException.class,
+        () -> BulkImport.importFile(vertx, USERS.on(cluster.node(first)), "old", file));
       cluster.crash(first);
       assertEquals(2000, users.read(new ImportedLines("old")).await());
 
       Files.write(file, lines);
-      BulkImport.importFile(users, "old", file);
-      BulkImport.importFile(users, "old", file);
+      BulkImport.importFile(vertx, users, "old", file);
+      BulkImport.importFile(vertx, users, "old", file);
       CommandFailedException late = assertThrows(CommandFailedException.class,
         () -> users.request(new BulkImport.Import("old", 2000, expected.subList(2000, 3000))).await());
 
