@@ -212,10 +212,11 @@ class SuccessorTest {
 
   /** No request to take over is sent, so the leader would wait forever for its answer. */
   @Test
-  void aLeaderWhoseBestSuccessorLacksEntriesLeavesWithoutAHandover() {
-    leader = CoreBench.of(List.of("a", "b", "c", "d"), 1, 1).elected().followedBy("b", "c", "d");
+  void aLeaderWhoseOnlySuccessorLacksEntriesLeavesWithoutAHandover() {
+    leader = CoreBench.with(options -> options, List.of(voter("a", 0), voter("b", 0),
+      CoreBench.member("c", MemberRole.WITNESS, 0), CoreBench.member("d", MemberRole.WITNESS, 0)), 1, 1)
+      .elected().followedBy("b", "c", "d");
     leader.removeProved("a");
-    leader.core().appliedState().compared(Map.of("b", false, "c", true, "d", true));
     leader.core().members().leave(leader.now());
     storesUpTo.put("b", leader.sync().core().lastIndex() - 1);
     followersAnswer();
