@@ -257,7 +257,10 @@ public class FolderDisk implements Disk {
 
     /** Reads into or writes from the next bytes of a buffer, and returns how many. */
     private int transfer(ByteBuffer buffer, Transfer work) throws IOException {
-      ByteBuffer slice = buffer.slice(buffer.position(), Math.min(SLICE, buffer.remaining()));
+      if (buffer.remaining() <= SLICE) {
+        return named(() -> DescriptorReserve.awaitMemory(() -> work.run(buffer)));
+      }
+      ByteBuffer slice = buffer.slice(buffer.position(), SLICE);
       int count = named(() -> DescriptorReserve.awaitMemory(() -> work.run(slice)));
       buffer.position(buffer.position() + slice.position());
       return count;

@@ -15,11 +15,4 @@ public final class Checksum {
     crc.update(bytes);
     return (int) crc.getValue();
   }
-
-  /** The CRC of a part of an array. */
-  static int of(byte[] array, int start, int length) {
-    CRC32C crc = new CRC32C();
-    crc.update(array, start, length);
-    return (int) crc.getValue();
-  }
 }

@@ -3,6 +3,7 @@ package io.rafty.vertx.log.segments;
 import io.rafty.vertx.entries.ArrayBackedBuffer;
 import io.rafty.vertx.entries.EncodedEntryRange;
 import java.nio.ByteBuffer;
+import java.util.zip.CRC32C;
 
 /**
  * The format of an entry in a segment: CRC (4 bytes), length of the data (4), index (8), term (8), mark (2) and number
@@ -83,7 +84,7 @@ public final class Frame {
 
   /** Appends the frame of an entry to {@code to}, which must have an array and enough room. Returns its size. */
   static int encode(EncodedEntryRange run, long index, long write, int position, boolean last, int place,
-                    ByteBuffer to) {
+                    CRC32C crc, ByteBuffer to) {
     byte[] array = to.array();
     int start = to.arrayOffset() + to.position();
     int length = run.length(index);
@@ -100,7 +101,9 @@ public final class Frame {
     array[start + FLAGS_AT] = (byte) (last ? LAST : 0);
     System.arraycopy(run.memory().array(), run.start(index) + EncodedEntryRange.HEADER_BYTES, array, start + HEADER,
       length);
-    ArrayBackedBuffer.putInt(array, start, Checksum.of(array, start + LENGTH_AT, size - LENGTH_AT) ^ place);
+    crc.reset();
+    crc.update(array, start + LENGTH_AT, size - LENGTH_AT);
+    ArrayBackedBuffer.putInt(array, start, (int) crc.getValue() ^ place);
     to.position(to.position() + size);
     return size;
   }

@@ -14,11 +14,10 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.Iterator;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
+import java.util.zip.CRC32C;
 
 /** The files of an open log. All methods run within work submitted to the disk. */
 public final class Storage {
@@ -38,6 +37,7 @@ public final class Storage {
   private static final int PREPARATION_DIVISOR = 8;
 
   private final Disk disk;
+  private final CRC32C crc = new CRC32C();
   private final int segmentBytes;
   private final int firstSegmentBytes;
   private final TreeMap<Long, Segment> segments = new TreeMap<>();
@@ -68,7 +68,7 @@ public final class Storage {
     found.segments().forEach(segment -> segments.put(segment.first(), segment));
     found.termRuns().forEach(run -> terms.put(run.firstIndex(), run.term()));
     if (!segments.isEmpty()) {
-      segments.lastEntry().getValue().mayGrowTo(firstSegmentBytes);
+      newest().mayGrowTo(firstSegmentBytes);
     }
     this.recovered = new RecoveredLog(stateFile.newest().hardState(), base().index(), base().term(), lastIndex,
       found.termRuns(), found.configurations());
@@ -134,7 +134,7 @@ public final class Storage {
     if (endPlanned || segments.isEmpty() || (spares.isEmpty() && !mayCreateFile)) {
       return Optional.empty();
     }
-    Segment newest = segments.lastEntry().getValue();
+    Segment newest = newest();
     long room = newest.room();
     if (room > newest.limit() / PREPARATION_DIVISOR || nextLimit() != segmentBytes) {
       return Optional.empty();
@@ -205,7 +205,7 @@ public final class Storage {
     // The next segment may be small or far away, so no file is prepared for it.
     endPlanned = true;
     if (!segments.isEmpty()) {
-      segments.lastEntry().getValue().endEarly();
+      newest().endEarly();
     }
     List<String> unused = spares.stream().filter(SpareFile::hasOldEntries).map(SpareFile::name).toList();
     spares.removeIf(SpareFile::hasOldEntries);
@@ -283,8 +283,8 @@ public final class Storage {
       names.add(segment.name());
     }
     remove(disk, names);
-    if (!segments.isEmpty() && segments.lastEntry().getValue().last() >= index) {
-      segments.lastEntry().getValue().cut(index);
+    if (!segments.isEmpty() && newest().last() >= index) {
+      newest().cut(index);
     }
     forgetTerms(index);
     lastIndex = index - 1;
@@ -294,28 +294,32 @@ public final class Storage {
   private void write(EncodedEntryList entries) throws IOException {
     lastWrite++;
     long firstUsed = segments.isEmpty() ? entries.firstIndex() : segments.lastKey();
-    Set<Segment> touched = new LinkedHashSet<>();
+    List<Segment> touched = new ArrayList<>(2);
     for (long next = entries.firstIndex(); next <= entries.lastIndex(); next = lastIndex + 1) {
       int position = (int) (next - entries.firstIndex());
       long size = Frame.size(entries.runAt(position).length(next));
       Segment segment = segmentFor(next, size);
-      touched.add(segment);
+      if (!touched.contains(segment)) {
+        touched.add(segment);
+      }
       // frames are a little larger than the entries count for
       long most = Math.min(Math.min(PIECE, segment.room()), entries.bytes() + (long) Frame.HEADER * entries.size());
       writePiece(segment, entries, position, (int) Math.max(size, most));
     }
     force(touched);
-    for (Segment full : segments.subMap(firstUsed, segments.lastKey()).values()) {
-      full.close();
+    if (segments.lastKey() > firstUsed) {
+      for (Segment full : segments.subMap(firstUsed, segments.lastKey()).values()) {
+        full.close();
+      }
     }
-    if (segments.lastKey() >= entries.firstIndex() && segments.lastEntry().getValue().limit() >= WORTH_A_SEAL) {
+    if (segments.lastKey() >= entries.firstIndex() && newest().limit() >= WORTH_A_SEAL) {
       // nothing else would show that the newest file is missing
       seal();
     }
   }
 
   /** Syncs two files at a time, since a write that begins a segment usually also ends the previous segment. */
-  private void force(Set<Segment> touched) throws IOException {
+  private void force(List<Segment> touched) throws IOException {
     for (Iterator<Segment> remaining = touched.iterator(); remaining.hasNext(); ) {
       Disk.DiskFile file = remaining.next().file();
       if (remaining.hasNext()) {
@@ -352,7 +356,7 @@ public final class Storage {
     long end = Math.min(run.lastIndex(), plannedFirst() - 1);
     for (; index <= end && Frame.size(run.length(index)) <= frames.remaining(); index++) {
       segment.grow(Frame.encode(run, index, lastWrite, (int) (index - first), index == last,
-        Frame.place(segment.first(), segment.end()), frames), lastWrite);
+        Frame.place(segment.first(), segment.end()), crc, frames), lastWrite);
     }
     return index;
   }
@@ -363,8 +367,8 @@ public final class Storage {
       endPreparation();
       endsAsPlanned = !spares.isEmpty() && spares.element().preparedFor() == index;
     }
-    if (!endsAsPlanned && !segments.isEmpty() && segments.lastEntry().getValue().room() >= size) {
-      return segments.lastEntry().getValue();
+    if (!endsAsPlanned && !segments.isEmpty() && newest().room() >= size) {
+      return newest();
     }
     forgetPlan();
     int limit = (int) Math.max(nextLimit(), SegmentHeader.SIZE + size);
@@ -375,10 +379,15 @@ public final class Storage {
     return segment;
   }
 
+  /** Returns the last segment, of at least one. Unlike {@code lastEntry()}, this allocates nothing. */
+  private Segment newest() {
+    return segments.get(segments.lastKey());
+  }
+
   /** The size up to which the next segment may grow, unless its first entry is larger. */
   private long nextLimit() {
     long wanted = segments.isEmpty() ? firstSegmentBytes
-      : Math.min(segmentBytes, 2 * segments.lastEntry().getValue().usedLimit());
+      : Math.min(segmentBytes, 2 * newest().usedLimit());
     return Math.max(wanted, firstSegmentBytes);
   }
 
@@ -445,7 +454,7 @@ public final class Storage {
 
   /** Keeps the file of a segment open for the next read, which will probably continue there, instead of another one. */
   private void keepOpen(Segment segment) throws IOException {
-    if (lastRead.isPresent() && lastRead.get() != segment && lastRead.get() != segments.lastEntry().getValue()) {
+    if (lastRead.isPresent() && lastRead.get() != segment && lastRead.get() != newest()) {
       lastRead.get().close();
     }
     lastRead = Optional.of(segment);
