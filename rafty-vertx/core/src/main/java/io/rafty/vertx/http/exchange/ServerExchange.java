@@ -48,6 +48,8 @@ public final class ServerExchange {
   }
 
   private static final int LARGE = 256 << 10;
+  /** Stands for a buffer that is not created yet, and is never written to. */
+  private static final Buffer NOTHING = Buffer.buffer();
 
   /** No more requests of a client are read while so many bytes of answers wait to be written. */
   private static final int UNWRITTEN = 64 << 10;
@@ -63,8 +65,8 @@ public final class ServerExchange {
   private final FrameReader frames;
   private final MemoryLimit.Share share;
   private final MemoryLimit.Share unread;
-  private Buffer out = Buffer.buffer();
-  /** The size of the last turn's answers, until there is an answer of the next one. */
+  private Buffer out = NOTHING;
+  /** The size of the last turn's answers. */
   private int lastTurn;
   private int unreadBytes;
   private boolean flushScheduled;
@@ -230,11 +232,7 @@ public final class ServerExchange {
   }
 
   private <A> void append(WireMessageType<A> kind, long id, A answer, Throwable failure) {
-    if (lastTurn > 0) {
-      // not before there is an answer: thousands of idle connections may have had a large one
-      out = Frames.next(lastTurn);
-      lastTurn = 0;
-    }
+    ensureBuffer();
     if (failure != null) {
       Frames.append(out, version, id, WireMessageType.FAILURE, WireFailure.of(failure));
       return;
@@ -264,6 +262,13 @@ public final class ServerExchange {
     }
   }
 
+  /** Creates the buffer only when there is an answer: thousands of idle connections may have had a large one. */
+  private void ensureBuffer() {
+    if (out.length() == 0) {
+      out = Frames.next(lastTurn);
+    }
+  }
+
   private void scheduleFlush() {
     if (!flushScheduled) {
       flushScheduled = true;
@@ -280,7 +285,7 @@ public final class ServerExchange {
     }
     if (out.length() > 0) {
       Buffer turn = out;
-      out = Buffer.buffer();
+      out = NOTHING;
       lastTurn = turn.length();
       Future<Void> written = response.write(turn);
       if (unreadBytes > 0) {
@@ -320,6 +325,7 @@ public final class ServerExchange {
 
   /** Ends the exchange with a reason. After a malformed frame, the beginning of the next one is unknown. */
   private void refuse(RuntimeException why) {
+    ensureBuffer();
     Frames.append(out, version, Frames.FAREWELL, WireMessageType.FAILURE, WireFailure.of(why));
     end(true);
   }
@@ -328,7 +334,7 @@ public final class ServerExchange {
     over = true;
     share.close();
     Buffer last = out;
-    out = Buffer.buffer();
+    out = NOTHING;
     response.end(last).onComplete(written -> {
       unread.close();
       // a request that stayed open would keep its unfinished frame in memory, which no limit counts any more

@@ -39,7 +39,7 @@ final class OpenRequests {
 
   /** True if there is no room for this request. */
   boolean full(PendingCall<?, ?> call) {
-    boolean shared = !call.group().equals(Frames.NO_GROUP);
+    boolean shared = isShared(call);
     Load own = shared ? groups.getOrDefault(call.group(), NOTHING) : NOTHING;
     boolean forwarded = call.call() == RaftCall.COMMAND && (!shared || own.calls > 0);
     boolean command = forwarded && PendingRequestOrdering.isCommand(call);
@@ -57,15 +57,24 @@ final class OpenRequests {
 
   void begin(PendingCall<?, ?> call) {
     all.add(1, counted(call));
-    groups.computeIfAbsent(call.group(), first -> new Load()).add(1, counted(call));
+    if (isShared(call)) {
+      groups.computeIfAbsent(call.group(), first -> new Load()).add(1, counted(call));
+    }
   }
 
   void end(PendingCall<?, ?> call) {
     all.add(-1, -counted(call));
-    groups.computeIfPresent(call.group(), (group, load) -> {
-      load.add(-1, -counted(call));
-      return load.calls == 0 ? null : load;
-    });
+    if (isShared(call)) {
+      groups.computeIfPresent(call.group(), (group, load) -> {
+        load.add(-1, -counted(call));
+        return load.calls == 0 ? null : load;
+      });
+    }
+  }
+
+  /** True if the request belongs to a group, and so shares the connection with other groups. */
+  private static boolean isShared(PendingCall<?, ?> call) {
+    return !call.group().equals(Frames.NO_GROUP);
   }
 
   @Override

@@ -87,17 +87,29 @@ public final class WireMessageType<T> {
    * @throws MalformedMessageException if the version or the type is unknown
    */
   public static WireMessageType<?> of(Buffer bytes) {
+    // every message passes here before it is decoded, so a valid header is read without creating a reader
+    if (bytes.length() >= 2 && isKnownVersion(bytes.getByte(0)) && isKnownCode(bytes.getByte(1))) {
+      return ALL.get(bytes.getByte(1) - 1);
+    }
     return header(new WireReader(bytes));
+  }
+
+  private static boolean isKnownVersion(int version) {
+    return version >= WireVersion.OLDEST && version <= WireVersion.NEWEST;
+  }
+
+  private static boolean isKnownCode(int code) {
+    return code >= 1 && code <= ALL.size();
   }
 
   private static WireMessageType<?> header(WireReader in) {
     int version = in.octet("version");
-    if (version < WireVersion.OLDEST || version > WireVersion.NEWEST) {
+    if (!isKnownVersion(version)) {
       throw in.malformed("version is " + version + ", but this server " + WireVersion.known()
         + ": upgrade the older of the two");
     }
     int code = in.octet("kind");
-    if (code < 1 || code > ALL.size()) {
+    if (!isKnownCode(code)) {
       throw in.malformed("kind is " + code + " and must be 1 to " + ALL.size());
     }
     return ALL.get(code - 1);
