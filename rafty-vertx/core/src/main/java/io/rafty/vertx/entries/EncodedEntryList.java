@@ -37,6 +37,11 @@ public final class EncodedEntryList extends AbstractList<LogEntry> implements Ra
     this.bytes = sum;
   }
 
+  /** The entries of a single run. */
+  public static EncodedEntryList ofRun(EncodedEntryRange run) {
+    return new EncodedEntryList(new EncodedEntryRange[] {run});
+  }
+
   /** The entries of these runs. */
   public static EncodedEntryList ofRuns(List<EncodedEntryRange> runs) {
     EncodedEntryRange[] all = new EncodedEntryRange[runs.size()];

@@ -548,6 +548,10 @@ public final class RaftCore {
 
   /** That state with the present indexes. */
   public NodeState withIndexes(NodeState state) {
+    if (state.commitIndex() == replica.commitIndex() && state.lastApplied() == lastApplied()
+      && state.lastIndex() == lastIndex() && state.durableIndex() == replica.log().durableIndex()) {
+      return state;
+    }
     return new NodeState(state.id(), state.role(), state.term(), state.votedFor(), state.leaderId(),
       replica.commitIndex(), lastApplied(), lastIndex(), replica.log().durableIndex(), state.configuration(),
       state.running(), state.note());

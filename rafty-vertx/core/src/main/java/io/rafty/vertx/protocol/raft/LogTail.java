@@ -107,9 +107,14 @@ final class LogTail {
       return EncodedEntryList.NONE;
     }
     long last = Math.min(lastIndex(), from + maxEntries - 1);
+    int firstRun = runWith(from);
+    if (ring[slot(firstRun)].lastIndex() >= last) {
+      // the usual case: the entries of one turn
+      return EncodedEntryList.ofRun(ring[slot(firstRun)].part(from, last)).within(maxBytes);
+    }
     List<EncodedEntryRange> parts = new ArrayList<>();
     long bytes = 0;
-    for (int i = runWith(from); i < runs && ring[slot(i)].firstIndex() <= last
+    for (int i = firstRun; i < runs && ring[slot(i)].firstIndex() <= last
       && (bytes < maxBytes || bytes == 0); i++) {
       EncodedEntryRange run = ring[slot(i)];
       EncodedEntryRange part = run.part(Math.max(from, run.firstIndex()), Math.min(last, run.lastIndex()));

@@ -65,7 +65,7 @@ public final class Writes {
     finished = started;
     durable = handed;
     log.written();
-    List<Ready.Reply> released = new ArrayList<>();
+    List<Ready.Reply> released = new ArrayList<>(gated.size());
     while (!gated.isEmpty() && gated.peek().write() <= finished) {
       Gated next = gated.remove();
       released.add(next.term() == current.term() ? next.reply() : overtaken(next));
