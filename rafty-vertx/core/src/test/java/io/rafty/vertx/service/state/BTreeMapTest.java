@@ -17,6 +17,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
@@ -142,6 +143,11 @@ class BTreeMapTest {
   private void useAView() {
     Function<NavigableMap<Object, Object>, NavigableMap<Object, Object>> view =
       someView().andThen(someView()).andThen(someView());
+    assertAgrees(view.andThen(Objects::nonNull));
+    if (outcome(() -> view.apply(expected)) instanceof Class<?>) {
+      // the bounds are invalid, so every further call would only throw the same exception
+      return;
+    }
     Object key = someKey();
     Object other = someKey();
     List<Function<NavigableMap<Object, Object>, ?>> reads = List.of(NavigableMap::size, NavigableMap::isEmpty,
@@ -164,18 +170,26 @@ class BTreeMapTest {
                                RandomGenerator script) {
     Iterator<Map.Entry<Object, Object>> iterator = view.entrySet().iterator();
     List<Object> outcomes = new ArrayList<>();
-    for (int calls = script.nextInt(Math.min(keys, 100) + 5); calls > 0; calls--) {
+    for (int calls = script.nextInt(Math.min(keys, 100) + 5), failures = 0; calls > 0 && failures < 3; calls--) {
       Object key = keyType.apply(script.nextInt(keys));
       int action = script.nextInt(100);
       outcomes.add(iterator.hasNext());
-      outcomes.add(outcome(() -> {
+      if (action == 9 && map.containsKey(key)) {
+        // after a removal near its bound, a TreeMap's iterator may or may not have ended, but it always fails
+        map.remove(key);
+        outcomes.add(outcome(iterator::next) instanceof Class<?>);
+        break;
+      }
+      Object outcome = outcome(() -> {
         if (action < 8) {
           iterator.remove();
           return true;
         }
-        return action == 8 ? map.put(key, null) : action == 9 ? map.remove(key)
+        return action == 8 ? map.put(key, null)
           : action < 20 ? map.replace(key, action) : new AbstractMap.SimpleEntry<>(iterator.next());
-      }));
+      });
+      outcomes.add(outcome);
+      failures += outcome instanceof Class<?> ? 1 : 0;
     }
     return outcomes;
   }
