@@ -90,6 +90,7 @@ class FaultyApplicationTest {
     boolean replaces = method.equals("replace");
     cluster = SimCluster.of(1).plant(application).limits(options -> options.setSessionTimeout(600_000).setTailBytes(0)
       .setMaxPendingRequests(8).setHeartbeatInterval(250).setDiskCheckInterval(method.equals("check") ? 4_000 : 0)
+      .setEraseWithin(method.equals("eraseOnCompaction") ? 1_200_000 : 0)
       .setSnapshots(new SnapshotOptions().setLogBytes(replaces ? 1 : 500).setChunkBytes(200)));
     if (type == DiskStateMachine.class || replaces) {
       cluster.onDatabases();
