@@ -24,8 +24,10 @@ class WebClientPeersTest extends PeerConformance {
 
   @Override
   protected Peer connectToStoppedServer() {
-    int port = vertx.createNetServer().connectHandler(socket -> socket.close()).listen(0, "127.0.0.1").await()
-      .actualPort();
+    // Waits for the request, because a WebClient may never report a connection that closes right after it has opened.
+    // A node would then close the silent peer.
+    int port = vertx.createNetServer().connectHandler(socket -> socket.handler(request -> socket.close()))
+      .listen(0, "127.0.0.1").await().actualPort();
     return peers.connect("127.0.0.1:" + port);
   }
 
