@@ -7,6 +7,7 @@ import io.rafty.vertx.ChunkSource;
 import io.rafty.vertx.Codec;
 import io.rafty.vertx.CommandBatch;
 import io.rafty.vertx.StateMachine;
+import io.rafty.vertx.examples.BesideTheBuild;
 import io.rafty.vertx.examples.rocks.LoadedCluster.Round;
 import io.rafty.vertx.examples.rocks.LoadedCluster.Variant;
 import io.vertx.core.Future;

@@ -1,4 +1,4 @@
-package io.rafty.vertx.examples.rocks;
+package io.rafty.vertx.examples;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -8,7 +8,7 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.io.TempDirFactory;
 
 /** Temporary folders in {@code target}. Those of the system are often in memory, where a sync costs nothing. */
-final class BesideTheBuild implements TempDirFactory {
+public final class BesideTheBuild implements TempDirFactory {
 
   @Override
   public Path createTempDirectory(AnnotatedElementContext element, ExtensionContext extension) throws IOException {
