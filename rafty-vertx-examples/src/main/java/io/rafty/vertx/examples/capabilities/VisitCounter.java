@@ -8,7 +8,7 @@ import io.vertx.core.buffer.Buffer;
 import java.util.Optional;
 
 // tag::machine[]
-/** A replicated counter. A command is the number to add, as 4 bytes. Results and snapshots are the total, as 8. */
+/** A replicated counter. A command is an int to add. A result or a snapshot is the total, as a long. */
 final class VisitCounter implements StateMachine {
 
   private long total;

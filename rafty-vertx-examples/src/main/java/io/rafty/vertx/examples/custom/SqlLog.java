@@ -92,7 +92,7 @@ final class SqlLog implements Log {
   @Override
   public Future<Void> append(HardState state, List<LogEntry> entries) {
     return transaction(db -> {
-      // also without entries: that is how a vote is stored
+      // store the hard state even if there are no entries, as for a vote
       update(db, "UPDATE state SET server = ?, incarnation = ?, cluster = ?, term = ?, vote = ?, vote_incarnation = ?",
         state.server().name(), state.server().incarnation(), state.clusterId(), state.term(),
         state.votedFor().name(), state.votedFor().incarnation());
@@ -126,7 +126,7 @@ final class SqlLog implements Log {
 
   private Future<Void> transaction(Change change) {
     return run(db -> {
-      failed = true; // a failed write is final
+      failed = true; // after a failed write, every later call must fail too
       change.run(db);
       db.commit();
       failed = false;

@@ -110,7 +110,7 @@ final class Store implements DiskStateMachine {
     return ChunkSource.deleteLeftoverCheckpoints(vertx, folder.resolve("checkpoints")).compose(tidy -> onWorker(() -> {
       db = RocksDB.open(Files.createDirectories(folder.resolve("db")).toString());
       Disk parent = FolderDisk.of(folder);
-      parent.syncFolder(); // RocksDB syncs what is in its folder, but not the name of that
+      parent.syncFolder(); // RocksDB syncs the files in its folder, but not the folder's own name
       parent.close();
       earliest = Transaction.earliestIn(db);
       return Transaction.progress(db).index();
