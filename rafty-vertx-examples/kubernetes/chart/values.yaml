@@ -27,7 +27,7 @@ storage:
   # Use ReadWriteOnce only if your storage has no CSI driver.
   accessMode: ReadWriteOncePod
 
-# The request and the limit. The heap is half of it, and 2Gi is enough for a service with 340 MiB of state.
+# The request and the limit. The heap is half of it, and 2Gi holds 340 MiB of state in a Service.create.
 # memory: 2Gi
 cpu: 500m
 

@@ -25,8 +25,8 @@ public interface Disk {
 
   /**
    * Runs work on which nothing else depends, such as the removal of large files or the preparation of the next segment.
-   * If there are enough threads, it runs in parallel with submitted work, so that nothing waits for it. It may open
-   * files that submitted work does not use. May be called from any thread.
+   * If there are enough threads, it runs in parallel with submitted work. It may open files that submitted work does
+   * not use. May be called from any thread.
    *
    * @return as {@link #submit}
    */

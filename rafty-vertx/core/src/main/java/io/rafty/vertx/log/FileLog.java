@@ -203,7 +203,7 @@ public final class FileLog implements Log, BuiltInMarker {
     });
   }
 
-  /** Called within submitted work, after an append. Nothing waits for the result, and a failure is harmless. */
+  /** Called within submitted work, after an append. After a failure, a later append does the work itself. */
   void prepareNextSegment() {
     if (prepares == Prepares.NOTHING) {
       return;
