@@ -24,9 +24,8 @@ public interface Disk {
   <T> Future<T> submit(Callable<T> work);
 
   /**
-   * Runs work on which nothing else depends, such as the removal of large files or the preparation of the next segment.
-   * If there are enough threads, it runs in parallel with submitted work. It may open files that submitted work does
-   * not use. May be called from any thread.
+   * Runs work on which nothing else depends, such as the removal of large files. If there are enough threads, it runs
+   * in parallel with submitted work, so that nothing waits for it. May be called from any thread.
    *
    * @return as {@link #submit}
    */

@@ -6,7 +6,6 @@ import io.rafty.vertx.entries.EncodedEntryList;
 import io.rafty.vertx.log.files.StorageLocation;
 import io.rafty.vertx.log.segments.AppliedIndexFile;
 import io.rafty.vertx.log.segments.Damage;
-import io.rafty.vertx.log.segments.Preparation;
 import io.rafty.vertx.log.segments.ReadLimit;
 import io.rafty.vertx.log.segments.StateRecord;
 import io.rafty.vertx.log.segments.Storage;
@@ -41,8 +40,7 @@ import java.util.function.Function;
  * entries are large.
  *
  * <p><b>Threading.</b> Methods may be called from any thread and never block. One thread of the {@link Disk} at a time
- * does all work on the files, except removals and the preparation of the next segment. Futures complete where the disk
- * completes them.
+ * does all work on the files, except removals. Futures complete where the disk completes them.
  */
 public final class FileLog implements Log, BuiltInMarker {
 
@@ -52,22 +50,6 @@ public final class FileLog implements Log, BuiltInMarker {
   /** The size of the first segment of a log that is one of many, so that a new log costs next to nothing. */
   private static final int SMALL_SEGMENT_BYTES = 64 << 10;
 
-  /** Smaller segments fill up too fast for a preparation to be ready in time. */
-  private static final int WORTH_PREPARING = 2 << 20;
-
-  /** The files in which a log prepares its next segment in advance. */
-  enum Prepares {
-    NOTHING,
-    /** Only files that compaction has freed, so that an idle group has no additional file. */
-    FREED_FILES,
-    /** A new file if there is no freed file. */
-    ANY_FILE;
-
-    Prepares ifWorthwhile(int segmentBytes) {
-      return segmentBytes >= WORTH_PREPARING ? this : NOTHING;
-    }
-  }
-
   /** Blocking work on the files. */
   interface Work<T> {
     T on(Storage storage) throws IOException;
@@ -76,7 +58,6 @@ public final class FileLog implements Log, BuiltInMarker {
   private final Disk disk;
   private final int segmentBytes;
   private final int firstSegmentBytes;
-  private final Prepares prepares;
   private final AtomicBoolean opened = new AtomicBoolean();
   private final AtomicBoolean appending = new AtomicBoolean();
   private final AtomicReference<Optional<Throwable>> failure = new AtomicReference<>(Optional.empty());
@@ -87,14 +68,13 @@ public final class FileLog implements Log, BuiltInMarker {
   private Optional<Storage> storage = Optional.empty();
   private Optional<StorageLocation<Log>> origin = Optional.empty();
 
-  FileLog(Disk disk, int segmentBytes, int firstSegmentBytes, Prepares prepares) {
+  FileLog(Disk disk, int segmentBytes, int firstSegmentBytes) {
     if (segmentBytes < MIN_SEGMENT_BYTES) {
       throw new IllegalArgumentException("segmentBytes " + segmentBytes + " must be " + MIN_SEGMENT_BYTES + " or more");
     }
     this.disk = Objects.requireNonNull(disk, "disk");
     this.segmentBytes = segmentBytes;
     this.firstSegmentBytes = firstSegmentBytes;
-    this.prepares = prepares;
   }
 
   /**
@@ -138,13 +118,12 @@ public final class FileLog implements Log, BuiltInMarker {
   }
 
   static FileLog ofMany(Disk disk, int segmentBytes) {
-    return new FileLog(disk, segmentBytes, Math.min(SMALL_SEGMENT_BYTES, segmentBytes),
-      Prepares.FREED_FILES.ifWorthwhile(segmentBytes));
+    return new FileLog(disk, segmentBytes, Math.min(SMALL_SEGMENT_BYTES, segmentBytes));
   }
 
   /** Creates a log on any disk. Closing the log closes the disk. */
   public static FileLog create(Disk disk, int segmentBytes) {
-    return new FileLog(disk, segmentBytes, segmentBytes, Prepares.ANY_FILE.ifWorthwhile(segmentBytes));
+    return new FileLog(disk, segmentBytes, segmentBytes);
   }
 
   /** {@inheritDoc} After any failure, the folder is unlocked again. */
@@ -195,28 +174,11 @@ public final class FileLog implements Log, BuiltInMarker {
     }
     return submit(() -> finalIfFailed(() -> {
       storage().append(hardState, batch);
-      prepareNextSegment();
       return true;
     })).transform(done -> {
       appending.set(false);
       return done.succeeded() ? Future.succeededFuture() : Future.failedFuture(done.cause());
     });
-  }
-
-  /** Called within submitted work, after an append. After a failure, a later append does the work itself. */
-  void prepareNextSegment() {
-    if (prepares == Prepares.NOTHING) {
-      return;
-    }
-    Optional<Preparation> due = storage().planNextSegment(prepares == Prepares.ANY_FILE);
-    if (due.isPresent()) {
-      disk.submitAside(() -> {
-        if (works()) {
-          due.get().run();
-        }
-        return true;
-      });
-    }
   }
 
   @Override
@@ -338,7 +300,6 @@ public final class FileLog implements Log, BuiltInMarker {
   }
 
   private boolean finish() throws IOException {
-    storage.ifPresent(Storage::stopPreparation);
     if (storage.isPresent() && failure.get().isEmpty()) {
       storage.get().finish();
     }

@@ -23,12 +23,11 @@ import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.Callable;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.FutureTask;
@@ -52,8 +51,7 @@ public class FolderDisk implements Disk {
 
   private final Path written;
   private final Path folder;
-  /** Work that was submitted aside opens and closes files, too. */
-  private final Set<ChannelFile> files = ConcurrentHashMap.newKeySet();
+  private final List<ChannelFile> files = new ArrayList<>();
   private Optional<FolderLock> lock = Optional.empty();
 
   FolderDisk(Path folder) {

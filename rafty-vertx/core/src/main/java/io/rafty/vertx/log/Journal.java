@@ -103,8 +103,7 @@ public final class Journal {
 
   private FileLog unopenedFiles() {
     int segmentBytes = Math.max(FileLog.MIN_SEGMENT_BYTES, limit / SEGMENTS);
-    // The journal has only one thread, so its writes would wait for a preparation as well.
-    return new FileLog(disk, segmentBytes, Math.min(FIRST_SEGMENT_BYTES, segmentBytes), FileLog.Prepares.NOTHING);
+    return new FileLog(disk, segmentBytes, Math.min(FIRST_SEGMENT_BYTES, segmentBytes));
   }
 
   /**

@@ -141,7 +141,6 @@ final class JournaledLog implements Log, BuiltInMarker {
   private Future<?> toFiles(HardState next, EncodedEntryList entries) {
     return files.change(storage -> {
       flush(storage, next, entries);
-      files.prepareNextSegment();
       return true;
     });
   }

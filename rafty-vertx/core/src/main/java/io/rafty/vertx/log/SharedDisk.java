@@ -70,7 +70,7 @@ final class SharedDisk extends FolderDisk {
     this.caller = caller;
   }
 
-  /** A disk with a thread of its own until it is closed. All such disks share a thread for their work aside. */
+  /** A disk with a thread of its own until it is closed. One more thread does the removals of all such disks. */
   SharedDisk(Vertx vertx, String folder) {
     super(FolderTypoDetector.of(OPTION, folder));
     this.workers = vertx.createSharedWorkerExecutor("rafty-log-" + describe(), 1, LONGEST_WORK_MINUTES, MINUTES);

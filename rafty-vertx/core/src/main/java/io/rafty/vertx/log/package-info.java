@@ -51,13 +51,6 @@
  * entry, as if a tail were replaced: the head of a record has the number of its write, and no record written up to then
  * counts.
  *
- * <p><b>Prepared files.</b> When a large segment is nearly full, the log chooses the index at which it will end, and
- * another thread makes a header with that index durable in a spare file. A file that compaction has freed keeps its old
- * name meanwhile, which lies before the base. Otherwise the file {@code next-segment} is created, which never contains
- * entries under that name. The append that reaches the index renames the file and syncs the folder before it writes the
- * first entry. If the segment ends at another index, the append writes and syncs the header again. Recovery reads no
- * entries from either kind of file, and removes both.
- *
  * <p><b>Erasure.</b> {@link io.rafty.vertx.spi.Log#eraseOnCompaction} ends the newest segment before it is full, and
  * stops the reuse of files until the log is closed. Neither is stored, and recovery needs no rule for them.
  *

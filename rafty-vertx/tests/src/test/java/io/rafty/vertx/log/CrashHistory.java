@@ -34,7 +34,6 @@ final class CrashHistory {
   /** Separate, so that the histories without erasure stay as they are. */
   private final SplittableRandom erasure;
   private final boolean erases;
-  private final FileLog.Prepares prepares;
   private final VirtualTime time = new VirtualTime();
   private final UnaryOperator<Disk> bug;
   private final Map<String, Integer> counts;
@@ -91,8 +90,7 @@ final class CrashHistory {
     }
   }
 
-  CrashHistory(long seed, FileLog.Prepares prepares, UnaryOperator<Disk> bug, Map<String, Integer> counts) {
-    this.prepares = prepares;
+  CrashHistory(long seed, UnaryOperator<Disk> bug, Map<String, Integer> counts) {
     random = new SplittableRandom(seed);
     erasure = new SplittableRandom(~seed);
     erases = erasure.nextInt(4) == 0;
@@ -289,7 +287,7 @@ final class CrashHistory {
     return new ForwardingDisk(disk) {
       @Override
       public void rename(String from, String to) throws IOException {
-        report(from.endsWith(".log") ? "used a file again" : "used a file that was created in advance");
+        report("used a file again");
         super.rename(from, to);
       }
     };
@@ -311,7 +309,7 @@ final class CrashHistory {
 
   private void reopen() {
     while (true) {
-      log = new FileLog(bug.apply(watched()), segmentBytes, segmentBytes, prepares);
+      log = FileLog.create(bug.apply(watched()), segmentBytes);
       Future<RecoveredLog> opened = log.open();
       int chance = random.nextInt(10);
       if (chance == 0) {

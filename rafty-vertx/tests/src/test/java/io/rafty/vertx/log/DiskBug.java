@@ -100,7 +100,7 @@ enum DiskBug {
       BuggyFile(DiskFile file, String name) {
         super(file);
         this.name = name;
-        this.segment = !HardStateFile.NAMES.contains(name);
+        this.segment = name.endsWith(".log");
       }
 
       @Override

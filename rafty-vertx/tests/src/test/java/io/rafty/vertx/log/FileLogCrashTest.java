@@ -26,12 +26,11 @@ class FileLogCrashTest {
   private static final Optional<Long> ONE_SEED = Optional.ofNullable(Long.getLong("rafty.log.seed"));
   private static final int STEPS = 30;
 
-  @ParameterizedTest
-  @EnumSource(names = {"NOTHING", "ANY_FILE"})
-  void afterEveryCrashTheLogHasAllDurableEntries(FileLog.Prepares prepares) {
+  @Test
+  void afterEveryCrashTheLogHasAllDurableEntries() {
     Map<String, Integer> counts = CrashHistory.counts();
     LongStream seeds = ONE_SEED.map(LongStream::of).orElseGet(() -> Depth.seeds(SEEDS).asLongStream());
-    seeds.forEach(seed -> run(seed, prepares, UnaryOperator.identity(), counts));
+    seeds.forEach(seed -> run(seed, UnaryOperator.identity(), counts));
     if (ONE_SEED.isEmpty()) {
       for (String event : List.of("power cut", "killed", "closed", "disk full", "sync failed", "failed to open",
         "append was lost", "append was kept", "only the cut was kept", "compaction was lost", "compaction was kept",
@@ -39,8 +38,6 @@ class FileLogCrashTest {
         "lost a file of the hard state", "damaged the hard state", "ended a segment early")) {
         assertTrue(counts.getOrDefault(event, 0) > 0, "never happened: " + event + " in " + counts);
       }
-      assertEquals(prepares == FileLog.Prepares.ANY_FILE,
-        counts.containsKey("used a file that was created in advance"));
     }
   }
 
@@ -48,8 +45,8 @@ class FileLogCrashTest {
   @Tag("full")
   void theSameSeedGivesTheSameHistory() {
     for (long seed = 0; seed < 20; seed++) {
-      String first = run(seed, FileLog.Prepares.ANY_FILE, UnaryOperator.identity(), CrashHistory.counts());
-      assertEquals(first, run(seed, FileLog.Prepares.ANY_FILE, UnaryOperator.identity(), CrashHistory.counts()));
+      String first = run(seed, UnaryOperator.identity(), CrashHistory.counts());
+      assertEquals(first, run(seed, UnaryOperator.identity(), CrashHistory.counts()));
     }
   }
 
@@ -59,7 +56,7 @@ class FileLogCrashTest {
   void aBugInTheLogIsCaught(DiskBug bug) {
     for (long seed = 0; seed < 1000; seed++) {
       try {
-        run(seed, FileLog.Prepares.NOTHING, bug::plant, CrashHistory.counts());
+        run(seed, bug::plant, CrashHistory.counts());
       } catch (AssertionError caught) {
         return;
       }
@@ -67,8 +64,8 @@ class FileLogCrashTest {
     throw new AssertionError("not caught: " + bug);
   }
 
-  private static String run(long seed, FileLog.Prepares prepares, UnaryOperator<Disk> bug, Map<String, Integer> counts) {
-    CrashHistory history = new CrashHistory(seed, prepares, bug, counts);
+  private static String run(long seed, UnaryOperator<Disk> bug, Map<String, Integer> counts) {
+    CrashHistory history = new CrashHistory(seed, bug, counts);
     try {
       history.run(STEPS);
       return history.story();

@@ -55,32 +55,25 @@ public final class Segment {
   static Segment create(Disk disk, long first, int limit) throws IOException {
     Disk.DiskFile file = disk.open(SegmentHeader.name(first));
     file.write(0, SegmentHeader.encode(first, SegmentHeader.Rest.ZEROS));
-    writeFirstZeros(file, limit);
+    Zeros.write(file, SegmentHeader.SIZE, Math.max(SegmentHeader.SIZE, limit / STEPS));
     file.force();
     disk.syncFolder();
     return new Segment(disk, first, file, SegmentHeader.Rest.ZEROS);
   }
 
-  /** Writes the first step of zeros to a new file that can grow up to a limit. */
-  static void writeFirstZeros(Disk.DiskFile file, int limit) throws IOException {
-    Zeros.write(file, SegmentHeader.SIZE, Math.max(SegmentHeader.SIZE, limit / STEPS));
-  }
-
   /**
-   * Creates a segment from a spare file, and makes it durable. Any entries in the file are covered by the durable base
-   * of the log. Their remains have lower indexes than any entry of the log, so they are never taken for one. At no time
-   * does the file have data that would be missed after a crash.
+   * Creates a segment from a file whose entries are all covered by the durable base of the log, and makes it durable.
+   * The remains of the old entries have lower indexes than any entry of the log, so they are never taken for one. At no
+   * time does the file have data that would be missed after a crash.
    */
-  static Segment reuse(Disk disk, SpareFile spare, long first) throws IOException {
-    if (spare.preparedFor() != first) {
-      Disk.DiskFile file = disk.open(spare.name());
-      file.write(0, SegmentHeader.encode(first, spare.rest()));
-      file.force();
-      file.close();
-    }
-    disk.rename(spare.name(), SegmentHeader.name(first));
+  static Segment reuse(Disk disk, String covered, long first) throws IOException {
+    Disk.DiskFile file = disk.open(covered);
+    file.write(0, SegmentHeader.encode(first, SegmentHeader.Rest.LEFT_OVER));
+    file.force();
+    file.close();
+    disk.rename(covered, SegmentHeader.name(first));
     disk.syncFolder();
-    return new Segment(disk, first, disk.open(SegmentHeader.name(first)), spare.rest());
+    return new Segment(disk, first, disk.open(SegmentHeader.name(first)), SegmentHeader.Rest.LEFT_OVER);
   }
 
   /** Allows the file to grow up to a size. */
@@ -269,14 +262,9 @@ public final class Segment {
     throw changed(afterIntact, index);
   }
 
-  /** Only allowed in a segment with entries. */
-  long averageEntryBytes() {
-    return (end - SegmentHeader.SIZE) / (last - first + 1);
-  }
-
   /** Appends entries to {@code into}, from the index {@code from} on, as far as {@code limit} allows. */
   public void read(long from, ReadLimit limit, List<LogEntry> into) throws IOException {
-    long average = averageEntryBytes();
+    long average = (end - SegmentHeader.SIZE) / (last - first + 1);
     long wanted = Math.min(average * SparseIndex.ENTRIES, SparseIndex.BYTES) + limit.expect(average);
     int window = (int) Math.max(SMALLEST_WINDOW, Math.min(WINDOW, wanted));
     SegmentReader reader = new SegmentReader(file(), first, end, window);

@@ -13,7 +13,6 @@ import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -29,12 +28,6 @@ public final class Storage {
   private static final int MOST_SPARES = 16;
   /** The hard state costs two syncs, which would slow down the many small files of groups. */
   private static final int WORTH_A_SEAL = 1 << 20;
-  /**
-   * The next file is prepared when an eighth of the segment is left, which takes a busy log as long as many syncs. Its
-   * header needs its first index, so the segment is planned to end where entries of the average size leave an eighth of
-   * that room. This margin costs a 64th of each file. If the entries exceed it, the header is written again.
-   */
-  private static final int PREPARATION_DIVISOR = 8;
 
   private final Disk disk;
   private final CRC32C crc = new CRC32C();
@@ -43,11 +36,7 @@ public final class Storage {
   private final TreeMap<Long, Segment> segments = new TreeMap<>();
   /** The term from each index on. Compaction must not depend on an entry that may be damaged. */
   private final TreeMap<Long, Long> terms = new TreeMap<>();
-  private final Deque<SpareFile> spares = new ArrayDeque<>();
-  /** Its file is not among the spares until {@link #endPreparation}. */
-  private Optional<Preparation> preparation = Optional.empty();
-  /** True once a preparation was begun for the end of the newest segment. A failed preparation is not repeated. */
-  private boolean endPlanned;
+  private final Deque<String> spares = new ArrayDeque<>();
   /** The segment that was read last. Only its file and that of the last segment are open. */
   private Optional<Segment> lastRead = Optional.empty();
   private final RecoveredLog recovered;
@@ -80,9 +69,6 @@ public final class Storage {
     Scan examined = Recovery.examine(disk, state);
     // Before any repair: files that the newest hard state declares unneeded may go only once it is durable.
     HardStateFile stateFile = HardStateFile.settle(disk, state);
-    if (disk.list().contains(SpareFile.NEW_NAME)) {
-      remove(disk, List.of(SpareFile.NEW_NAME));
-    }
     Scan found = Recovery.run(disk, stateFile, examined);
     return new Storage(disk, segmentBytes, firstSegmentBytes, stateFile, found);
   }
@@ -125,51 +111,6 @@ public final class Storage {
   }
 
   /**
-   * Plans the end of the newest segment if it is nearly full.
-   *
-   * @param mayCreateFile false to prepare only a file that compaction has freed
-   * @return work that the caller should run in parallel with appends
-   */
-  public Optional<Preparation> planNextSegment(boolean mayCreateFile) {
-    if (endPlanned || segments.isEmpty() || (spares.isEmpty() && !mayCreateFile)) {
-      return Optional.empty();
-    }
-    Segment newest = newest();
-    long room = newest.room();
-    if (room > newest.limit() / PREPARATION_DIVISOR || nextLimit() != segmentBytes) {
-      return Optional.empty();
-    }
-    long first = lastIndex + 1 + (room - room / PREPARATION_DIVISOR) / newest.averageEntryBytes();
-    endPlanned = true;
-    preparation = Optional.of(new Preparation(disk, Optional.ofNullable(spares.poll()), first, segmentBytes));
-    return preparation;
-  }
-
-  /** The index with which the next segment is planned to begin; the largest number if there is no plan. */
-  private long plannedFirst() {
-    return preparation.isPresent() ? preparation.get().first() : Long.MAX_VALUE;
-  }
-
-  /** Makes the file of the preparation the first spare. Waits only for a preparation that is running right now. */
-  private void endPreparation() throws IOException {
-    if (preparation.isPresent()) {
-      preparation.get().takeFile().ifPresent(spares::addFirst);
-      preparation = Optional.empty();
-    }
-  }
-
-  /** Called whenever the newest segment is replaced or shortened. */
-  private void forgetPlan() throws IOException {
-    endPreparation();
-    endPlanned = false;
-  }
-
-  /** Ensures that no preparation touches the folder any more. Changes no file, so it is allowed after a failure. */
-  public void stopPreparation() {
-    preparation.ifPresent(Preparation::stop);
-  }
-
-  /**
    * Moves the base of the log. The new base is durable before anything is removed, since until then the log needs all
    * entries.
    *
@@ -186,7 +127,6 @@ public final class Storage {
       return withoutSpares(drop(next.index()));
     }
     stateFile.write(state.reset(next, lastWrite));
-    forgetPlan();
     // At once, and without reuse: the next segment may have the name of one of these, or entries after the base.
     remove(disk, drop(lastIndex).stream().map(Segment::name).toList());
     forgetTerms(0);
@@ -199,16 +139,13 @@ public final class Storage {
    *
    * @return the files that were kept for reuse; the caller must {@link #remove} them
    */
-  public List<String> eraseOnCompaction() throws IOException {
+  public List<String> eraseOnCompaction() {
     reusesFiles = false;
-    endPreparation();
-    // The next segment may be small or far away, so no file is prepared for it.
-    endPlanned = true;
     if (!segments.isEmpty()) {
       newest().endEarly();
     }
-    List<String> unused = spares.stream().filter(SpareFile::hasOldEntries).map(SpareFile::name).toList();
-    spares.removeIf(SpareFile::hasOldEntries);
+    List<String> unused = List.copyOf(spares);
+    spares.clear();
     return unused;
   }
 
@@ -233,12 +170,8 @@ public final class Storage {
     int most = reusesFiles ? Math.min(MOST_SPARES, Math.max(1, SPARE_BYTES / segmentBytes)) : 0;
     List<String> names = new ArrayList<>();
     for (Segment segment : dropped) {
-      int kept = spares.size() + (preparation.isPresent() ? 1 : 0);
-      if (segment.limit() == segmentBytes && !segment.isDamaged() && kept < most) {
-        spares.add(SpareFile.unprepared(segment.name()));
-      } else {
-        names.add(segment.name());
-      }
+      (segment.limit() == segmentBytes && !segment.isDamaged() && spares.size() < most ? spares : names)
+        .add(segment.name());
     }
     return names;
   }
@@ -275,7 +208,6 @@ public final class Storage {
   }
 
   private void cut(long index) throws IOException {
-    forgetPlan();
     List<String> names = new ArrayList<>();
     while (!segments.isEmpty() && segments.lastKey() >= index) {
       Segment segment = segments.pollLastEntry().getValue();
@@ -306,7 +238,9 @@ public final class Storage {
       long most = Math.min(Math.min(PIECE, segment.room()), entries.bytes() + (long) Frame.HEADER * entries.size());
       writePiece(segment, entries, position, (int) Math.max(size, most));
     }
-    force(touched);
+    for (Segment segment : touched) {
+      segment.file().force();
+    }
     if (segments.lastKey() > firstUsed) {
       for (Segment full : segments.subMap(firstUsed, segments.lastKey()).values()) {
         full.close();
@@ -315,18 +249,6 @@ public final class Storage {
     if (segments.lastKey() >= entries.firstIndex() && newest().limit() >= WORTH_A_SEAL) {
       // nothing else would show that the newest file is missing
       seal();
-    }
-  }
-
-  /** Syncs two files at a time, since a write that begins a segment usually also ends the previous segment. */
-  private void force(List<Segment> touched) throws IOException {
-    for (Iterator<Segment> remaining = touched.iterator(); remaining.hasNext(); ) {
-      Disk.DiskFile file = remaining.next().file();
-      if (remaining.hasNext()) {
-        disk.forceBoth(file, remaining.next().file());
-      } else {
-        file.force();
-      }
     }
   }
 
@@ -343,7 +265,7 @@ public final class Storage {
         terms.put(next, lastTerm);
       }
       next = encode(run, next, entries, segment, frames);
-    } while (next > run.lastIndex() && next <= entries.lastIndex() && next != plannedFirst());
+    } while (next > run.lastIndex() && next <= entries.lastIndex());
     segment.write(offset, frames.flip());
     lastIndex = next - 1;
   }
@@ -353,8 +275,7 @@ public final class Storage {
     long first = write.firstIndex();
     long last = write.lastIndex();
     long index = from;
-    long end = Math.min(run.lastIndex(), plannedFirst() - 1);
-    for (; index <= end && Frame.size(run.length(index)) <= frames.remaining(); index++) {
+    for (; index <= run.lastIndex() && Frame.size(run.length(index)) <= frames.remaining(); index++) {
       segment.grow(Frame.encode(run, index, lastWrite, (int) (index - first), index == last,
         Frame.place(segment.first(), segment.end()), crc, frames), lastWrite);
     }
@@ -362,16 +283,12 @@ public final class Storage {
   }
 
   private Segment segmentFor(long index, long size) throws IOException {
-    boolean endsAsPlanned = false;
-    if (index == plannedFirst()) {
-      endPreparation();
-      endsAsPlanned = !spares.isEmpty() && spares.element().preparedFor() == index;
-    }
-    if (!endsAsPlanned && !segments.isEmpty() && newest().room() >= size) {
+    if (!segments.isEmpty() && newest().room() >= size) {
       return newest();
     }
-    forgetPlan();
-    int limit = (int) Math.max(nextLimit(), SegmentHeader.SIZE + size);
+    long wanted = segments.isEmpty() ? firstSegmentBytes
+      : Math.min(segmentBytes, 2 * newest().usedLimit());
+    int limit = (int) Math.max(Math.max(wanted, firstSegmentBytes), SegmentHeader.SIZE + size);
     Segment segment = limit == segmentBytes && !spares.isEmpty()
       ? Segment.reuse(disk, spares.remove(), index) : Segment.create(disk, index, limit);
     segment.mayGrowTo(limit);
@@ -379,16 +296,9 @@ public final class Storage {
     return segment;
   }
 
-  /** Returns the last segment, of at least one. Unlike {@code lastEntry()}, this allocates nothing. */
+  /** Returns the last segment, which must exist. Unlike {@code lastEntry()}, this allocates nothing. */
   private Segment newest() {
     return segments.get(segments.lastKey());
-  }
-
-  /** The size up to which the next segment may grow, unless its first entry is larger. */
-  private long nextLimit() {
-    long wanted = segments.isEmpty() ? firstSegmentBytes
-      : Math.min(segmentBytes, 2 * newest().usedLimit());
-    return Math.max(wanted, firstSegmentBytes);
   }
 
   private ByteBuffer buffer(int size) throws IOException {
@@ -462,8 +372,7 @@ public final class Storage {
 
   /** Called last: records that all entries are durable, so that a damaged end is not taken for a torn write. */
   public void finish() throws IOException {
-    endPreparation();
-    remove(disk, spares.stream().map(SpareFile::name).toList());
+    remove(disk, List.copyOf(spares));
     seal();
   }
 
