@@ -48,7 +48,7 @@ final class ServiceMutations {
         new MutatedSources.Edit(MACHINE, "(metadata, uncommitted.committedState(),",
           "(metadata, uncommitted.anyState(),")),
       edit("A failed call of a consumer counts as handled", "Consumers", "service/loop/EventConsumerDispatcher",
-        "if (cause == null) {", "if (true) {", BackgroundRun.CONSUMED).by(BackgroundRun::run),
+        "if (cause == null) {", "if (true) {", BackgroundRun.CONSUMED).by(withMutatedService(BackgroundRun.class)),
       edit("A command waits for the timers that timers schedule", "Timers", "service/TimerQueue",
         "first(chained, arrivedAt)", "first(chained, now)", ExhaustionRun.COMMANDS).by(EXHAUSTION),
       edit("A timer that the code cannot read is deleted", "Timers", MACHINE,
