@@ -5,12 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.vertx.core.Future;
+import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpClient;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
 import java.util.List;
+import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -60,6 +62,52 @@ class BodyReservationsTest {
   }
 
   @Test
+  void anInvalidEscapeIsRejectedAheadOfAHandlerThatReadsThePath() {
+    serveKeysBehind(context -> context.put("path", context.normalizedPath()).next());
+    assertEquals("400 ", send(HttpMethod.PUT, "/kv/100%"));
+  }
+
+  @Test
+  void anInvalidQueryIsRejectedAheadOfAHandlerThatReadsAParameter() {
+    serveKeysBehind(context -> context.put("token", context.request().getParam("token", "")).next());
+    assertEquals("400 ", send(HttpMethod.PUT, "/kv/k?token=%zz"));
+  }
+
+  @Test
+  void aHandlerWithoutAPathSeesTheParametersOfARouteWithABody() {
+    serveKeysBehind(context -> {
+      if ("locked".equals(context.pathParam("key"))) {
+        context.response().setStatusCode(403).end();
+      } else {
+        context.next();
+      }
+    });
+    assertEquals("403 ", send(HttpMethod.PUT, "/kv/locked"));
+  }
+
+  /** Vert.x is the reference: requests with PUT pass ordinary routes with the same paths ahead of the handler. */
+  @Test
+  void aHandlerWithoutAPathSeesWhatOrdinaryRoutesWouldShowIt() {
+    Router nested = Router.router(vertx);
+    root.route("/tenant/:tenant/*").subRouter(nested);
+    List<String> paths = List.of("/kv/:key", "/:kind/:name", "/p/:first/x/:second");
+    for (Router router : List.of(nested, root)) {
+      paths.forEach(path -> router.put(path).handler(RoutingContext::next));
+      router.route().handler(context -> context.end(new TreeMap<>(context.pathParams()) + " "
+        + context.request().params().entries()));
+      paths.forEach(path -> Routes.withBody(router, HttpMethod.POST, path));
+      router.errorHandler(400, context -> context.response().setStatusCode(400).end());
+    }
+    listen();
+    for (String prefix : List.of("/kv/", "/p/1/x/", "/tenant/t/kv/", "/tenant/t/p/1/x/")) {
+      for (String rest : List.of("k", "k/", "a/../k", "%6B", "a%2Fb", "a+b", "a+%20b", "%2541", "%C3%A9", "%FF", "é",
+        "é%20", "k;v=1", "k?key=other", "k?q=%zz", "100%", "%+1", "%-0", "", "k/l")) {
+        assertEquals(send(HttpMethod.PUT, prefix + rest), send(HttpMethod.POST, prefix + rest), prefix + rest);
+      }
+    }
+  }
+
+  @Test
   void allPlainPathsShareOneRouteWhichEndsWhenTheRouterIsCleared() {
     List.of("/a", "/b", "/c/:id").forEach(path -> Routes.withBody(root, HttpMethod.POST, path));
     assertEquals(4, root.getRoutes().size());
@@ -77,6 +125,13 @@ class BodyReservationsTest {
     router.route().handler(context -> (context.request().isEnded() ? Future.succeededFuture() : context.request().end())
       .onSuccess(ended -> context.end("not paused")));
     return router;
+  }
+
+  private void serveKeysBehind(Handler<RoutingContext> guard) {
+    root.route().handler(guard);
+    Routes.withBody(root, HttpMethod.PUT, "/kv/:key").handler(RoutingContext::end);
+    root.errorHandler(400, context -> context.response().setStatusCode(400).end());
+    listen();
   }
 
   private void listen() {

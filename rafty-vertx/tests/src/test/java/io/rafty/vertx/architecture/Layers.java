@@ -166,6 +166,8 @@ final class Layers {
     new Row(".service.json.Reused(Parser|Generator)", "io.netty.util.concurrent.FastThreadLocal"),
     // this class switches from the context of a request to the context of its port
     new Row("..ServerExchange", "io.vertx.core.internal.ContextInternal"),
+    // this class must decode a path parameter exactly as the router does, also if it has invalid bytes
+    new Row(".http.exchange.PathTemplate", "io.vertx.core.internal.net.RFC3986"),
     // only this class may need the optional kotlin-reflect
     new Row("..KotlinClasses", "kotlin.."),
     // these classes send DNS queries

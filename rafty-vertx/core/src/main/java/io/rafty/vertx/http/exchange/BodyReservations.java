@@ -9,38 +9,36 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.regex.Pattern;
 
 /**
  * The methods and paths of a router whose bodies {@link PausedBody} keeps. They share a single route at the front of
- * the router, because Vert.x compares each request with every route, and runs a regular expression and parses the query
- * for each route that has a path parameter.
+ * the router, because Vert.x compares each request with every route, and runs a regular expression for each route that
+ * has a path parameter.
  */
 public final class BodyReservations implements Handler<RoutingContext> {
 
   private static final String KEY = BodyReservations.class.getName();
-  private static final Pattern PLAIN_PATH = Pattern.compile("(/([\\w.~-]+|:\\w+))++");
 
-  /** The segments of each path. An application may add routes while the router serves requests on other threads. */
-  private final Map<HttpMethod, List<String[]>> paths = new ConcurrentHashMap<>();
+  /** An application may add routes while the router serves requests on other threads. */
+  private final Map<HttpMethod, List<PathTemplate>> paths = new ConcurrentHashMap<>();
 
   private BodyReservations() {
   }
 
   /** True if {@link #add} accepts the path of a route: each segment is plain text or a single parameter. */
   public static boolean supports(String path) {
-    return PLAIN_PATH.matcher(path).matches();
+    return PathTemplate.supports(path);
   }
 
   /** Keeps the bodies of the requests that match a method and a {@linkplain #supports supported} path. */
   public static void add(Router router, HttpMethod method, String path) {
-    of(router).paths.computeIfAbsent(method, first -> new CopyOnWriteArrayList<>()).add(path.substring(1).split("/"));
+    of(router).paths.computeIfAbsent(method, first -> new CopyOnWriteArrayList<>()).add(new PathTemplate(path));
   }
 
   /** True if this is the shared route of its router, and keeps the body of such a request. */
   public static boolean reserves(Route route, HttpMethod method, String path) {
     Object metadata = route.getMetadata(KEY);
-    return metadata instanceof BodyReservations reservations && reservations.contains(method, path, 0);
+    return metadata instanceof BodyReservations reservations && reservations.contains(method, path);
   }
 
   /** The reservations belong to the route, so that they disappear with it if the application clears the router. */
@@ -58,20 +56,36 @@ public final class BodyReservations implements Handler<RoutingContext> {
 
   @Override
   public void handle(RoutingContext context) {
-    if (isReserved(context)) {
+    boolean reserved;
+    try {
+      reserved = matchAndSetParameters(context);
+    } catch (IllegalArgumentException invalidEscape) {
+      // otherwise, the first handler that reads the path or the query would throw, and cause status 500
+      context.fail(400, invalidEscape);
+      return;
+    }
+    if (reserved) {
       PausedBody.pause(context);
     } else {
       context.next();
     }
   }
 
-  private boolean isReserved(RoutingContext context) {
-    try {
-      return contains(context.request().method(), context.normalizedPath(), mountPointLength(context));
-    } catch (IllegalArgumentException invalidEscape) {
-      // the router responds with 400 when it reaches a route that has a path
-      return false;
+  /**
+   * True if the body of the request must be kept. Also sets the parameters of each matching path, as a route with that
+   * path would. Applications may rely on them in a handler that has no path, for example to authorize a put by its key.
+   */
+  private boolean matchAndSetParameters(RoutingContext context) {
+    String path = context.normalizedPath();
+    int start = mountPointLength(context);
+    boolean reserved = false;
+    for (PathTemplate template : templates(context.request().method())) {
+      if (template.matches(path, start)) {
+        template.setParameters(context, path, start);
+        reserved = true;
+      }
     }
+    return reserved;
   }
 
   /** The length of the part of the path that belongs to the parent routers, without its last slash. */
@@ -80,31 +94,11 @@ public final class BodyReservations implements Handler<RoutingContext> {
     return mountPoint == null ? 0 : mountPoint.length() - (mountPoint.endsWith("/") ? 1 : 0);
   }
 
-  private boolean contains(HttpMethod method, String path, int start) {
-    for (String[] segments : paths.getOrDefault(method, List.of())) {
-      if (matches(segments, path, start)) {
-        return true;
-      }
-    }
-    return false;
+  private boolean contains(HttpMethod method, String path) {
+    return templates(method).stream().anyMatch(template -> template.matches(path, 0));
   }
 
-  /** Matches as Vert.x does: a parameter is never empty, and a trailing slash is ignored. */
-  private static boolean matches(String[] segments, String path, int start) {
-    int position = start;
-    for (String segment : segments) {
-      if (!path.startsWith("/", position)) {
-        return false;
-      }
-      int from = position + 1;
-      int slash = path.indexOf('/', from);
-      position = slash < 0 ? path.length() : slash;
-      boolean matches = segment.startsWith(":") ? position > from
-        : position - from == segment.length() && path.startsWith(segment, from);
-      if (!matches) {
-        return false;
-      }
-    }
-    return position >= path.length() - 1;
+  private List<PathTemplate> templates(HttpMethod method) {
+    return paths.getOrDefault(method, List.of());
   }
 }
