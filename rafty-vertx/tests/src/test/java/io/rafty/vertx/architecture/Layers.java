@@ -139,7 +139,8 @@ final class Layers {
     // slow readers are counted by the routes, not by the node
     new Row(".metrics.NodeMeters", ".http.events.SlowReaders"),
     // these classes must tell a refused connection from a timeout, which does not prove that nothing listens
-    new Row("..(ClientExchange|Inspection)", "java.net.ConnectException io.netty.channel.ConnectTimeoutException"),
+    new Row("..(ClientExchange|Inspection|RollCall)",
+      "java.net.ConnectException io.netty.channel.ConnectTimeoutException"),
     // failing to open a socket does not prove that nothing listens either
     new Row("..MemberProbe", "io.netty.channel.ChannelException"),
     // the command "rafty log" reads and decodes log entries

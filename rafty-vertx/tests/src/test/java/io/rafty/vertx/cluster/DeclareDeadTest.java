@@ -361,6 +361,24 @@ class DeclareDeadTest {
   }
 
   @Test
+  @Tag("full")
+  void withoutDiscoveryAClosedPortProvesADeathAfterALease() {
+    fleet.options.setDns("");
+    SimNode survivor = fleet.startAt("127.0.0.1:7700");
+    SimNode other = fleet.startAt("127.0.0.1:7701");
+    fleet.settle();
+    long counted = count(other);
+
+    fleet.end(other);
+    fleet.run(fleet.options.getSharedData().getLeaseMillis());
+    assertFalse(survivor.manager.overview().ready());
+    fleet.run(2 * NODE_TIMEOUT);
+
+    assertAllReady();
+    assertEquals(counted + 1, count(survivor));
+  }
+
+  @Test
   void aNodeThatOneSurvivorSawLeaveIsDeadForAllSurvivors() {
     List<SimNode> five = clusterOf(5);
     count(five.get(0));

@@ -43,16 +43,31 @@ final class FailingPeers {
     split(fleet.some(fleet.random.nextInt(1, 4)), fleet.random.nextBoolean());
   }
 
-  /** Without discovery, a closed port proves that a node is dead. A port at which a node denies access is open. */
+  /**
+   * Plays the error of this seed on loopback addresses. Without discovery, a refused connection proves that a node is
+   * dead, but no other error does. Refused connections are therefore played with option {@code peers}, whose loopback
+   * addresses may be the ends of tunnels.
+   */
   void playOnOneMachine() {
+    PeerError error = PeerError.ofSeed(fleet.world.seed());
     fleet.options.setDns("");
-    fleet.errors.failCutLinksWith(PeerError.DENIED);
+    if (error == PeerError.REFUSED) {
+      fleet.options.setPeers(List.of(loopbackAddress(0), loopbackAddress(1)));
+    }
+    fleet.errors.failCutLinksWith(error);
     for (int size : List.of(2, fleet.random.nextInt(3, 6))) {
-      IntStream.range(fleet.nodes().size(), size)
-        .forEach(offset -> fleet.startAt("127.0.0.1:" + (fleet.options.getPort() + offset)));
+      IntStream.range(fleet.nodes().size(), size).forEach(offset -> fleet.startAt(loopbackAddress(offset)));
       Ordeal.begin(fleet, 0);
       split(fleet.some(size / 2), false);
     }
+    // To a new node, the remaining errors look like a free port, or like a port of another program.
+    if (List.of(PeerError.DENIED, PeerError.CONNECT_TIMEOUT, PeerError.RESPONSE_TIMEOUT).contains(error)) {
+      split(List.of(fleet.startAt(loopbackAddress(fleet.nodes().size()))), false);
+    }
+  }
+
+  private String loopbackAddress(int portOffset) {
+    return "127.0.0.1:" + (fleet.options.getPort() + portOffset);
   }
 
   private void split(List<SimNode> side, boolean dnsHidesOtherSide) {

@@ -34,17 +34,18 @@ class FleetTest {
   private final Fleet fleet = new Fleet(1);
 
   @ParameterizedTest
-  @EnumSource(names = {"CROWD", "PEER_ERRORS"}, mode = EnumSource.Mode.EXCLUDE)
+  @EnumSource(names = {"CROWD", "PEER_ERRORS", "LOCAL_ERRORS"}, mode = EnumSource.Mode.EXCLUDE)
   @Tag("full")
   void theGuaranteesHoldUnderRandomFaults(Ordeal ordeal) {
     FleetSeeds.run(ordeal.name(), Depth.firstSeed() + 1, Depth.of(1, 1, 20));
   }
 
   /** Each seed plays another error. */
-  @Test
+  @ParameterizedTest
+  @EnumSource(names = {"PEER_ERRORS", "LOCAL_ERRORS"})
   @Tag("full")
-  void noErrorOfARunningNodeCountsAsItsDeath() {
-    FleetSeeds.run("PEER_ERRORS", Depth.firstSeed(), Depth.of(1, 1, 2) * PeerError.values().length);
+  void noErrorOfARunningNodeCountsAsItsDeath(Ordeal ordeal) {
+    FleetSeeds.run(ordeal.name(), Depth.firstSeed(), Depth.of(1, 1, 2) * PeerError.values().length);
   }
 
   /** These seeds catch planted bugs that the first seeds miss: see {@code mutations/fleet.md}. */

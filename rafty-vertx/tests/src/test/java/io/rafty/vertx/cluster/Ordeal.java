@@ -428,8 +428,8 @@ enum Ordeal {
     }
   },
 
-  /** Nodes on one machine, without discovery, deny each other access. */
-  LOCAL_DENIALS {
+  /** Running nodes on loopback addresses give each other errors. */
+  LOCAL_ERRORS {
     @Override
     void inflict(Fleet fleet) {
       new FailingPeers(fleet).playOnOneMachine();

@@ -2,8 +2,11 @@ package io.rafty.vertx.cluster;
 
 import static io.rafty.vertx.Waiting.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 
+import io.netty.channel.ConnectTimeoutException;
 import io.rafty.vertx.FreePorts;
 import io.rafty.vertx.Waiting;
 import io.rafty.vertx.cluster.internal.HttpHost;
@@ -12,6 +15,7 @@ import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServerRequest;
 import java.io.IOException;
+import java.net.ConnectException;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -45,8 +49,23 @@ class PeerErrorTest {
     assertFailsWith(PeerError.CLOSED, request -> request.connection().close());
   }
 
+  /** Without discovery, this error alone proves that a node has died. */
+  @Test
+  void aClosedPortRefusesTheConnection() throws IOException {
+    Throwable failure = failureAt(FreePorts.take(1).get(0));
+
+    assertInstanceOf(ConnectException.class, failure);
+    assertFalse(failure instanceof ConnectTimeoutException, failure::toString);
+  }
+
   private void assertFailsWith(PeerError expected, Handler<HttpServerRequest> peer) throws IOException {
     int peerPort = await(vertx.createHttpServer().requestHandler(peer).listen(0, LOOPBACK)).actualPort();
+    Throwable failure = failureAt(peerPort);
+
+    assertEquals(expected.exception().getClass(), failure.getClass(), failure::toString);
+  }
+
+  private Throwable failureAt(int peerPort) throws IOException {
     RaftClusterOptions options = new RaftClusterOptions().setPort(FreePorts.take(1).get(0)).setLoopbackPorts(1)
       .setNodeTimeout(Waiting.HANGS);
     HttpHost host = await(HttpHost.open(vertx, "caller", options, name -> Future.succeededFuture(List.of())));
@@ -55,6 +74,6 @@ class PeerErrorTest {
       .transform(end -> Future.succeededFuture(end.cause())));
 
     assertNotNull(failure, "the error was taken for a response");
-    assertEquals(expected.exception().getClass(), failure.getClass(), failure::toString);
+    return failure;
   }
 }

@@ -83,7 +83,7 @@ final class SimHost implements Host {
 
   @Override
   public int port() {
-    boolean sharesMachine = new NodeAddresses(fleet.options).onLoopback();
+    boolean sharesMachine = new NodeAddresses(fleet.options).onLoopback() || owner.address.startsWith("127.");
     return sharesMachine ? Integer.parseInt(owner.address.split(":")[1]) : RaftClusterOptions.DEFAULT_PORT;
   }
 

@@ -39,7 +39,8 @@ public interface Host {
   /**
    * Asks the node at an address for its {@link RollCallResponse}.
    *
-   * @return need not complete. Fails with {@link RejectedException} if a node is there, but denies access
+   * @return need not complete. Fails with {@link RejectedException} if a node is there, but denies access, and with
+   *     {@link ConnectException} if the connection is refused
    */
   Future<RollCallResponse> ask(String address);
 

@@ -28,7 +28,8 @@ final class Merger {
       .filter(address -> !alike.containsKey(address) && roll.answers().get(address).replicaIn(group).isPresent())
       .findFirst().ifPresent(address -> warn(address, "only one of the two clusters has option 'dataFolder': set it on"
         + " all nodes or on none"));
-    return new RollCall(roll.begin(), roll.asked(), alike, roll.strangers(), roll.refusals(), roll.silent());
+    return new RollCall(roll.begin(), roll.asked(), alike, roll.strangers(), roll.refusals(), roll.silent(),
+      roll.closed());
   }
 
   /** Nodes of a cluster that should give way may not discover this one, whose nodes need not be among their peers. */

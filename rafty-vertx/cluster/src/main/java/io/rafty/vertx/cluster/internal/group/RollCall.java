@@ -1,9 +1,11 @@
 package io.rafty.vertx.cluster.internal.group;
 
+import io.netty.channel.ConnectTimeoutException;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.cluster.internal.group.RollCallResponse.ReplicaInfo;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import java.net.ConnectException;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -21,10 +23,12 @@ import java.util.stream.Stream;
  * @param strangers the addresses at which a node of another application has answered
  * @param refusals  by address: why nodes have denied access
  * @param silent    the addresses at which a node may be, but has not answered. A firewall can refuse connections, so
- *                  only on this machine does a failure prove that no node is there
+ *                  only on this machine does a failure other than a timeout mean that no node is there. The port
+ *                  may then be closed, or belong to another program
+ * @param closed    the addresses that have refused the connection. No other failure shows that a port is closed
  */
 public record RollCall(long begin, Set<String> asked, Map<String, RollCallResponse> answers,
-                       Set<String> strangers, Map<String, String> refusals, Set<String> silent) {
+                       Set<String> strangers, Map<String, String> refusals, Set<String> silent, Set<String> closed) {
 
   /**
    * Asks all addresses at once.
@@ -36,15 +40,18 @@ public record RollCall(long begin, Set<String> asked, Map<String, RollCallRespon
     Timing timing = self.timing();
     long begin = host.env().now();
     RollCall roll = new RollCall(begin, addresses, new TreeMap<>(), new TreeSet<>(), new TreeMap<>(),
-      new TreeSet<>(addresses));
+      new TreeSet<>(addresses), new TreeSet<>());
     Promise<Void> decided = Promise.promise();
     Future<?> all = Future.join(addresses.stream().map(address -> ask(self, address).andThen((presence, failure) -> {
-      if (failure == null || failure instanceof RejectedException || NodeAddresses.isLoopback(address)
-        || self.binding().onLoopback()) {
+      boolean timedOut = failure instanceof ConnectTimeoutException;
+      if (failure == null || failure instanceof RejectedException
+        || (!timedOut && (NodeAddresses.isLoopback(address) || self.binding().onLoopback()))) {
         roll.silent.remove(address);
       }
       if (failure instanceof RejectedException) {
         roll.refusals.put(address, failure.getMessage());
+      } else if (failure instanceof ConnectException && !timedOut) {
+        roll.closed.add(address);
       } else if (failure == null && presence.reasonToIgnore(self.options()).isPresent()) {
         roll.strangers.add(address);
       } else if (failure == null) {
@@ -58,7 +65,7 @@ public record RollCall(long begin, Set<String> asked, Map<String, RollCallRespon
     })).toList()).onComplete(end -> decided.tryComplete());
     return host.atMost(timing.answer(), decided.future().compose(soon -> host.atMost(timing.tick(), all)))
       .map(over -> new RollCall(begin, addresses, new TreeMap<>(roll.answers), Set.copyOf(roll.strangers),
-        new TreeMap<>(roll.refusals), new TreeSet<>(roll.silent)));
+        new TreeMap<>(roll.refusals), new TreeSet<>(roll.silent), Set.copyOf(roll.closed)));
   }
 
   private static Future<RollCallResponse> ask(Self self, String address) {
