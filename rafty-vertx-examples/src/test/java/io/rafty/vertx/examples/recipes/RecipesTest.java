@@ -10,6 +10,7 @@ import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RaftVerticle;
 import io.rafty.vertx.StateMachine;
+import io.rafty.vertx.Waiting;
 import io.rafty.vertx.examples.recipes.WorkQueue.Add;
 import io.rafty.vertx.examples.recipes.WorkQueue.Done;
 import io.rafty.vertx.examples.recipes.WorkQueue.Take;
@@ -46,8 +47,10 @@ class RecipesTest {
 
   private <T> T inRoutes(StateMachine machine, Function<RaftNode, T> recipe) {
     Promise<T> result = Promise.promise();
+    RaftOptions options = new RaftOptions().setNodeId("a").setHost("127.0.0.1").setPort(0)
+      .setRequestTimeout(Waiting.HANGS);
     await(vertx.deployVerticle(
-      RaftVerticle.create(new RaftOptions().setNodeId("a").setHost("127.0.0.1").setPort(0), machine)
+      RaftVerticle.create(options, machine)
         .log(InMemoryLog.create()).snapshots(InMemorySnapshots.create())
         .routes((router, node) -> result.complete(recipe.apply(node)))));
     return await(result.future());

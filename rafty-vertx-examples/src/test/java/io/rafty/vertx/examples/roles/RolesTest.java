@@ -232,7 +232,7 @@ class RolesTest {
 
   private ServiceClient client(String caller, RaftClientOptions options) {
     return RaftClient.create(vertx, options.setServers(List.of(HOST + ":" + port)).setBearerToken(token(caller))
-      .setRequestTimeout(TIMEOUT_MILLIS)).service(BOOK);
+      .setRequestTimeout(TIMEOUT_MILLIS).setAttemptTimeout(TIMEOUT_MILLIS)).service(BOOK);
   }
 
   private void expect(int status, String caller, String request, String body, String... headers) throws IOException {

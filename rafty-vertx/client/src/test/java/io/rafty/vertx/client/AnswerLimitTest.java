@@ -131,7 +131,8 @@ class AnswerLimitTest {
   @Test
   void aClientDoesNotRepeatTheQuery() {
     RaftClient client = RaftClient.create(vertx, new RaftClientOptions()
-      .setServers(List.of(HOST + ":" + server.actualPort())).setAttemptTimeout(Waiting.HANGS));
+      .setServers(List.of(HOST + ":" + server.actualPort())).setAttemptTimeout(Waiting.HANGS)
+      .setRequestTimeout(Waiting.HANGS));
     // the first queries open a stream, which the others use
     for (int round = 0; round < 10; round++) {
       assertEquals(299, await(client.service(service).read(new Lines(299))).size());

@@ -7,6 +7,7 @@ import io.rafty.vertx.InProcessPeers;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.StateMachine;
 import io.rafty.vertx.StateMachines;
+import io.rafty.vertx.Waiting;
 import io.rafty.vertx.conditions.HealthConditionKind;
 import io.rafty.vertx.groups.RegistryMessages.Request;
 import io.rafty.vertx.groups.RegistryMessages.Response;
@@ -55,7 +56,8 @@ class GroupCoordinatorTest {
 
   @Test
   void aServerAcceptsNoLeadershipsWhileItBuildsIndexes(@TempDir Path folder) {
-    RaftOptions options = new RaftOptions().setNodeId("a").setAddress("a").setDataFolder(folder.toString());
+    RaftOptions options = new RaftOptions().setNodeId("a").setAddress("a").setDataFolder(folder.toString())
+      .setRequestTimeout(Waiting.HANGS);
     WorkerExecutor disk = vertx.createSharedWorkerExecutor("disk", 1);
     Journal journal = Journal.create(disk, folder.resolve(Journal.FOLDER).toString(), 1 << 20, new SplittableRandom(1));
     GroupCoordinator coordinator =

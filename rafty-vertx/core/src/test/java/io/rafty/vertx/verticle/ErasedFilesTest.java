@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.rafty.vertx.FreePorts;
 import io.rafty.vertx.RaftGroups;
 import io.rafty.vertx.RaftOptions;
+import io.rafty.vertx.UnknownOutcomeException;
 import io.rafty.vertx.kv.KeyValueStateMachine;
 import io.rafty.vertx.kv.KvCommand;
 import io.rafty.vertx.kv.KvResult;
@@ -55,8 +56,15 @@ class ErasedFilesTest {
     }
   }
 
+  /** Repeats a command whose outcome is unknown after a stall, which is harmless for the commands of this test. */
   private KvResult send(String group, KvCommand command) {
-    return answer(() -> servers.get(0).nodes().get(group).typed(KvCommand.CODEC, KvResult.CODEC).request(command));
+    while (true) {
+      try {
+        return answer(() -> servers.get(0).nodes().get(group).typed(KvCommand.CODEC, KvResult.CODEC).request(command));
+      } catch (UnknownOutcomeException stalled) {
+        System.out.println("repeating a command: " + stalled.getMessage());
+      }
+    }
   }
 
   private void putInAllGroups(String key, String value) {

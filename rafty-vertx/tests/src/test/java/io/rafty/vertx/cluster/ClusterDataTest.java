@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.ExpectSevere;
 import io.rafty.vertx.FreePorts;
+import io.rafty.vertx.Waiting;
 import io.rafty.vertx.cluster.ClusterException.Reason;
 import io.rafty.vertx.shared.FencedLock;
 import io.rafty.vertx.shared.SharedDataException;
@@ -192,6 +193,9 @@ class ClusterDataTest {
     running.add(await(node(1, clone.toString())));
     await(map(0).put("key", "clone"));
 
+    // A clone that responds too late for the roll call is no rival, so the original must outwait a stalled machine.
+    long usualTimeout = options.getNodeTimeout();
+    options.setNodeTimeout(20 * usualTimeout).setJoinTimeout(Waiting.HANGS);
     for (int attempt = 0; attempt < 2; attempt++) {
       ClusterException refused = assertThrows(ClusterException.class, () -> await(node(0, original.toString())));
       assertEquals(Reason.DATA_FOLDER, refused.reason());
@@ -199,6 +203,7 @@ class ClusterDataTest {
       stopAll();
     }
 
+    options.setNodeTimeout(usualTimeout);
     Files.delete(original.resolve("retired.txt"));
     start(original);
     assertEquals("original", await(map(0).get("key")));
