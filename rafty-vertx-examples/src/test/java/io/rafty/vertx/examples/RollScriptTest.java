@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -116,6 +117,7 @@ class RollScriptTest {
     secrets | old ready, old ready, old ready
     plain   | old ready secrets, old ready secrets, new unready
     """)
+  @Tag("full")
   void afterASwitchOfMaintenanceOrSecurityNothingIsEvictedAndOnlyTheHookSucceeds(String mode, String states)
     throws IOException {
     Shell.End byHand = roll("a", MODES.get(mode) + "rafty", states);
@@ -144,6 +146,7 @@ class RollScriptTest {
     old ready idle, new ready, new ready | replacing a-0
     old ready, old ready idle, old ready | replacing a-1
     """)
+  @Tag("full")
   void aSingleIdlePodBesideARunningMajorityIsReplacedFirst(String states, String expected) throws IOException {
     assertEquals(expected, firstRound("a", states));
     assertEquals(expected, roll("a", ",,,rafty", states, "--hook", "86400").printed().strip());
@@ -159,6 +162,7 @@ class RollScriptTest {
     old crashing, old crashing, new crashing | replacing a-1
     new crashing, new unready, old pending   | replacing a-2
     """)
+  @Tag("full")
   void theHookGivesAnUnprovenTemplateToASecondPodOnlyIfNoOldServerRuns(String states, String expected)
     throws IOException {
     assertEquals(expected, roll("a", ",,,rafty", states, "--hook", "86400").printed().strip());
@@ -178,6 +182,7 @@ class RollScriptTest {
     5 | 3 | ''                  | members: a-3 a-4
     3 | 2 | a-0 a-1 a-2         | members: a-2
     """)
+  @Tag("full")
   void noServerIsStoppedIfMembersWithoutAPodLeaveTooFewVoters(int before, int after, String members, String named)
     throws IOException {
     Shell.End byHand = rollAfterScaling(before, after, members);
@@ -198,6 +203,7 @@ class RollScriptTest {
     5 | 4 | a-0 a-1 a-2 a-3 a-4 | replacing a-3
     1 | 1 | ''                  | replacing a-0
     """)
+  @Tag("full")
   void aRollContinuesIfTheFormerPodsWereRemovedOrEnoughVotersRemain(int before, int after, String members,
     String expected) throws IOException {
     assertEquals(expected, rollAfterScaling(before, after, members).printed().strip());
@@ -210,6 +216,7 @@ class RollScriptTest {
     data-a-3,Bound, data-a-4,Bound,       | plain | old unready, old unready, old unready          | replacing a-2
     data-a-3,Bound, data-a-4,Bound,       | idle  | old ready idle, old ready idle, old ready idle | replacing a-2
     """)
+  @Tag("full")
   void theHookIgnoresUnusedClaimsAndAllClaimsIfThereIsNoQuorumToLose(String claims, String mode, String states,
     String expected) throws IOException {
     variables.put("CLAIMS", claims);

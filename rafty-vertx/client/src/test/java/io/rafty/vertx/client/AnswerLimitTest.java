@@ -35,6 +35,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The size limit for answers holds on every path by which a caller can get an answer. */
@@ -122,6 +123,7 @@ class AnswerLimitTest {
   }
 
   @Test
+  @Tag("full")
   void theOutcomeIsUnknownIfACommandMayHaveTakenEffect() {
     assertTrue(send(HttpMethod.POST, "/own", "").startsWith("504 "));
     assertTrue(send(HttpMethod.GET, "/touch-and-own", "").startsWith("504 "));
@@ -129,6 +131,7 @@ class AnswerLimitTest {
   }
 
   @Test
+  @Tag("full")
   void aClientDoesNotRepeatTheQuery() {
     RaftClient client = RaftClient.create(vertx, new RaftClientOptions()
       .setServers(List.of(HOST + ":" + server.actualPort())).setAttemptTimeout(Waiting.HANGS)
@@ -143,6 +146,7 @@ class AnswerLimitTest {
   }
 
   @Test
+  @Tag("full")
   void answersThatWaitForABusyCallerAreBoundedAndBlockNoOtherCaller() {
     Buffer query = service.queries().encode(new Lines(299));
     int reads = (int) (HeapUsage.PROCESS.largeAnswerBytes() / 299_000) + 10;

@@ -14,6 +14,7 @@ import io.vertx.ext.web.RoutingContext;
 import java.util.List;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A router keeps the bodies of exactly those requests that Vert.x passes to a route of {@link Routes#withBody}. */
@@ -38,6 +39,7 @@ class BodyReservationsTest {
   }
 
   @Test
+  @Tag("full")
   void onlyTheRequestsOfTheseRoutesArePausedBelowEveryKindOfMountPoint() {
     Router nested = Router.router(vertx);
     nested.route("/inner/*").subRouter(withRoutes(Router.router(vertx)));

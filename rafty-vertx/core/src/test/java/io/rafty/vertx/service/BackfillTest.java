@@ -24,6 +24,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the steps of a backfill, and what happens between those steps. */
@@ -253,6 +254,7 @@ class BackfillTest {
   }
 
   @Test
+  @Tag("full")
   void aBackfillWaitsForAUniqueIndexThatIsBeingBuilt() {
     Replica<Db> writer = new Replica<>(filling);
     for (long first = 0; first < 17_000; first += 8500) {
@@ -300,6 +302,7 @@ class BackfillTest {
   }
 
   @Test
+  @Tag("full")
   void aBackfillLeavesMostOfTheShareOfAllGroupsToCommands() {
     Replica<Db> replica = upgraded(emitting, 1000);
     replica.machine.useLimits(new HandlerLimits() {

@@ -15,6 +15,7 @@ import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -103,6 +104,7 @@ class MigrationSourceWritesTest {
 
   @ParameterizedTest
   @EnumSource(Write.class)
+  @Tag("full")
   void noWriteToThePartsSkipsOrRepeatsAPart(Write write) {
     check(write, state -> state.owners.get(0), EMPTY.migration(1, State::owners, write.source::apply,
       (state, owner, part, step) -> visit(state, part, write, owner)));

@@ -97,6 +97,7 @@ class BootstrapAfterOutageTest {
 
   @ParameterizedTest(name = "the option is set on node {0}")
   @ValueSource(ints = {0, 1, 2})
+  @Tag("full")
   void newNodesStartOnceTheLostNodesAreDeclaredDeadOnOneOfThem(int chosen) {
     loseAllOldNodes();
     fleet.run(12 * NODE_TIMEOUT);

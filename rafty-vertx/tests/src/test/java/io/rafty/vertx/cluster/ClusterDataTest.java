@@ -178,6 +178,7 @@ class ClusterDataTest {
 
   @Test
   @ExpectSevere("Failed to initialize clustered Vert.x")
+  @Tag("full")
   void aCopiedFolderIsRetiredUntilAnOperatorChoosesIt(@TempDir Path disk) throws IOException {
     Path original = disk.resolve("original");
     Path clone = disk.resolve("clone");

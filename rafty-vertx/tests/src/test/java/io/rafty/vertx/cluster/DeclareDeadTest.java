@@ -379,6 +379,7 @@ class DeclareDeadTest {
   }
 
   @Test
+  @Tag("full")
   void aNodeThatOneSurvivorSawLeaveIsDeadForAllSurvivors() {
     List<SimNode> five = clusterOf(5);
     count(five.get(0));

@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.net.ConnectException;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -40,6 +41,7 @@ class PeerErrorTest {
   @ParameterizedTest
   @CsvSource({"401, '', DENIED", "403, '', BAD_STATUS", "404, '', BAD_STATUS", "502, '', BAD_STATUS",
     "503, '{}', BAD_STATUS", "200, '<html>', MALFORMED", "200, '{}', UNKNOWN_VERSION"})
+  @Tag("full")
   void anUnexpectedResponseIsAnError(int status, String body, PeerError expected) throws IOException {
     assertFailsWith(expected, request -> request.response().setStatusCode(status).end(body));
   }

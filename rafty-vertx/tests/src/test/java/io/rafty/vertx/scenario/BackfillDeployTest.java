@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests when a backfill begins in a cluster, and what the leader reports about it. */
@@ -104,6 +105,7 @@ class BackfillDeployTest {
   }
 
   @Test
+  @Tag("full")
   void aBackfillWithoutANewVersionWaitsForADeploymentThatCannotBeRolledBack() {
     startOldCode();
     deploy(SAME_VERSION, "a", "b", "c");
@@ -127,6 +129,7 @@ class BackfillDeployTest {
   }
 
   @Test
+  @Tag("full")
   void aDuplicateKeyIsReportedUntilACommandRemovesIt() {
     startOldCode();
     cluster.await(OLD.on(leader().node()).request(new Rename(700, "user 3")));

@@ -73,6 +73,7 @@ class BlockedConsumerTest {
   }
 
   @Test
+  @Tag("full")
   void theNextCallGetsAnotherThread() {
     start(SHORT, (event, key) -> handle(event, calls.incrementAndGet() == 1));
     assertEquals("first", handled.future().await());

@@ -215,6 +215,7 @@ class EventShareTest {
   }
 
   @Test
+  @Tag("full")
   void theVoterWithTheSmallestHeapLimitsAllBacklogsButEachGroupKeepsItsMinimum() {
     start(4, 4, 1, 1024 * MIB);
     String small = SERVERS.stream().filter(id -> !groups.get(0).server().id().equals(id)).findFirst().orElseThrow();

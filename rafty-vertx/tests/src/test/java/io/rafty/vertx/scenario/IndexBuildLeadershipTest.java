@@ -92,6 +92,7 @@ class IndexBuildLeadershipTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
+  @Tag("full")
   void aLeaderThatStopsOrLeavesHandsOverAtOnceEvenIfAllOthersAreBuilding(boolean leaves) {
     restartThePreferredServer();
     cluster.start(c, Code.INDEXED, BUILD_MILLIS);
@@ -145,6 +146,7 @@ class IndexBuildLeadershipTest {
 
   @ParameterizedTest
   @EnumSource(names = {"DIVERGED", "CHANGED_SCHEMA", "EARLIER_RELEASE_WITH_CHANGED_SCHEMA"})
+  @Tag("full")
   void aBuildingLeaderDoesNotHandOverToAVoterThatWouldHandBack(Code code) {
     restartThePreferredServer();
     cluster.start(c, code, 0);
@@ -162,6 +164,7 @@ class IndexBuildLeadershipTest {
    * yet.
    */
   @Test
+  @Tag("full")
   void aBuildingServerDoesNotReturnTheLeadershipToADivergedLeader() {
     sim.servers().forEach(server -> cluster.start(server, server == a ? Code.DIVERGED : Code.INDEXED,
       server == a ? 0 : BUILD_MILLIS));

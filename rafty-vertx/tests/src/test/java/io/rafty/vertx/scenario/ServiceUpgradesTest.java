@@ -30,6 +30,7 @@ import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -193,6 +194,7 @@ class ServiceUpgradesTest {
 
   @ParameterizedTest
   @CsvSource({"false,false", "false,true", "true,false", "true,true"})
+  @Tag("full")
   void aRolledBackServerVotesWithASnapshotOfTheLaterVersion(boolean replaying, boolean fromLeader) {
     Service<Notes, Void> first = notes(replaying);
     Service<Notes, Void> second = first.version(1);

@@ -247,6 +247,7 @@ class ErasureTest {
 
   @ParameterizedTest
   @CsvSource({"SERVICE,false", "SERVICE,true", "DATABASE,true", "SHARED_DATA,false"})
+  @Tag("full")
   void aServerThatWasDownIsReportedAndErasesAfterItsReturn(Store kind, boolean witness) {
     store = kind;
     start(LIMIT, options -> options.setWitness(witness));

@@ -32,6 +32,7 @@ import java.util.SplittableRandom;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -89,7 +90,7 @@ class RandomRequestsTest implements Env {
   private long index;
 
   static IntStream seeds() {
-    return Depth.seeds(Integer.getInteger("rafty.sim.seeds", Depth.of(2, 30, 150)));
+    return Depth.seeds(Integer.getInteger("rafty.sim.seeds", Depth.of(1, 30, 150)));
   }
 
   static IntStream outageSeeds() {
@@ -123,6 +124,7 @@ class RandomRequestsTest implements Env {
   /** An outage outlasts the requests, so they reach their deadlines while they wait for a response or for room. */
   @ParameterizedTest
   @MethodSource("outageSeeds")
+  @Tag("full")
   void eachCallerIsToldTheTruthDuringOutages(int seed) {
     hasOutages = true;
     eachCallerIsToldTheTruthInTime(seed);
