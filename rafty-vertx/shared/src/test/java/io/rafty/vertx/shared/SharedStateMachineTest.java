@@ -46,6 +46,28 @@ class SharedStateMachineTest {
   }
 
   @Test
+  void anEntryOrACounterIsAValueWhateverElseTheStateHolds() {
+    for (int contents = 0; contents < 16; contents++) {
+      Shared state = new Shared();
+      boolean entry = (contents & 1) != 0;
+      boolean counter = (contents & 2) != 0;
+      if (entry) {
+        state.put("map/job/report", "key", "value");
+      }
+      if (counter) {
+        state.apply(new Command.Add("counter/visits", 1));
+      }
+      if ((contents & 4) != 0) {
+        state.put("job/report", "", "token");
+      }
+      if ((contents & 8) != 0) {
+        state.acquire(state.open(100), "lock/report");
+      }
+      assertEquals(entry || counter, state.machine.hasValues(), "contents " + Integer.toBinaryString(contents));
+    }
+  }
+
+  @Test
   void aLockGoesToTheNextWhenItsHolderDoesNotRenew() {
     long one = shared.at(1_000).open(100);
     long two = shared.at(1_050).open(100);

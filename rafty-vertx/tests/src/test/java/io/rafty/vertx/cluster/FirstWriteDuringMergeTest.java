@@ -19,13 +19,15 @@ import org.junit.jupiter.api.Test;
 /**
  * In a merge, nodes discard their shared data if it is empty. In this test, the data gets its first write at the last
  * moment, when one node has already learned of the other data. If that write is acknowledged, some node must keep it,
- * even if the writer has no vote, or its replica lags.
+ * even if the writer has no vote, or its replica lags. In every other seed, the data also has the claim of a periodic
+ * job, which must not change the outcome.
  */
 @Simulated
 @Tag("full")
 class FirstWriteDuringMergeTest {
 
   private static final int LATENCY_MICROS = 10_000;
+  private static final long JOB_PERIOD_MILLIS = 3_600_000;
 
   @Test
   void anAcknowledgedWriteIsKeptHoweverLongItIsOnItsWay() {
@@ -50,6 +52,11 @@ class FirstWriteDuringMergeTest {
       fleet.options.setMaxVoters(fleet.any(List.of(1, 3)));
       List<SimNode> empty = separateCluster(fleet.any(List.of(2, 2, 3, 4)));
       empty.get(0).await(fleet.data::findKeys).await();
+      if (fleet.world.seed() % 2 == 1) {
+        JobAcrossFork job = new JobAcrossFork(fleet, JOB_PERIOD_MILLIS);
+        job.startOn(empty.get(0));
+        job.awaitRunOn(empty);
+      }
       separateCluster(fleet.any(List.of(1, 1, 4))).get(0).await(fleet.data::count).await();
       fleet.run(NODE_TIMEOUT / 5);
       DataPlan own = planOf(empty.get(0));
