@@ -23,6 +23,7 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.SplittableRandom;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -208,16 +209,22 @@ class OverloadRetriesTest {
     assertEquals(applied.stream().distinct().toList(), applied, run);
     for (int i = 0; i < calls.size(); i++) {
       Command call = calls.get(i);
-      boolean replaced = false;
       for (int later = i + 1; later < calls.size(); later++) {
         if (applied.contains(later) && orderMatters(call, calls.get(later))) {
           assertTrue(applied.indexOf(i) < applied.indexOf(later), run);
-          replaced |= isPlainPut(call) && isPlainPut(calls.get(later));
         }
       }
+      boolean replaced = isPlainPut(call) && nextAppliedWriteOfKey(i, calls, applied).stream()
+        .anyMatch(next -> isPlainPut(calls.get(next)) && results.get(next).succeeded());
       assertTrue(applied.contains(i) ? !(results.get(i).cause() instanceof RejectedException)
         : results.get(i).failed() || replaced, run);
     }
+  }
+
+  /** Only this write may replace a put. If another write came between them, it would have had to see the put. */
+  private static OptionalInt nextAppliedWriteOfKey(int put, List<Command> calls, List<Integer> applied) {
+    return IntStream.range(put + 1, calls.size())
+      .filter(later -> applied.contains(later) && pathOf(calls.get(later)).equals(pathOf(calls.get(put)))).findFirst();
   }
 
   private static boolean isPlainPut(Command command) {
