@@ -29,14 +29,16 @@ import java.util.random.RandomGenerator;
 
 /**
  * One seed of periodic jobs on five servers, with deployments. Unless the run is calm, it also has all faults of
- * {@link Chaos}. Besides the rules of {@link SimJobs}, this class checks the claims in the log, and the commands that
- * servers send.
+ * {@link Chaos}, and some responses to claims arrive after the lease has ended. Besides the rules of {@link SimJobs},
+ * this class checks the claims in the log, and the commands that servers send.
  */
 final class JobSimulation {
 
   static final String NO_RELEASE = "a lock is not released during its run";
   static final String OWN_CLAIM = "each run has its own claim";
+  static final String LATE_CLAIM = "job: a claim succeeds after the end of its lease";
 
+  private static final long STALL_MILLIS = SimJobs.LEASE_MILLIS + 100;
   private static final long EVENTFUL_MILLIS = 60_000;
   private static final List<String> FIVE = List.of("1", "2", "3", "4", "5");
 
@@ -49,8 +51,11 @@ final class JobSimulation {
 
   private final SimCluster cluster;
   private final RandomGenerator random;
+  private final RandomGenerator stalls;
   private final Mix mix;
   private final boolean calm;
+  /** Only some seeds stall responses, because runs with stalls reach fewer overlaps. */
+  private final boolean stalling;
   private final UnaryOperator<Command> bug;
   private final SimJobs jobs;
   private final Map<String, Deployment> deployments = new HashMap<>();
@@ -64,8 +69,10 @@ final class JobSimulation {
   JobSimulation(long seed, boolean calm, UnaryOperator<Command> bug) {
     this.cluster = SimCluster.of(seed).machines(ClaimRecorder::new);
     this.random = cluster.world().split("deployments");
+    this.stalls = cluster.world().split("stalled responses");
     this.mix = Mix.draw(random);
     this.calm = calm;
+    this.stalling = !calm && seed % 4 == 1;
     this.bug = bug;
     this.jobs = new SimJobs(cluster.world(), cluster.coverage(), calm, violations::add);
     cluster.watch(new Observer() {
@@ -106,7 +113,7 @@ final class JobSimulation {
 
   private void deploy(SimServer server) {
     SimEnv env = server.env();
-    RaftSharedData shared = RaftSharedData.create(env, observed(server.node()),
+    RaftSharedData shared = RaftSharedData.create(env, observed(server.node(), new Responses(env)),
       new SharedDataOptions().setLeaseMillis(SimJobs.LEASE_MILLIS).setMaxClockDrift(mix.clockBound()));
     BooleanSupplier alive = () -> server.running() && env.equals(server.env());
     deployments.put(server.id(),
@@ -147,7 +154,7 @@ final class JobSimulation {
     }
   }
 
-  private RaftNode observed(RaftNode node) {
+  private RaftNode observed(RaftNode node, Responses responses) {
     Map<String, ClaimId> latestRequests = new HashMap<>();
     return (RaftNode) Proxy.newProxyInstance(RaftNode.class.getClassLoader(), new Class<?>[] {RaftNode.class},
       (proxy, method, arguments) -> {
@@ -156,7 +163,7 @@ final class JobSimulation {
         }
         Command command = bug.apply(withoutLimits((Buffer) arguments[0]));
         sending(command, latestRequests);
-        return node.request(command.encode());
+        return responses.to(command, node.request(command.encode()));
       });
   }
 
@@ -194,6 +201,32 @@ final class JobSimulation {
     }
     if (!violations.isEmpty()) {
       throw violations.get(0);
+    }
+  }
+
+  /**
+   * Delivers the responses of one deployment. After some claims, it holds back all responses for longer than a lease.
+   * That includes the renewals, so the server learns of its claim when it has lost its lock.
+   */
+  private final class Responses {
+
+    private final SimEnv env;
+    private Future<Void> stallEnded = Future.succeededFuture();
+
+    private Responses(SimEnv env) {
+      this.env = env;
+    }
+
+    private Future<Buffer> to(Command command, Future<Buffer> response) {
+      if (stalling && command instanceof Command.Put && stallEnded.isComplete() && stalls.nextInt(8) == 0) {
+        stallEnded = Future.future(ended -> env.schedule(STALL_MILLIS, ended::complete));
+        stallEnded.compose(ended -> response).map(SharedReply::decode).onSuccess(reply -> {
+          if (reply.status() == SharedReply.Status.OK) {
+            cluster.coverage().count(LATE_CLAIM);
+          }
+        });
+      }
+      return stallEnded.isComplete() ? response : stallEnded.compose(ended -> response);
     }
   }
 

@@ -26,7 +26,7 @@ class PeriodicJobSimulationTest {
   private static final long NEVER = 40;
   private static final List<String> MUST_HAPPEN = List.of("job: succeeded", "job: failed", "job: moved",
     "job: interrupted", "job: closed during a run", "job: overlaps a run that has lost its lease",
-    "job: follows a run whose server has died");
+    "job: follows a run whose server has died", JobSimulation.LATE_CLAIM);
 
   @Test
   void theRulesHoldUnderFaultsAndDeployments() {

@@ -23,6 +23,7 @@ public final class SimJobs {
   public static final String ONE_PERIOD_APART = "claims are a period apart";
   public static final String GROWING_TOKENS = "tokens of runs grow";
   public static final String SIGNALLED = "a closed run is signalled";
+  public static final String BEGINS_WITH_LOCK = "a run begins with its lock";
   public static final String COUNTED = "runs and failures are counted";
 
   /** The runs of the first job are often longer than its period and the lease. The runs of the second job are short. */
@@ -143,6 +144,7 @@ public final class SimJobs {
   private Future<Void> begin(Participant owner, JobRun view) {
     Run run = new Run(owner, view);
     check(owner.renewedUntil == Long.MAX_VALUE, SIGNALLED, run + " begins after its job was closed");
+    check(view.isHeld(), BEGINS_WITH_LOCK, run + " begins after its lock was lost");
     List<Run> earlier = runsOf(owner.kind);
     earlier.stream().filter(Run::isActive).forEach(other -> checkOverlap(other, run));
     if (!earlier.isEmpty()) {
