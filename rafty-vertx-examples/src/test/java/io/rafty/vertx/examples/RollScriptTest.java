@@ -136,6 +136,7 @@ class RollScriptTest {
     plain | new ready, old unready tls, new ready          | replacing a-1
     idle  | new ready idle, new ready idle, old stopping   | waiting: 2 of 3 pods are ready
     """)
+  @Tag("full")
   void withoutASwitchTheHookRollsInEveryMode(String mode, String states, String expected) throws IOException {
     assertEquals(expected, roll("a", MODES.get(mode) + "rafty", states, "--hook", "86400").printed().strip());
   }

@@ -25,10 +25,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests what a server tells the balancers of the other servers. */
+@Tag("full")
 class GroupCoordinatorTest {
 
   private static final class NoDeletions implements GroupCoordinator.DeletionHandler {

@@ -539,6 +539,7 @@ class BackfillTest {
   }
 
   @Test
+  @Tag("full")
   void aSecondCallMayWriteWhatIsAlreadyThere() {
     List<Service.Migrator<Db, Map.Entry<Long, User>, String>> harmless = List.of(
       (db, entry, step) -> entry.setValue(entry.getValue().filled()),

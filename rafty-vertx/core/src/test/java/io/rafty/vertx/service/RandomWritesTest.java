@@ -12,6 +12,7 @@ import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * operations on the same keys and positions of similar collections. {@link RandomTransactionsTest} spreads its writes
  * over a large tree, where they are rarely merged.
  */
+@Tag("full")
 class RandomWritesTest {
 
   record Side(List<Integer> list, Deque<Integer> queue, Map<Integer, Integer> map, Cell<Integer> cell) {

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Checks that the Raft code knows nothing about services. The test reads the source code, because a name or a key can
  * reveal such knowledge even without a dependency.
  */
+@Tag("full")
 class ServiceBoundaryTest {
 
   private static final Path CORE = SourceFile.root().resolve("rafty-vertx/core/src/main/java/io/rafty/vertx");

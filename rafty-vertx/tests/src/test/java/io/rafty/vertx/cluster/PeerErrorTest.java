@@ -27,6 +27,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Checks that the real host reports errors as the simulation assumes. In particular, no error is mistaken for a
  * response, because a response would prove that another process has taken over the address.
  */
+@Tag("full")
 class PeerErrorTest {
 
   private static final String LOOPBACK = "127.0.0.1";
@@ -41,7 +42,6 @@ class PeerErrorTest {
   @ParameterizedTest
   @CsvSource({"401, '', DENIED", "403, '', BAD_STATUS", "404, '', BAD_STATUS", "502, '', BAD_STATUS",
     "503, '{}', BAD_STATUS", "200, '<html>', MALFORMED", "200, '{}', UNKNOWN_VERSION"})
-  @Tag("full")
   void anUnexpectedResponseIsAnError(int status, String body, PeerError expected) throws IOException {
     assertFailsWith(expected, request -> request.response().setStatusCode(status).end(body));
   }

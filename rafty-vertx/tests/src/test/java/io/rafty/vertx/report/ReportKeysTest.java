@@ -16,6 +16,7 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.Test;
  * two rules. A class that can obtain a report may contain no key at any depth, except the words that are listed for
  * that class. Any other class may contain no top-level key, except the words that other formats are known to use.
  */
+@Tag("full")
 class ReportKeysTest {
 
   private static final Pattern LITERAL = Pattern.compile("\"([a-z]\\w*)\"");
