@@ -107,6 +107,7 @@ class RestartedReadsTest {
       cluster.run(server.options().getRequestTimeout() + 1_000);
       assertEquals(RejectedException.Reason.NOT_CONFIRMED,
         assertInstanceOf(RejectedException.class, read.cause()).reason());
+      assertTrue(read.cause().getMessage().contains("has no state"), read.cause().getMessage());
       assertEquals(0, server.state().lastApplied());
       server.kill();
     }

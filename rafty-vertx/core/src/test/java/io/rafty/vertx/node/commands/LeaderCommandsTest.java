@@ -214,6 +214,24 @@ class LeaderCommandsTest {
     assertEquals(0, limits.bytes());
   }
 
+  /** Under constant load, a leader always has uncommitted transactions. It must still forget the committed keys. */
+  @Test
+  void aBusyLeaderRunsTheHandlerForAKeyThatHasExpired() {
+    applyAll();
+    SessionId key = SessionId.ofKey("key");
+    send(new Envelope.Writer().keyed(key, 0, 100, Buffer.buffer("a")), options.getRequestTimeout());
+    time.pass(200);
+    send("b");
+    send("c");
+    applyNext();
+    applyNext();
+    Future<Answer> again = send(new Envelope.Writer().keyed(key, core.lastApplied(), 100, Buffer.buffer("a")),
+      options.getRequestTimeout());
+    assertEquals(List.of("a", "b", "c", "a"), ledger.handled());
+    applyAll();
+    assertEquals(List.of("abca"), results(List.of(again)));
+  }
+
   @Test
   void aRejectionLeavesNoEntryAndNoTraceOfItsKey() {
     applyAll();
