@@ -57,6 +57,9 @@ record DataRecorder(String release, Path scratch) {
     if (!present.contains("warehouse")) {
       warehouseAndBackup();
     }
+    if (!present.contains("backfill")) {
+      backfill();
+    }
     if (!present.contains("deleted-group")) {
       deletedGroups();
     }
@@ -189,6 +192,25 @@ record DataRecorder(String release, Path scratch) {
       Fixtures.add(release, "warehouse", folder,
         contents.put("ports", PORTS).put("clusterId", cluster.node(0, "").state().configuration().clusterId()));
       warehouse.assertNoTimerHasFired();
+    }
+  }
+
+  /** Records a backfill that is in progress. Server 3 has no snapshot, so it has the progress only in its log. */
+  private void backfill() throws IOException {
+    Path folder = scratch.resolve("backfill");
+    Readings old = new Readings(Warehouse.Stage.OLD);
+    try (StoredCluster cluster = new StoredCluster(old, folder, new JsonArray(PORTS))) {
+      cluster.start();
+      old.fill(cluster);
+      cluster.awaitAgreement();
+    }
+    Readings stuck = new Readings(Warehouse.Stage.STUCK);
+    try (StoredCluster cluster = new StoredCluster(stuck, folder, new JsonArray(PORTS))) {
+      cluster.start();
+      stuck.awaitLastEntry();
+      cluster.awaitAgreement();
+      List.of(0, 1).forEach(server -> cluster.snapshot(server, ""));
+      Fixtures.add(release, "backfill", folder, JsonObject.of("ports", PORTS));
     }
   }
 

@@ -48,7 +48,7 @@ class ReleasedApiTest {
 
   /** Returns all releases. The known releases are named here, so that the test fails if a listing is missing. */
   static Stream<String> releases() throws IOException {
-    return Stream.concat(Stream.of("af37554", "2da5714d", "590f2758", "fdcaaf62", "4a9f3a35", "080440d2"),
+    return Stream.concat(Stream.of("af37554", "2da5714d", "590f2758", "fdcaaf62", "4a9f3a35", "080440d2", "c534df7c"),
       foldersWith(RELEASES, LISTING).stream().map(folder -> folder.getFileName().toString())).distinct();
   }
 

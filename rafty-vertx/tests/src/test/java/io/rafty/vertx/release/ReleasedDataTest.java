@@ -45,7 +45,7 @@ class ReleasedDataTest {
   private static final int STARTS = 2;
 
   /** The fixtures that every build opens. They are from the latest release. */
-  private static final List<List<Object>> SAMPLE = List.of(List.of("080440d2", "service"));
+  private static final List<List<Object>> SAMPLE = List.of(List.of("c534df7c", "service"));
 
   /** The fixtures of the RocksDB example. {@code ReleasedStoreTest} in the examples opens them. */
   private static final List<String> OF_EXAMPLES = List.of("rocks", "rocks-backup");
@@ -145,6 +145,7 @@ class ReleasedDataTest {
         restore(folder.resolve("warehouse.backup"), data);
         warehouseResumesItsWork(data, JsonArray.of(1), contents);
       }
+      case "backfill" -> backfillResumes(data, contents.getJsonArray("ports"));
       case "cluster-manager" -> managersHaveTheirData(data, contents);
       default -> serversHaveTheirData(name, data, contents);
     }
@@ -238,6 +239,16 @@ class ReleasedDataTest {
     }
     for (int server = 1; server <= ports.size(); server++) {
       rafty("verify", data.resolve(String.valueOf(server)));
+    }
+  }
+
+  private static void backfillResumes(Path data, JsonArray ports) throws IOException {
+    for (int start = 0; start < STARTS; start++) {
+      Readings deployment = new Readings(Warehouse.Stage.FIXED);
+      try (StoredCluster cluster = new StoredCluster(deployment, data, ports)) {
+        cluster.start();
+        deployment.assertBackfillResumes(cluster);
+      }
     }
   }
 

@@ -102,6 +102,12 @@ final class StoredCluster implements AutoCloseable {
     this.application = deployment::verticle;
   }
 
+  /** Creates the cluster for a deployment of the fixture "backfill", without starting a server. */
+  StoredCluster(Readings deployment, Path folder, JsonArray ports) throws IOException {
+    this("backfill", folder, ports);
+    this.application = deployment::verticle;
+  }
+
   /** Starts all servers that do not run yet, and waits until they agree. */
   void start() {
     while (size() < addresses.size()) {

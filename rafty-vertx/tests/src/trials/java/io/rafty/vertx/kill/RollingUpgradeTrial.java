@@ -23,7 +23,7 @@ class RollingUpgradeTrial {
   private Path folder;
 
   static List<String> releases() {
-    return List.of(System.getProperty("rafty.upgrade.from", "2da5714d,590f2758,fdcaaf62,4a9f3a35,080440d2")
+    return List.of(System.getProperty("rafty.upgrade.from", "2da5714d,590f2758,fdcaaf62,4a9f3a35,080440d2,c534df7c")
       .split(","));
   }
 
