@@ -138,6 +138,10 @@ final class LeaderCommandExecutor<S, E> {
       return command instanceof BuiltInCommand builtIn ? runBuiltIn(transaction, builtIn)
         : run(transaction, command, request, maxBytes);
     } catch (Throwable thrown) {
+      if (!store.isInTransaction()) {
+        // the heap has run out while the transaction was being kept, so the state can no longer be trusted
+        throw thrown;
+      }
       abort(transaction);
       if (thrown instanceof RetryLater later) {
         return retryLater(timer, later);
@@ -421,6 +425,9 @@ final class LeaderCommandExecutor<S, E> {
         outcome = isBackfill ? backfill(transaction, name, progress, maxBytes, hasTime)
           : migrate(transaction, name, progress, maxBytes, hasTime);
       } catch (Throwable thrown) {
+        if (!store.isInTransaction()) {
+          throw thrown;
+        }
         abort(transaction);
         if (isBackfill && thrown instanceof RetryLater later) {
           migrations.paused(metadata, later);

@@ -54,9 +54,10 @@ final class UncommittedState {
   StateStore committedState() {
     if (beforeBatch != null) {
       throw new IllegalStateException("the committed state cannot be read while a handler runs");
-    } else if (hasWritesInState()) {
-      store.undoAll();
+    } else if (!transactions.isEmpty()) {
+      // if an OutOfMemoryError interrupts the undo, no handler runs until the next call has completed it
       withdrawn = true;
+      store.undoAll();
     }
     return store;
   }
@@ -97,6 +98,8 @@ final class UncommittedState {
    */
   void add(byte[] writes, StateChange change, List<ServiceMetadataChange> effects, boolean byTimer,
            boolean hasConsumers) {
+    // the transaction ends first, because aborting it would not undo the following steps
+    store.keep();
     long bytes = 0;
     for (ServiceMetadataChange effect : effects) {
       if (effect instanceof ServiceMetadataChange.Emit emit) {
@@ -110,7 +113,6 @@ final class UncommittedState {
     }
     eventBytes += bytes;
     transactions.add(new Transaction(writes, change, effects, metadata.lastId(), metadata.time(), bytes));
-    store.keep();
   }
 
   /** Ends a batch, if there is one. The metadata then has its committed values again. */
@@ -143,6 +145,7 @@ final class UncommittedState {
     }
     metadata.reset(own.lastId, Math.max(metadata.time(), clusterMillis));
     if (withdrawn) {
+      committedState();
       decode(writes, distinctKeys);
     } else {
       store.commit(own.change, writes.length);

@@ -20,10 +20,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * Keeps an {@link IndexTree} in sync with the tree of entries behind a map. A write only marks its entry, which is
  * indexed again later. A map gets a new tree when it is cleared, and gets the old tree back if the clear is undone.
+ *
+ * <p>Marks and lookups run on a handler's stack, which may overflow at any call. An interrupted change is not repaired,
+ * because the repair could overflow too. The content is {@linkplain #isDamaged damaged} instead, and must be replaced.
  */
 final class IndexContent {
 
   private static final int MAX_SHOWN_CHARS = 80;
+  /** Ends the search in a chain of causes that forms a cycle. */
+  private static final int MAX_CAUSES = 16;
   /**
    * Once the statement limit has stopped the function for a stored entry, the index is not updated for this long. Each
    * further attempt could block the server for the whole limit again.
@@ -58,6 +63,8 @@ final class IndexContent {
   private @Nullable Stop stop;
   private boolean built;
   private long keysIndexed;
+  /** The changes that have begun and not ended. Counting them needs neither a call nor an allocation. */
+  private int openChanges;
 
   IndexContent(IndexDefinition definition, IndexKeys keys, Set<StateCollectionSerializer> readFields,
                Predicate<Object> isWritten, StoredMap map) {
@@ -75,9 +82,16 @@ final class IndexContent {
 
   void mark(Object primary) {
     // as long as nothing is indexed, the build will find each entry as it is then
-    if (built || keysIndexed > 0) {
+    if ((built || keysIndexed > 0) && !isDamaged()) {
+      openChanges++;
       marked.add(primary);
+      openChanges--;
     }
+  }
+
+  /** True if a change was interrupted, so that the trees may be wrong or may disagree. */
+  boolean isDamaged() {
+    return openChanges > 0;
   }
 
   void unmark(Object primary) {
@@ -86,8 +100,10 @@ final class IndexContent {
 
   /** Marks all entries of a small map, which makes a separate build unnecessary. */
   void markAll() {
+    openChanges++;
     marked.addAll(source.keySet());
     built = true;
+    openChanges--;
   }
 
   boolean isBuilt() {
@@ -96,7 +112,7 @@ final class IndexContent {
 
   /** True if the index certainly has the keys of an entry as it is now. */
   boolean isCurrent(Object primary) {
-    return built && !marked.contains(primary);
+    return built && !isDamaged() && !marked.contains(primary);
   }
 
   int markedEntries() {
@@ -130,8 +146,11 @@ final class IndexContent {
   void indexMarked(long maxEntries, BiConsumer<Object, Object[]> indexed) {
     for (long left = maxEntries; left > 0 && !marked.isEmpty(); left--) {
       Object primary = marked.first();
-      indexed.accept(primary, index(primary));
+      Object[] previous = index(primary);
+      openChanges++;
+      indexed.accept(primary, previous);
       marked.pollFirst();
+      openChanges--;
     }
   }
 
@@ -167,9 +186,9 @@ final class IndexContent {
 
   private Object[] index(Object primary, @Nullable Object value) {
     Object[] next = IndexTree.NO_KEYS;
+    Throwable failure = null;
     try {
       next = value == null ? next : callFunction(value);
-      failed.remove(primary);
     } catch (StatementLimitError stopped) {
       // suspend the index only for a stored entry. In any other case the running handler is at fault, and fails
       if (limit().isInUpkeep() && !isWritten.test(primary)) {
@@ -177,12 +196,43 @@ final class IndexContent {
       }
       throw stopped;
     } catch (Throwable thrown) {
-      fail(primary, thrown);
+      if (mayBeFaultOfHandler(thrown)) {
+        throw thrown;
+      }
+      failure = thrown;
     }
+    openChanges++;
+    if (failure == null) {
+      failed.remove(primary);
+    } else {
+      fail(primary, failure);
+    }
+    Object[] previous = replaceKeys(primary, next);
+    openChanges--;
+    return previous;
+  }
+
+  /**
+   * True if the stack or the heap has run out during a lookup, even if a constructor or codec has wrapped that error.
+   * Such an error says nothing about the entry. If the entry is at fault, it fails again when it is indexed between two
+   * handlers.
+   */
+  private boolean mayBeFaultOfHandler(Throwable thrown) {
+    Throwable cause = thrown;
+    for (int i = 0; i < MAX_CAUSES && cause != null && !(cause instanceof VirtualMachineError); i++) {
+      cause = cause.getCause();
+    }
+    return cause instanceof VirtualMachineError && map.serializer.store().indexes().isInLookup;
+  }
+
+  private Object[] replaceKeys(Object primary, Object[] next) {
     keysIndexed += Math.max(1, next.length);
     try {
       return tree.put(primary, next);
     } catch (Throwable thrown) {
+      if (mayBeFaultOfHandler(thrown)) {
+        throw thrown;
+      }
       // the compareTo method of a key has failed against another key
       tree.purge(primary);
       if (next.length > 0) {

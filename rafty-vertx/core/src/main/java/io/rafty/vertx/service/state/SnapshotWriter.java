@@ -117,7 +117,8 @@ public final class SnapshotWriter {
   /** The next chunk; empty at the end. */
   public Optional<Buffer> next() {
     if (closed) {
-      throw new IllegalStateException("the snapshot was aborted, because the state was repaired or replaced");
+      throw new IllegalStateException("the snapshot was aborted, because an Error has interrupted a write, or the"
+        + " state was replaced");
     }
     Buffer chunk = Buffer.buffer();
     while (chunk.length() < CHUNK_BYTES / 2 && !pending.isEmpty()) {

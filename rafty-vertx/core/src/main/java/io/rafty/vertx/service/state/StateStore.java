@@ -42,8 +42,11 @@ public final class StateStore {
     }
   };
 
-  /** The map in which an error has interrupted a write. */
-  @Nullable StoredMap interrupted;
+  /**
+   * The collection in which an error has interrupted a write. The collection itself is valid, but the transaction must
+   * fail, and the running snapshot may lack the old value.
+   */
+  @Nullable StoredCollection interrupted;
 
   private final StorePhase phase = new StorePhase();
   private final CollectionsById ids = new CollectionsById();
@@ -294,13 +297,20 @@ public final class StateStore {
 
   /** Records a write before it is made. If this method throws, the write is not made. */
   void record(CollectionChange write) {
-    if (phase.isCommitting()) {
-      size.writing(write);
-    } else if (phase.is(Phase.HANDLING)) {
-      statementLimit.writing(write);
+    StoredCollection target = write.target();
+    try {
+      if (phase.isCommitting()) {
+        size.writing(write);
+      } else if (phase.is(Phase.HANDLING)) {
+        statementLimit.writing(write);
+      }
+      write.markInIndexes();
+      undoLog.add(write);
+    } catch (StackOverflowError | OutOfMemoryError interruption) {
+      // no method call here: the stack may be exhausted
+      interrupted = target;
+      throw interruption;
     }
-    write.markInIndexes();
-    undoLog.add(write);
   }
 
   /** The position of the next write. */
@@ -320,7 +330,6 @@ public final class StateStore {
   void undo(int mark) {
     if (interrupted != null) {
       closeSnapshot();
-      Objects.requireNonNull(interrupted).repair();
       interrupted = null;
     }
     undoLog.undo(mark);
@@ -442,6 +451,11 @@ public final class StateStore {
       }
     }
     return change;
+  }
+
+  /** True from {@link #begin} until {@link #keep} or {@link #abort}. */
+  public boolean isInTransaction() {
+    return !phase.is(Phase.IDLE);
   }
 
   /** Ends a transaction, whose writes stay in the state as uncommitted writes. */

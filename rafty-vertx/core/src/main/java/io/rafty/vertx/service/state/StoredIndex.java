@@ -92,12 +92,25 @@ final class StoredIndex {
     return content.map.serializer == collection.serializer;
   }
 
-  /** Returns the index content for the map's current tree. That content may be out of date. */
+  /**
+   * Returns the index content for the map's current tree. That content may be out of date. Damaged content is replaced
+   * between two handlers, and is then built again.
+   */
   IndexContent content() {
     StoredMap map = content.map.isLive() ? content.map : definition.mapIn(store.state());
-    if (content.source == map.entries()) {
-      return content;
+    if (content.source != map.entries()) {
+      followNewTree(map);
     }
+    if (content.isDamaged()) {
+      if (hasLookedUp || store.indexes().isWriting()) {
+        throw new IllegalStateException("the handler has ignored an Error in the index '" + definition.name() + "'");
+      }
+      content = content.emptied();
+    }
+    return content;
+  }
+
+  private void followNewTree(StoredMap map) {
     IndexContent old = content;
     if (cleared != null && cleared.source == map.entries()) {
       content = cleared;
@@ -111,7 +124,6 @@ final class StoredIndex {
         content.source.keySet().forEach(each -> written.putIfAbsent(each, new Written(IndexTree.NO_KEYS, false)));
       }
     }
-    return content;
   }
 
   /** Called between handlers. Indexes changed entries and continues the build, while {@code mayBuild} returns true. */
@@ -180,7 +192,7 @@ final class StoredIndex {
     if (cleared != null && cleared.map == map) {
       cleared.mark(primary);
     }
-    if (content.map != map) {
+    if (content.map != map || content.isDamaged()) {
       return;
     }
     content.mark(primary);
@@ -280,8 +292,14 @@ final class StoredIndex {
     // Otherwise an endless loop of writes and lookups could run far beyond the limit
     boolean isUpkeep = !hasLookedUp;
     hasLookedUp = true;
-    if (!update(MAX_ENTRIES_PER_LOOKUP + (long) written.size(), isUpkeep)) {
-      throw notCurrent();
+    StoredIndexes indexes = store.indexes();
+    try {
+      indexes.isInLookup = true;
+      if (!update(MAX_ENTRIES_PER_LOOKUP + (long) written.size(), isUpkeep)) {
+        throw notCurrent();
+      }
+    } finally {
+      indexes.isInLookup = false;
     }
     Optional<Object> failed = content.firstFailed();
     if (failed.isPresent()) {

@@ -17,6 +17,8 @@ public final class StoredIndexes {
 
   /** The set that collects the fields which the running index function reads; null if no index function is running. */
   @Nullable Set<StateCollectionSerializer> readFields;
+  /** True while a lookup updates an index, on the stack of its handler or query. */
+  boolean isInLookup;
 
   private final StateStore store;
   private final List<StoredIndex> all = new ArrayList<>(0);
@@ -152,6 +154,7 @@ public final class StoredIndexes {
     user = null;
     writing = false;
     notReady = null;
+    readFields = null;
     for (int i = 0; i < all.size(); i++) {
       all.get(i).forgetWrites();
     }

@@ -98,16 +98,6 @@ final class StoredMap extends StoredCollection {
     }
   }
 
-  /**
-   * Replaces the tree after an error within a write. The tree itself is valid, but the error may have kept the entry
-   * from being marked in an index. Replacing the tree causes its indexes to be built again.
-   */
-  void repair() {
-    NavigableMap<Object, @Nullable Object> intact = serializer.newTree();
-    entries.forEach(intact::put);
-    entries = intact;
-  }
-
   @Override
   @SuppressWarnings("unchecked") // clear() has recorded a map of this type
   void undo(CollectionChange write) {

@@ -28,7 +28,9 @@ final class UndoLog {
   void undo(int mark) {
     boolean shrinks = mark() - mark > MAX_RETAINED_RECORDS;
     while (mark() > mark) {
-      records.remove(records.size() - 1).run();
+      // the record stays until it has run, so that the next undo repeats it after an OutOfMemoryError
+      records.get(records.size() - 1).run();
+      records.remove(records.size() - 1);
     }
     if (shrinks) {
       records.trimToSize();
