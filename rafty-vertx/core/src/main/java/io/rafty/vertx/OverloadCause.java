@@ -24,6 +24,8 @@ public final class OverloadCause {
   public static final String SNAPSHOT = "snapshot";
   /** Other requests kept changing the same key. */
   public static final String CONFLICT = "conflict";
+  /** The command's handler reads a service of another node or group, which is busy with its own commands. */
+  public static final String OTHER_SERVICE = "other-service";
 
   private OverloadCause() {
   }

@@ -82,6 +82,14 @@ public interface Env {
   boolean inContext();
 
   /**
+   * True if the node cannot be running at the same time as the caller. Unlike {@link #inContext}, this includes the
+   * other contexts of the node's event loop. A simulation runs one task at a time.
+   */
+  default boolean sharesThread() {
+    return true;
+  }
+
+  /**
    * The object of this type that all nodes on the node's event loop share. A node on a worker thread has its own
    * object. Must be called on the node's thread.
    */

@@ -95,6 +95,11 @@ final class VertxEnv implements Env {
   }
 
   @Override
+  public boolean sharesThread() {
+    return context.inThread();
+  }
+
+  @Override
   public <T> T sharedOnEventLoop(Class<T> type, Supplier<T> create) {
     if (context.isEventLoopContext()) {
       return type.cast(OF_EVENT_LOOP.get().computeIfAbsent(type, first -> create.get()));

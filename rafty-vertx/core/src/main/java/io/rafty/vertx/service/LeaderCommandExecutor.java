@@ -53,6 +53,7 @@ final class LeaderCommandExecutor<S, E> {
   private final EventConsumerTracker<E> consumers;
   private final StateMigrationRunner<S, E> migrations;
   private final HandlerRunner handlers;
+  private final CrossServiceReads reads;
   private final TransactionAdmission admission;
   private final UncommittedState uncommitted;
   /** True if a migration with locks was unfinished during this batch, or if the batch has a step of a backfill. */
@@ -60,13 +61,14 @@ final class LeaderCommandExecutor<S, E> {
 
   LeaderCommandExecutor(Service<S, E> service, StateStore store, ServiceMetadata metadata,
                         EventConsumerTracker<E> consumers, StateMigrationRunner<S, E> migrations,
-                        HandlerRunner handlers, UncommittedState uncommitted) {
+                        HandlerRunner handlers, CrossServiceReads reads, UncommittedState uncommitted) {
     this.service = service;
     this.store = store;
     this.metadata = metadata;
     this.consumers = consumers;
     this.migrations = migrations;
     this.handlers = handlers;
+    this.reads = reads;
     this.uncommitted = uncommitted;
     this.admission = new TransactionAdmission(store, metadata, consumers, handlers, uncommitted);
     store.backfills().use(version -> migrations.isBackfilled(metadata, version));
@@ -143,7 +145,9 @@ final class LeaderCommandExecutor<S, E> {
         throw thrown;
       }
       abort(transaction);
-      if (thrown instanceof RetryLater later) {
+      if (RetryLater.AFTER_COMMIT.equals(thrown)) {
+        return CommandHandlerOutcome.AFTER_COMMIT;
+      } else if (thrown instanceof RetryLater later) {
         return retryLater(timer, later);
       } else if (thrown instanceof IndexNotReadyException) {
         return retryLater(timer, withoutIndex(thrown));
@@ -229,7 +233,7 @@ final class LeaderCommandExecutor<S, E> {
         step.cancel(timer.key());
       }
       return handlers.run(store.statementLimit(), name, timer != null, request,
-        () -> withIndexes(true, () -> store.handle(() -> handler.apply(step))));
+        () -> reads.runHandler(() -> withIndexes(true, () -> store.handle(() -> handler.apply(step)))));
     } finally {
       step.end();
     }
@@ -429,7 +433,9 @@ final class LeaderCommandExecutor<S, E> {
           throw thrown;
         }
         abort(transaction);
-        if (isBackfill && thrown instanceof RetryLater later) {
+        if (RetryLater.AFTER_COMMIT.equals(thrown)) {
+          return CommandHandlerOutcome.AFTER_COMMIT;
+        } else if (isBackfill && thrown instanceof RetryLater later) {
           migrations.paused(metadata, later);
         } else if (isFinal(thrown) || !migrations.shrinkStep()) {
           bug = Optional.of(new CommandHandlerOutcome.Bug(name, thrown, false));

@@ -1,5 +1,6 @@
 package io.rafty.vertx.service;
 
+import io.rafty.vertx.OverloadCause;
 import io.rafty.vertx.RejectedException;
 import java.util.List;
 import java.util.Optional;
@@ -16,6 +17,10 @@ final class RetryLater extends RuntimeException {
    */
   record Footprint(List<String> used, List<String> written) {
   }
+
+  /** Makes a transaction run again as soon as all earlier transactions of its node are committed. */
+  static final RetryLater AFTER_COMMIT = new RetryLater(OverloadCause.OTHER_SERVICE,
+    "the service has uncommitted transactions, so the calling handler will run again when they are committed");
 
   private final String overloadCause;
   private final transient Optional<Footprint> footprint;

@@ -26,6 +26,7 @@ import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -39,6 +40,7 @@ final class TransactionalServiceStateMachine<S, E> extends AbstractServiceStateM
   private final EventConsumerTracker<E> consumers;
   private final StateMigrationRunner<S, E> migrations;
   private final HandlerRunner handlers;
+  private final CrossServiceReads reads;
   private final SchemaCheck schemaCheck;
   private SchemaStatus schemaStatus;
   private IndexStatus indexStatus = IndexStatus.READY;
@@ -63,12 +65,13 @@ final class TransactionalServiceStateMachine<S, E> extends AbstractServiceStateM
     this.consumers = new EventConsumerTracker<>(service);
     this.migrations = new StateMigrationRunner<>(service);
     this.handlers = new HandlerRunner(service);
+    this.reads = new CrossServiceReads(service.name(), handlers, this::settle);
     this.schemaCheck = new SchemaCheck(service);
     this.schemaStatus = schemaCheck.compare(metadata);
     this.pendingWork = new PendingWorkCheck(service, metadata, consumers);
     StateStore store = service.newStore();
     this.uncommitted = new UncommittedState(store, metadata, service.keptBytes());
-    this.evaluator = new LeaderCommandExecutor<>(service, store, metadata, consumers, migrations, handlers,
+    this.evaluator = new LeaderCommandExecutor<>(service, store, metadata, consumers, migrations, handlers, reads,
       uncommitted);
   }
 
@@ -79,7 +82,20 @@ final class TransactionalServiceStateMachine<S, E> extends AbstractServiceStateM
       store.detectChangedCopies();
     }
     uncommitted = new UncommittedState(store, metadata, service.keptBytes());
-    evaluator = new LeaderCommandExecutor<>(service, store, metadata, consumers, migrations, handlers, uncommitted);
+    evaluator = new LeaderCommandExecutor<>(service, store, metadata, consumers, migrations, handlers, reads,
+      uncommitted);
+  }
+
+  /**
+   * Returns false if there are uncommitted transactions. Otherwise ends the batch, which may still be open after a
+   * rejected command, so that the state can be read.
+   */
+  private boolean settle() {
+    if (uncommitted.transactions() > 0) {
+      return false;
+    }
+    uncommitted.endBatch();
+    return true;
   }
 
   @Override
@@ -139,6 +155,7 @@ final class TransactionalServiceStateMachine<S, E> extends AbstractServiceStateM
 
   @Override
   public void versionReached(int version) {
+    CrossServiceReads.requireNoHandler("versionReached");
     requireVersion(version);
     // the new version may decode the same writes differently
     uncommitted.discard();
@@ -174,10 +191,19 @@ final class TransactionalServiceStateMachine<S, E> extends AbstractServiceStateM
 
   @Override
   public Future<Buffer> query(long clusterMillis, Buffer bytes) {
-    return !PendingEvent.QUERY.equals(bytes) ? super.query(clusterMillis, bytes) : ExceptionSafeCalls.call(() -> {
+    return reads.read(() -> PendingEvent.QUERY.equals(bytes) ? pendingEvents() : super.query(clusterMillis, bytes));
+  }
+
+  private Future<Buffer> pendingEvents() {
+    return ExceptionSafeCalls.call(() -> {
       requireState();
       return Future.succeededFuture(PendingEvent.encode(consumers.pendingEvents(metadata)));
     });
+  }
+
+  @Override
+  public Future<OptionalLong> stateDigest() {
+    return reads.read(super::stateDigest);
   }
 
   @Override
@@ -362,10 +388,9 @@ final class TransactionalServiceStateMachine<S, E> extends AbstractServiceStateM
 
   @Override
   public Future<Optional<ChunkSource>> snapshot() {
-    return ExceptionSafeCalls.call(() -> {
+    return reads.snapshot(() -> {
       requireState();
-      return Future.succeededFuture(
-        Optional.of(ServiceStateSnapshot.begin(metadata, uncommitted.committedState(), clusterId.get())));
+      return ServiceStateSnapshot.begin(metadata, uncommitted.committedState(), clusterId.get());
     });
   }
 
@@ -386,6 +411,7 @@ final class TransactionalServiceStateMachine<S, E> extends AbstractServiceStateM
   @Override
   public Future<Void> restore(long index, ChunkSource chunks) {
     requireAttached();
+    CrossServiceReads.requireNoHandler("restore");
     restoring = true;
     unreadSnapshot = Optional.empty();
     uncommitted.committedState().closeSnapshot();

@@ -1,6 +1,7 @@
 package io.rafty.vertx.transaction;
 
 import io.rafty.vertx.CommandFailedException;
+import io.rafty.vertx.OverloadCause;
 import io.rafty.vertx.RejectedException;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;
@@ -18,6 +19,12 @@ import java.util.Optional;
 @SuppressWarnings("ArrayRecordComponent") // the record is never compared, and its writes are only copied into an entry
 public record CommandHandlerOutcome(Buffer result, Optional<CommandFailedException> refusal, byte[] writes,
                                     Optional<Bug> bug, Optional<RejectedException> rejection, List<Warning> warnings) {
+
+  /**
+   * Nothing is logged or rejected. The node must evaluate the same work again once all earlier entries are applied.
+   */
+  public static final CommandHandlerOutcome AFTER_COMMIT = rejected(RejectedException.overloaded(
+    OverloadCause.OTHER_SERVICE, "the handler reads another service, which has uncommitted transactions"));
 
   /** Creates an outcome that will be logged. */
   public CommandHandlerOutcome(Buffer result, Optional<CommandFailedException> refusal, byte[] writes,

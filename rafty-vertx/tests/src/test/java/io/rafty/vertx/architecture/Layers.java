@@ -164,7 +164,8 @@ final class Layers {
     // this class queues a task without waking its event loop
     new Row(".eventloop.WakeupBatcher", "io.netty.channel.* io.vertx.core.internal.ContextInternal"),
     // the JDK's ThreadLocal would cost several percent of a command's CPU time
-    new Row(".service.json.Reused(Parser|Generator)", "io.netty.util.concurrent.FastThreadLocal"),
+    new Row(".service.json.Reused(Parser|Generator) .service.CrossServiceReads",
+      "io.netty.util.concurrent.FastThreadLocal"),
     // this class switches from the context of a request to the context of its port
     new Row("..ServerExchange", "io.vertx.core.internal.ContextInternal"),
     // this class must decode a path parameter exactly as the router does, also if it has invalid bytes

@@ -146,6 +146,9 @@ final class AdmissionQueue {
       return false;
     } else if (!batch.admits(first.command)) {
       work.spend(1, queue.remove().command.envelope().length());
+    } else if (evaluated && !transactions.isReady()) {
+      // decoding the command has run a constructor or codec that queries a service, which undoes uncommitted writes
+      return false;
     } else if (evaluated) {
       evaluate(now, first);
       work.spendTimed(first.command.envelope().length());

@@ -95,6 +95,8 @@ public final class UncommittedTransactions {
   /** The start time of the last batch in which the state machine's own work left no time for a command. */
   private long ownWorkLeftAt = Long.MIN_VALUE;
   private boolean lastWasOwnWork;
+  /** True if the next handler reads another service, and so must wait until all transactions are committed. */
+  private boolean waitsForCommit;
 
   UncommittedTransactions(NodeContext context, RaftCore core) {
     this.context = context;
@@ -135,12 +137,12 @@ public final class UncommittedTransactions {
   /** True if a command can be evaluated now. If it cannot, a turn is scheduled as soon as that changes. */
   boolean isReady() {
     if (batchWork != null) {
-      return hasRoom();
+      return hasRoom() && hasAllWrites() && !waitsForCommit;
     } else if (isCaughtUp()) {
       return true;
     }
     forgetCommitted();
-    return lastTerm == core.term() && hasRoom() && canContinue();
+    return lastTerm == core.term() && hasRoom() && canContinue() && !waitsForCommit;
   }
 
   private boolean hasRoom() {
@@ -149,12 +151,16 @@ public final class UncommittedTransactions {
 
   /** True if no entry was applied without effect, and each state machine has the writes of its transactions. */
   private boolean canContinue() {
+    return hasAllWrites() && (queue.isEmpty() || queue.element().index > core.lastApplied());
+  }
+
+  private boolean hasAllWrites() {
     for (int i = 0; i < machines.size(); i++) {
       if (machines.get(i).uncommitted > 0 && !machines.get(i).state.hasUncommittedWrites()) {
         return false;
       }
     }
-    return queue.isEmpty() || queue.element().index > core.lastApplied();
+    return true;
   }
 
   /**
@@ -167,8 +173,8 @@ public final class UncommittedTransactions {
 
   /**
    * Adds the entry of a command to the batch, or refuses the command, and returns true. Returns false if it has
-   * evaluated the state machine's own work instead, which must come first. Throws a {@link RejectedException} if the
-   * command must be retried later.
+   * evaluated the state machine's own work instead, which must come first, or if the command must wait until
+   * {@link #isReady}. Throws a {@link RejectedException} if the command must be retried later.
    *
    * @param since when the command arrived
    */
@@ -197,19 +203,23 @@ public final class UncommittedTransactions {
     }
     Optional<RejectedException> rejection = run(machine, command, Optional.of(command.command()), id, deadline,
       handler, batch);
-    if (rejection.isPresent()) {
+    if (waitsForCommit) {
+      return false;
+    } else if (rejection.isPresent()) {
       batch.refuse(handler, Answer.failed(EarlyRefusal.in(rejection.get()).orElseThrow(rejection::get)));
     }
     return true;
   }
 
   /** Runs a handler, and adds its entry to the batch. Returns the rejection if there is no entry. */
+  @SuppressWarnings("ReferenceEquality")
   private Optional<RejectedException> run(Machine machine, Envelope envelope, Optional<Buffer> command,
                                           @Nullable CommandId id, long deadline, Completable<Answer> handler,
                                           LeaderAppendBatch batch) {
     long predecessor = machine.uncommitted > 0 ? machine.newest : machine.entries.lastCommitted();
     machine.isInUse = true;
     CommandHandlerOutcome outcome = machine.state.evaluate(batch.time(), command, maxOutcomeBytes, hasTime);
+    waitsForCommit = outcome == CommandHandlerOutcome.AFTER_COMMIT;
     if (outcome.rejection().isPresent()) {
       batchRejections++;
       return outcome.rejection();
@@ -320,6 +330,7 @@ public final class UncommittedTransactions {
   }
 
   private void discard() {
+    waitsForCommit = false;
     for (int i = 0; i < machines.size(); i++) {
       Machine machine = machines.get(i);
       if (machine.isInUse) {

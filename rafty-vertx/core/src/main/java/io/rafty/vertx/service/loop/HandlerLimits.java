@@ -3,7 +3,10 @@ package io.rafty.vertx.service.loop;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.options.HeapShare;
 
-/** The limits that a node imposes on the handlers of its services. All methods are called on the node's thread. */
+/**
+ * The limits that a node imposes on the handlers of its services. Unless a method says otherwise, it is called on the
+ * node's thread.
+ */
 public interface HandlerLimits {
 
   /** The limits of a state machine without a node. */
@@ -13,6 +16,16 @@ public interface HandlerLimits {
   /** The node's clock, in milliseconds. */
   default long now() {
     return 0;
+  }
+
+  /** True if the caller is on the node's thread. May be called from any thread. */
+  default boolean isOnNodeThread() {
+    return true;
+  }
+
+  /** Runs a task on the node's thread, at once if the caller is on that thread. May be called from any thread. */
+  default void runOnNodeThread(Runnable task) {
+    task.run();
   }
 
   /** How long a handler may run, unless its service has set another limit. */

@@ -89,6 +89,20 @@ final class HandlerMonitor implements HandlerLimits {
   }
 
   @Override
+  public boolean isOnNodeThread() {
+    return context.env().sharesThread();
+  }
+
+  @Override
+  public void runOnNodeThread(Runnable task) {
+    if (isOnNodeThread()) {
+      task.run();
+    } else {
+      context.env().execute(task);
+    }
+  }
+
+  @Override
   public long maxMillis() {
     return context.options().getRequestTimeout();
   }
