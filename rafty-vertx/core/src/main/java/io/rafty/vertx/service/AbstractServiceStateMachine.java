@@ -24,7 +24,6 @@ import io.rafty.vertx.transaction.RemovedNames;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
-import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -181,9 +180,7 @@ abstract sealed class AbstractServiceStateMachine<S, E>
 
   @Override
   public Optional<String> whyHistoryRemains() {
-    List<String> consumers = metadata.consumersThatDelayErasure();
-    return consumers.isEmpty() ? Optional.empty() : Optional.of("the consumers " + consumers + " of '" + service.name()
-      + "' still need old events: see 'rafty consumers'");
+    return metadata.whyErasureIsDelayed(service.name());
   }
 
   @Override

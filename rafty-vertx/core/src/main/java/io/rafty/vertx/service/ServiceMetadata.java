@@ -97,12 +97,9 @@ final class ServiceMetadata {
   private transient long timerBytes;
   private transient Optional<Frozen> frozen = Optional.empty();
   private transient boolean omitsHandledEvents;
-  /**
-   * {@code erasureDue} is the number of the last event that {@link #eraseOldEvents} should have dropped by now.
-   * {@code nextErasureDue} is the number of the last event that its next call drops.
-   */
-  private transient long erasureDue;
-  private transient long nextErasureDue;
+  /** Each call of {@link #eraseOldEvents} begins a round. What the previous round has found should be gone by now. */
+  private transient ErasureRound previousRound = ErasureRound.NONE;
+  private transient ErasureRound currentRound = ErasureRound.NONE;
 
   /** The metadata as it was when a snapshot began; {@code numbers} has neither timers nor events. */
   record Frozen(ServiceMetadata numbers, FrozenMapReader<String, Timer> timers,
@@ -416,17 +413,16 @@ final class ServiceMetadata {
    */
   void eraseOldEvents() {
     omitsHandledEvents = true;
-    erasureDue = nextErasureDue;
-    nextErasureDue = lastChange;
-    long last = Math.min(erasureDue, consumedByAll());
+    previousRound = currentRound;
+    currentRound = ErasureRound.begin(this);
+    long last = Math.min(previousRound.lastEvent(), consumedByAll());
     while (events.size() > 0 && firstKept() <= last) {
       dropOldestEvent();
     }
   }
 
-  List<String> consumersThatDelayErasure() {
-    return positions.consumers().entrySet().stream().filter(position -> position.getValue() < erasureDue)
-      .map(Map.Entry::getKey).toList();
+  Optional<String> whyErasureIsDelayed(String service) {
+    return previousRound.remains(service, this);
   }
 
   private void dropOldestEvent() {

@@ -102,6 +102,11 @@ final class TimerQueue {
     return left == null || (right != null && Due.ORDER.compare(right, left) < 0) ? right : left;
   }
 
+  /** True if any timer was due at that time, including the timers that wait. */
+  boolean hasDue(long time) {
+    return all.stream().anyMatch(timers -> first(timers, time) != null);
+  }
+
   /** When a waiting timer should be tried again; {@link Long#MAX_VALUE} if no timer waits. */
   long nextRetry() {
     return Math.min(limited.isEmpty() ? Long.MAX_VALUE : limitRetryAt,

@@ -33,11 +33,13 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -71,12 +73,16 @@ class ErasureTest {
   record Remove(String key) implements Command<String> {
   }
 
+  record RemoveLater(String key, Duration delay) implements Command<Void> {
+  }
+
   private final SimCluster cluster = SimCluster.of(3);
   private final Set<String> handled = new TreeSet<>();
   private final SnapshotOptions snapshots = new SnapshotOptions();
   private Store store = Store.SERVICE;
   private boolean consumerFails;
   private int requests;
+  private UnaryOperator<Service<People, String>> deployment = UnaryOperator.identity();
 
   /** A service that puts a name into its state, into an event, and into the results of both commands. */
   @SuppressWarnings("deprecation")
@@ -88,8 +94,12 @@ class ErasureTest {
         step.emit(put.name);
         return put.name;
       })
-      .command(Remove.class, (people, remove, step) -> people.names.remove(remove.key));
-    return store != Store.SERVICE ? service : service.consumer("mail", (event, key) ->
+      .command(Remove.class, (people, remove, step) -> people.names.remove(remove.key))
+      .command(RemoveLater.class, (people, later, step) -> {
+        step.schedule(later.key, later.delay, new Remove(later.key));
+        return null;
+      });
+    return store != Store.SERVICE ? service : deployment.apply(service).consumer("mail", (event, key) ->
       consumerFails ? Future.failedFuture("the mail server is down") : Future.succeededFuture(handled.add(event)));
   }
 
@@ -319,6 +329,52 @@ class ErasureTest {
     consumerFails = false;
     cluster.runUntil("the consumer has its events", LIMIT, () -> handled.equals(Set.of("survivor", SECRET)));
     cluster.run(LIMIT);
+    assertErased();
+  }
+
+  /** Deploys a migration or backfill that fails at each key after the secret, which is then its position. */
+  private void deployStuck(boolean backfill, AtomicBoolean isStuck) {
+    Service.Migrator<People, Map.Entry<String, String>, String> function = (people, entry, step) -> {
+      if (isStuck.get() && !entry.getKey().equals(SECRET)) {
+        throw new IllegalStateException("planned");
+      }
+    };
+    deployment = service -> backfill ? service.backfill(1, People::names, function)
+      : service.migration(1, people -> people.names.entrySet(), function);
+    cluster.servers().forEach(server -> restart(server, LIMIT));
+  }
+
+  @Test
+  void aStuckBackfillKeepsADeletedKeyAndIsReported() {
+    start();
+    put(SECRET, "first");
+    put("zoe", "second");
+    AtomicBoolean isStuck = new AtomicBoolean(true);
+    deployStuck(true, isStuck);
+    cluster.await(people().request(new Remove(SECRET)));
+    cluster.run(LIMIT);
+    assertFalse(filesWith(SECRET).isEmpty());
+    cluster.servers().forEach(server -> assertTrue(delay(server).contains("the backfill of 'people'"), delay(server)));
+    isStuck.set(false);
+    cluster.run(LIMIT);
+    assertErased();
+  }
+
+  @Test
+  void aStuckMigrationAndTheTimerBehindItAreReported() {
+    start();
+    put(SECRET, "first");
+    put("zoe", "second");
+    cluster.await(people().request(new RemoveLater(SECRET, Duration.ofMillis(LIMIT))));
+    cluster.run(LIMIT / 2);
+    cluster.servers().forEach(server -> assertEquals("", delay(server)));
+    AtomicBoolean isStuck = new AtomicBoolean(true);
+    deployStuck(false, isStuck);
+    cluster.run(2 * LIMIT);
+    cluster.servers().stream().map(ErasureTest::delay).forEach(delay -> assertTrue(!delay.contains(SECRET)
+      && delay.contains("the migration of 'people'") && delay.contains("timers of 'people' are overdue"), delay));
+    isStuck.set(false);
+    cluster.run(2 * LIMIT);
     assertErased();
   }
 
