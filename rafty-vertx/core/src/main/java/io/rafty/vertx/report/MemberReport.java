@@ -61,6 +61,11 @@ public record MemberReport(Optional<GroupCounts> groups, Optional<Long> certific
     public int ofMachine(String name) {
       return machines.orElse(Map.of()).getOrDefault(name, 0);
     }
+
+    /** True if the cluster has reached a version that the member's code lacks. */
+    public boolean isBelowReached() {
+      return reached.orElse(Map.of()).entrySet().stream().anyMatch(each -> each.getValue() > ofMachine(each.getKey()));
+    }
   }
 
   /** The parts of a report that only a running node provides. Each part comes from a different feature. */
@@ -79,8 +84,12 @@ public record MemberReport(Optional<GroupCounts> groups, Optional<Long> certific
     }
   }
 
-  /** The hash of a service's types, and whether its code can write data that the recorded types cannot read. */
-  public record Schema(Optional<String> id, boolean unversioned) {
+  /**
+   * The hash of a service's types, and whether its code can write data that the recorded types cannot read.
+   *
+   * @param unaccepted true if the member has rejected its code, or may still reject it when it has caught up
+   */
+  public record Schema(Optional<String> id, boolean unversioned, boolean unaccepted) {
   }
 
   /** The fingerprint of the state. The other components describe a failed state machine. */
@@ -179,7 +188,8 @@ public record MemberReport(Optional<GroupCounts> groups, Optional<Long> certific
       "certificateExpiry", certificateExpiry, "witness", onlyIfTrue(witness),
       "reachedVersions", toObject(versions.reached, version -> version),
       "quota", features.quota.map(QuotaUsage::toJson), "backlog", features.services.backlog.map(QuotaUsage::toJson),
-      "schemas", toObject(features.services.schemas, each -> json("id", each.id, "unversioned", each.unversioned)),
+      "schemas", toObject(features.services.schemas, each -> json("id", each.id, "unversioned", each.unversioned,
+        "unaccepted", onlyIfTrue(each.unaccepted))),
       "fingerprint", machine.fingerprint.map(StateFingerprint::toJson), "cure", machine.cure.map(Cure::name),
       "failedAtTimer", onlyIfTrue(machine.failedAtTimer), "incompatibleCode", onlyIfTrue(machine.incompatibleCode),
       "lagging", toArray(protocol.lagging, id -> id), "setBack", toArray(protocol.setBack, id -> id),
@@ -230,7 +240,8 @@ public record MemberReport(Optional<GroupCounts> groups, Optional<Long> certific
   private static Features readFeatures(JsonObject json) {
     return new Features(object(json, "quota").map(QuotaUsage::of),
       new Services(object(json, "backlog").map(QuotaUsage::of), map(json, "schemas", (all, name) ->
-        object(all, name).map(schema -> new Schema(text(schema, "id"), flag(schema, "unversioned").orElse(false))))),
+        object(all, name).map(schema -> new Schema(text(schema, "id"), flag(schema, "unversioned").orElse(false),
+          flag(schema, "unaccepted").orElse(false))))),
       new Machine(object(json, "fingerprint").flatMap(StateFingerprint::read),
         constant(json, "cure", List.of(Cure.values())), flag(json, "failedAtTimer").orElse(false),
         flag(json, "incompatibleCode").orElse(false)),

@@ -111,7 +111,7 @@ abstract sealed class AbstractServiceStateMachine<S, E>
 
   void requireVersion(int version) {
     if (version > service.version()) {
-      throw new LaterVersionException(service, version);
+      throw new LaterVersionException(service, version, false);
     }
   }
 
@@ -233,7 +233,7 @@ abstract sealed class AbstractServiceStateMachine<S, E>
     return new TypeSerializer.Rules(of.version(), TypeSerializer.Use.STATE);
   }
 
-  /** Reads the first value of a snapshot. */
+  /** Reads the first value of a snapshot. The caller must check its version. */
   ServiceMetadata readMetadata(JsonParser in) throws IOException {
     ServiceMetadata read = (ServiceMetadata) Objects.requireNonNull(
       Json.next(in, ServiceMetadata.SERIALIZER, TypeSerializer.Rules.LENIENT));
@@ -242,7 +242,6 @@ abstract sealed class AbstractServiceStateMachine<S, E>
         + ", but this release reads " + SnapshotLayout.REPLAYING.format() + " to " + SnapshotLayout.NEWEST.format()
         + ": upgrade rafty-vertx on this server");
     }
-    requireVersion(read.version());
     if (erases) {
       read.eraseOldEvents();
     }

@@ -3,10 +3,13 @@ package io.rafty.vertx.service;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
+import io.rafty.vertx.safecalls.ExceptionSafeCalls;
 import io.rafty.vertx.service.json.TypeSerializer;
 import io.rafty.vertx.service.state.EntryTooLargeException;
 import io.rafty.vertx.service.state.StateJson;
 import io.rafty.vertx.service.state.StateStore;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.JsonArray;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -117,6 +120,13 @@ final class EncodedWrites {
     }
     TypeSerializer.expect(in, JsonToken.END_ARRAY, "the end of the writes");
     return effects;
+  }
+
+  /** True if the writes end the migration of that version. This needs no state, and no types of the application. */
+  static boolean finishMigration(Buffer writes, int version) {
+    JsonArray end = new JsonArray(new ServiceMetadataChange.Migrated(version).operation());
+    return writes.toString().contains(end.encode())
+      && ExceptionSafeCalls.value(() -> writes.toJsonArray().stream().anyMatch(end::equals), false);
   }
 
   static String text(JsonParser in) throws IOException {

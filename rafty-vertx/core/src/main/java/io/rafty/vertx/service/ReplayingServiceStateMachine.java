@@ -197,6 +197,7 @@ final class ReplayingServiceStateMachine<S, E> extends AbstractServiceStateMachi
 
   private Image image(JsonParser in) throws IOException {
     ServiceMetadata read = readMetadata(in);
+    requireVersion(read.version());
     if (read.format() != SnapshotLayout.REPLAYING.format()) {
       throw new WrongStateMachineKindException(service.name(), false);
     }

@@ -320,14 +320,29 @@ public final class Service<S, E> {
    * that are new in this version, and any field that it has changed. Requests that use them are rejected, and timers
    * wait. Queries can still read a source that the migration has not changed.
    *
+   * <p>A new migration needs a number above the version that the cluster has reached, and keeps that number for good. A
+   * server rejects code that breaks this rule, or that lacks a migration which has not finished.
+   *
    * @param source returns a set, list or queue in a field of the state, or the {@code keySet()}, {@code values()} or
    *     {@code entrySet()} of a map there
    * @throws IllegalArgumentException if the source is anything else, or the version has a migration already
    * @throws IllegalStateException if the service was created with {@code Service.of}
    */
   public <T> Service<S, E> migration(int inVersion, Function<S, Collection<T>> source, Migrator<S, T, E> migrate) {
+    return migration(inVersion, "", source, migrate);
+  }
+
+  /**
+   * Like {@link #migration(int, Function, Migrator)}, with a name. The cluster records the name, and rejects code that
+   * gives this version to another migration of the same collection, or gives this name to another version.
+   *
+   * @param name must never change once it is deployed; empty for a migration without a name
+   * @throws IllegalArgumentException also if another migration or backfill has that name
+   */
+  public <T> Service<S, E> migration(int inVersion, String name, Function<S, Collection<T>> source,
+                                     Migrator<S, T, E> migrate) {
     Objects.requireNonNull(migrate, "migrate");
-    return with(StateMigrationRunner.Definition.<S, T, T, E>of(inVersion, source, Optional.empty(),
+    return with(StateMigrationRunner.Definition.<S, T, T, E>of(inVersion, name, source, Optional.empty(),
       (state, element, same, step) -> migrate.migrate(state, element, step)));
   }
 
@@ -340,7 +355,16 @@ public final class Service<S, E> {
    */
   public <T, P> Service<S, E> migration(int inVersion, Function<S, Collection<T>> source,
                                         Function<T, Collection<P>> parts, PartMigrator<S, T, P, E> migrate) {
-    return with(StateMigrationRunner.Definition.of(inVersion, source, Optional.of(parts),
+    return migration(inVersion, "", source, parts, migrate);
+  }
+
+  /**
+   * Like {@link #migration(int, Function, Function, PartMigrator)}, with a
+   * {@linkplain #migration(int, String, Function, Migrator) name}.
+   */
+  public <T, P> Service<S, E> migration(int inVersion, String name, Function<S, Collection<T>> source,
+                                        Function<T, Collection<P>> parts, PartMigrator<S, T, P, E> migrate) {
+    return with(StateMigrationRunner.Definition.of(inVersion, name, source, Optional.of(parts),
       Objects.requireNonNull(migrate, "migrate")));
   }
 
@@ -365,12 +389,22 @@ public final class Service<S, E> {
    */
   public <K, V> Service<S, E> backfill(int inVersion, Function<S, Map<K, V>> map,
                                        Migrator<S, Map.Entry<K, V>, E> fill) {
-    return with(StateMigrationRunner.Definition.backfill(inVersion, Objects.requireNonNull(map, "map"),
+    return backfill(inVersion, "", map, fill);
+  }
+
+  /**
+   * Like {@link #backfill(int, Function, Migrator)}, with a
+   * {@linkplain #migration(int, String, Function, Migrator) name}.
+   */
+  public <K, V> Service<S, E> backfill(int inVersion, String name, Function<S, Map<K, V>> map,
+                                       Migrator<S, Map.Entry<K, V>, E> fill) {
+    return with(StateMigrationRunner.Definition.backfill(inVersion, name, Objects.requireNonNull(map, "map"),
       Objects.requireNonNull(fill, "fill")));
   }
 
   /**
-   * Tells a handler or query whether a {@link #backfill} has ended in the state that it sees.
+   * Tells a handler or query whether a {@linkplain #backfill(int, Function, Migrator) backfill} has ended in the state
+   * that it sees.
    *
    * @param map the map of the backfill, from the state that the handler or query got
    * @throws IllegalArgumentException if the map is not part of a state, or the service has no backfill in that version
@@ -382,6 +416,10 @@ public final class Service<S, E> {
   private Service<S, E> with(StateMigrationRunner.Definition<S, E> migration) {
     requireTransactions("migrations");
     int inVersion = migration.version();
+    String name = Objects.requireNonNull(migration.name(), "name");
+    if (!name.isEmpty() && tasks.migrations.values().stream().anyMatch(other -> other.name().equals(name))) {
+      throw new IllegalArgumentException("there are two migrations named '" + name + "': rename the new migration");
+    }
     // starting a traversal rejects an invalid source
     migration.traverse(newStore(), this);
     SortedMap<Integer, StateMigrationRunner.Definition<S, E>> more = new TreeMap<>(tasks.migrations);

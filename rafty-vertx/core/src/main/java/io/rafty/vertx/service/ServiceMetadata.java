@@ -80,6 +80,12 @@ final class ServiceMetadata {
    */
   @Since(3)
   private List<Integer> lateBackfills = List.of();
+  /** The facts that were recorded with the schema. Earlier releases ignore this field and the next, and drop them. */
+  @Since(4)
+  private Optional<SchemaFacts> facts = Optional.empty();
+  /** Each migration and backfill that was in the code of all members when its version was reached. */
+  @Since(4)
+  private List<MigrationFacts> pastMigrations = List.of();
   /** The latest events; the last has the number {@link #lastChange}. */
   private final transient RetainedEventBuffer events = new RetainedEventBuffer();
   private final transient TimerQueue queue = new TimerQueue();
@@ -112,7 +118,9 @@ final class ServiceMetadata {
   }
 
   private int newestUsedField() {
-    if (!backfills.isEmpty()) {
+    if (facts.isPresent() || !pastMigrations.isEmpty()) {
+      return 4;
+    } else if (!backfills.isEmpty()) {
       return lateBackfills.isEmpty() ? 2 : 3;
     }
     return schema.isEmpty() && origins.isEmpty() ? 0 : 1;
@@ -135,6 +143,8 @@ final class ServiceMetadata {
     numbers.schema = schema;
     numbers.backfills = backfills;
     numbers.lateBackfills = lateBackfills;
+    numbers.facts = facts;
+    numbers.pastMigrations = pastMigrations;
     numbers.origins = Stream.concat(origins.stream().filter(origin -> !origin.cluster.equals(cluster)),
         Stream.of(new Origin(cluster, lastChange)))
       .filter(origin -> !origin.cluster.isEmpty() && origin.lastEvent > consumedByAll()).toList();
@@ -187,12 +197,31 @@ final class ServiceMetadata {
   }
 
   /** Records a schema. If the same log entry also reaches a version, the caller sets that version afterwards. */
-  void schema(Schema recorded, List<Integer> recordedBackfills) {
-    lateBackfills = recorded.version() > version ? List.of() : recordedBackfills.stream()
+  void schema(SchemaRecord recorded) {
+    lateBackfills = recorded.schema().version() > version ? List.of() : recorded.backfills().stream()
       .filter(each -> !positions.migrated().contains(each))
       .filter(each -> !backfills.contains(each) || lateBackfills.contains(each)).toList();
-    schema = Optional.of(recorded);
-    backfills = recordedBackfills;
+    schema = Optional.of(recorded.schema());
+    backfills = recorded.backfills();
+    facts = recorded.facts();
+    pastMigrations = Stream.concat(pastMigrations.stream(), recorded.pastMigrations().stream()).distinct().toList();
+    rememberMigrations();
+  }
+
+  /** Remembers the migrations of the recorded schema for good, once no rollback can remove them. */
+  private void rememberMigrations() {
+    if (facts.isPresent() && schema.orElseThrow().version() <= version) {
+      pastMigrations = Stream.concat(pastMigrations.stream(), facts.get().migrations().stream()
+        .filter(each -> !lateBackfills.contains(each.version()))).distinct().toList();
+    }
+  }
+
+  Optional<SchemaFacts> facts() {
+    return facts;
+  }
+
+  List<MigrationFacts> pastMigrations() {
+    return pastMigrations;
   }
 
   /** The versions of the backfills that were recorded with the schema. */
@@ -225,6 +254,7 @@ final class ServiceMetadata {
     // restart the hash, because earlier versions may have encoded the same event differently
     changeHash = reached == version ? changeHash : 0;
     version = reached;
+    rememberMigrations();
   }
 
   long newId() {

@@ -89,6 +89,11 @@ final class ServiceStateSnapshot implements ChunkSource {
 
   /** Reads the values that follow the metadata, in any snapshot format. */
   static void read(JsonParser in, ServiceMetadata metadata, StateStore store) throws IOException {
+    store.restore(in, readUpToState(in, metadata), AbstractServiceStateMachine.rules(metadata));
+  }
+
+  /** Reads the values between the metadata and the state, and returns the id of the next collection. */
+  static long readUpToState(JsonParser in, ServiceMetadata metadata) throws IOException {
     SnapshotLayout layout = SnapshotLayout.of(metadata.format()).orElseThrow();
     if (layout == SnapshotLayout.REPLAYING) {
       metadata.restored();
@@ -103,7 +108,7 @@ final class ServiceStateSnapshot implements ChunkSource {
           BackgroundProgress.SERIALIZER, TypeSerializer.Rules.LENIENT)), Long.MAX_VALUE);
       }
     }
-    store.restore(in, nextCollection, AbstractServiceStateMachine.rules(metadata));
+    return nextCollection;
   }
 
   private static void readTimers(JsonParser in, ServiceMetadata metadata) throws IOException {

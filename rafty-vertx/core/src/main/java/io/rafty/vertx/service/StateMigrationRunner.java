@@ -49,23 +49,24 @@ final class StateMigrationRunner<S, E> {
 
   /**
    * A migration as declared by the application. Without {@code parts}, the element itself is treated as its only part.
+   * The name is empty if the application has given none.
    */
-  record Definition<S, E>(int version, Function<S, ? extends Collection<?>> source,
+  record Definition<S, E>(int version, String name, Function<S, ? extends Collection<?>> source,
                           Optional<Function<Object, Collection<?>>> parts,
                           Service.PartMigrator<S, Object, Object, E> function, boolean isBackfill) {
 
     @SuppressWarnings("unchecked") // the elements are those of the source
-    static <S, T, P, E> Definition<S, E> of(int version, Function<S, Collection<T>> source,
+    static <S, T, P, E> Definition<S, E> of(int version, String name, Function<S, Collection<T>> source,
       Optional<Function<T, Collection<P>>> parts, Service.PartMigrator<S, T, P, E> function) {
-      return new Definition<>(version, Objects.requireNonNull(source, "source"),
+      return new Definition<>(version, name, Objects.requireNonNull(source, "source"),
         parts.map(ofElement -> element -> ofElement.apply((T) element)),
         (Service.PartMigrator<S, Object, Object, E>) function, false);
     }
 
     @SuppressWarnings("unchecked") // the elements are the entries of the map
-    static <S, K, V, E> Definition<S, E> backfill(int version, Function<S, Map<K, V>> map,
+    static <S, K, V, E> Definition<S, E> backfill(int version, String name, Function<S, Map<K, V>> map,
                                                   Service.Migrator<S, Map.Entry<K, V>, E> function) {
-      return new Definition<>(version, state -> map.apply(state).entrySet(), Optional.empty(),
+      return new Definition<>(version, name, state -> map.apply(state).entrySet(), Optional.empty(),
         (state, entry, same, step) -> function.migrate(state, (Map.Entry<K, V>) entry, step), true);
     }
 

@@ -161,6 +161,7 @@ final class TransactionalServiceStateMachine<S, E> extends AbstractServiceStateM
     uncommitted.discard();
     metadata.version(version);
     metadata.resumeTimers();
+    compareSchema();
     if (version == service.version()) {
       uncommitted.committedState().removedFields().forget();
     }
@@ -317,15 +318,34 @@ final class TransactionalServiceStateMachine<S, E> extends AbstractServiceStateM
 
   @Override
   public JsonObject schema() {
-    return schemaCheck.toJson();
+    return schemaCheck.toJson(metadata);
   }
 
   @Override
   public void applyUpgradeRecord(JsonObject schema) {
     if (schemaStatus.conflict().isEmpty()) {
-      SchemaCheck.record(schema, metadata);
+      metadata.schema(SchemaRecord.fromJson(schema));
+      compareSchema();
+    }
+  }
+
+  @Override
+  public void caughtUp() {
+    schemaCheck.caughtUp();
+    compareSchema();
+  }
+
+  /** A conflict lasts until the server restarts, or restores a snapshot. */
+  private void compareSchema() {
+    if (schemaStatus.conflict().isEmpty()) {
       schemaStatus = schemaCheck.compare(metadata);
     }
+  }
+
+  @Override
+  public boolean hasFinishedMigration(int version, Optional<Buffer> writes) {
+    return writes.map(unapplied -> EncodedWrites.finishMigration(unapplied, version))
+      .orElseGet(() -> unreadSnapshot.filter(later -> later.isOfFinishedMigration).isPresent());
   }
 
   @Override
@@ -414,18 +434,20 @@ final class TransactionalServiceStateMachine<S, E> extends AbstractServiceStateM
     CrossServiceReads.requireNoHandler("restore");
     restoring = true;
     unreadSnapshot = Optional.empty();
+    schemaCheck.reset();
     uncommitted.committedState().closeSnapshot();
     replaceState(service.newStore(), new ServiceMetadata());
     StateStore next = service.newStore();
     boolean mayConvert = conversionAllowed;
     return StreamingSnapshotParser.read(chunks, in -> {
       ServiceMetadata read = readMetadata(in);
-      if (read.format() == SnapshotLayout.REPLAYING.format() && !mayConvert) {
+      if (read.version() > service.version()) {
+        ServiceStateSnapshot.readUpToState(in, read);
+        throw new LaterVersionException(service, read.version(), read.positions().migrated().contains(read.version()));
+      } else if (read.format() == SnapshotLayout.REPLAYING.format() && !mayConvert) {
         throw new WrongStateMachineKindException(service.name(), true);
       }
-      schemaCheck.compare(read).conflict().ifPresent(conflict -> {
-        throw conflict;
-      });
+      schemaCheck.requireReadable(read);
       ServiceStateSnapshot.read(in, read, next);
       return read;
     }).map(read -> {

@@ -134,6 +134,12 @@ public final class Machines {
     findOutdated();
   }
 
+  /** Called when the state machines have every entry that was committed before their start or their restore. */
+  public void caughtUp() {
+    transactional.keySet().forEach(name -> get(name).caughtUp());
+    findOutdated();
+  }
+
   private void findOutdated() {
     outdated = byName.values().stream().flatMap(slot -> slot.outdated().stream()).findFirst();
   }

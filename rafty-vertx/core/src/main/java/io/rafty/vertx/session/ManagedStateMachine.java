@@ -139,6 +139,12 @@ final class ManagedStateMachine {
     checkCompatibility();
   }
 
+  /** Lets the state machine, which must be transactional, compare its code with the cluster's current state. */
+  void caughtUp() {
+    transactions().caughtUp();
+    checkCompatibility();
+  }
+
   private void checkCompatibility() {
     if (isTransactional()) {
       transactions().incompatibility().ifPresent(conflict -> objection = Optional.of(conflict));

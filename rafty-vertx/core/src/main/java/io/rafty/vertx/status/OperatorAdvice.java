@@ -38,6 +38,7 @@ enum OperatorAdvice {
   REPAIR_FAILED("repair"),
   KEEP_FAILED_DATA("wait"),
   UPGRADE("upgrade"),
+  UPGRADE_TO_REACHED("upgrade"),
   REVERT_CODE("fix-application"),
   DEPLOY_FIX("fix-application"),
   ASK_FOREIGN_SERVER("choose-cluster"),

@@ -54,6 +54,7 @@ record OperatorAdviceSelector(Survey survey) {
         : OperatorAdvice.KEEP_FAILED_DATA;
     }
     return report.hasIncompatibleCode() ? OperatorAdvice.REVERT_CODE
+      : report.member().versions().isBelowReached() ? OperatorAdvice.UPGRADE_TO_REACHED
       : report.needsUpgrade() ? OperatorAdvice.UPGRADE : OperatorAdvice.DEPLOY_FIX;
   }
 

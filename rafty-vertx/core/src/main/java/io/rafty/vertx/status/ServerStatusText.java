@@ -111,6 +111,8 @@ record ServerStatusText(Survey survey, String id) {
       case UPGRADE -> "%s cannot decode an entry. If its version is older than the leader's, upgrade it. If it is"
         + " newer, put back the command, field, constant or subtype that it has renamed or removed. To delete something"
         + " that no stored value has any more, run rafty snapshot while the code still has it, and then deploy again.";
+      case UPGRADE_TO_REACHED -> "Upgrade %s: the cluster has reached a version that its code lacks, as its note"
+        + " explains. A reached version cannot be rolled back.";
       case REVERT_CODE -> "The code of %s does not fit the stored data, as its note explains. Stop the deployment, and"
         + " start it with the code that the data was written by. Keep its data folder, which is unchanged.";
       case DEPLOY_FIX -> "Restart %s with a version that can apply the command. If its note names a local cause, such"

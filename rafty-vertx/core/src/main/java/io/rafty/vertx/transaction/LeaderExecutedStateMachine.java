@@ -66,8 +66,15 @@ public interface LeaderExecutedStateMachine extends StateMachine {
   void applyUpgradeRecord(JsonObject record);
 
   /**
+   * Called once after the start and after each restore, when the state has every entry that was committed before. This
+   * may happen during the application of a batch of entries.
+   */
+  default void caughtUp() {
+  }
+
+  /**
    * Why this code must not apply entries or take a snapshot, although the node may still vote. The node asks after each
-   * upgrade and each restore.
+   * upgrade, each restore, and {@link #caughtUp}.
    */
   Optional<IncompatibleCodeException> incompatibility();
 }

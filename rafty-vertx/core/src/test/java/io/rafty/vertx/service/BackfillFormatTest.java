@@ -35,7 +35,7 @@ class BackfillFormatTest {
   private static Replica<Shop> beforeTheFirstStep() {
     Replica<Shop> replica = new Replica<>(SHOP);
     replica.request(new Fill());
-    replica.machine.applyUpgradeRecord(replica.machine.schema());
+    replica.machine.applyUpgradeRecord(replica.schemaWithoutFacts());
     replica.machine.versionReached(1);
     return replica;
   }
@@ -48,8 +48,8 @@ class BackfillFormatTest {
   void aBackfillKeepsItsFormat() throws IOException {
     try (Golden golden = Golden.open("service-backfill-1.txt")) {
       Replica<Shop> leader = beforeTheFirstStep();
-      golden.check("recorded schema", leader.machine.schema().toBuffer());
-      golden.check("id of the schema in reports", Buffer.buffer(leader.machine.schemaStatus().id()));
+      golden.check("recorded schema", leader.machine.schemaStatus().recorded().orElseThrow().get().toBuffer());
+      golden.check("id of the schema in reports", Buffer.buffer(leader.machine.schemaStatus().recordedId()));
       Buffer writes = golden.check("writes of a step", Buffer.buffer(leader.commitBackground(0).writes()));
       Buffer snapshot = golden.check("snapshot during the backfill", leader.snapshot());
       assertTrue(snapshot.toString().contains("\"format\":4"), snapshot::toString);
@@ -72,7 +72,7 @@ class BackfillFormatTest {
     try (Golden golden = Golden.open("service-late-backfill-1.txt")) {
       Replica<Shop> replica = new Replica<>(SHOP);
       replica.machine.versionReached(1);
-      replica.machine.applyUpgradeRecord(replica.machine.schema());
+      replica.machine.applyUpgradeRecord(replica.schemaWithoutFacts());
       Replica<Shop> restored = new Replica<>(SHOP).restore(golden.check("snapshot", replica.snapshot()));
       assertTrue(restored.work().migration().orElseThrow().backfill().orElseThrow().needsNewVersion());
     }

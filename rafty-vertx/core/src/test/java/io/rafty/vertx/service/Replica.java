@@ -6,6 +6,9 @@ import io.rafty.vertx.transaction.CommandHandlerOutcome;
 import io.rafty.vertx.transaction.EarlyRefusal;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.util.List;
 import java.util.Optional;
 
 /** The state machine of {@link Service#create}, driven as a node drives it. */
@@ -67,6 +70,16 @@ final class Replica<S> {
 
   <A> A read(Query<A> query) {
     return service.answerTo(query).decode(machine.query(service.queries().encode(query)).await());
+  }
+
+  /** The record of this code as release c534df7c writes it. */
+  JsonObject schemaWithoutFacts() {
+    JsonObject schema = machine.schema();
+    List.of("facts", "pastMigrations").forEach(schema::remove);
+    if (new JsonArray().equals(schema.getValue("backfills"))) {
+      schema.remove("backfills");
+    }
+    return schema;
   }
 
   PendingBackgroundWork work() {

@@ -65,17 +65,17 @@ class SchemaFormatTest {
       SessionMachine machine = started();
       assertContains(golden.check("first entry of a term", machine.commandCheck().firstEntryData()), "distinctKeys");
       Buffer upgrade = golden.check("entry with a version and a schema",
-        machine.commandCheck().upgradeData(JsonObject.of("", 1), JsonObject.of("", leader.machine.schema())));
+        machine.commandCheck().upgradeData(JsonObject.of("", 1), JsonObject.of("", leader.schemaWithoutFacts())));
       machine.commandCheck().onEntryWithoutCommand(new LogEntry(2, 1, EntryType.NO_OP, upgrade));
-      assertTrue(((TransactionalMachine) machine.machines().named("")).schemaStatus().isRecorded());
-      golden.check("id of the schema in reports", Buffer.buffer(leader.machine.schemaStatus().id()));
+      String recordedId = ((TransactionalMachine) machine.machines().named("")).schemaStatus().recordedId();
+      golden.check("id of the schema in reports", Buffer.buffer(recordedId));
       Buffer whole = Buffer.buffer();
       Replica.done(machine.snapshot(2, true)).orElseThrow().forEach(whole::appendBuffer);
       golden.check("snapshot with its attributes", whole);
 
       leader.machine.useClusterId(() -> "first");
       leader.request(new Order());
-      leader.machine.applyUpgradeRecord(leader.machine.schema());
+      leader.machine.applyUpgradeRecord(leader.schemaWithoutFacts());
       leader.machine.versionReached(1);
       assertContains(golden.check("writes of a migration of parts", Buffer.buffer(leader.commitBackground(0).writes())),
         "afterPart");
@@ -84,10 +84,28 @@ class SchemaFormatTest {
 
       Replica<Shop> restored = new Replica<>(SHOP).restore(snapshot);
       restored.machine.useClusterId(() -> "second");
-      assertTrue(restored.machine.schemaStatus().isRecorded());
+      assertEquals(recordedId, restored.machine.schemaStatus().recordedId());
       assertEquals("first", restored.machine.clusterOfEvent(1));
       restored.commitBackground(Integer.MAX_VALUE);
       assertEquals(List.of(1L, 2L, 3L), restored.state().migrated);
+    }
+  }
+
+  @Test
+  void theFactsOfASchemaKeepTheirFormat() throws IOException {
+    Service<Shop, String> service = SHOP.backfill(2, "nothing", Shop::orders, (shop, entry, step) -> { });
+    try (Golden golden = Golden.open("service-schema-2.txt")) {
+      Replica<Shop> leader = new Replica<>(service);
+      Buffer first = golden.check("first record", leader.machine.schema().toBuffer());
+      golden.check("id of the schema in reports", Buffer.buffer(leader.machine.schemaStatus().id()));
+      leader.machine.applyUpgradeRecord(first.toJsonObject());
+      leader.machine.versionReached(2);
+      Buffer later = golden.check("record after the version was reached", leader.machine.schema().toBuffer());
+      assertEquals(2, later.toJsonObject().getJsonArray("pastMigrations").size());
+
+      Replica<Shop> restored = new Replica<>(service).restore(golden.check("snapshot", leader.snapshot()));
+      assertTrue(restored.machine.schemaStatus().isRecorded());
+      assertEquals(later.toJsonObject(), restored.machine.schemaStatus().recorded().orElseThrow().get());
     }
   }
 }

@@ -149,6 +149,16 @@ final class SimulatedService extends SimulatedStateMachine implements Transactio
   }
 
   @Override
+  public void caughtUp() {
+    run("the comparison of schemas", TransactionalMachine::caughtUp);
+  }
+
+  @Override
+  public boolean hasFinishedMigration(int version, Optional<Buffer> writes) {
+    return get("the search for a migration", own -> own.hasFinishedMigration(version, writes));
+  }
+
+  @Override
   public Optional<IncompatibleCodeException> incompatibility() {
     schemaStatus = null;
     return schemaStatus().conflict();

@@ -28,6 +28,10 @@ final class CatchUpTracker {
     leaderCommit = commitIndex;
   }
 
+  long heard() {
+    return leaderCommit;
+  }
+
   /** Updates the observation. Called at every tick, and whenever the vitals are read. */
   void see(long now, NodeState state) {
     if (state.leaderId().isEmpty()) {

@@ -129,10 +129,11 @@ public final class Inspection {
     return versions;
   }
 
-  /** Empty unless a state machine has a version. */
+  /** Empty unless a state machine has a version, in this code or in the cluster. */
   private Optional<Map<String, Integer>> reachedVersions() {
     Map<String, Integer> versions = new LinkedHashMap<>();
-    context.machines().names().stream().filter(name -> context.machines().version(name) > 0)
+    context.machines().names().stream()
+      .filter(name -> context.machines().version(name) > 0 || context.machines().reached(name) > 0)
       .forEach(name -> versions.put(name, context.machines().reached(name)));
     return versions.isEmpty() ? Optional.empty() : Optional.of(versions);
   }

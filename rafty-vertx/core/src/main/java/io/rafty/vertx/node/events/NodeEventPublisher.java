@@ -99,6 +99,11 @@ public final class NodeEventPublisher implements NodeLoopParticipant {
     }
   }
 
+  /** The commit index in the last message of a leader, which may lie beyond the end of this log; 0 at first. */
+  public long heardCommitIndex() {
+    return catchUp.heard();
+  }
+
   /** The health of the node, with the figures of the other features. */
   public NodeVitals vitals(RequestLimits requests, long appliedEntries, List<NodeVitals.SnapshotTransfer> transfers) {
     NodeState state = announcer.latest();

@@ -62,6 +62,7 @@ public final class Applier implements NodeLoopParticipant {
   private final ReplicaDivergenceDetector check;
   private final AlarmScheduler alarms;
   private final StateMachineUpgradeDetector survey;
+  private final CatchUpNotifier catchUp;
   private final StateQuota quota;
   private final StateMachineParticipant participant;
   private final WaitingEventReaders feed;
@@ -95,6 +96,7 @@ public final class Applier implements NodeLoopParticipant {
     this.stopwatch = stopwatch;
     this.work = new BulkWork(context.env());
     this.failedMachine = new FailedMachine(context, core, this::machineFailed);
+    this.catchUp = new CatchUpNotifier(context, core, events);
     this.digests = new StateDigests(context);
     this.check = new ReplicaDivergenceDetector(context, core, digests, inspection, events, failedMachine, snapshots,
       participant::digestFormat);
@@ -126,6 +128,9 @@ public final class Applier implements NodeLoopParticipant {
     core.appliedState().delay(stopwatch.delay(core.appliedState().committedBacklog()));
     feed.watchLeader();
     if (!busy) {
+      if (catchUp.applied(appliedTo)) {
+        participant.applied();
+      }
       feed.serve();
       failIfOutdated();
     }
@@ -273,6 +278,10 @@ public final class Applier implements NodeLoopParticipant {
       appliedTo = index;
       proposals.skippedTo(index);
       core.appliedState().appliedTo(index);
+    }
+    catchUp.reset();
+    if (ahead == 0) {
+      catchUp.applied(appliedTo);
     }
     reads.applied(appliedTo);
     if (ahead == 0) {
@@ -508,6 +517,7 @@ public final class Applier implements NodeLoopParticipant {
     appliedBytes += LogEntry.OVERHEAD + run.length(index);
     appliedEntries++;
     appliedCommands += run.type() == EntryType.COMMAND ? 1 : 0;
+    catchUp.applied(index);
   }
 
   private void answer(EncodedEntryRange run, long index, Answer result) {

@@ -15,8 +15,12 @@ import org.jspecify.annotations.Nullable;
 /** The stored fields of a class, and how to create an instance from their values. */
 final class ClassLayout {
 
-  /** A field. Only Kotlin classes declare whether it is nullable, or has a default value. */
-  record Property(Field field, boolean nullable, boolean hasDefault) {
+  /**
+   * A field. Only Kotlin classes declare whether it is nullable, or has a default value.
+   *
+   * @param nullability as in {@link FieldFacts}
+   */
+  record Property(Field field, boolean nullable, boolean hasDefault, String nullability) {
   }
 
   /** Calls a constructor without the arguments that have default values. */
@@ -77,7 +81,7 @@ final class ClassLayout {
   }
 
   private static ClassLayout plain(Constructor<?> constructor, List<Field> fields) {
-    return new ClassLayout(constructor, fields.stream().map(field -> new Property(field, false, false)).toList(),
+    return new ClassLayout(constructor, fields.stream().map(field -> new Property(field, false, false, "")).toList(),
       Optional.empty(), Optional.empty());
   }
 

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -19,6 +20,7 @@ public final class DeclaredSchema {
   private final IdentityHashMap<TypeSerializer, Integer> indexes = new IdentityHashMap<>();
   private final Map<String, Integer> scalars = new HashMap<>();
   private final Map<Position, String> labels = new HashMap<>();
+  private final Map<Position, DeclaredField> fields = new LinkedHashMap<>();
   /** The sets and maps whose keys are {@code Comparable}. */
   private final Set<Integer> naturallyOrdered = new HashSet<>();
   private final Schema schema;
@@ -37,6 +39,16 @@ public final class DeclaredSchema {
   /** Returns the name of a type's member for use in messages; empty if the member is a type argument. */
   Optional<String> label(int type, int member) {
     return Optional.ofNullable(labels.get(new Position(type, member)));
+  }
+
+  /** Returns a member of a record; empty for a member of any other type. */
+  Optional<DeclaredField> field(int type, int member) {
+    return Optional.ofNullable(fields.get(new Position(type, member)));
+  }
+
+  /** The facts of all fields. Evaluating their defaults runs the constructors of Kotlin classes. */
+  public List<FieldFacts> fieldFacts(boolean withDefaults) {
+    return fields.values().stream().map(field -> field.facts(withDefaults)).toList();
   }
 
   boolean hasComparableKeys(int type) {
@@ -58,6 +70,9 @@ public final class DeclaredSchema {
     indexes.put(serializer, index);
     if (serializer instanceof ObjectSerializer record) {
       record.parts().forEach(part -> addMember(index, part.label(), part.storedName(), part.since(), add(part)));
+      for (int i = 0; i < members.size(); i++) {
+        fields.put(new Position(index, i), new DeclaredField(index, i, record));
+      }
     } else if (serializer instanceof PolymorphicSerializer sealed) {
       sealed.kinds().forEach(kind ->
         addMember(index, kind.type().getSimpleName(), kind.names().stored(), kind.since(), add(kind.serializer())));

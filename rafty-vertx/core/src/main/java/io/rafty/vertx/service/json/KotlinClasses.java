@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import kotlin.jvm.JvmClassMappingKt;
 import kotlin.reflect.KClass;
 import kotlin.reflect.KFunction;
@@ -53,7 +54,8 @@ final class KotlinClasses {
       Field field = ClassLayout.instanceFields(type).stream().filter(each -> each.getName().equals(parameter.getName()))
         .findFirst().orElseThrow(() -> new IllegalArgumentException("the parameter '" + parameter.getName() + "' of "
           + type.getName() + " cannot be stored: declare it with val"));
-      properties.add(new ClassLayout.Property(field, parameter.getType().isMarkedNullable(), parameter.isOptional()));
+      properties.add(new ClassLayout.Property(field, parameter.getType().isMarkedNullable(), parameter.isOptional(),
+        nullabilityOf(parameter.getType())));
     }
     List<Field> fields = properties.stream().map(ClassLayout.Property::field).toList();
     requireNoOtherFields(type, fields.stream().map(Field::getName).toList());
@@ -65,6 +67,33 @@ final class KotlinClasses {
       Optional.empty());
     KCallablesJvm.setAccessible(primary, true);
     return Optional.of(layout);
+  }
+
+  /**
+   * Returns the {@linkplain FieldFacts#nullability nullability} of a type. An {@code Optional} counts as its nullable
+   * content, because both are stored in the same way. The argument is null for a star projection.
+   */
+  private static String nullabilityOf(@Nullable KType type) {
+    if (type == null) {
+      return String.valueOf(FieldFacts.UNKNOWN);
+    }
+    String arguments = type.getArguments().stream().map(argument -> nullabilityOf(argument.getType()))
+      .collect(Collectors.joining());
+    return classOf(type).filter(Optional.class::equals).isPresent() ? FieldFacts.NULLABLE + arguments.substring(1)
+      : allowsNull(type) + arguments;
+  }
+
+  /** A value class may be stored as its underlying value, so it allows null if that value does. */
+  private static char allowsNull(KType type) {
+    if (type.isMarkedNullable()) {
+      return FieldFacts.NULLABLE;
+    } else if (!(type.getClassifier() instanceof KClass<?> known)) {
+      return FieldFacts.UNKNOWN;
+    } else {
+      KFunction<?> wrapper = ValueClasses.isValueClass(JvmClassMappingKt.getJavaClass(known))
+        ? KClasses.getPrimaryConstructor(known) : null;
+      return wrapper == null ? FieldFacts.NOT_NULL : allowsNull(wrapper.getParameters().get(0).getType());
+    }
   }
 
   private static void requireNoOtherFields(Class<?> type, List<String> stored) {

@@ -13,6 +13,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The serializer of a record, a Kotlin class, or a class with fields and a constructor without arguments. */
@@ -85,6 +86,19 @@ public final class ObjectSerializer implements TypeSerializer {
     /** Returns the name of the field's type if that type is primitive, and otherwise empty. */
     Optional<String> primitiveName() {
       return Optional.<Class<?>>of(property.field().getType()).filter(Class::isPrimitive).map(Class::getName);
+    }
+
+    String unit() {
+      return valueClasses.unit();
+    }
+
+    String nullability() {
+      return property.nullability();
+    }
+
+    /** True if data that lacks the field can be given a value for it. */
+    boolean hasValueIfMissing() {
+      return property.nullable() || property.hasDefault() || serializer.empty() != null;
     }
 
     /** True if the field's HTTP name or Java name is among the names listed in a {@code @JsonIgnoreProperties}. */
@@ -360,30 +374,36 @@ public final class ObjectSerializer implements TypeSerializer {
   }
 
   /**
-   * Prepares the default value of a Kotlin property for storing. An empty collection is replaced by the library's own
-   * collection, and any other default that contains a state collection or a cell is rejected.
+   * Prepares the default value of a Kotlin property for storing. Each empty collection in it is replaced by the
+   * library's own collection, and a default that contains any other state collection or cell is rejected.
    */
   private static @Nullable Object storable(Part part, @Nullable Object value) {
     Object empty = part.serializer.empty();
     if (value == null || isSame(value, empty)) {
       return value == null ? null : empty;
     }
-    part.serializer.forEachContainer(value, (serializer, container) -> {
-      throw new IllegalArgumentException("the default value of " + part.label + " cannot be replicated: collections"
-        + " and cells of the state begin empty, so fill it in a command");
-    });
-    return value;
+    boolean[] hasContainer = {false};
+    part.serializer.forEachContainer(value, (serializer, container) -> hasContainer[0] = true);
+    return !hasContainer[0] ? value : DefaultValue.withEmptyCollections(part.serializer, value).orElseThrow(() ->
+      new IllegalArgumentException("the default value of " + part.label + " cannot be replicated: collections and"
+        + " cells of the state begin empty, so fill it in a command"));
   }
 
   /** The value that a field of this instance would get if it were missing in the JSON. */
   private @Nullable Object valueIfMissing(Part part, Object owner) {
+    Object value = declaredDefault(part, () -> valuesOf(owner));
+    return part.property.hasDefault() ? storable(part, value) : value;
+  }
+
+  /** The value that the class gives to a missing field, if the other fields have these values. */
+  @Nullable Object declaredDefault(Part part, Supplier<@Nullable Object[]> values) {
     if (!part.property.hasDefault()) {
       return initial(part, setsFields ? layout.construct() : null);
     }
     boolean[] given = new boolean[parts.size()];
     Arrays.fill(given, true);
-    given[parts.indexOf(part)] = false;
-    return storable(part, part.get(layout.constructWithDefaults(valuesOf(owner), given)));
+    given[part.index] = false;
+    return part.get(layout.constructWithDefaults(values.get(), given));
   }
 
   private @Nullable Object[] valuesOf(Object owner) {
@@ -396,7 +416,7 @@ public final class ObjectSerializer implements TypeSerializer {
    * Compares a value with the value of a missing field. Arrays and empty queues need special cases, because their
    * {@code equals} compares identity.
    */
-  private static boolean isSame(@Nullable Object value, @Nullable Object blank) {
+  static boolean isSame(@Nullable Object value, @Nullable Object blank) {
     return Objects.deepEquals(value, blank) || (value instanceof Collection<?> some && some.isEmpty()
       && blank instanceof Collection<?> none && none.isEmpty());
   }
@@ -527,7 +547,7 @@ public final class ObjectSerializer implements TypeSerializer {
     return rereadCheck.keeps(values, create(values));
   }
 
-  private Object create(@Nullable Object[] values) {
+  Object create(@Nullable Object[] values) {
     if (!setsFields) {
       return layout.construct(values);
     }

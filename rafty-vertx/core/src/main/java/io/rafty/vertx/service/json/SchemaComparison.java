@@ -1,7 +1,9 @@
 package io.rafty.vertx.service.json;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -29,6 +31,8 @@ public final class SchemaComparison {
   private static final Set<String> REFORMATTING = Set.of("BigInteger", "BigDecimal", "Float", "Double");
   private static final Set<String> BYTES = Set.of("byte[]", "Buffer");
   private static final String VOID = "Void";
+  private static final String CHANGE_OF_TYPE =
+    "To change its type, add a new field with @Since, and migrate the values";
 
   /** Where a type is used. */
   private enum Place {
@@ -58,8 +62,15 @@ public final class SchemaComparison {
   private Optional<String> conflict = Optional.empty();
   private Optional<String> unversioned = Optional.empty();
   private boolean changesSnapshots;
+  /** The recorded facts, by the index of their type and of their member. */
+  private final Map<List<Integer>, FieldFacts> facts = new HashMap<>();
+  private Optional<String> changedMeaning = Optional.empty();
+  private final Map<DeclaredField, Optional<String>> addedFields = new LinkedHashMap<>();
+  private final Map<DeclaredField, String> recordedDefaults = new LinkedHashMap<>();
 
-  public SchemaComparison(Schema stored, DeclaredSchema code) {
+  /** Compares a schema. {@code storedFacts} is empty if the schema was recorded without facts. */
+  public SchemaComparison(Schema stored, List<FieldFacts> storedFacts, DeclaredSchema code) {
+    storedFacts.forEach(each -> facts.put(List.of(each.type(), each.member()), each));
     this.stored = stored;
     this.code = code;
     Schema declared = code.schema();
@@ -89,6 +100,24 @@ public final class SchemaComparison {
     return changesSnapshots;
   }
 
+  /**
+   * Describes a change that the types alone do not show, and says how to fix it: a Kotlin type that reinterprets or
+   * narrows the stored values, or a new field for which older data has no reliable value.
+   */
+  public Optional<String> changedMeaning() {
+    return changedMeaning.or(() -> addedFields.values().stream().flatMap(Optional::stream).findFirst());
+  }
+
+  /** The fields that the code has added to a recorded type, each with the reason, if any, why it must not. */
+  Map<DeclaredField, Optional<String>> addedFields() {
+    return addedFields;
+  }
+
+  /** The known defaults of the recorded fields that the code still has. */
+  Map<DeclaredField, String> recordedDefaults() {
+    return recordedDefaults;
+  }
+
   private void compare(int storedType, int declaredType, Place place, Field field) {
     if (!visited.add(new Pair(storedType, declaredType, place))) {
       return;
@@ -102,7 +131,7 @@ public final class SchemaComparison {
         compare(storedType, after.members().get(0).type(), place, field);
         return;
       } else if (!isWider(before.kind(), after.kind())) {
-        conflict(place, changedType(field), "To change its type, add a new field with @Since, and migrate the values");
+        conflict(place, changedType(field), CHANGE_OF_TYPE);
         return;
       }
       unversioned(changedType(field));
@@ -110,7 +139,7 @@ public final class SchemaComparison {
       changesSnapshots |= place != Place.EVENT && REFORMATTING.contains(wider) && !wider.equals(boxed(before.kind()));
     }
     if (List.of(Schema.RECORD, Schema.SEALED, Schema.ENUM).contains(after.kind())) {
-      compareMembers(before, declaredType, place, field);
+      compareMembers(storedType, declaredType, place, field);
       return;
     }
     boolean hasKeys = place == Place.VALUE && List.of(Schema.SET, Schema.MAP).contains(after.kind());
@@ -135,7 +164,8 @@ public final class SchemaComparison {
     return BOXED.getOrDefault(kind, kind);
   }
 
-  private void compareMembers(Schema.Node before, int declaredType, Place place, Field field) {
+  private void compareMembers(int storedType, int declaredType, Place place, Field field) {
+    Schema.Node before = stored.types().get(storedType);
     Schema.Node after = code.schema().types().get(declaredType);
     List<String> storedNames = before.members().stream().map(Schema.Member::name).toList();
     List<String> kept = new ArrayList<>();
@@ -143,6 +173,11 @@ public final class SchemaComparison {
       Schema.Member member = after.members().get(i);
       String label = code.label(declaredType, i).orElseThrow();
       int position = storedNames.indexOf(member.name());
+      Optional<DeclaredField> declared = code.field(declaredType, i);
+      if (member.since() > stored.version() || position < 0) {
+        declared.ifPresent(added -> addedFields.merge(added, added.whyCannotBeAdded(place == Place.EVENT),
+          (first, second) -> first.or(() -> second)));
+      }
       if (member.since() > stored.version()) {
         // the member is newer than the recorded schema, so it is not compared, even if a removed field had the same
         // name
@@ -157,10 +192,43 @@ public final class SchemaComparison {
       if (type != Schema.NO_TYPE) {
         compare(type, member.type(), place, new Field(label, type, member.type()));
       }
+      FieldFacts recorded = facts.get(List.of(storedType, position));
+      if (recorded != null && declared.isPresent()) {
+        compareFacts(recorded, declared.get(), place, field);
+      }
     }
     if (place.isKey()) {
       compareKeyLayout(after.kind(), storedNames, kept, place, field);
     }
+  }
+
+  /** {@code outer} is the field that contains the compared field's record. */
+  private void compareFacts(FieldFacts before, DeclaredField field, Place place, Field outer) {
+    before.ifMissing().ifPresent(json -> recordedDefaults.putIfAbsent(field, json));
+    FieldFacts after = field.facts(false);
+    // in a collection, a Duration or an unsigned number is a record of Kotlin's library, whose field nobody knows
+    String label = field.isOfKotlinLibrary() ? outer.label : field.part.label();
+    if (!before.unit().equals(after.unit())) {
+      changedMeaning(label + " is stored as " + describeUnit(before) + ", but the code declares it as "
+        + describeUnit(after) + ", which would give the stored numbers another meaning");
+    } else if (FieldFacts.allowsMoreNulls(before.nullability(), after.nullability())) {
+      String difference = label + " is stored with a type that allows null where the code's type does not";
+      if (place == Place.EVENT) {
+        unversioned(difference);
+      } else {
+        changedMeaning(difference);
+      }
+    } else if (FieldFacts.allowsMoreNulls(after.nullability(), before.nullability())) {
+      unversioned(label + " is stored with a type that forbids null where the code's type allows it");
+    }
+  }
+
+  private static String describeUnit(FieldFacts field) {
+    return field.unit().isEmpty() ? "a plain number" : field.unit();
+  }
+
+  private void changedMeaning(String difference) {
+    changedMeaning = changedMeaning.or(() -> Optional.of(difference + ". " + CHANGE_OF_TYPE));
   }
 
   private void compareKeyLayout(String kind, List<String> storedNames, List<String> kept, Place place, Field field) {

@@ -289,12 +289,13 @@ public final class TypeSerializers {
     currentField = outerField;
     inKotlinClass = outerKotlin;
     int since = since(field);
-    if (since > 0 && !property.nullable() && !property.hasDefault() && serializer.empty() == null) {
-      throw new IllegalArgumentException("the new field '" + field.getName() + "' of " + layout.type().getName()
-        + " has no value in older data: declare it as an Optional");
-    }
     JsonNames names = jackson.names(layout, property, storedName(field), valueClasses.declaredType(type));
-    return new ObjectSerializer.Part(label, property, names, serializer, since, valueClasses);
+    ObjectSerializer.Part part = new ObjectSerializer.Part(label, property, names, serializer, since, valueClasses);
+    if (since > 0 && !part.hasValueIfMissing()) {
+      throw new IllegalArgumentException("the new field '" + field.getName() + "' of " + layout.type().getName()
+        + " has no value in older data: declare it as an Optional or, in Kotlin, with a nullable type");
+    }
+    return part;
   }
 
   private IllegalArgumentException unsupportedType(Type type) {

@@ -60,6 +60,12 @@ final class ValueClasses {
     return constructors.isEmpty();
   }
 
+  /** Returns the {@linkplain FieldFacts#unit unit} of the field. */
+  String unit() {
+    Class<?> innermost = isEmpty() ? Object.class : constructors.get(0).getDeclaringClass();
+    return innermost.getName().startsWith("kotlin.") ? innermost.getName() : "";
+  }
+
   /** The type of the field as Kotlin declares it. */
   Type declaredType(Type onJvm) {
     return declared.isPresent() ? declared.get() : onJvm;

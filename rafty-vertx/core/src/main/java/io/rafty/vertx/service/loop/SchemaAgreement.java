@@ -69,8 +69,8 @@ final class SchemaAgreement {
   /** The schemas of this server's code, for its report. */
   Map<String, Schema> ownSchemas() {
     Map<String, Schema> schemas = new TreeMap<>();
-    names.forEach(name ->
-      schemas.put(name, new Schema(Optional.of(own(name).id()), own(name).unversioned().isPresent())));
+    names.forEach(name -> schemas.put(name,
+      new Schema(Optional.of(own(name).id()), own(name).unversioned().isPresent(), !own(name).isAccepted())));
     return schemas;
   }
 
@@ -96,12 +96,13 @@ final class SchemaAgreement {
 
   /** Decides which versions count as reached, and which schemas are recorded with them. */
   Optional<UpgradeSurvey.Decision> review(UpgradeSurvey survey) {
-    if (postpones(survey.responses())) {
+    if (!names.stream().allMatch(name -> own(name).isAccepted()) || postpones(survey.responses())) {
       return Optional.empty();
     }
     SortedMap<String, Integer> versions = new TreeMap<>(survey.versions());
-    versions.entrySet().removeIf(each -> disputes(each.getKey(), each.getValue(), survey.responses()));
-    JsonObject schemas = toRecord(survey.responses(), survey.ignoresSilent());
+    versions.entrySet().removeIf(each -> isUnaccepted(each.getKey(), survey)
+      || disputes(each.getKey(), each.getValue(), survey.responses()));
+    JsonObject schemas = toRecord(survey);
     if (!schemas.isEmpty()) {
       recordedTerm = core.term();
       recordedAfter = core.lastIndex();
@@ -155,12 +156,21 @@ final class SchemaAgreement {
       || (own(name).unversioned().isPresent() && hasOwnSchema(report, name)));
   }
 
+  /**
+   * True if a member has rejected its code, or may still do so. That depends on the member's own snapshot, so the
+   * leader cannot tell, and the member must remain able to roll back. A cluster without commands has no old data.
+   */
+  private static boolean isUnaccepted(String name, UpgradeSurvey survey) {
+    return !survey.ignoresSilent() && survey.responses().stream().flatMap(each -> each.report().stream())
+      .anyMatch(report -> !report.witness() && schemaIn(report, name).unaccepted());
+  }
+
   /** Returns the schemas to record, by the name of their state machine. */
-  private JsonObject toRecord(List<Response> responses, boolean ignoresSilent) {
+  private JsonObject toRecord(UpgradeSurvey survey) {
     JsonObject schemas = new JsonObject();
     for (String name : names) {
-      boolean agreed = responses.stream().allMatch(each -> each.report()
-        .map(report -> report.witness() || hasOwnSchema(report, name)).orElse(ignoresSilent));
+      boolean agreed = !isUnaccepted(name, survey) && survey.responses().stream().allMatch(each -> each.report()
+        .map(report -> report.witness() || hasOwnSchema(report, name)).orElse(survey.ignoresSilent()));
       if (!own(name).isRecorded() && (agreed || own(name).unversioned().isPresent())) {
         schemas.put(name, Objects.requireNonNull(machines.get(name)).schema());
       }
@@ -185,7 +195,7 @@ final class SchemaAgreement {
     if (disputed && advisedTerm != core.term()) {
       advisedTerm = core.term();
       context.lines().advise("version " + version + " is not reached, because its servers declare different stored"
-        + " types: deploy the same code to all of them");
+        + " types or migrations, or run different releases of rafty-vertx: deploy the same code to all of them");
     }
     return disputed;
   }
@@ -196,6 +206,7 @@ final class SchemaAgreement {
 
   /** Returns the schema of a service in a report. The schema has no id if the member's release has no schemas. */
   private static Schema schemaIn(MemberReport report, String name) {
-    return report.features().services().schemas().map(all -> all.get(name)).orElse(new Schema(Optional.empty(), false));
+    return report.features().services().schemas().map(all -> all.get(name))
+      .orElse(new Schema(Optional.empty(), false, false));
   }
 }

@@ -19,11 +19,15 @@ import java.util.function.BooleanSupplier;
  * from its snapshots, so this happens after a downgrade. The follower asks the leader, which appends the recorded
  * schema to the log again. That entry changes nothing on the servers that have the schema.
  *
+ * <p>The same holds for the facts of a schema, which release c534df7c omits too. A follower keeps taking snapshots
+ * while it lacks only those facts.
+ *
  * <p>The request is an INSPECT with a body. An earlier release responds to it, but appends nothing.
  */
 final class SchemaRecovery {
 
   private static final String MISSING = "missingSchemas";
+  private static final String MISSING_FACTS = "missingFacts";
   private static final String APPLIED = "lastApplied";
   private static final String AVAILABLE = "hasSchemas";
 
@@ -59,13 +63,18 @@ final class SchemaRecovery {
     return own(name).recorded().isEmpty();
   }
 
+  /** A server that is still catching up may find the facts in its log. */
+  private boolean lacksFacts(String name) {
+    return own(name).facts().areChecked() && !own(name).facts().areRecorded();
+  }
+
   /**
    * True if this server should ask the leader for a schema. That is not needed in a new cluster, whose state has not
    * changed yet. The method is called in each turn, so it allocates nothing while all schemas are recorded.
    */
-  private boolean lacksSchema() {
+  private boolean lacksSchema(boolean orFacts) {
     for (int i = 0; i < names.size(); i++) {
-      if (isMissing(names.get(i))) {
+      if (isMissing(names.get(i)) || (orFacts && lacksFacts(names.get(i)))) {
         return !core.isLeader() && core.appliedState().failedAt() == 0 && context.machines().haveChanged();
       }
     }
@@ -74,7 +83,7 @@ final class SchemaRecovery {
 
   /** True while the leader may still send a schema, which could show that this server's code is incompatible. */
   boolean expectsSchema() {
-    return leaderMayHaveSchema && lacksSchema();
+    return leaderMayHaveSchema && lacksSchema(false);
   }
 
   private Optional<Member> leader() {
@@ -83,7 +92,7 @@ final class SchemaRecovery {
 
   /** When {@link #tick} must be called next. */
   long deadline() {
-    return asking || !lacksSchema() || leader().isEmpty() ? Long.MAX_VALUE : Math.max(nextRequestAt, context.now());
+    return asking || !lacksSchema(true) || leader().isEmpty() ? Long.MAX_VALUE : Math.max(nextRequestAt, context.now());
   }
 
   void tick(long now) {
@@ -91,7 +100,7 @@ final class SchemaRecovery {
       return;
     }
     JsonObject question = JsonObject.of(MISSING, new JsonArray(names.stream().filter(this::isMissing).toList()),
-      APPLIED, core.lastApplied());
+      MISSING_FACTS, new JsonArray(names.stream().filter(this::lacksFacts).toList()), APPLIED, core.lastApplied());
     asking = true;
     nextRequestAt = now + context.options().getMaxElectionTimeout();
     context.back(inspection.ask(leader().orElseThrow(), core.clusterId(), question.toBuffer()), (answer, failure) -> {
@@ -108,8 +117,10 @@ final class SchemaRecovery {
       return Optional.empty();
     }
     JsonObject schemas = new JsonObject();
-    names.stream().filter(missing::contains).forEach(name ->
-      own(name).recorded().ifPresent(schema -> schemas.put(name, schema.get())));
+    JsonArray withoutFacts = question.getValue(MISSING_FACTS) instanceof JsonArray given ? given : new JsonArray();
+    names.stream()
+      .filter(name -> missing.contains(name) || (withoutFacts.contains(name) && own(name).facts().areRecorded()))
+      .forEach(name -> own(name).recorded().ifPresent(schema -> schemas.put(name, schema.get())));
     boolean isUnderway = repeatedTerm == core.term() && applied.longValue() < repeatedIndex;
     if (!schemas.isEmpty() && !isUnderway && mayRepeat()) {
       repeatedTerm = core.term();

@@ -2,13 +2,15 @@ package io.rafty.vertx.service.loop;
 
 import io.rafty.vertx.transaction.IncompatibleCodeException;
 import io.vertx.core.json.JsonObject;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * How the types of this server's code relate to the schema that the log or a snapshot has recorded.
+ * How the code of this server relates to the schema that the log or a snapshot has recorded.
  *
- * @param id               a hash of the code's schema, which is the same on all servers with the same types
+ * @param id               a hash of the code's schema, which is the same on all servers with the same types and
+ *                         migrations
  * @param recordedId       the hash of the recorded schema; empty if none is recorded
  * @param conflict         why this code must not apply entries or take a snapshot
  * @param unversioned      a difference with which this code can write what the recorded code cannot read
@@ -17,10 +19,32 @@ import java.util.function.Supplier;
  */
 public record SchemaStatus(String id, String recordedId, Optional<IncompatibleCodeException> conflict,
                            Optional<String> unversioned, boolean changesSnapshots,
-                           Optional<Supplier<JsonObject>> recorded) {
+                           Optional<Supplier<JsonObject>> recorded, Facts facts) {
+
+  /**
+   * The comparison of migrations, defaults and Kotlin's types.
+   *
+   * @param areRecorded false if an earlier release has recorded the schema, or has written this server's snapshot
+   * @param areChecked false until this server has caught up, so that it may still reject its code
+   * @param changedDefault describes a default with which this code reads old data differently than before
+   * @param warnings the problems that are not rejected, because the cluster may already run this code
+   */
+  public record Facts(boolean areRecorded, boolean areChecked, Optional<String> changedDefault, List<String> warnings) {
+  }
+
+  /** The status of a server that has no recorded schema. */
+  public static SchemaStatus withoutSchema(String id, Optional<IncompatibleCodeException> conflict, boolean isChecked) {
+    return new SchemaStatus(id, "", conflict, Optional.empty(), false, Optional.empty(),
+      new Facts(false, isChecked, Optional.empty(), List.of()));
+  }
 
   /** True if the recorded schema is that of this code. */
   public boolean isRecorded() {
     return id.equals(recordedId);
+  }
+
+  /** True if this server has compared its code with the cluster's latest schema, and has not rejected it. */
+  boolean isAccepted() {
+    return facts.areChecked && conflict.isEmpty();
   }
 }

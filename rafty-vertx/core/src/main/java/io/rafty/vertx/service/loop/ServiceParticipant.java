@@ -24,6 +24,7 @@ final class ServiceParticipant implements StateMachineParticipant {
   private final HandlerMonitor handlers;
   private final List<BackgroundWorkDriver> tasks;
   private final List<IndexMaintainer> indexes;
+  private final List<DeletedMigrationAdvisor> advisors;
   private final StoredDataMonitor storedData;
   private final SchemaAgreement schemas;
   private final SchemaRecovery schemaRecovery;
@@ -41,6 +42,8 @@ final class ServiceParticipant implements StateMachineParticipant {
       .map(each -> new BackgroundWorkDriver(node, each.getKey(), each.getValue())).toList();
     this.indexes = machines.entrySet().stream()
       .map(each -> new IndexMaintainer(node, each.getKey(), each.getValue())).toList();
+    this.advisors = machines.entrySet().stream()
+      .map(each -> new DeletedMigrationAdvisor(node, each.getKey(), each.getValue())).toList();
     this.storedData = new StoredDataMonitor(node, machines);
     this.schemas = new SchemaAgreement(node, machines);
     this.schemaRecovery = new SchemaRecovery(node, machines, schemas::isRecording);
@@ -76,7 +79,7 @@ final class ServiceParticipant implements StateMachineParticipant {
 
   @Override
   public boolean doubtsState() {
-    return storedData.mayFindSchema() || schemaRecovery.expectsSchema();
+    return storedData.mayFindSchema() || storedData.mayRejectDefault() || schemaRecovery.expectsSchema();
   }
 
   /**
@@ -144,6 +147,7 @@ final class ServiceParticipant implements StateMachineParticipant {
     schemaRecovery.tick(now);
     tasks.forEach(BackgroundWorkDriver::look);
     storedData.tick();
+    advisors.forEach(DeletedMigrationAdvisor::look);
     indexes.forEach(IndexMaintainer::look);
     failures.tick(now);
     handlers.tick(now);

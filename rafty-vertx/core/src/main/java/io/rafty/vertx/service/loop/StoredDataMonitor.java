@@ -7,10 +7,12 @@ import io.rafty.vertx.node.NodeContext;
 import io.rafty.vertx.node.machine.NodeParts;
 import io.rafty.vertx.protocol.RaftCore;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 
 /**
@@ -29,6 +31,7 @@ final class StoredDataMonitor {
 
   /** For each service, the schema status that was last reported as a condition. */
   private final Map<String, SchemaStatus> reported = new HashMap<>();
+  private final Set<String> warned = new HashSet<>();
   private boolean replayed;
 
   StoredDataMonitor(NodeParts node, SortedMap<String, TransactionalMachine> machines) {
@@ -61,6 +64,17 @@ final class StoredDataMonitor {
       && names.stream().anyMatch(name -> own(name).recordedId().isEmpty());
   }
 
+  /** True while this code reads old data with a changed default, and may still be rejected for that. */
+  boolean mayRejectDefault() {
+    for (int i = 0; i < names.size(); i++) {
+      SchemaStatus.Facts facts = own(names.get(i)).facts();
+      if (!facts.areChecked() && facts.changedDefault().isPresent()) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   /** Returns the schema difference, if any, that would make a snapshot prevent the rollback of this server. */
   Optional<String> objectionToSnapshots() {
     for (int i = 0; i < names.size(); i++) {
@@ -87,6 +101,8 @@ final class StoredDataMonitor {
       SchemaStatus status = own(names.get(i));
       if (reported.put(names.get(i), status) != status) {
         report(HealthConditionKind.SCHEMA_CHANGED, names.get(i), describe(status));
+        report(HealthConditionKind.DEFAULT_CHANGED, names.get(i), describeDefault(status));
+        status.facts().warnings().stream().filter(warned::add).forEach(context.lines()::advise);
         search();
       }
     }
@@ -99,6 +115,13 @@ final class StoredDataMonitor {
     return status.unversioned().get() + ", so servers with the previous code cannot read what this code writes. Roll"
       + " this server back, and add a new field or constant with @Since. Or upgrade all other servers: that cannot be"
       + " rolled back" + (status.changesSnapshots() ? ". Until then, it takes no snapshots, and its log grows" : "");
+  }
+
+  private static String describeDefault(SchemaStatus status) {
+    return status.facts().changedDefault().filter(any -> status.isAccepted()).map(difference -> difference + ". Those"
+      + " records may now differ between servers. Restart this server with the earlier default as a constant, before"
+      + " its next snapshot stores the new value. If it has taken a snapshot since, or the other servers have the"
+      + " earlier value in their snapshots, run 'rafty repair' for this server").orElse("");
   }
 
   void tick() {

@@ -4,8 +4,10 @@ import io.rafty.vertx.session.Machines;
 import io.rafty.vertx.transaction.LeaderExecutedStateMachine;
 import io.rafty.vertx.transaction.MeasuredStateMachine;
 import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
@@ -49,10 +51,18 @@ public interface TransactionalMachine extends LeaderExecutedStateMachine, Measur
   JsonObject schema();
 
   /**
-   * Returns how this code relates to the recorded schema. The status changes only in {@link #applyUpgradeRecord} and
-   * {@link #restore}. A restore succeeds even if there is a conflict. This method may also be called during a batch.
+   * Returns how this code relates to the recorded schema. The status changes only in {@link #applyUpgradeRecord},
+   * {@link #versionReached}, {@link #caughtUp} and {@link #restore}. A restore succeeds even if there is a conflict.
+   * This method may also be called during a batch.
    */
   SchemaStatus schemaStatus();
+
+  /**
+   * True if a migration has ended in the version that this code lacks.
+   *
+   * @param writes those of an entry that this server cannot apply; empty to ask about the snapshot that it left unread
+   */
+  boolean hasFinishedMigration(int version, Optional<Buffer> writes);
 
   /** Continues the search for data that this code cannot read. */
   UnreadableData findUnreadable(BooleanSupplier hasTime);

@@ -1,0 +1,89 @@
+package io.rafty.vertx.service.json;
+
+import io.vertx.core.buffer.Buffer;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The value that a field gets in data that lacks the field. A Kotlin default is an expression, which can only be
+ * observed by calling the constructor, so it is evaluated with {@link SampleValues} for the other arguments.
+ *
+ * @param json empty if the value is unknown, because it is not constant, depends on other arguments, or cannot be
+ *     evaluated
+ * @param varies true if two evaluations with the same arguments have given different values
+ * @param hasContent true if the value contains a collection or cell that is not empty
+ */
+record DefaultValue(Optional<String> json, boolean varies, boolean hasContent) {
+
+  private static final DefaultValue UNKNOWN = new DefaultValue(Optional.empty(), false, false);
+  private static final TypeSerializer.Rules RULES =
+    new TypeSerializer.Rules(Integer.MAX_VALUE, TypeSerializer.Use.STATE);
+
+  static DefaultValue of(ObjectSerializer owner, ObjectSerializer.Part field) {
+    TypeSerializer serializer = field.serializer();
+    try {
+      Object value = evaluate(owner, field, 0);
+      String json = Json.encodeText(serializer, value, RULES);
+      boolean varies = !json.equals(Json.encodeText(serializer, evaluate(owner, field, 0), RULES));
+      Object withOtherArguments = evaluate(owner, field, 1);
+      boolean isConstant = !varies && json.equals(Json.encodeText(serializer, withOtherArguments, RULES));
+      return new DefaultValue(isConstant ? Optional.of(json) : Optional.empty(), varies,
+        hasContent(serializer, value) && hasContent(serializer, withOtherArguments));
+    } catch (RuntimeException rejectedSample) {
+      return UNKNOWN;
+    }
+  }
+
+  private static @Nullable Object evaluate(ObjectSerializer owner, ObjectSerializer.Part field, int sample) {
+    return owner.declaredDefault(field, () -> SampleValues.ofFields(owner, sample));
+  }
+
+  /**
+   * True if this value is known to differ from a recorded value. That value is first read as the field's current type,
+   * so that a wider type or another order of fields is no difference.
+   */
+  boolean differsFrom(String recorded, TypeSerializer serializer) {
+    try {
+      return json.isPresent() && !json.get().equals(recorded) && !json.get().equals(
+        Json.encodeText(serializer, Json.decode(serializer, Buffer.buffer(recorded), RULES), RULES));
+    } catch (RuntimeException unreadable) {
+      return true;
+    }
+  }
+
+  private static boolean hasContent(TypeSerializer serializer, @Nullable Object value) {
+    return value != null && withEmptyCollections(serializer, value).isEmpty();
+  }
+
+  /**
+   * Returns the value with each collection and cell replaced by the serializer's own empty collection or cell. Returns
+   * empty if any of them has content.
+   */
+  static Optional<Object> withEmptyCollections(TypeSerializer serializer, Object value) {
+    if (serializer instanceof PolymorphicSerializer sealed) {
+      return withEmptyCollections(sealed.ofValue(value), value);
+    } else if (serializer instanceof OptionalSerializer optional && value instanceof Optional<?> content) {
+      return content.isEmpty() ? Optional.of(value)
+        : withEmptyCollections(optional.element(), content.get()).map(Optional::of);
+    } else if (serializer instanceof ObjectSerializer record) {
+      return ofRecord(record, value);
+    } else if (serializer.children().isEmpty()) {
+      return Optional.of(value);
+    }
+    return Optional.ofNullable(serializer.empty()).filter(empty -> ObjectSerializer.isSame(value, empty));
+  }
+
+  private static Optional<Object> ofRecord(ObjectSerializer record, Object value) {
+    List<ObjectSerializer.Part> parts = record.parts();
+    @Nullable Object[] fields = new Object[parts.size()];
+    for (int i = 0; i < fields.length; i++) {
+      Object field = parts.get(i).get(value);
+      fields[i] = field == null ? null : withEmptyCollections(parts.get(i).serializer(), field).orElse(null);
+      if (field != null && fields[i] == null) {
+        return Optional.empty();
+      }
+    }
+    return Optional.of(record.create(fields));
+  }
+}
