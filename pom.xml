@@ -50,7 +50,7 @@
     <jmh.version>1.37</jmh.version>
     <picocli.version>4.7.7</picocli.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
-    <micrometer.version>1.15.4</micrometer.version>
+    <micrometer.version>1.15.12</micrometer.version>
     <rocksdb.version>10.2.1</rocksdb.version>
     <jackson-annotations.version>2.21</jackson-annotations.version>
     <kotlin.version>2.3.0</kotlin.version>

@@ -43,7 +43,7 @@
     <dependency>
       <groupId>io.micrometer</groupId>
       <artifactId>micrometer-registry-prometheus</artifactId>
-      <version>1.15.4</version>
+      <version>1.15.12</version>
     </dependency>
     <dependency>
       <groupId>io.rafty</groupId>
