@@ -48,7 +48,7 @@ jobs:
       - run: .ci/run
       - name: Keep the test reports
         if: failure()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with:
           name: reports-java-${{ matrix.java }}
           path: '**/target/surefire-reports'
@@ -89,7 +89,7 @@ jobs:
           "${command[@]}"
       - name: Keep the test reports, which name the failing seeds
         if: failure()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with:
           name: ${{ matrix.reports }}
           path: '**/target/surefire-reports'
