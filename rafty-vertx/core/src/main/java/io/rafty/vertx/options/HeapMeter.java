@@ -27,7 +27,10 @@ public interface HeapMeter {
   /** The bytes that were in use after the latest garbage collection. They include the garbage of the old generation. */
   long survived();
 
-  /** The bytes that were in use after the latest collection of the old generation, which may have been long ago. */
+  /**
+   * The bytes that were in use after the latest collection of the old generation, which may have been long ago. With a
+   * concurrent collector, they include garbage: whatever was allocated or died during its cycle.
+   */
   long survivedMajorCollection();
 
   /** For how many milliseconds the garbage collector has paused the process since its start. */

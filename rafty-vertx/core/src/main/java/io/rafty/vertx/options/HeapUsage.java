@@ -49,7 +49,7 @@ public final class HeapUsage {
     this.heap = heap;
     this.meter = meter;
     this.lowHeap = new LowHeapDetector(heap, meter);
-    this.events = new EventMemory(heap, stateBytes::get, lowHeap::isLow);
+    this.events = new EventMemory(heap, stateBytes::get, lowHeap::isConfirmed);
   }
 
   /** The size of the heap in bytes. */
@@ -186,7 +186,7 @@ public final class HeapUsage {
 
     /**
      * Sets the memory that this answer takes. Returns false if there is no room for it. The answer must then be dropped
-     * and closed.
+     * and closed. A later attempt may succeed, because the measurement of the heap includes garbage.
      */
     public boolean resize(long total) {
       count(total);
@@ -196,17 +196,6 @@ public final class HeapUsage {
       }
       hasRejected.set(true);
       return false;
-    }
-
-    /**
-     * Called after {@link #resize} has failed. True if data without an estimate, such as the state of
-     * {@code Service.of}, keeps the answer from ever fitting. Buffers under load take less than half of the heap, so
-     * they never count as such data.
-     */
-    public boolean cannotEverFit() {
-      long live = meter.survivedMajorCollection();
-      return largeAnswers.get() == bytes && live + bytes > FULL * heap
-        && live - stateBytes.get() - events.bytes() > heap / 2;
     }
 
     private void count(long total) {

@@ -36,13 +36,14 @@ final class LowHeapDetector {
    * until it frees the first regions.
    */
   private static final long CYCLE_COLLECTIONS = 4;
-  private static final Verdict ENOUGH = new Verdict(false, 0, 0, false);
+  private static final Verdict ENOUGH = new Verdict(false, 0, 0, 0, false, false);
 
   /**
    * If {@code isAbove} is true, every check since the time {@code since} and the garbage collection
-   * {@code sinceCollection} has found the heap above the threshold.
+   * {@code sinceCollection} has found the heap above the threshold. The latest check saw {@code lastCollection}.
    */
-  private record Verdict(boolean isAbove, long since, long sinceCollection, boolean isLow) {
+  private record Verdict(boolean isAbove, long since, long sinceCollection, long lastCollection, boolean isLow,
+                         boolean isConfirmed) {
   }
 
   private final long heap;
@@ -57,6 +58,15 @@ final class LowHeapDetector {
 
   boolean isLow() {
     return latest.isLow;
+  }
+
+  /**
+   * True if the heap is low, and a new measurement has confirmed that after the collector has had its chance. An idle
+   * server may keep one measurement of garbage forever, so {@link #isLow} is enough only for a warning, and not for a
+   * step that cannot be undone.
+   */
+  boolean isConfirmed() {
+    return latest.isConfirmed;
   }
 
   /** Returns true for one caller per second. That caller must then call {@link #check}. */
@@ -77,14 +87,16 @@ final class LowHeapDetector {
     double threshold = factor * threshold(stateBytes);
     boolean isStateTooLarge = stateBytes >= factor * LOW * heap;
     if (occupied < threshold) {
-      latest = isStateTooLarge ? new Verdict(false, 0, 0, true) : ENOUGH;
+      latest = isStateTooLarge ? new Verdict(false, 0, 0, 0, true, false) : ENOUGH;
       return;
     }
     long since = before.isAbove ? before.since : now;
     long sinceCollection = before.isAbove ? before.sinceCollection : collections;
-    boolean hadChance = now - since >= CYCLE_MILLIS + CYCLE_MILLIS_PER_GIB * (heap >> 30)
-      && (collections - sinceCollection >= CYCLE_COLLECTIONS || meter.survivedMajorCollection() >= threshold);
-    latest = new Verdict(true, since, sinceCollection, before.isLow || isStateTooLarge || hadChance);
+    boolean hasWaited = now - since >= CYCLE_MILLIS + CYCLE_MILLIS_PER_GIB * (heap >> 30);
+    boolean hasCollected = collections - sinceCollection >= CYCLE_COLLECTIONS;
+    boolean hadChance = hasWaited && (hasCollected || meter.survivedMajorCollection() >= threshold);
+    latest = new Verdict(true, since, sinceCollection, collections, before.isLow || isStateTooLarge || hadChance,
+      before.isConfirmed || (hasWaited && hasCollected && collections != before.lastCollection));
   }
 
   /**

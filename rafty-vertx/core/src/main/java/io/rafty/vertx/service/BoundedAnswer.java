@@ -16,8 +16,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Encodes, converts or decodes the result of one query or route, and stops as soon as that takes too much memory. An
- * answer that can never fit fails permanently. An answer that does not fit right now, because of other data on the
- * heap, is rejected as overloaded, so that its caller retries.
+ * answer above its limit fails permanently. An answer that does not fit right now, because of other data on the heap,
+ * is rejected as overloaded, so that its caller retries. The limits never depend on a measurement of the heap, because
+ * that includes garbage.
  */
 final class BoundedAnswer {
 
@@ -45,6 +46,8 @@ final class BoundedAnswer {
   private long outputBytes;
   private long checkedBytes;
   private @Nullable RaftException failure;
+  /** True if the measurement of the heap has stopped this answer, although the other answers have left room for it. */
+  private boolean isHeapFull;
 
   /** {@code query} is null if the answer is the result of a route's function instead of a query. */
   BoundedAnswer(HeapUsage heap, OptionalLong chosenLimit, @Nullable Query<?> query) {
@@ -54,37 +57,57 @@ final class BoundedAnswer {
   }
 
   Buffer encode(TypeSerializer serializer, @Nullable Object value, TypeSerializer.Rules rules) {
-    return write(out -> serializer.write(out, value, rules));
+    Json.Writing writing = out -> serializer.write(out, value, rules);
+    return write(writing, () -> Json.measure(writing, this::written));
   }
 
   /** Converts the stored JSON to the JSON of an HTTP response. */
   Buffer forHttp(OutputType output, Buffer stored) {
-    return stored.length() <= SMALL_BYTES || !output.differsInHttp() ? output.forHttp(stored)
-      : write(out -> HttpJson.convertLarge(output.serializer(),
-        new Input(stored, HttpJson.decodes(output.serializer())), out));
+    if (stored.length() <= SMALL_BYTES || !output.differsInHttp()) {
+      return output.forHttp(stored);
+    }
+    Input input = new Input(stored, HttpJson.decodes(output.serializer()));
+    return write(out -> HttpJson.convertLarge(output.serializer(), input, out), input::skipRest);
   }
 
   @Nullable Object decode(TypeSerializer serializer, Buffer json) {
     TypeSerializer.Rules rules = TypeSerializer.Rules.LENIENT;
-    return json.length() <= SMALL_BYTES ? Json.decode(serializer, json, rules)
-      : run(() -> Json.read(new Input(json, true), in -> Json.next(in, serializer, rules)));
+    if (json.length() <= SMALL_BYTES) {
+      return Json.decode(serializer, json, rules);
+    }
+    Input input = new Input(json, true);
+    return run(() -> Json.read(input, in -> Json.next(in, serializer, rules)), input::skipRest);
   }
 
-  private Buffer write(Json.Writing writing) {
-    return Objects.requireNonNull(run(() -> Json.encodeLarge(writing, this::written)));
+  private Buffer write(Json.Writing writing, Runnable limitCheck) {
+    return Objects.requireNonNull(run(() -> Json.encodeLarge(writing, this::written), limitCheck));
   }
 
-  private <T> @Nullable T run(Supplier<@Nullable T> work) {
+  /**
+   * A heap may stay full, and callers would then retry an answer above its limit forever. So {@code limitCheck} then
+   * compares the whole answer with its limit, without keeping any of it.
+   */
+  private <T> @Nullable T run(Supplier<@Nullable T> work, Runnable limitCheck) {
     try {
       return work.get();
     } catch (RuntimeException thrown) {
-      // a serializer may have wrapped the failure
-      throw failure == null ? thrown : failure;
+      if (failure == null) {
+        throw thrown;
+      }
     } finally {
       if (counted != null) {
         counted.close();
       }
     }
+    if (isHeapFull) {
+      try {
+        limitCheck.run();
+      } catch (RuntimeException ignored) {
+        // it has replaced the failure if the answer is too large
+      }
+    }
+    // not the exception that was caught, because a serializer may have wrapped the failure
+    throw failure;
   }
 
   private void written(int bytes) {
@@ -108,11 +131,12 @@ final class BoundedAnswer {
     counted = counted == null ? heap.newAnswer() : counted;
     if (bytes > heap.answerRoom()) {
       throw fail(tooLarge(" needs more than its limit of " + heap.answerRoom() + " bytes of heap to be decoded"));
-    } else if (!counted.resize(bytes)) {
-      throw fail(counted.cannotEverFit()
-        ? tooLarge(" needs more than the " + bytes + " bytes that the other data on the heap leaves free")
-        : new RejectedException(RejectedException.Reason.OVERLOADED, "the heap has no room for " + subject()
-          + " now: retry later, or read one page at a time"));
+    } else if (!isHeapFull && !counted.resize(bytes)) {
+      // other answers soon go away, and rejecting must stay cheap while they overload the server
+      isHeapFull = heap.answerBytes() <= heap.answerRoom();
+      throw fail(new RejectedException(RejectedException.Reason.OVERLOADED, "the heap has no room for " + subject()
+        + " now, which needs at least " + bytes + " bytes: retry later. If this persists, read one page at a time, or"
+        + " restart the servers one at a time with a larger heap"));
     }
   }
 
@@ -132,6 +156,8 @@ final class BoundedAnswer {
 
   /** Streams JSON without copying it, and estimates the heap that the objects decoded from the stream take. */
   private final class Input extends InputStream {
+
+    private static final int SKIPPED_BYTES = 8 << 10;
 
     private final Buffer json;
     private final boolean isDecoded;
@@ -168,6 +194,14 @@ final class BoundedAnswer {
       inputBytes += copyBytes - copiesBefore + (isDecoded ? count + (long) VALUE_OVERHEAD_BYTES * values : 0);
       checkHeap();
       return count;
+    }
+
+    /** Completes the estimate without decoding anything. */
+    private void skipRest() {
+      byte[] discarded = new byte[SKIPPED_BYTES];
+      while (position < json.length()) {
+        read(discarded, 0, discarded.length);
+      }
     }
 
     /**

@@ -84,11 +84,6 @@ class HeapUsageTest {
 
     // no garbage collection runs while the answer grows
     assertEquals(35, IntStream.iterate(1, size -> answer.resize(size * MIB), size -> size + 1).count());
-    assertFalse(answer.cannotEverFit());
-    meter.afterMajor = 200 * MIB;
-    assertTrue(answer.cannotEverFit());
-    heap.addState(112 * MIB);
-    assertFalse(answer.cannotEverFit(), "beside that state, the rest may be buffers under load");
   }
 
   @Test
@@ -121,6 +116,46 @@ class HeapUsageTest {
     collect(1, 92);
 
     assertTrue(heap.isLow(now + 10_000));
+  }
+
+  @Test
+  void oneMeasurementNeverDropsEvents() {
+    EventMemory.Part events = heap.events().join();
+    events.set(60 * MIB, 0);
+    meter.afterMajor = 230 * MIB;
+    collect(1, 92);
+
+    now += 3_600_000;
+    assertTrue(heap.isLow(now));
+    assertEquals(60 * MIB, events.bytesToKeep());
+
+    collect(4, 92);
+    assertEquals(heap.events().share(), events.bytesToKeep());
+  }
+
+  @Test
+  void theLastMeasurementOfAShortBurstNeverDropsEvents() {
+    EventMemory.Part events = heap.events().join();
+    events.set(60 * MIB, 0);
+    collect(6, 92);
+
+    now += 3_600_000;
+    assertTrue(heap.isLow(now));
+    assertEquals(60 * MIB, events.bytesToKeep());
+
+    collect(1, 50);
+    assertEquals(60 * MIB, events.bytesToKeep());
+  }
+
+  @Test
+  void eventsBorrowAgainOnlyWhenTheHeapIsNoLongerLow() {
+    collect(12, 88);
+    now += 3_600_000;
+    assertTrue(heap.isLow(now));
+    assertEquals(heap.events().share(), heap.events().limit(0));
+
+    collect(1, 50);
+    assertTrue(heap.events().limit(0) > heap.events().share());
   }
 
   @Test

@@ -1,5 +1,6 @@
 package io.rafty.vertx.service;
 
+import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -18,6 +19,7 @@ import java.util.OptionalLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 
 /** An answer stops at its limit, and is otherwise the same as without a limit. */
 class BoundedAnswerTest {
@@ -45,7 +47,29 @@ class BoundedAnswerTest {
   private static final OutputType LINES = SERVICE.outputOf(new All());
   private static final Line LINE = new Line(1, "x".repeat(1000), Optional.empty());
 
-  private final HeapUsage heap = new HeapUsage(12 << 20, HeapMeter.NONE);
+  private final Meter meter = new Meter();
+  private final HeapUsage heap = new HeapUsage(12 << 20, meter);
+
+  /** Like a concurrent collector, it includes garbage in all of its figures. */
+  private static final class Meter implements HeapMeter {
+
+    private long bytes;
+
+    @Override
+    public long used() {
+      return bytes;
+    }
+
+    @Override
+    public long survived() {
+      return bytes;
+    }
+
+    @Override
+    public long survivedMajorCollection() {
+      return bytes;
+    }
+  }
 
   private BoundedAnswer answer() {
     return new BoundedAnswer(heap, OptionalLong.empty(), new All());
@@ -121,5 +145,59 @@ class BoundedAnswerTest {
 
     heap.addDownload(-(7 << 20));
     assertTrue(answer().encode(LINES.serializer(), lines, RULES).length() > 2_000_000);
+  }
+
+  @Test
+  void anAnswerThatLacksRoomBesideOthersIsNotEncodedToItsLimit() {
+    heap.addDownload(7 << 20);
+
+    assertThrows(RejectedException.class,
+      () -> answer().encode(LINES.serializer(), Collections.nCopies(Integer.MAX_VALUE, LINE), RULES));
+
+    heap.addDownload(-(7 << 20));
+  }
+
+  @Test
+  void aHeapThatIsMeasuredAsFullRejectsAnAnswerOnlyForTheMoment() {
+    List<Line> lines = Collections.nCopies(2000, LINE);
+    Buffer json = answer().encode(LINES.serializer(), lines, RULES);
+    List<Executable> steps = List.of(() -> answer().encode(LINES.serializer(), lines, RULES),
+      () -> answer().forHttp(LINES, json), () -> answer().decode(LINES.serializer(), json));
+
+    meter.bytes = heap.heap();
+    for (Executable step : steps) {
+      RejectedException rejection = assertThrows(RejectedException.class, step);
+      assertTrue(rejection.isCausedByLoad());
+      assertEquals("the heap has no room for the answer to the query All now, which needs at least N bytes: retry"
+        + " later. If this persists, read one page at a time, or restart the servers one at a time with a larger heap",
+        rejection.getMessage().replaceAll("\\d+", "N"));
+    }
+    assertTrue(heap.takeRejectionToLog(0));
+
+    meter.bytes = 0;
+    assertAll(steps);
+  }
+
+  @Test
+  void anAnswerAboveItsLimitFailsPermanentlyEvenIfTheHeapIsFullBeforeThat() {
+    TypeSerializer numbers = SERVICE.outputOf(new Ids()).serializer();
+    Buffer manyObjects = answer().encode(numbers, Collections.nCopies(400_000, 1000), RULES);
+    Buffer longText = answer().encode(LINES.serializer(),
+      List.of(new Line(1, "x".repeat(3_000_000), Optional.empty())), RULES);
+    List<Executable> steps = List.of(
+      () -> answer().encode(LINES.serializer(), Collections.nCopies(Integer.MAX_VALUE, LINE), RULES),
+      () -> new BoundedAnswer(heap, OptionalLong.of(1_000_000), null)
+        .encode(LINES.serializer(), Collections.nCopies(1000, LINE), RULES),
+      () -> answer().decode(numbers, manyObjects), () -> answer().forHttp(LINES, longText));
+
+    for (Executable step : steps) {
+      meter.bytes = 0;
+      String withRoom = assertThrows(CommandFailedException.class, step).getMessage();
+      meter.bytes = heap.heap();
+      CommandFailedException failure = assertThrows(CommandFailedException.class, step);
+
+      assertEquals(CommandFailedException.ANSWER_TOO_LARGE, failure.code());
+      assertEquals(withRoom, failure.getMessage());
+    }
   }
 }

@@ -49,6 +49,7 @@ public final class QueuedAnswer {
   /** The rejection of a read whose answer was dropped. */
   public static RejectedException noRoomFor(int bytes) {
     return new RejectedException(RejectedException.Reason.OVERLOADED, "the heap has no room for an answer of " + bytes
-      + " bytes now: retry later, with fewer or smaller reads at a time");
+      + " bytes now: retry later, with fewer or smaller reads at a time. If this persists, restart the servers one at a"
+      + " time with a larger heap");
   }
 }

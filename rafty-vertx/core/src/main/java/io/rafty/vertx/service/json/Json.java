@@ -68,6 +68,24 @@ public final class Json {
     }
   }
 
+  /** Like {@link #encodeLarge}, but discards the bytes. */
+  public static void measure(Writing writing, IntConsumer sizeCheck) {
+    write(new OutputStream() {
+      private int size;
+
+      @Override
+      public void write(int one) {
+        write(new byte[] {(byte) one}, 0, 1);
+      }
+
+      @Override
+      public void write(byte[] bytes, int from, int length) {
+        size = Math.addExact(size, length);
+        sizeCheck.accept(size);
+      }
+    }, writing);
+  }
+
   /** The same as {@link #encode}, as text. */
   public static String encodeText(TypeSerializer serializer, @Nullable Object value, TypeSerializer.Rules rules) {
     return new String(bytes(serializer, value, rules), StandardCharsets.UTF_8);
