@@ -141,8 +141,7 @@ spec:
                 fieldRef: {fieldPath: metadata.name}
             - {name: RAFTY_ADDRESS, value: "$(RAFTY_ID).$(DOMAIN):8081"}
             - {name: RAFTY_PEERS, value: "rafty-0.$(DOMAIN):8081,rafty-1.$(DOMAIN):8081,rafty-2.$(DOMAIN):8081"}
-            - name: RAFTY_HOST
-              value: 0.0.0.0
+            - {name: RAFTY_HOST, value: 0.0.0.0}
             - name: RAFTY_PORT
               value: "8081"
             - name: RAFTY_DATA

@@ -65,41 +65,7 @@ spec:
         - name: rafty
           {{- include "rafty.container" . | nindent 10 }}
           env:
-            {{- include "rafty.toolEnv" . | nindent 12 }}
-            # the name of the pod is the id: it stays with the data
-            - name: RAFTY_ID
-              valueFrom:
-                fieldRef: {fieldPath: metadata.name}
-            - {name: RAFTY_ADDRESS, value: "$(RAFTY_ID).$(DOMAIN):{{ $ports.servers }}"}
-            - {name: RAFTY_PEERS, value: "{{ include "rafty.addresses" (list . $ports.servers) }}"}
-            - name: RAFTY_HOST
-              value: 0.0.0.0
-            - name: RAFTY_PORT
-              value: "{{ $ports.servers }}"
-            - name: RAFTY_DATA
-              value: /data
-            # clients and probes have no certificates, so their port asks for none
-            - {name: RAFTY_CLIENT_PORT, value: "{{ $ports.clients }}"}
-            {{- if $ports.web }}
-            - {name: RAFTY_WEB_PORT, value: "{{ $ports.web }}"}
-            {{- end }}
-            {{ $withKeys }}- {name: RAFTY_TLS, value: /keys}
-            {{- if .Values.authSecret }}
-            - {name: RAFTY_SECRETS_FOLDER, value: /secrets}
-            {{- end }}
-            {{- if .Values.minZones }}
-            # Kubernetes 1.35 and newer copy this label from the node
-            - name: RAFTY_ZONE
-              valueFrom:
-                fieldRef: {fieldPath: "metadata.labels['topology.kubernetes.io/zone']"}
-            {{- end }}
-            {{- if .Values.maintenance }}
-            # for the scripts 'restore', 'set-aside' and 'check-volumes'
-            - {name: MAINTENANCE, value: "true"}
-            {{- end }}
-            {{- range .Values.env }}
-            - {{ toJson . }}
-            {{- end }}
+            {{- include "rafty.withUserEnv" (list (include "rafty.serverEnv" .) .Values.env) | nindent 12 }}
           ports:
             - {name: servers, containerPort: {{ $ports.servers }}}
             - {name: clients, containerPort: {{ $ports.clients }}}

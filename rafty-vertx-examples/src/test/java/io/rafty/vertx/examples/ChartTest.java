@@ -4,6 +4,7 @@ import static io.rafty.vertx.examples.Chart.list;
 import static io.rafty.vertx.examples.DeploymentFilesTest.at;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.RaftEnvironment;
@@ -13,10 +14,15 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -44,14 +50,18 @@ class ChartTest {
     chart = Chart.in(folder);
   }
 
-  /** The variables as the kubelet expands them for the pod shop-4. */
+  /** The variables as the kubelet expands them for the pod shop-4. Like server-side apply, it fails for a duplicate. */
   private static Map<String, String> variables(JsonObject container) {
     Map<String, String> fields = Map.of("metadata.name", "shop-4", "metadata.namespace", "live",
       "metadata.labels['topology.kubernetes.io/zone']", "east");
     Map<String, String> variables = new HashMap<>();
-    list(container, "env").forEach(each -> variables.put(each.getString("name"), each.containsKey("value")
-      ? Pattern.compile("\\$\\((\\w+)\\)").matcher(each.getString("value")).replaceAll(in -> variables.get(in.group(1)))
-      : fields.get(at(each, "valueFrom.fieldRef").getString("fieldPath"))));
+    for (JsonObject each : list(container, "env").toList()) {
+      String value = each.containsKey("value")
+        ? Pattern.compile("\\$\\$|\\$\\((\\w+)\\)").matcher(each.getString("value"))
+          .replaceAll(in -> Matcher.quoteReplacement(in.group(1) == null ? "$" : variables.get(in.group(1))))
+        : fields.get(at(each, "valueFrom.fieldRef").getString("fieldPath"));
+      assertNull(variables.put(each.getString("name"), value), () -> "a duplicate: " + each);
+    }
     return variables;
   }
 
@@ -85,6 +95,59 @@ class ChartTest {
         folderOf(options.getSecurity().getSecretPath())),
       list(container, "volumeMounts").map(mount -> mount.getString("mountPath")).toList());
     assertEquals(JsonObject.of("path", "/health/ready", "port", "web"), at(container, "readinessProbe.httpGet"));
+  }
+
+  @Test
+  @Tag("full")
+  void anEntryOfEnvReplacesAnyVariableOfAServerOrIsRejectedAndChangesNoOtherPod() throws IOException {
+    String values = EVERYTHING + ",maintenance=true";
+    Map<String, JsonObject> others = chart.objects(values);
+    Map<String, String> before = variables(at(others.remove("StatefulSet shop"), POD + ".containers"));
+    Set<String> replaced = new HashSet<>();
+    for (String name : before.keySet()) {
+      Shell.End end = chart.template(values + ",env[1].name=" + name + ",env[1].value=mine");
+      if (end.code() == 0) {
+        Map<String, JsonObject> all = DeploymentFilesTest.kubernetes(end.printed());
+        Map<String, String> expected = new HashMap<>(before);
+        expected.put(name, "mine");
+        assertEquals(expected, variables(at(all.remove("StatefulSet shop"), POD + ".containers")));
+        assertEquals(others, all);
+        replaced.add(name);
+      } else {
+        assertTrue(end.printed().contains("env sets " + name), end::printed);
+      }
+    }
+    assertEquals(Set.of("RAFTY_HOST", "RAFTY_ZONE", "RAFTY_SERVERS", "RAFTY_CA", "RAFTY_SECRET_FILE", "TMPDIR", "MODE"),
+      replaced);
+  }
+
+  @Test
+  void aReferenceSeesTheValueBeforeItEvenIfThatIsReplaced() throws IOException {
+    Map<String, String> variables = variables(at(chart.objects("""
+      {minZones: 3, env: [
+        {name: BEFORE, value: "$(TMPDIR) $$(TMPDIR) $$$(TMPDIR)"},
+        {name: TMPDIR, value: "$(TMPDIR)/app"},
+        {name: BETWEEN, value: "$(TMPDIR)"},
+        {name: TMPDIR, value: "$(TMPDIR)/$(RAFTY_ID)"},
+        {name: RAFTY_ZONE, value: "eu-$(RAFTY_ZONE)"},
+        {name: RAFTY_HOST, valueFrom: {fieldRef: {fieldPath: metadata.name}}},
+        {name: AFTER, value: "$(TMPDIR) $(RAFTY_HOST)"}]}
+      """).get("StatefulSet shop"), POD + ".containers"));
+
+    assertEquals(List.of("/scratch $(TMPDIR) $/scratch", "/scratch/app", "/scratch/app/shop-4", "eu-east",
+      "/scratch/app/shop-4 shop-4"),
+      Stream.of("BEFORE", "BETWEEN", "TMPDIR", "RAFTY_ZONE", "AFTER").map(variables::get).toList());
+    assertEquals(List.of(), RaftEnvironment.of(variables).warnings());
+  }
+
+  @Test
+  @Tag("full")
+  void theCommentedLinesForKeysAddNoDuplicate() throws IOException {
+    String manifest = chart.template("env[0].name=RAFTY_CA,env[0].value=mine").printed().replace("# with keys: ", "");
+    Map<String, String> variables = variables(
+      at(DeploymentFilesTest.kubernetes(manifest).get("StatefulSet shop"), POD + ".containers"));
+
+    assertEquals(List.of("mine", "/keys"), Stream.of("RAFTY_CA", "RAFTY_TLS").map(variables::get).toList());
   }
 
   private static String folderOf(String file) {
