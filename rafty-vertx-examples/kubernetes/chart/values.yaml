@@ -92,7 +92,8 @@ tolerations: []
 # With true, pods do not ask for the user and group 10001, so that a platform such as OpenShift can assign the ids.
 # assignedIds: false
 # For all pods and their containers. Each field replaces that field of the chart's settings, which meet the Pod Security
-# Standard "restricted".
+# Standard "restricted". Null removes a field. Helm 4.2 ignores a null in the values.yaml of a parent chart, so pass it
+# with --values or --set.
 # podSecurityContext: {}
 # securityContext: {}
 # An existing service account for the servers and the backups. The library itself needs no token.

@@ -75,7 +75,10 @@
 {{- end }}
 {{- end }}
 
-{{/* Takes a map of defaults and a map of the user's settings. Prints the result as YAML. Null removes a default. */}}
+{{/*
+Takes a map of defaults and a map of the user's settings. Prints the result as YAML. Null removes a default, but Helm 4.2
+drops the nulls in the values.yaml of a parent chart before they get here.
+*/}}
 {{- define "rafty.withDefaults" }}
 {{- $result := first . }}
 {{- range $name, $value := last . }}
