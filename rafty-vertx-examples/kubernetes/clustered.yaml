@@ -71,8 +71,9 @@ spec:
       containers:
         - name: greetings
           image: rafty-vertx-example:0.1.0-SNAPSHOT
-          # without a shell, so that java itself gets SIGTERM
-          command: [java, "-XX:MaxRAMPercentage=50", "-XX:+AlwaysActAsServerClassMachine",
+          # without a shell, so that java itself gets SIGTERM. The image's Containerfile explains the options
+          command: [java, "-XX:MaxRAMPercentage=50",
+            "-XX:+IgnoreUnrecognizedVMOptions", "-XX:+AlwaysActAsServerClassMachine",
             "-XX:+ExitOnOutOfMemoryError", "-XX:FreqInlineSize=50", "-Djava.io.tmpdir=/scratch",
             "-Drafty.cluster.config=/config/rafty-cluster.json", "@/app/lib.options",
             io.rafty.vertx.examples.cluster.ClusteredApplication]

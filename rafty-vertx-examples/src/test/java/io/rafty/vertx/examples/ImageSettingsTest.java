@@ -79,13 +79,33 @@ class ImageSettingsTest {
   @DisabledOnOs(OS.WINDOWS)
   @Tag("full")
   void withOneCpuTheCollectorIsG1UnlessTheUserChoosesAnother(String file, @TempDir Path folder) throws IOException {
-    List<String> command = new ArrayList<>(List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString()));
-    command.addAll(all("(?<!=)-XX:[-+=\\w]+", Files.readString(Path.of(file))));
-    command.addAll(List.of("-XX:ActiveProcessorCount=1", "-Xlog:gc", "-version"));
+    List<String> command = javaWithTheOptionsIn(Files.readString(Path.of(file)));
     Map.of("", "Using G1", "-XX:+UseParallelGC", "Using Parallel").forEach((choice, expected) -> {
       String printed = assertDoesNotThrow(
         () -> Shell.run(folder, Map.of("JDK_JAVA_OPTIONS", choice, "JAVA_TOOL_OPTIONS", ""), command)).printed();
       assertTrue(printed.contains(expected), printed);
     });
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"Containerfile", "starter/Containerfile", "kubernetes/clustered.yaml",
+    "systemd/rafty.service"})
+  @DisabledOnOs(OS.WINDOWS)
+  @Tag("full")
+  void aJvmThatLacksTheDeprecatedFlagStarts(String file, @TempDir Path folder) throws IOException {
+    List<String> command = javaWithTheOptionsIn(Files.readString(Path.of(file)));
+    command.set(command.indexOf("-XX:+AlwaysActAsServerClassMachine"), "-XX:+AFlagThatNoJvmHas");
+
+    Shell.End end = Shell.run(folder, Map.of("JDK_JAVA_OPTIONS", "", "JAVA_TOOL_OPTIONS", ""), command);
+
+    assertEquals(0, end.code(), end::printed);
+  }
+
+  /** A command that starts a JVM with one CPU, prints its collector, and ends. */
+  private static List<String> javaWithTheOptionsIn(String text) {
+    List<String> command = new ArrayList<>(List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString()));
+    command.addAll(all("(?<!=)-XX:[-+=\\w]+", text));
+    command.addAll(List.of("-XX:ActiveProcessorCount=1", "-Xlog:gc", "-version"));
+    return command;
   }
 }
