@@ -28,8 +28,12 @@ final class GrowingServer {
   record Count() implements Query<Integer> {
   }
 
+  record First(int count) implements Query<List<Article>> {
+  }
+
   private static final Service<Blog, Void> BLOG = Service.create("blog", Blog.class)
     .query(Count.class, (blog, count, now) -> blog.articles.size())
+    .query(First.class, (blog, first, now) -> blog.articles.values().stream().limit(first.count).toList())
     .command(Publish.class, (blog, publish, step) -> {
       IntStream.range(0, publish.count)
         .forEach(each -> blog.articles.put(step.newId(), new Article("x".repeat(1000), List.of("a", "b"))));
