@@ -78,8 +78,8 @@ startupSeconds: 1800
 clusterDomain: cluster.local
 
 # More variables for the servers, in the format of a container's "env". Backups and the hook do not get them.
-# An entry replaces the chart's RAFTY_HOST, RAFTY_ZONE, RAFTY_SERVERS, RAFTY_CA, RAFTY_SECRET_FILE or TMPDIR. The chart's
-# other variables follow from its values, and are rejected here.
+# An entry replaces the chart's RAFTY_HOST, RAFTY_ZONE, RAFTY_SERVERS, RAFTY_CA, RAFTY_SECRET_FILE or TMPDIR.
+# The chart's other variables follow from its values, and are rejected here.
 env: []
 # For the pods of the servers. Put a version such as 1.10 in quotes, or YAML reads it as 1.1.
 podAnnotations: {}

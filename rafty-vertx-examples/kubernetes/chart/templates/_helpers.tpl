@@ -76,8 +76,8 @@
 {{- end }}
 
 {{/*
-Takes a map of defaults and a map of the user's settings. Prints the result as YAML. Null removes a default, but Helm 4.2
-drops the nulls in the values.yaml of a parent chart before they get here.
+Takes a map of defaults and a map of the user's settings. Prints the result as YAML. Null removes a default, but
+Helm 4.2 drops the nulls in the values.yaml of a parent chart before they get here.
 */}}
 {{- define "rafty.withDefaults" }}
 {{- $result := first . }}
