@@ -21,8 +21,8 @@ final class MigrationCheck {
       return;
     }
     StateStore store = service.newStore();
-    this.declared = service.migrations().values().stream().map(each ->
-      new MigrationFacts(each.version(), each.isBackfill(), each.traverse(store, service).path(), each.name())).toList();
+    this.declared = service.migrations().values().stream().map(each -> new MigrationFacts(each.version(),
+      each.isBackfill(), each.traverse(store, service).path(), each.name())).toList();
   }
 
   List<MigrationFacts> declared() {
@@ -90,7 +90,8 @@ final class MigrationCheck {
 
   /** A backfill ends by itself if the code has removed its map. */
   private boolean isLacked(MigrationFacts past, ServiceMetadata metadata) {
-    return !metadata.positions().migrated().contains(past.version()) && !service.migrations().containsKey(past.version())
+    return !metadata.positions().migrated().contains(past.version())
+      && !service.migrations().containsKey(past.version())
       && (!past.backfill() || service.newStore().locks().exists(past.source()));
   }
 

@@ -2,7 +2,6 @@ package io.rafty.vertx.service;
 
 import io.rafty.vertx.service.json.DeclaredSchema;
 import io.rafty.vertx.service.json.OldDataDefaults;
-import io.rafty.vertx.service.json.Schema;
 import io.rafty.vertx.service.json.SchemaComparison;
 import io.rafty.vertx.service.loop.SchemaStatus;
 import io.rafty.vertx.transaction.IncompatibleCodeException;

@@ -142,7 +142,8 @@ class CrossNodeReadsTest {
     Replica<Numbers> here = new Replica<>(caller(there.machine));
     CommandHandlerOutcome uncommitted = there.evaluate(new Add());
     there.machine.endBatch();
-    assertEquals(OverloadCause.OTHER_SERVICE, here.evaluate(new CountThere()).rejection().orElseThrow().overloadCause());
+    assertEquals(OverloadCause.OTHER_SERVICE,
+      here.evaluate(new CountThere()).rejection().orElseThrow().overloadCause());
     assertTrue(there.machine.hasUncommittedWrites());
     there.apply(uncommitted);
     assertEquals(1, here.request(new CountThere()));
