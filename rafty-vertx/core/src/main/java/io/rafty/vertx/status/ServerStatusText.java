@@ -8,6 +8,10 @@ record ServerStatusText(Survey survey, String id) {
 
   private static final String FIND_DIVERGENCE = "Find the cause: a state machine that is not deterministic, two"
     + " versions, a changed constructor, or a damaged database. ";
+  private static final String UPGRADE_OR_PUT_BACK = "%s cannot decode an entry. If its version is older than the"
+    + " leader's, upgrade it. If it is newer, put back the command, field, constant or subtype that it has renamed or"
+    + " removed. To delete something that no stored value has any more, run rafty snapshot while the code still has it,"
+    + " and then deploy again.";
 
   String summary() {
     Condition condition = survey.condition(id);
@@ -108,9 +112,7 @@ record ServerStatusText(Survey survey, String id) {
         + " with rafty lead, and run rafty repair for the other servers, one at a time.";
       case REPAIR_FAILED -> "Run rafty repair %s. A restart does not fix this.";
       case KEEP_FAILED_DATA -> "Keep the disk of %s until the cluster works: there is no state that could replace it.";
-      case UPGRADE -> "%s cannot decode an entry. If its version is older than the leader's, upgrade it. If it is"
-        + " newer, put back the command, field, constant or subtype that it has renamed or removed. To delete something"
-        + " that no stored value has any more, run rafty snapshot while the code still has it, and then deploy again.";
+      case UPGRADE -> UPGRADE_OR_PUT_BACK;
       case UPGRADE_TO_REACHED -> "Upgrade %s: the cluster has reached a version that its code lacks, as its note"
         + " explains. A reached version cannot be rolled back.";
       case REVERT_CODE -> "The code of %s does not fit the stored data, as its note explains. Stop the deployment, and"
