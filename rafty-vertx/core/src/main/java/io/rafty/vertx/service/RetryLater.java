@@ -19,6 +19,7 @@ final class RetryLater extends RuntimeException {
   }
 
   /** Makes a transaction run again as soon as all earlier transactions of its node are committed. */
+  @SuppressWarnings("StaticAssignmentOfThrowable") // it is immutable, and has no stack trace
   static final RetryLater AFTER_COMMIT = new RetryLater(OverloadCause.OTHER_SERVICE,
     "the service has uncommitted transactions, so the calling handler will run again when they are committed");
 
