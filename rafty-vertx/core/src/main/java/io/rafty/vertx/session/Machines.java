@@ -134,9 +134,9 @@ public final class Machines {
     findOutdated();
   }
 
-  /** Called when the state machines have every entry that was committed before their start or their restore. */
-  public void caughtUp() {
-    transactional.keySet().forEach(name -> get(name).caughtUp());
+  /** Asks the state machines again whether their code fits the stored data. */
+  public void checkCompatibility() {
+    byName.values().forEach(ManagedStateMachine::checkCompatibility);
     findOutdated();
   }
 

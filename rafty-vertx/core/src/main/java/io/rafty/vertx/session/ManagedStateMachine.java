@@ -139,13 +139,7 @@ final class ManagedStateMachine {
     checkCompatibility();
   }
 
-  /** Lets the state machine, which must be transactional, compare its code with the cluster's current state. */
-  void caughtUp() {
-    transactions().caughtUp();
-    checkCompatibility();
-  }
-
-  private void checkCompatibility() {
+  void checkCompatibility() {
     if (isTransactional()) {
       transactions().incompatibility().ifPresent(conflict -> objection = Optional.of(conflict));
     }

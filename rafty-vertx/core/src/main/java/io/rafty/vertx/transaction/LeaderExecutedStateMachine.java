@@ -66,15 +66,8 @@ public interface LeaderExecutedStateMachine extends StateMachine {
   void applyUpgradeRecord(JsonObject record);
 
   /**
-   * Called once after the start and after each restore, when the state has every entry that was committed before. This
-   * may happen during the application of a batch of entries.
-   */
-  default void caughtUp() {
-  }
-
-  /**
    * Why this code must not apply entries or take a snapshot, although the node may still vote. The node asks after each
-   * upgrade, each restore, and {@link #caughtUp}.
+   * upgrade, after each restore, and when it has caught up.
    */
   Optional<IncompatibleCodeException> incompatibility();
 }

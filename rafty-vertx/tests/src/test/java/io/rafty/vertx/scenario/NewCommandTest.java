@@ -114,9 +114,8 @@ class NewCommandTest {
     cluster.server("a").kill();
     cluster.run(10_000);
 
-    assertEquals("Upgrade the servers, or start one that has the newer version. If they have the newest version, put"
-      + " back the command, field, constant or subtype that it has renamed or removed. To delete something that no"
-      + " stored value has any more, run rafty snapshot while the code still has it, and then deploy again.",
+    assertEquals("Upgrade the servers, or start one that has the newer version. The cluster has reached a version"
+      + " that their code lacks, as their notes explain, and that cannot be rolled back.",
       tallies.status().next());
     Throwable refusal = failure(tallies.leader().node().skip(index));
     assertTrue(refusal.getMessage().contains("must not be skipped"), refusal::getMessage);

@@ -96,7 +96,7 @@ public final class Applier implements NodeLoopParticipant {
     this.stopwatch = stopwatch;
     this.work = new BulkWork(context.env());
     this.failedMachine = new FailedMachine(context, core, this::machineFailed);
-    this.catchUp = new CatchUpNotifier(context, core, events);
+    this.catchUp = new CatchUpNotifier(context, core, events, participant);
     this.digests = new StateDigests(context);
     this.check = new ReplicaDivergenceDetector(context, core, digests, inspection, events, failedMachine, snapshots,
       participant::digestFormat);

@@ -13,14 +13,16 @@ final class CatchUpNotifier {
   private final NodeContext context;
   private final RaftCore core;
   private final NodeEventPublisher events;
+  private final StateMachineParticipant participant;
   /** The first commit index that a leader has sent. A follower under load may never reach the latest commit index. */
   private long goal;
   private boolean isPending;
 
-  CatchUpNotifier(NodeContext context, RaftCore core, NodeEventPublisher events) {
+  CatchUpNotifier(NodeContext context, RaftCore core, NodeEventPublisher events, StateMachineParticipant participant) {
     this.context = context;
     this.core = core;
     this.events = events;
+    this.participant = participant;
     reset();
   }
 
@@ -43,7 +45,8 @@ final class CatchUpNotifier {
       return false;
     }
     isPending = false;
-    context.machines().caughtUp();
+    participant.caughtUp();
+    context.machines().checkCompatibility();
     return true;
   }
 }

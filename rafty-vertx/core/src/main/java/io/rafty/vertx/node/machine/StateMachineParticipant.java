@@ -21,6 +21,13 @@ public interface StateMachineParticipant extends NodeLoopParticipant, Transactio
   default void applied() {
   }
 
+  /**
+   * Called once after the start and after each restore, when the state has every entry that was committed before. This
+   * may happen between two entries of a batch.
+   */
+  default void caughtUp() {
+  }
+
   /** Called at each tick at which no command is being applied. */
   default void tickBetweenCommands(long now) {
   }

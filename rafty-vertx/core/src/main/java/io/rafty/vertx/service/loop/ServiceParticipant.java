@@ -72,6 +72,11 @@ final class ServiceParticipant implements StateMachineParticipant {
   }
 
   @Override
+  public void caughtUp() {
+    storedData.caughtUp();
+  }
+
+  @Override
   public void tickBetweenCommands(long now) {
     events.dropExcess();
     saveCheck.tick(now);

@@ -124,6 +124,10 @@ final class StoredDataMonitor {
       + " earlier value in their snapshots, run 'rafty repair' for this server").orElse("");
   }
 
+  void caughtUp() {
+    machines.values().forEach(TransactionalMachine::caughtUp);
+  }
+
   void tick() {
     applied();
     if (!searching.isWaiting()) {

@@ -57,6 +57,9 @@ public interface TransactionalMachine extends LeaderExecutedStateMachine, Measur
    */
   SchemaStatus schemaStatus();
 
+  /** Compares this code with the cluster's current state, which this server has just reached. */
+  void caughtUp();
+
   /**
    * True if a migration has ended in the version that this code lacks.
    *
