@@ -76,7 +76,7 @@ final class MigrationCheck {
   }
 
   private static boolean isNewInReachedVersion(MigrationFacts own, ServiceMetadata metadata) {
-    // a version may be reached before its schema is recorded, if some members already have the next version
+    // a leader of an earlier release may have reached a version without recording its schema
     return own.version() <= Math.min(metadata.version(), metadata.schema().orElseThrow().version())
       && meaningsOf(own.version(), metadata).isEmpty()
       && metadata.facts().orElseThrow().migrations().stream()

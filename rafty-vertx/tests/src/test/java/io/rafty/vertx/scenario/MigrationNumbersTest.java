@@ -152,6 +152,17 @@ class MigrationNumbersTest {
   }
 
   @Test
+  void aMigrationThatOnlyOneServerHasDoesNotRunWhenTheOthersPassItsVersion() {
+    shop.start(shop.release());
+    shop.deploy(shop.release(CENTS), "c");
+    shop.deploy(shop.release(CENTS.inVersion(2)), "a", "b");
+    shop.cluster.await(shop.cluster.server("c").node().transferLeadership("c"));
+    shop.cluster.run(8_000);
+    shop.deploy(shop.release(CENTS.inVersion(2)), "c");
+    shop.assertConverted(List.of(CENTS));
+  }
+
+  @Test
   void aClusterThatIsSeveralVersionsBehindRunsAllMigrationsInOrder() {
     Conversion tax = new Conversion(3, "x", true, false);
     startAndRoll(CENTS, TRIM, tax);

@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("full")
 class RandomMigrationDeploysTest {
 
-  private enum Deploy { NEW, DELETED, LATE, REUSED, SWAPPED, DELETED_UNFINISHED }
+  private enum Deploy { NEW, OVERTAKEN, DELETED, LATE, REUSED, SWAPPED, DELETED_UNFINISHED }
 
   private MigrationDeploys shop;
   private SplittableRandom dice;
@@ -62,6 +62,18 @@ class RandomMigrationDeploysTest {
     Conversion past = made.isEmpty() ? null : made.get(dice.nextInt(made.size()));
     switch (deploy) {
       case NEW -> addMigration();
+      case OVERTAKEN -> {
+        // another branch has reached some servers when the next release is rolled out
+        List<Conversion> other = new ArrayList<>(inCode);
+        other.add(new Conversion(2 * made.size() + 1, "O", dice.nextBoolean(), false));
+        String canary = roll(shop.with(handlers(List.copyOf(made)), other), 1).get(0);
+        made.add(next());
+        inCode.add(made.get(made.size() - 1));
+        IDS.stream().filter(id -> !id.equals(canary)).forEach(id -> shop.deploy(current(), id));
+        shop.cluster.server(canary).node().transferLeadership(canary);
+        shop.cluster.run(5_000);
+        shop.deploy(current(), canary);
+      }
       case DELETED -> {
         inCode.remove(past);
         roll(current(), IDS.size());
@@ -83,9 +95,13 @@ class RandomMigrationDeploysTest {
   }
 
   /** The first two migrations have different sources, because a swap is otherwise noticed only with names. */
+  private Conversion next() {
+    return new Conversion(2 * made.size() + 2, String.valueOf((char) ('a' + made.size())), made.size() % 2 == 0,
+      dice.nextBoolean());
+  }
+
   private void addMigration() {
-    made.add(new Conversion(2 * made.size() + 2, String.valueOf((char) ('a' + made.size())), made.size() % 2 == 0,
-      dice.nextBoolean()));
+    made.add(next());
     inCode.add(made.get(made.size() - 1));
     roll(current(), IDS.size());
   }

@@ -179,25 +179,29 @@ final class SchemaAgreement {
   }
 
   /**
-   * True if the members with that version of a service do not have the same types. The recorded schema lacks what is
-   * new in the version, so nothing would stop one of these members from misreading the new data once the version is
-   * reached.
+   * True if the members do not all have the same schema, so that the version could not be recorded together with its
+   * schema. Nothing would then stop a member from misreading what is new in that version, or from running a migration
+   * that the other members lack, or have under another number. Members with different versions are a deployment in
+   * progress, so only a difference within the version is logged.
    */
   private boolean disputes(String name, int version, List<Response> responses) {
     if (!names.contains(name) || own(name).recordedId().isEmpty()) {
       return false;
     }
-    Stream<String> others = responses.stream().filter(each -> each.version(name) == version)
-      .flatMap(each -> each.report().stream()).filter(report -> !report.witness())
-      .flatMap(report -> schemaIn(report, name).id().stream());
-    boolean disputed = Stream.concat(others, Stream.of(own(name).id())
-      .filter(any -> context.machines().version(name) == version)).distinct().count() > 1;
-    if (disputed && advisedTerm != core.term()) {
+    Stream<String> ofVersion = Stream.concat(
+      ids(name, responses.stream().filter(each -> each.version(name) == version)),
+      Stream.of(own(name).id()).filter(any -> context.machines().version(name) == version));
+    if (ofVersion.distinct().count() > 1 && advisedTerm != core.term()) {
       advisedTerm = core.term();
       context.lines().advise("version " + version + " is not reached, because its servers declare different stored"
         + " types or migrations, or run different releases of rafty-vertx: deploy the same code to all of them");
     }
-    return disputed;
+    return !ids(name, responses.stream()).allMatch(own(name).id()::equals);
+  }
+
+  private static Stream<String> ids(String name, Stream<Response> responses) {
+    return responses.flatMap(each -> each.report().stream()).filter(report -> !report.witness())
+      .flatMap(report -> schemaIn(report, name).id().stream());
   }
 
   private boolean hasOwnSchema(MemberReport report, String name) {
