@@ -216,6 +216,15 @@ final class ServiceMetadata {
     }
   }
 
+  /**
+   * Called when the code may have changed without a new record. That code may also lack an unfinished migration, so
+   * only the finished migrations are kept.
+   */
+  void forgetFacts() {
+    facts = Optional.empty();
+    pastMigrations = pastMigrations.stream().filter(past -> positions.migrated().contains(past.version())).toList();
+  }
+
   Optional<SchemaFacts> facts() {
     return facts;
   }

@@ -323,10 +323,14 @@ final class TransactionalServiceStateMachine<S, E> extends AbstractServiceStateM
 
   @Override
   public void applyUpgradeRecord(JsonObject schema) {
-    if (schemaStatus.conflict().isEmpty()) {
+    if (schemaStatus.conflict().isPresent()) {
+      return;
+    } else if (schema.isEmpty()) {
+      metadata.forgetFacts();
+    } else {
       metadata.schema(SchemaRecord.fromJson(schema));
-      compareSchema();
     }
+    compareSchema();
   }
 
   @Override

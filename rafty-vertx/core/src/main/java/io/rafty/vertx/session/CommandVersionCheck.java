@@ -21,6 +21,8 @@ public final class CommandVersionCheck {
   static final String CHECKED = "checked";
   static final String TRANSACTIONAL = "transactional";
   private static final String DISTINCT_KEYS = "distinctKeys";
+  /** Marks the entries of a leader whose release records the facts of a schema. */
+  private static final String RECORDS_FACTS = "recordsFacts";
   private static final String REACHED = "reached";
   private static final String RECORDS = "schemas";
 
@@ -42,7 +44,8 @@ public final class CommandVersionCheck {
   public Buffer firstEntryData() {
     JsonObject names = new JsonObject().put(CHECKED, new JsonArray(checked));
     if (!machines.transactional().isEmpty()) {
-      names.put(TRANSACTIONAL, new JsonArray(List.copyOf(machines.transactional().keySet()))).put(DISTINCT_KEYS, true);
+      names.put(TRANSACTIONAL, new JsonArray(List.copyOf(machines.transactional().keySet()))).put(DISTINCT_KEYS, true)
+        .put(RECORDS_FACTS, true);
     }
     return checked.isEmpty() ? Buffer.buffer() : names.toBuffer();
   }
@@ -68,6 +71,11 @@ public final class CommandVersionCheck {
     machines.names().forEach(name -> machines.get(name).checked(byLeader.contains(name)));
     boolean distinctKeys = Boolean.TRUE.equals(entryData.getValue(DISTINCT_KEYS));
     machines.transactional().keySet().forEach(name -> machines.get(name).distinctKeys(distinctKeys));
+    if (!entryData.containsKey(RECORDS_FACTS) && entryData.getValue(TRANSACTIONAL) instanceof JsonArray services) {
+      JsonObject unknown = new JsonObject();
+      services.forEach(name -> unknown.put(String.valueOf(name), new JsonObject()));
+      machines.applyUpgradeRecords(unknown);
+    }
     if (entryData.getValue(RECORDS) instanceof JsonObject records) {
       machines.applyUpgradeRecords(records);
     }

@@ -62,7 +62,10 @@ public interface LeaderExecutedStateMachine extends StateMachine {
    */
   void applyWrites(long clusterMillis, byte[] writes, boolean distinctKeys);
 
-  /** Applies what a leader has recorded for this state machine in the entry of an upgrade. */
+  /**
+   * Applies what a leader has recorded for this state machine in the entry of an upgrade. The record is empty if a
+   * leader of an earlier release has begun its term, because that release does not record every change of the code.
+   */
   void applyUpgradeRecord(JsonObject record);
 
   /**

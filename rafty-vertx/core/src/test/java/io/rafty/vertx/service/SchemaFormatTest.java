@@ -1,6 +1,7 @@
 package io.rafty.vertx.service;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.Golden;
@@ -54,6 +55,12 @@ class SchemaFormatTest {
     return machine;
   }
 
+  private static Buffer ofEarlierRelease(Buffer entry) {
+    JsonObject data = entry.toJsonObject();
+    data.remove("recordsFacts");
+    return data.toBuffer();
+  }
+
   private static void assertContains(Buffer bytes, String... parts) {
     assertTrue(Stream.of(parts).allMatch(bytes.toString()::contains), bytes::toString);
   }
@@ -63,9 +70,10 @@ class SchemaFormatTest {
     try (Golden golden = Golden.open("service-schema-1.txt")) {
       Replica<Shop> leader = new Replica<>(SHOP);
       SessionMachine machine = started();
-      assertContains(golden.check("first entry of a term", machine.commandCheck().firstEntryData()), "distinctKeys");
-      Buffer upgrade = golden.check("entry with a version and a schema",
-        machine.commandCheck().upgradeData(JsonObject.of("", 1), JsonObject.of("", leader.schemaWithoutFacts())));
+      assertContains(golden.check("first entry of a term", ofEarlierRelease(machine.commandCheck().firstEntryData())),
+        "distinctKeys");
+      Buffer upgrade = golden.check("entry with a version and a schema", ofEarlierRelease(
+        machine.commandCheck().upgradeData(JsonObject.of("", 1), JsonObject.of("", leader.schemaWithoutFacts()))));
       machine.commandCheck().onEntryWithoutCommand(new LogEntry(2, 1, EntryType.NO_OP, upgrade));
       String recordedId = ((TransactionalMachine) machine.machines().named("")).schemaStatus().recordedId();
       golden.check("id of the schema in reports", Buffer.buffer(recordedId));
@@ -96,6 +104,7 @@ class SchemaFormatTest {
     Service<Shop, String> service = SHOP.backfill(2, "nothing", Shop::orders, (shop, entry, step) -> { });
     try (Golden golden = Golden.open("service-schema-2.txt")) {
       Replica<Shop> leader = new Replica<>(service);
+      golden.check("first entry of a term", started().commandCheck().firstEntryData());
       Buffer first = golden.check("first record", leader.machine.schema().toBuffer());
       golden.check("id of the schema in reports", Buffer.buffer(leader.machine.schemaStatus().id()));
       leader.machine.applyUpgradeRecord(first.toJsonObject());
@@ -107,5 +116,19 @@ class SchemaFormatTest {
       assertTrue(restored.machine.schemaStatus().isRecorded());
       assertEquals(later.toJsonObject(), restored.machine.schemaStatus().recorded().orElseThrow().get());
     }
+  }
+
+  @Test
+  void theFactsAreUnknownOnceALeaderOfAnEarlierReleaseHasBegunItsTerm() {
+    SessionMachine machine = started();
+    TransactionalMachine service = (TransactionalMachine) machine.machines().named("");
+    Buffer upgrade = machine.commandCheck().upgradeData(JsonObject.of("", 1), JsonObject.of("", service.schema()));
+    Buffer opening = machine.commandCheck().firstEntryData();
+    machine.commandCheck().onEntryWithoutCommand(new LogEntry(2, 1, EntryType.NO_OP, upgrade));
+    machine.commandCheck().onEntryWithoutCommand(new LogEntry(3, 2, EntryType.NO_OP, opening));
+    assertTrue(service.schemaStatus().isRecorded());
+    machine.commandCheck().onEntryWithoutCommand(new LogEntry(4, 3, EntryType.NO_OP, ofEarlierRelease(opening)));
+    assertFalse(service.schemaStatus().facts().areRecorded());
+    assertFalse(service.schemaStatus().isRecorded(), "the next leader of this release records the facts again");
   }
 }

@@ -272,6 +272,14 @@ class KotlinSchemaTest {
   }
 
   @Test
+  fun aTypeThatWasNarrowedDuringADowngradeOfTheLibraryIsNotRejectedLater() {
+    deploy(code<OfNullableHotel>())
+    log += { it.machine.applyUpgradeRecord(JsonObject()) }
+    deploy(code<OfTextHotel>())
+    assertEquals("", conflict(start(code<OfTextHotel>())))
+  }
+
+  @Test
   fun aTypeThatReinterpretsNumbersIsRejected() {
     assertChange(code<OfLongHotel>(), code<OfDurationHotel>(), "OfDuration.value", "kotlin.time.Duration")
     assertChange(code<OfDurationHotel>(), code<OfLongHotel>(), "OfLong.value", "plain number")
