@@ -195,7 +195,7 @@ class KotlinSchemaTest {
   fun aDefaultThatDependsOnArgumentsOrCannotBeEvaluatedIsUnknown() {
     book()
     assertEquals("", conflict(start(code<DerivedHotel>())))
-    deploy(code<ValidatedHotel>())
+    assertContains(deploy(code<ValidatedHotel>()).machine.schemaStatus().facts().warnings().single(), "be checked")
     assertEquals("", changedDefault(start(code<DollarsHotel>(2))))
   }
 
@@ -244,6 +244,13 @@ class KotlinSchemaTest {
     val joined = start(code<DollarsHotel>(2))
     assertEquals("", conflict(joined))
     assertContains(changedDefault(joined), "EUR")
+  }
+
+  @Test
+  fun aDefaultThatReadsAClockIsRejectedIfItHasAdvancedWhileTheServerStarted() {
+    book()
+    log.add(0) { today = today.plusDays(1) }
+    assertRejected(code<DatedHotel>(), "Dated.seen", "not constant")
   }
 
   @Test

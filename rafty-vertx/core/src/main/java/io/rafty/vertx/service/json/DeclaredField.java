@@ -11,6 +11,11 @@ final class DeclaredField {
   private final int type;
   private final int member;
   private final ObjectSerializer owner;
+  /**
+   * The default when the state machine was created. The second evaluation follows when the node has started, because
+   * {@code System.currentTimeMillis()} looks like a constant to two evaluations in a row.
+   */
+  private final Optional<String> firstDefault;
   private @Nullable DefaultValue ifMissing;
 
   DeclaredField(int type, int member, ObjectSerializer owner) {
@@ -18,12 +23,12 @@ final class DeclaredField {
     this.member = member;
     this.owner = owner;
     this.part = owner.parts().get(member);
+    this.firstDefault = DefaultValue.observe(owner, part);
   }
 
-  /** Evaluates the default when it is first needed, because that runs the application's constructors. */
   DefaultValue ifMissing() {
     if (ifMissing == null) {
-      ifMissing = DefaultValue.of(owner, part);
+      ifMissing = DefaultValue.of(owner, part, firstDefault);
     }
     return ifMissing;
   }

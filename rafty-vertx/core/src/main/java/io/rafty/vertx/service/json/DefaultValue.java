@@ -13,25 +13,36 @@ import org.jspecify.annotations.Nullable;
  *     evaluated
  * @param varies true if two evaluations with the same arguments have given different values
  * @param hasContent true if the value contains a collection or cell that is not empty
+ * @param isEvaluated false if a constructor has rejected the sample values
  */
-record DefaultValue(Optional<String> json, boolean varies, boolean hasContent) {
+record DefaultValue(Optional<String> json, boolean varies, boolean hasContent, boolean isEvaluated) {
 
-  private static final DefaultValue UNKNOWN = new DefaultValue(Optional.empty(), false, false);
+  private static final DefaultValue NOT_EVALUATED = new DefaultValue(Optional.empty(), false, false, false);
   private static final TypeSerializer.Rules RULES =
     new TypeSerializer.Rules(Integer.MAX_VALUE, TypeSerializer.Use.STATE);
 
-  static DefaultValue of(ObjectSerializer owner, ObjectSerializer.Part field) {
+  /** Evaluates the default with the first sample values, and returns its JSON; empty if that fails. */
+  static Optional<String> observe(ObjectSerializer owner, ObjectSerializer.Part field) {
+    try {
+      return Optional.of(Json.encodeText(field.serializer(), evaluate(owner, field, 0), RULES));
+    } catch (RuntimeException rejectedSample) {
+      return Optional.empty();
+    }
+  }
+
+  /** Evaluates the default again. {@code earlier} is the result of {@link #observe}. */
+  static DefaultValue of(ObjectSerializer owner, ObjectSerializer.Part field, Optional<String> earlier) {
     TypeSerializer serializer = field.serializer();
     try {
+      Object withOtherArguments = evaluate(owner, field, 1);
       Object value = evaluate(owner, field, 0);
       String json = Json.encodeText(serializer, value, RULES);
-      boolean varies = !json.equals(Json.encodeText(serializer, evaluate(owner, field, 0), RULES));
-      Object withOtherArguments = evaluate(owner, field, 1);
+      boolean varies = earlier.filter(first -> !first.equals(json)).isPresent();
       boolean isConstant = !varies && json.equals(Json.encodeText(serializer, withOtherArguments, RULES));
       return new DefaultValue(isConstant ? Optional.of(json) : Optional.empty(), varies,
-        hasContent(serializer, value) && hasContent(serializer, withOtherArguments));
+        hasContent(serializer, value) && hasContent(serializer, withOtherArguments), true);
     } catch (RuntimeException rejectedSample) {
-      return UNKNOWN;
+      return NOT_EVALUATED;
     }
   }
 
@@ -41,12 +52,13 @@ record DefaultValue(Optional<String> json, boolean varies, boolean hasContent) {
 
   /**
    * True if this value is known to differ from a recorded value. That value is first read as the field's current type,
-   * so that a wider type or another order of fields is no difference.
+   * so that a wider type, or added, removed or reordered fields, are no difference.
    */
   boolean differsFrom(String recorded, TypeSerializer serializer) {
     try {
       return json.isPresent() && !json.get().equals(recorded) && !json.get().equals(
-        Json.encodeText(serializer, Json.decode(serializer, Buffer.buffer(recorded), RULES), RULES));
+        Json.encodeText(serializer, Json.decode(serializer, Buffer.buffer(recorded), TypeSerializer.Rules.LENIENT),
+          RULES));
     } catch (RuntimeException unreadable) {
       return true;
     }

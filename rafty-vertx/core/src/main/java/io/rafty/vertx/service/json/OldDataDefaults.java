@@ -38,13 +38,20 @@ public final class OldDataDefaults {
       ObjectSerializer.Part part = each.getKey().part;
       boolean differs = now.varies() || now.differsFrom(each.getValue(), part.serializer());
       return !differs ? Stream.empty() : Stream.of("the default of " + part.label() + " was " + each.getValue()
-        + " when that field was added, but " + now.json().map(json -> "is now " + json).orElse("is no longer constant")
+        + " when it was recorded, but " + now.json().map(json -> "is now " + json).orElse("is no longer constant")
         + ", and the data of this server may contain records without that field");
     }).findFirst();
   }
 
-  /** The reasons why this code cannot give the old data a reliable value for a field. */
+  /** The reasons why this code cannot, or may not, give the old data a reliable value for a field. */
   public List<String> problems() {
-    return missing.values().stream().flatMap(Optional::stream).distinct().toList();
+    return missing.entrySet().stream().flatMap(each -> each.getValue().or(() -> unchecked(each.getKey())).stream())
+      .distinct().toList();
+  }
+
+  private static Optional<String> unchecked(DeclaredField field) {
+    return field.ifMissing().isEvaluated() ? Optional.empty() : Optional.of("the default of the new field "
+      + field.part.label() + " cannot be checked, because a constructor rejects made-up values. Older data gets that"
+      + " default, so it must be a constant without filled collections, and must never change");
   }
 }
