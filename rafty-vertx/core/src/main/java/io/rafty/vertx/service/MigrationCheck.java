@@ -3,12 +3,8 @@ package io.rafty.vertx.service;
 import io.rafty.vertx.service.state.StateStore;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
-/**
- * Compares the migrations and backfills of this server's code with those that the cluster has recorded. The result is
- * valid only for the cluster's current state: at an older entry, a migration that has finished since was unfinished.
- */
+/** Compares the migrations and backfills of this server's code with those that the cluster has recorded. */
 final class MigrationCheck {
 
   private final Service<?, ?> service;
@@ -29,17 +25,23 @@ final class MigrationCheck {
     return declared;
   }
 
-  /** Describes a migration that this code would skip, repeat or run too early, and says what to do. */
-  Optional<String> conflict(ServiceMetadata metadata) {
-    if (metadata.facts().isEmpty()) {
-      // an earlier release has recorded the latest schema, so the cluster may already run this code
-      return Optional.empty();
-    }
-    return Stream.concat(
-      declared.stream().flatMap(each -> otherMeaning(each, metadata).or(() -> late(each, metadata)).stream()),
-      metadata.pastMigrations().stream().filter(each -> isLacked(each, metadata)).map(each -> each.describe()
-        + " in version " + each.version() + " has not finished, but the code lacks it. Keep it in the code until it has"
-        + " finished. If it must not change the remaining elements, give it an empty function")).findFirst();
+  /**
+   * Describes a migration whose number would make this code skip it, repeat it or run it too early, and says what to
+   * do. The metadata must have facts.
+   */
+  Optional<String> wrongNumber(ServiceMetadata metadata) {
+    return declared.stream().flatMap(each -> otherMeaning(each, metadata).or(() -> late(each, metadata)).stream())
+      .findFirst();
+  }
+
+  /**
+   * Describes an unfinished migration that this code lacks. This is valid only for the cluster's current state: at an
+   * older entry, a migration that has finished since was unfinished too.
+   */
+  Optional<String> lacked(ServiceMetadata metadata) {
+    return metadata.pastMigrations().stream().filter(each -> isLacked(each, metadata)).findFirst()
+      .map(each -> each.describe() + " in version " + each.version() + " has not finished, but the code lacks it. Keep"
+        + " it in the code until it has finished, and correct its function if it fails");
   }
 
   private static List<MigrationFacts> meaningsOf(int version, ServiceMetadata metadata) {

@@ -79,18 +79,20 @@ final class SchemaCheck {
     SchemaComparison comparison = new SchemaComparison(recorded.schema(),
       recorded.facts().map(SchemaFacts::fields).orElse(List.of()), declared);
     defaults.observe(comparison, recorded.schema().version() <= metadata.version());
-    Optional<String> conflict = comparison.conflict()
-      .or(() -> hasCaughtUp && recorded.facts().isPresent() ? rejectedChange(comparison, metadata) : Optional.empty());
+    Optional<String> change = recorded.facts().flatMap(any -> rejectedChange(comparison, metadata));
+    Optional<String> conflict = comparison.conflict().or(() -> !hasCaughtUp ? Optional.empty()
+      : change.or(() -> recorded.facts().flatMap(any -> migrations.lacked(metadata))));
     List<String> warnings = !hasCaughtUp || conflict.isPresent() ? List.of()
       : Stream.concat(defaults.problems().stream(), migrations.warnings(metadata).stream()).toList();
     return new SchemaStatus(id, recorded.id(), conflict.map(this::incompatible), comparison.unversioned(),
       comparison.changesSnapshots(), Optional.of(recorded::toJson),
-      new SchemaStatus.Facts(recorded.facts().isPresent(), hasCaughtUp, defaults.changedDefault(), warnings));
+      new SchemaStatus.Facts(recorded.facts().isPresent(), hasCaughtUp, !hasCaughtUp && change.isPresent(),
+        defaults.changedDefault(), warnings));
   }
 
   private Optional<String> rejectedChange(SchemaComparison comparison, ServiceMetadata metadata) {
     boolean raisesVersion = declared.schema().version() > metadata.version();
-    return comparison.changedMeaning().or(() -> migrations.conflict(metadata))
+    return comparison.changedMeaning().or(() -> migrations.wrongNumber(metadata))
       .or(() -> defaults.changedDefault().filter(any -> raisesVersion).map(difference -> difference + ". Keep that"
         + " default, and set the new value in the handlers. Or run 'rafty snapshot' while all servers have the previous"
         + " code, which stores the field in every record, and then deploy again"));

@@ -187,6 +187,10 @@ final class TransactionalServiceStateMachine<S, E> extends AbstractServiceStateM
 
   @Override
   Buffer guarded(String name, Buffer query, Supplier<Buffer> handler) {
+    if (schemaStatus.facts().areInDoubt()) {
+      throw new RejectedException(RejectedException.Reason.NOT_CONFIRMED, "the code of this server may not fit the data"
+        + " of '" + service.name() + "', which it checks when it has caught up: retry later, or on another server");
+    }
     return evaluator.query(name, query, handler);
   }
 

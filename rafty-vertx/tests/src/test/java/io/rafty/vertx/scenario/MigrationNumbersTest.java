@@ -13,6 +13,7 @@ import io.rafty.vertx.Simulated;
 import io.rafty.vertx.scenario.MigrationDeploys.Conversion;
 import io.rafty.vertx.scenario.MigrationDeploys.Shop;
 import io.rafty.vertx.service.Service;
+import io.vertx.core.Future;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -46,6 +47,19 @@ class MigrationNumbersTest {
     assertRejected(shop.release(CENTS, TRIM).version(3), "Raising only the version");
     shop.roll(shop.release(TRIM, CENTS.inVersion(3)));
     shop.assertConverted(List.of(TRIM, CENTS));
+  }
+
+  @Test
+  void aServerThatCannotCatchUpAnswersLocalReadsOnlyIfItsCodeFitsItsData() {
+    startAndRoll(TRIM);
+    shop.snapshot("c");
+    shop.cluster.isolate("c");
+    for (boolean fits : List.of(false, true)) {
+      shop.deploy(fits ? shop.release(TRIM) : shop.release(CENTS, TRIM), "c");
+      Future<?> read = shop.release().on(shop.cluster.server("c").node()).readLocal(new MigrationDeploys.Values());
+      shop.cluster.runUntil("a response", 30_000, read::isComplete);
+      assertEquals(fits, read.succeeded());
+    }
   }
 
   @Test

@@ -26,16 +26,18 @@ public record SchemaStatus(String id, String recordedId, Optional<IncompatibleCo
    *
    * @param areRecorded false if an earlier release has recorded the schema, or has written this server's snapshot
    * @param areChecked false until this server has caught up, so that it may still reject its code
+   * @param areInDoubt true if this server will reject its code, unless a later entry records that code
    * @param changedDefault describes a default with which this code reads old data differently than before
    * @param warnings the problems that are not rejected, because the cluster may already run this code
    */
-  public record Facts(boolean areRecorded, boolean areChecked, Optional<String> changedDefault, List<String> warnings) {
+  public record Facts(boolean areRecorded, boolean areChecked, boolean areInDoubt, Optional<String> changedDefault,
+                      List<String> warnings) {
   }
 
   /** The status of a server that has no recorded schema. */
   public static SchemaStatus withoutSchema(String id, Optional<IncompatibleCodeException> conflict, boolean isChecked) {
     return new SchemaStatus(id, "", conflict, Optional.empty(), false, Optional.empty(),
-      new Facts(false, isChecked, Optional.empty(), List.of()));
+      new Facts(false, isChecked, false, Optional.empty(), List.of()));
   }
 
   /** True if the recorded schema is that of this code. */

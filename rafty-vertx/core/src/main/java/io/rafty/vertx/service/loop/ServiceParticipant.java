@@ -84,7 +84,7 @@ final class ServiceParticipant implements StateMachineParticipant {
 
   @Override
   public boolean doubtsState() {
-    return storedData.mayFindSchema() || storedData.mayRejectDefault() || schemaRecovery.expectsSchema();
+    return storedData.mayFindSchema() || storedData.mayRejectCode() || schemaRecovery.expectsSchema();
   }
 
   /**

@@ -64,11 +64,10 @@ final class StoredDataMonitor {
       && names.stream().anyMatch(name -> own(name).recordedId().isEmpty());
   }
 
-  /** True while this code reads old data with a changed default, and may still be rejected for that. */
-  boolean mayRejectDefault() {
+  /** True while this code may be misreading the data, and will be rejected unless a later entry records it. */
+  boolean mayRejectCode() {
     for (int i = 0; i < names.size(); i++) {
-      SchemaStatus.Facts facts = own(names.get(i)).facts();
-      if (!facts.areChecked() && facts.changedDefault().isPresent()) {
+      if (own(names.get(i)).facts().areInDoubt()) {
         return true;
       }
     }
