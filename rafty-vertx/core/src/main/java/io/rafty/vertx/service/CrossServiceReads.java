@@ -37,6 +37,8 @@ final class CrossServiceReads {
   private final BooleanSupplier isSettled;
   /** Why a read of the running handler was rejected. It is kept because a handler that ignores it must still fail. */
   private @Nullable RetryLater rejection;
+  /** The open snapshot of this service, unless a handler has begun it. */
+  private @Nullable ChunkSource snapshotOfNode;
 
   /** {@code isSettled} returns true if the service has no uncommitted transactions. */
   CrossServiceReads(String service, HandlerRunner handlers, BooleanSupplier isSettled) {
@@ -82,29 +84,59 @@ final class CrossServiceReads {
     boolean isSameNode = node == caller.handlers.limits();
     Supplier<Optional<Future<T>>> attempt = () -> isSettled.getAsBoolean() ? Optional.of(reader.get())
       : Optional.empty();
-    return (isSameNode || node.isOnNodeThread() ? attempt.get() : onThreadOf(node, attempt)).orElseGet(() -> {
-      RetryLater later = isSameNode ? RetryLater.AFTER_COMMIT : new RetryLater(OverloadCause.OTHER_SERVICE,
+    return (isSameNode || node.isOnNodeThread() ? attempt.get() : onThreadOf(node, attempt))
+      .orElseGet(() -> caller.reject(isSameNode ? RetryLater.AFTER_COMMIT : new RetryLater(OverloadCause.OTHER_SERVICE,
         "a handler of '" + caller.service + "' reads the service '" + service + "' of another node, which is busy with"
-          + " its own commands: retry later, or read that service first and put the result into the command");
-      caller.rejection = later;
-      return Future.failedFuture(later.toRejection());
-    });
+          + " its own commands: retry later, or read that service first and put the result into the command")));
   }
 
-  /** Like {@link #read}, for a snapshot. A handler on another thread also gets each chunk from the node's thread. */
-  Future<Optional<ChunkSource>> snapshot(Supplier<ChunkSource> begin) {
-    Future<ChunkSource> begun = read(() -> ExceptionSafeCalls.call(() -> Future.succeededFuture(begin.get())));
-    return begun.map(chunks -> Optional.of(CALLER.get() == null ? chunks : new ChunkSource() {
-      @Override
-      public Future<Optional<Buffer>> next() {
-        return read(chunks::next);
-      }
+  private <T> Future<T> reject(RetryLater later) {
+    rejection = later;
+    return Future.failedFuture(later.toRejection());
+  }
 
-      @Override
-      public void close() {
-        handlers.limits().runOnNodeThread(chunks::close);
+  /**
+   * Like {@link #read}, for a snapshot. A state has only one snapshot at a time, so a handler is rejected while the
+   * node takes its own snapshot. A handler on another thread also gets each chunk from the node's thread.
+   */
+  Future<Optional<ChunkSource>> snapshot(Supplier<ChunkSource> begin) {
+    CrossServiceReads caller = CALLER.get();
+    return read(() -> ExceptionSafeCalls.call(() -> {
+      if (caller != null && snapshotOfNode != null) {
+        return caller.reject(new RetryLater(OverloadCause.OTHER_SERVICE, "a handler of '" + caller.service + "' takes a"
+          + " snapshot of the service '" + service + "', whose node is taking its own snapshot: retry later"));
       }
+      ChunkSource chunks = new Snapshot(begin.get());
+      snapshotOfNode = caller == null ? chunks : null;
+      return Future.succeededFuture(Optional.of(chunks));
     }));
+  }
+
+  private final class Snapshot implements ChunkSource {
+
+    private final ChunkSource chunks;
+
+    private Snapshot(ChunkSource chunks) {
+      this.chunks = chunks;
+    }
+
+    @Override
+    public Future<Optional<Buffer>> next() {
+      return read(chunks::next);
+    }
+
+    @Override
+    public void close() {
+      Runnable close = () -> {
+        snapshotOfNode = equals(snapshotOfNode) ? null : snapshotOfNode;
+        chunks.close();
+      };
+      if (CALLER.get() == null) {
+        close.run();
+      } else {
+        handlers.limits().runOnNodeThread(close);
+      }
+    }
   }
 
   /**

@@ -150,6 +150,17 @@ class CrossNodeReadsTest {
   }
 
   @Test
+  void aHandlerDoesNotAbortTheSnapshotOfTheOtherNode() {
+    Replica<Numbers> there = new Replica<>(callee);
+    Replica<Numbers> here = new Replica<>(Service.create("caller", Numbers.class)
+      .command(CountThere.class, (numbers, command, step) -> there.machine.snapshot().succeeded() ? 1 : 0));
+    there.snapshotDuring(() -> assertEquals(OverloadCause.OTHER_SERVICE,
+      here.evaluate(new CountThere()).rejection().orElseThrow().overloadCause()));
+    assertEquals(1, here.request(new CountThere()));
+    assertEquals(1, here.request(new CountThere()), "a snapshot that a handler has left open blocks nobody");
+  }
+
+  @Test
   void aMigrationWaitsForTheTransactionsOfItsOwnNodeWithoutFailing() {
     Replica<Numbers> there = new Replica<>(callee);
     Replica<Numbers> here = new Replica<>(caller(there.machine)
