@@ -104,7 +104,6 @@ class SchemaFormatTest {
     Service<Shop, String> service = SHOP.backfill(2, "nothing", Shop::orders, (shop, entry, step) -> { });
     try (Golden golden = Golden.open("service-schema-2.txt")) {
       Replica<Shop> leader = new Replica<>(service);
-      golden.check("first entry of a term", started().commandCheck().firstEntryData());
       Buffer first = golden.check("first record", leader.machine.schema().toBuffer());
       golden.check("id of the schema in reports", Buffer.buffer(leader.machine.schemaStatus().id()));
       leader.machine.applyUpgradeRecord(first.toJsonObject());
@@ -115,6 +114,13 @@ class SchemaFormatTest {
       Replica<Shop> restored = new Replica<>(service).restore(golden.check("snapshot", leader.snapshot()));
       assertTrue(restored.machine.schemaStatus().isRecorded());
       assertEquals(later.toJsonObject(), restored.machine.schemaStatus().recorded().orElseThrow().get());
+    }
+  }
+
+  @Test
+  void theFirstEntryOfATermKeepsItsFormat() throws IOException {
+    try (Golden golden = Golden.open("service-first-entry-2.txt")) {
+      assertContains(golden.check("first entry of a term", started().commandCheck().firstEntryData()), "recordsFacts");
     }
   }
 

@@ -150,7 +150,6 @@ class CrossServiceReadsTest {
       register(leader, id / 2);
       Future<Integer> result = ordersAt(leader).request(new Place());
       register(leader, COMMANDS + id);
-      leader.node().snapshot().onSuccess(reader -> reader.close());
       return result;
     }).toList();
     results.forEach(result -> assertEquals(1, cluster.await(result)));
