@@ -35,7 +35,7 @@ public final class FolderGuard {
   private static final String COPY_FOUND = "another node was found to have the same data folder as this node";
 
   /** The replica that has the folder open. */
-  private record User(Replica<?> replica, ForkDetector forks, Consumer<Future<Void>> stop) {
+  private record User(Replica<?> replica, MarkerWriter writer, ForkDetector forks, Consumer<Future<Void>> stop) {
   }
 
   private final Self self;
@@ -175,9 +175,11 @@ public final class FolderGuard {
    */
   void open(Replica<?> replica, Consumer<Future<Void>> stop) {
     folder = folder.in(Stage.OPEN);
-    user = Optional.of(new User(replica, new ForkDetector(self, replica, address -> retire("the shared data has"
-      + " forked, because a copy of a data folder was started while its original was out of reach. The side of the node"
-      + " at " + address + " stays in service")), stop));
+    MarkerWriter writer = new MarkerWriter(self, replica);
+    ForkDetector forks = new ForkDetector(self, replica, writer, address -> retire("the shared data has forked, because"
+      + " a copy of a data folder was started while its original was out of reach. The side of the node at " + address
+      + " stays in service"));
+    user = Optional.of(new User(replica, writer, forks, stop));
   }
 
   /** Called when the replica has failed, or could not be created. */
@@ -193,6 +195,7 @@ public final class FolderGuard {
 
   void tick() {
     running().ifPresent(open -> {
+      open.writer().tick();
       open.forks().tick();
       if (open.replica().node().conditions().stream().anyMatch(condition -> condition.kind().equals(COPY_CONDITION))) {
         retire(copyReason());

@@ -1,9 +1,7 @@
 package io.rafty.vertx.cluster.internal.group;
 
-import io.rafty.vertx.Member;
 import io.rafty.vertx.NodeState;
 import io.rafty.vertx.NodeVitals;
-import io.rafty.vertx.cluster.internal.group.MarkerHistory.Cause;
 import io.rafty.vertx.cluster.internal.group.MarkerHistory.Marker;
 import io.rafty.vertx.cluster.internal.group.RollCallResponse.ReplicaInfo;
 import io.rafty.vertx.spi.SnapshotStore;
@@ -25,6 +23,7 @@ final class ForkDetector {
 
   private final Self self;
   private final Replica<?> own;
+  private final MarkerWriter writer;
   private final Consumer<String> giveWay;
   /**
    * The time at which each other leader was first seen, by address. It is cleared when the term changes, or when this
@@ -38,18 +37,9 @@ final class ForkDetector {
   private final Map<String, Long> differingSince = new HashMap<>();
   private List<String> followers = List.of();
   private long term;
-  private long termBegin;
-  /** The last time that a data folder was seen at an address other than its address in the configuration. */
-  private Optional<Long> movedAt = Optional.empty();
-  /** The cause of the marker that this replica has yet to commit as the leader of {@link #term}. */
-  private Optional<Cause> due = Optional.empty();
   private boolean leads;
-  private Future<?> marking = Future.succeededFuture();
   private Future<?> saving = Future.succeededFuture();
   private long savingSince;
-  private long nextSuspicion;
-  /** While this replica leads: when a marker is due for each follower that is silent. */
-  private final Map<String, Long> silences = new HashMap<>();
   /** The time since which this replica has known of a fork without having a quorum. */
   private Optional<Long> outvotedSince = Optional.empty();
   private Optional<String> forkAt = Optional.empty();
@@ -58,11 +48,11 @@ final class ForkDetector {
    * Creates the detector. If this replica must give way, {@code giveWay} receives the address of a node on the side
    * that stays in service.
    */
-  ForkDetector(Self self, Replica<?> own, Consumer<String> giveWay) {
+  ForkDetector(Self self, Replica<?> own, MarkerWriter writer, Consumer<String> giveWay) {
     this.self = self;
     this.own = own;
+    this.writer = writer;
     this.giveWay = giveWay;
-    this.nextSuspicion = now();
   }
 
   private long now() {
@@ -79,24 +69,16 @@ final class ForkDetector {
     return followers;
   }
 
-  /** Writes the markers that are due, and saves them. Must be called before a new leader's quorum is confirmed. */
+  /** Forgets the signs of a fork that a new term or a quorum has made obsolete, and looks at the followers. */
   void tick() {
     NodeState state = own.node().state();
-    noteAddress(state.id(), self.address());
     if (state.term() != term || !own.hasMajority()) {
       otherLeaders.clear();
       differingSince.clear();
       followers = List.of();
     }
-    if (state.term() != term || state.isLeader() != leads) {
-      term = state.term();
-      leads = state.isLeader();
-      termBegin = state.lastIndex();
-      silences.clear();
-      boolean moved = movedAt.filter(time -> !own.confirmedAfter(time)).isPresent();
-      due = leads ? Optional.of(moved ? Cause.MOVE : Cause.ELECTION) : Optional.empty();
-    }
-    due.filter(cause -> marking.isComplete()).ifPresent(this::writeMarker);
+    term = state.term();
+    leads = state.isLeader();
     if (own.hasMajority()) {
       outvotedSince = Optional.empty();
       forkAt = Optional.empty();
@@ -104,7 +86,7 @@ final class ForkDetector {
         own.node().vitals().onSuccess(vitals -> {
           followers = vitals.followers().stream().filter(follower -> follower.alive() && follower.matchIndex() > 0)
             .map(NodeVitals.Follower::id).toList();
-          markSilences(vitals.followers());
+          writer.markSilences(vitals.followers());
         });
       }
       boolean retry = saving.failed() && now() - savingSince >= self.timing().nodeTimeout();
@@ -114,42 +96,6 @@ final class ForkDetector {
         savingSince = now();
       }
     }
-  }
-
-  /**
-   * Schedules a marker when a voter has been silent for a node timeout. That voter may be forming the other side of a
-   * fork, while this side holds no election and so writes no marker. Without a marker, the other side could overwrite
-   * this side's writes on a replica that has restarted.
-   *
-   * <p>Each marker costs a snapshot. Waiting for a node timeout avoids those snapshots in a cluster that is merely
-   * busy, and gives a leader that is cut off the time to step down first.
-   */
-  private void markSilences(List<NodeVitals.Follower> members) {
-    // A follower that has not responded since the election needs no marker beyond the marker of that election.
-    List<String> silent = members.stream().filter(follower -> !follower.alive() && follower.matchIndex() > 0)
-      .map(NodeVitals.Follower::id).filter(id -> silences.containsKey(id) || own.configuration().isVoter(id)).toList();
-    silences.keySet().retainAll(silent);
-    for (String id : silent) {
-      if (now() >= silences.computeIfAbsent(id, first -> now() + self.timing().nodeTimeout()) && leads) {
-        silences.put(id, Long.MAX_VALUE);
-        due = due.or(() -> Optional.of(Cause.SUSPICION));
-      }
-    }
-  }
-
-  private void noteAddress(String memberId, String address) {
-    Optional<Member> member = own.configuration().member(memberId);
-    if (member.filter(logged -> !Replica.nodeAddress(logged).equals(address)).isPresent()) {
-      movedAt = Optional.of(now());
-    }
-  }
-
-  private void writeMarker(Cause cause) {
-    long writtenIn = term;
-    Marker marker = new Marker(0, cause, term, termBegin, self.host().wallClock(),
-      self.host().env().random().nextInt());
-    marking = own.node().machine(MarkerStateMachine.NAME).request(MarkerStateMachine.command(marker))
-      .onSuccess(committed -> due = term == writtenIn ? Optional.empty() : due);
   }
 
   /**
@@ -164,7 +110,7 @@ final class ForkDetector {
     }
     ReplicaInfo seat = fellow.get();
     // A node can have several addresses, and Raft uses the address at which the node has announced itself.
-    noteAddress(seat.memberId(), there.folder().map(FolderReport::address).orElse(address));
+    writer.noteAddress(seat.memberId(), there.folder().map(FolderReport::address).orElse(address));
     MarkerHistory ours = own.history();
     Optional<MarkerHistory> theirs = there.folder().flatMap(FolderReport::history);
     Optional<Long> fork = theirs.flatMap(ours::forkFrom);
@@ -182,16 +128,9 @@ final class ForkDetector {
     boolean suspect = twoLeaders || (seat.leads() && seat.hasLeader() && seat.lastIndex() < ours.upTo())
       || (state.isLeader() && theirs.filter(history -> history.upTo() > state.lastIndex()).isPresent());
     if (fork.map(index -> ours.firstFrom(index).isEmpty()).orElse(suspect)) {
-      requestMarker();
+      writer.markSuspicion();
     }
     return fork.isEmpty() && !suspect;
-  }
-
-  private void requestMarker() {
-    if (leads && due.isEmpty() && now() >= nextSuspicion) {
-      nextSuspicion = now() + self.timing().answer();
-      due = Optional.of(Cause.SUSPICION);
-    }
   }
 
   private void resolve(String address, RollCallResponse there, ReplicaInfo seat, Optional<Marker> ours,
