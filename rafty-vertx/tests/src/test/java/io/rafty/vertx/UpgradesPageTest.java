@@ -29,6 +29,7 @@ class UpgradesPageTest {
     Map.entry("`hard-state` and its copy", List.of("log/segments/StateRecord")),
     Map.entry("`*.log`", List.of("log/segments/SegmentHeader")),
     Map.entry("`rafty-applied`, the last applied entry", List.of("log/segments/AppliedIndexFile")),
+    Map.entry("`rafty-markers`, the saved markers of the cluster manager", List.of("cluster/internal/MarkerFile")),
     Map.entry("the journal of groups", List.of("log/journal/JournalRecord")),
     Map.entry("`*.snapshot`, backups", List.of("log/snapshots/SnapshotFile")),
     Map.entry("sessions in a snapshot", List.of("session/TableSnapshot")),

@@ -141,6 +141,8 @@ final class Layers {
     // these classes must tell a refused connection from a timeout, which does not prove that nothing listens
     new Row("..(ClientExchange|Inspection|RollCall)",
       "java.net.ConnectException io.netty.channel.ConnectTimeoutException"),
+    // the file of the markers needs the same atomic and private writes as the log
+    new Row(".cluster.internal.MarkerFile", ".log.Disk"),
     // failing to open a socket does not prove that nothing listens either
     new Row("..MemberProbe", "io.netty.channel.ChannelException"),
     // the command "rafty log" reads and decodes log entries

@@ -1,19 +1,19 @@
 package io.rafty.vertx.cluster;
 
 import io.rafty.vertx.NodeState;
+import io.rafty.vertx.cluster.internal.group.SavedMarkers;
 import io.rafty.vertx.cluster.internal.group.Storage;
 import io.rafty.vertx.cluster.internal.shared.DataGroup;
 import io.rafty.vertx.sim.Coverage;
 import io.rafty.vertx.sim.Network;
 import io.rafty.vertx.sim.Network.Weather;
 import io.rafty.vertx.sim.PeerRequestType;
+import io.rafty.vertx.sim.SimEnv;
 import io.rafty.vertx.sim.Violation;
 import io.rafty.vertx.sim.World;
 import io.rafty.vertx.spi.Log;
-import io.rafty.vertx.spi.SnapshotStore;
 import io.vertx.core.Future;
 import io.vertx.core.impl.future.FutureBase;
-import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -69,6 +69,10 @@ final class Fleet {
   final Set<String> withoutFolderReports = new HashSet<>();
   /** The content of the file that marks a folder as retired. */
   final Map<Storage, String> retirements = new HashMap<>();
+  /** The content of the file with the markers of a folder. */
+  final Map<Storage, SavedMarkers> markerFiles = new HashMap<>();
+  /** The addresses at which that file can be neither read nor written. */
+  Predicate<String> markerFileFails = address -> false;
   /** Whether a node responds to every long poll, as a real node does. That slows the simulation down. */
   boolean respondsToEveryPoll;
   /** Whether a test mixes the logs of a fork on purpose. */
@@ -91,6 +95,7 @@ final class Fleet {
   private Optional<Function<SimNode, Future<List<String>>>> wrongDns = Optional.empty();
   private Optional<String> balancer = Optional.empty();
   private Optional<String> masquerade = Optional.empty();
+  private Optional<SlowDisk.Speed> diskSpeed = Optional.empty();
   private long dnsDelay = 1;
   private long delaysUntil;
   private long skipped;
@@ -218,6 +223,15 @@ final class Fleet {
     return folders.computeIfAbsent(address, empty -> Storage.inMemory());
   }
 
+  /** Sets the speed of all disks. A node that has started before the first call keeps a disk that takes no time. */
+  void diskSpeed(SlowDisk.Speed speed) {
+    diskSpeed = Optional.of(speed);
+  }
+
+  Optional<SlowDisk> newDisk(SimEnv process) {
+    return diskSpeed.map(any -> new SlowDisk(world, process, () -> diskSpeed.orElseThrow()));
+  }
+
   void swapFolders(String one, String other) {
     Storage first = folder(one);
     folders.put(one, folder(other));
@@ -228,6 +242,7 @@ final class Fleet {
   void copyFolder(String from, String to) {
     copies = true;
     folders.put(to, FolderCopy.of(folder(from)));
+    Optional.ofNullable(markerFiles.get(folder(from))).ifPresent(markers -> markerFiles.put(folder(to), markers));
   }
 
   /** Lets a second process see the log at an address. Unlike a log in memory, a file has a lock for each process. */
@@ -241,21 +256,6 @@ final class Fleet {
         default -> method.invoke(shared, arguments);
       });
     folders.put(to, new Storage(view, Storage.inMemory().snapshots()));
-  }
-
-  /** Makes new snapshots in a folder fail while its disk is full. */
-  void failSnapshots(String address, BooleanSupplier diskIsFull) {
-    SnapshotStore real = folder(address).snapshots();
-    SnapshotStore failing = (SnapshotStore) Proxy.newProxyInstance(SnapshotStore.class.getClassLoader(),
-      new Class<?>[] {SnapshotStore.class}, (proxy, method, arguments) ->
-        method.getName().equals("create") && diskIsFull.getAsBoolean()
-          ? Future.failedFuture(new IOException("No space left on device")) : method.invoke(real, arguments));
-    folders.put(address, new Storage(folder(address).log(), failing));
-  }
-
-  /** Gives a folder the snapshots of an earlier copy, as if its node had crashed before it stored the latest. */
-  void revertSnapshots(String address, Storage earlier) {
-    folders.put(address, new Storage(folder(address).log(), earlier.snapshots()));
   }
 
   /** True if a node may have a reason to refuse its folder. */

@@ -28,6 +28,8 @@ enum Guarantee {
   IN_TIME,
   /** After the faults there is one cluster, of exactly the live nodes and their consumers. */
   HEALS,
+  /** An election does not cause the next election, even on slow disks. */
+  SETTLES,
   /** No Raft node reports that replicas differ: whether they do or not, it is a bug. */
   EQUAL_REPLICAS,
   /** No Raft node stops itself, and no handler throws. */

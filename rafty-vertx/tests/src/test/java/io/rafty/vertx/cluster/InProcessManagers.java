@@ -14,6 +14,7 @@ import io.rafty.vertx.cluster.internal.directory.View;
 import io.rafty.vertx.cluster.internal.group.ClusterId;
 import io.rafty.vertx.cluster.internal.group.Host;
 import io.rafty.vertx.cluster.internal.group.RollCallResponse;
+import io.rafty.vertx.cluster.internal.group.SavedMarkers;
 import io.rafty.vertx.cluster.internal.group.Storage;
 import io.rafty.vertx.cluster.internal.vertx.ClusterData;
 import io.rafty.vertx.log.FileLog;
@@ -208,6 +209,17 @@ public final class InProcessManagers implements AutoCloseable {
     @Override
     public Future<Void> writeRetirement(String reason) {
       return Future.failedFuture("no folder is a copy here, but one is retired: " + reason);
+    }
+
+    @Override
+    public Future<Optional<SavedMarkers>> readMarkers() {
+      return Future.succeededFuture(Optional.empty());
+    }
+
+    /** No data forks here, so the markers need not be kept. */
+    @Override
+    public Future<Void> writeMarkers(SavedMarkers markers) {
+      return Future.succeededFuture();
     }
   }
 

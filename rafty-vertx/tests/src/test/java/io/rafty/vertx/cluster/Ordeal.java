@@ -452,6 +452,14 @@ enum Ordeal {
     void inflict(Fleet fleet) {
       new RestartsInTurn(fleet).play();
     }
+  },
+
+  /** The leader of a large state pauses once, on disks with a low bandwidth. */
+  SLOW_DISKS {
+    @Override
+    void inflict(Fleet fleet) {
+      ElectionOnSlowDisks.play(fleet);
+    }
   };
 
   abstract void inflict(Fleet fleet);

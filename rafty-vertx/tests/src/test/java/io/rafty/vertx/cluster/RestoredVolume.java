@@ -81,7 +81,7 @@ final class RestoredVolume {
     withCopy.nodes.add(copy);
     fleet.isolate(withOriginal.nodes);
     awaitReady(fleet.nodes());
-    // A node is protected only once it has stored the snapshot that follows its side's election, so wait for that.
+    // A node is protected only once it has saved the marker of its side's election, so wait for that.
     fleet.run(NODE_TIMEOUT / 10);
   }
 

@@ -13,6 +13,7 @@ import io.rafty.vertx.cluster.internal.group.Fields;
 import io.rafty.vertx.cluster.internal.group.Host;
 import io.rafty.vertx.cluster.internal.group.NodeAddresses;
 import io.rafty.vertx.cluster.internal.group.RollCallResponse;
+import io.rafty.vertx.cluster.internal.group.SavedMarkers;
 import io.rafty.vertx.cluster.internal.group.Storage;
 import io.rafty.vertx.cluster.internal.shared.DataGroup;
 import io.rafty.vertx.node.Env;
@@ -30,6 +31,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Promise;
 import io.vertx.core.json.JsonObject;
+import java.io.IOException;
 import java.net.ConnectException;
 import java.net.SocketException;
 import java.util.HashMap;
@@ -49,6 +51,7 @@ final class SimHost implements Host {
   private final Fleet fleet;
   private final SimNode owner;
   private final SimEnv env;
+  private final Optional<SlowDisk> disk;
   private final long clockError;
   private final Promise<RollCallResponse> connections = Promise.promise();
   private final Map<String, RaftNode> served = new HashMap<>();
@@ -69,6 +72,7 @@ final class SimHost implements Host {
         return super.now();
       }
     };
+    this.disk = fleet.newDisk(env);
   }
 
   @Override
@@ -189,7 +193,8 @@ final class SimHost implements Host {
       options.setSnapshots(new SnapshotOptions().setLogBytes(fleet.nodes().size() > 20 ? 200_000 : 4096)
         .setChunkBytes(1024));
     }
-    LocalNode node = LocalNode.create(env, options, storage.log(), storage.snapshots(),
+    Storage mounted = disk.filter(any -> storage.equals(dataFolder())).map(slow -> slow.mount(storage)).orElse(storage);
+    LocalNode node = LocalNode.create(env, options, mounted.log(), mounted.snapshots(),
       group.equals(Directory.GROUP) ? owner.watch(machines) : machines, new PeersProvider() {
         @Override
         public Future<List<String>> addresses() {
@@ -238,6 +243,23 @@ final class SimHost implements Host {
     fleet.check(fleet.hasCopies(), Guarantee.HEALS, () -> owner + " retires a folder without a copy: " + reason);
     fleet.retirements.put(dataFolder(), reason);
     return Future.succeededFuture();
+  }
+
+  @Override
+  public Future<Optional<SavedMarkers>> readMarkers() {
+    return fleet.markerFileFails.test(owner.address) ? Future.failedFuture(new IOException("Input/output error"))
+      : Future.succeededFuture(Optional.ofNullable(fleet.markerFiles.get(dataFolder())));
+  }
+
+  /** If the process dies before the file is synced, the folder keeps the old file. */
+  @Override
+  public Future<Void> writeMarkers(SavedMarkers markers) {
+    if (fleet.markerFileFails.test(owner.address)) {
+      return Future.failedFuture(new IOException("Input/output error"));
+    }
+    Storage folder = dataFolder();
+    return disk.map(slow -> slow.syncAndRename(markers.toJson().toBuffer().length())).orElse(Future.succeededFuture())
+      .onSuccess(synced -> fleet.markerFiles.put(folder, markers));
   }
 
   /** Passes messages as they are: other simulations cover the codec. */

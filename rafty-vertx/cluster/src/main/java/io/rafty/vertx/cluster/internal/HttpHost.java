@@ -13,6 +13,7 @@ import io.rafty.vertx.cluster.internal.group.Fields;
 import io.rafty.vertx.cluster.internal.group.Host;
 import io.rafty.vertx.cluster.internal.group.NodeAddresses;
 import io.rafty.vertx.cluster.internal.group.RollCallResponse;
+import io.rafty.vertx.cluster.internal.group.SavedMarkers;
 import io.rafty.vertx.cluster.internal.group.Storage;
 import io.rafty.vertx.http.GroupRouter;
 import io.rafty.vertx.http.HttpPeers;
@@ -20,6 +21,7 @@ import io.rafty.vertx.http.MalformedMessageException;
 import io.rafty.vertx.http.RaftRouter;
 import io.rafty.vertx.http.SecretGate;
 import io.rafty.vertx.log.FileLog;
+import io.rafty.vertx.log.FolderDisk;
 import io.rafty.vertx.node.Env;
 import io.rafty.vertx.node.loop.HostSettings;
 import io.rafty.vertx.node.loop.LocalNode;
@@ -36,6 +38,7 @@ import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
 import io.vertx.core.MultiMap;
 import io.vertx.core.Vertx;
+import io.vertx.core.WorkerExecutor;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpClosedException;
 import io.vertx.ext.web.RoutingContext;
@@ -79,6 +82,8 @@ public final class HttpHost implements Host {
   private final Ports ports;
   private final GroupRouter router;
   private final Function<String, Future<List<String>>> resolver;
+  /** A slow disk must not occupy the only worker of this Vert.x instance, which roll calls need. */
+  private final WorkerExecutor markerWorker;
   /** By group: a snapshot of large maps must not be ahead of registrations on a connection. */
   private final Map<String, HttpPeers> peers = new HashMap<>();
   private final Set<String> reported = new HashSet<>();
@@ -95,6 +100,7 @@ public final class HttpHost implements Host {
     this.bound = bound;
     this.ports = ports;
     this.resolver = resolver;
+    this.markerWorker = vertx.createSharedWorkerExecutor("rafty-markers", 1);
     this.router = GroupRouter.create(vertx, bound, ports.security());
     env.whenOver(() -> {
       closed = true;
@@ -363,5 +369,22 @@ public final class HttpHost implements Host {
       new RetirementFile(Path.of(options.getDataFolder())).write(reason);
       return null;
     });
+  }
+
+  @Override
+  public Future<Optional<SavedMarkers>> readMarkers() {
+    return markerWorker.executeBlocking(() -> markerFile().read(), false);
+  }
+
+  @Override
+  public Future<Void> writeMarkers(SavedMarkers markers) {
+    return markerWorker.executeBlocking(() -> {
+      markerFile().write(markers);
+      return null;
+    }, false);
+  }
+
+  private MarkerFile markerFile() {
+    return new MarkerFile(FolderDisk.of(Path.of(options.getDataFolder())));
   }
 }

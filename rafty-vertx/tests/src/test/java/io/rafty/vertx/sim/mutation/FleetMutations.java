@@ -168,8 +168,11 @@ final class FleetMutations {
         "return true;", "RESTORED_VOLUME", "ONE_FOLDER|EQUAL_REPLICAS"),
       bug("the side with the copy is preferred", "group/ForkDetector", "ours.get()) < 0", "ours.get()) > 0",
         "RESTORED_VOLUME", "ONE_FOLDER"),
-      bug("a restarted node forgets its markers", "group/ForkDetector", "own.markers().hasUnsavedMarker()", "false",
+      bug("a restarted node forgets its markers", "group/FolderGuard", "markers.tick(open.replica());", "",
         "RESTORED_VOLUME", "ONE_FOLDER|EQUAL_REPLICAS"),
+      bug("each marker is saved by a snapshot", "group/MarkerStore", "saving = host.writeMarkers(current)",
+        "saving = own.node().snapshot().compose(snapshot -> snapshot.close())"
+          + ".compose(taken -> host.writeMarkers(current))", "SLOW_DISKS", "SETTLES"),
       bug("a fork leaves the smaller tokens in service", "group/FolderGuard", "losersSeen++;", "",
         "RESTORED_VOLUME", "LOCKS_AND_COUNTERS"));
   }

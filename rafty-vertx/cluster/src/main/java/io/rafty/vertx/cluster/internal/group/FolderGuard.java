@@ -40,6 +40,7 @@ public final class FolderGuard {
 
   private final Self self;
   private final Host host;
+  private final MarkerStore markers;
   private FolderReport folder = FolderReport.UNREAD;
   private long termWhenRead;
   private Optional<FolderClaim> claim = Optional.empty();
@@ -56,6 +57,7 @@ public final class FolderGuard {
   FolderGuard(Self self) {
     this.self = self;
     this.host = self.host();
+    this.markers = new MarkerStore(self);
   }
 
   /**
@@ -124,7 +126,7 @@ public final class FolderGuard {
    */
   private FolderReport reportOf(User open) {
     Replica<?> own = open.replica();
-    MarkerHistory history = own.history();
+    MarkerHistory history = markers.history(own);
     long lastTerm = history.markers().stream().mapToLong(MarkerHistory.Marker::term)
       .reduce(folder.lastTerm(), Math::max);
     return new FolderReport(Stage.OPEN, own.id(), own.cluster().text(), self.address(), lastTerm,
@@ -158,7 +160,7 @@ public final class FolderGuard {
         return readLog().compose(again -> folder.equals(claimed) ? loseClaim(winner.get()) : claim(candidates));
       }
       folder = folder.in(closed ? Stage.IDLE : Stage.OPEN);
-      return Future.succeededFuture(Optional.of(folder.memberId()).filter(id -> !closed));
+      return markers.load().map(loaded -> Optional.of(folder.memberId()).filter(id -> !closed));
     });
   }
 
@@ -188,15 +190,18 @@ public final class FolderGuard {
     folder = folder.stage() == Stage.OPEN ? folder.in(Stage.IDLE) : folder;
   }
 
-  void close() {
+  /** Succeeds when this class no longer writes to the folder. */
+  Future<Void> close() {
     closed = true;
     claim.ifPresent(FolderClaim::cancel);
+    return markers.idle();
   }
 
   void tick() {
     running().ifPresent(open -> {
       open.writer().tick();
       open.forks().tick();
+      markers.tick(open.replica());
       if (open.replica().node().conditions().stream().anyMatch(condition -> condition.kind().equals(COPY_CONDITION))) {
         retire(copyReason());
       }
@@ -224,7 +229,7 @@ public final class FolderGuard {
     boolean comparable = there.folder().map(report -> report.history().isPresent()).orElse(true);
     return running().map(open -> {
       Replica<?> own = open.replica();
-      boolean alike = open.forks().compare(address, there, askedAt);
+      boolean alike = open.forks().compare(markers.history(own), address, there, askedAt);
       there.folder().filter(theirs -> !there.servesData() && mayBeOfOtherSide(own, theirs))
         .ifPresent(theirs -> noteLoser(address, there.nodeId() + " " + theirs.stage()));
       if (there.hasCopyOf(self.id(), own.id(), own.cluster().text())) {
@@ -244,9 +249,9 @@ public final class FolderGuard {
    * True if the other folder may belong to the other side of a fork. Every retired folder counts, because a node may
    * retire before this node has compared their markers, and then reports no markers.
    */
-  private static boolean mayBeOfOtherSide(Replica<?> own, FolderReport theirs) {
+  private boolean mayBeOfOtherSide(Replica<?> own, FolderReport theirs) {
     return theirs.stage() == Stage.RETIRED || (theirs.cluster().equals(own.cluster().text())
-      && theirs.history().flatMap(own.history()::forkFrom).isPresent());
+      && theirs.history().flatMap(markers.history(own)::forkFrom).isPresent());
   }
 
   private void noteLoser(String address, String loser) {

@@ -4,8 +4,6 @@ import io.rafty.vertx.NodeState;
 import io.rafty.vertx.NodeVitals;
 import io.rafty.vertx.cluster.internal.group.MarkerHistory.Marker;
 import io.rafty.vertx.cluster.internal.group.RollCallResponse.ReplicaInfo;
-import io.rafty.vertx.spi.SnapshotStore;
-import io.vertx.core.Future;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -38,8 +36,6 @@ final class ForkDetector {
   private List<String> followers = List.of();
   private long term;
   private boolean leads;
-  private Future<?> saving = Future.succeededFuture();
-  private long savingSince;
   /** The time since which this replica has known of a fork without having a quorum. */
   private Optional<Long> outvotedSince = Optional.empty();
   private Optional<String> forkAt = Optional.empty();
@@ -89,21 +85,16 @@ final class ForkDetector {
           writer.markSilences(vitals.followers());
         });
       }
-      boolean retry = saving.failed() && now() - savingSince >= self.timing().nodeTimeout();
-      if (retry || (own.markers().hasUnsavedMarker() && saving.succeeded())) {
-        // After a restart without a quorum, only a snapshot shows that the marker was committed.
-        saving = own.node().snapshot().onSuccess(SnapshotStore.Reader::close);
-        savingSince = now();
-      }
     }
   }
 
   /**
    * Judges the response to a request that was sent at {@code askedAt}.
    *
+   * @param ours the markers that this replica knows to be committed
    * @return false if the other replica may belong to a fork, so that it must get no Raft messages for now
    */
-  boolean compare(String address, RollCallResponse there, long askedAt) {
+  boolean compare(MarkerHistory ours, String address, RollCallResponse there, long askedAt) {
     Optional<ReplicaInfo> fellow = there.replicaIn(Group.DATA).filter(seat -> seat.cluster().equals(own.cluster()));
     if (fellow.isEmpty() || there.nodeId().equals(self.id())) {
       return true;
@@ -111,7 +102,6 @@ final class ForkDetector {
     ReplicaInfo seat = fellow.get();
     // A node can have several addresses, and Raft uses the address at which the node has announced itself.
     writer.noteAddress(seat.memberId(), there.folder().map(FolderReport::address).orElse(address));
-    MarkerHistory ours = own.history();
     Optional<MarkerHistory> theirs = there.folder().flatMap(FolderReport::history);
     Optional<Long> fork = theirs.flatMap(ours::forkFrom);
     if (fork.isPresent()) {

@@ -443,9 +443,8 @@ public final class Group<M extends StateMachine> {
   /** Ends the replica; one in memory passes its vote on first. */
   public Future<Void> leave(long millis) {
     closed = true;
-    if (durable) {
-      self.folder().close();
-    }
-    return transition.compose(over -> replica.map(own -> depart(own, millis)).orElse(Future.succeededFuture()));
+    Future<Void> folderClosed = durable ? self.folder().close() : Future.succeededFuture();
+    return transition.compose(over -> replica.map(own -> depart(own, millis)).orElse(Future.succeededFuture()))
+      .compose(departed -> folderClosed);
   }
 }

@@ -73,6 +73,12 @@ public interface Host {
   /** Writes that file durably. */
   Future<Void> writeRetirement(String reason);
 
+  /** Reads the markers in the data folder; empty if it has none. Fails if they cannot be read. */
+  Future<Optional<SavedMarkers>> readMarkers();
+
+  /** Replaces those markers atomically and durably. */
+  Future<Void> writeMarkers(SavedMarkers markers);
+
   default void log(Env.Level level, String line) {
     log(env(), level, line);
   }

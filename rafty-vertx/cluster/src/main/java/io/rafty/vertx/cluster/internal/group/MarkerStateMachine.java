@@ -33,7 +33,6 @@ final class MarkerStateMachine implements StateMachine {
 
   private final List<Marker> markers = new ArrayList<>();
   private long after;
-  private boolean unsaved;
 
   static Buffer command(Marker marker) {
     return Buffer.buffer(VERSION_2).appendBuffer(marker.toJson().toBuffer());
@@ -45,13 +44,10 @@ final class MarkerStateMachine implements StateMachine {
       ? Optional.of(Fields.of(bytes.getBuffer(start, bytes.length()))) : Optional.empty();
   }
 
+  /** Omits markers beyond {@code lastApplied}, so that a saved history covers all of its markers. */
   MarkerHistory history(long lastApplied, long term) {
-    return new MarkerHistory(after, lastApplied, term, List.copyOf(markers));
-  }
-
-  /** True if a marker was applied since the last snapshot. */
-  boolean hasUnsavedMarker() {
-    return unsaved;
+    return new MarkerHistory(after, lastApplied, term,
+      markers.stream().filter(marker -> marker.index() <= lastApplied).toList());
   }
 
   @Override
@@ -60,7 +56,6 @@ final class MarkerStateMachine implements StateMachine {
       // After a repair, the log may be applied again from its first entry.
       markers.removeIf(later -> later.index() >= index);
       markers.add(marker.at(index));
-      unsaved = true;
       if (markers.size() > MAX_MARKERS) {
         after = markers.remove(0).index();
       }
@@ -83,7 +78,6 @@ final class MarkerStateMachine implements StateMachine {
 
   @Override
   public Future<Optional<ChunkSource>> snapshot() {
-    unsaved = false;
     JsonObject content = JsonObject.of("after", after, "markers", Fields.array(markers, Marker::toJson));
     return Future.succeededFuture(Optional.of(ChunkSource.of(markers.isEmpty() ? Buffer.buffer(NAME)
       : Buffer.buffer(VERSION_2).appendBuffer(content.toBuffer()))));
@@ -95,7 +89,6 @@ final class MarkerStateMachine implements StateMachine {
     return chunks.forEach(bytes::appendBuffer).map(all -> {
       Optional<Fields> content = content(bytes);
       after = content.map(json -> json.number("after")).orElse(index);
-      unsaved = false;
       markers.clear();
       content.ifPresent(json -> markers.addAll(json.list("markers", Marker::of)));
       return null;

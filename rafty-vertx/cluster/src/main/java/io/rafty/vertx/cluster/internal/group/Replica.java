@@ -81,11 +81,8 @@ public final class Replica<M extends StateMachine> {
     return storage;
   }
 
-  MarkerStateMachine markers() {
-    return markers;
-  }
-
-  MarkerHistory history() {
+  /** The markers that this process has applied. After a restart, {@link MarkerStore} may know more. */
+  MarkerHistory appliedHistory() {
     NodeState state = node.state();
     return markers.history(state.lastApplied(), state.term());
   }
