@@ -6,9 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.FreePorts;
+import io.rafty.vertx.cluster.internal.MarkerFile;
+import io.rafty.vertx.cluster.internal.group.MarkerHistory.Marker;
+import io.rafty.vertx.log.FolderDisk;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,7 +21,7 @@ import java.util.Set;
 
 /**
  * Upgrades and downgrades three {@link UpgradeNode}s as the manual describes: a node stops only when all nodes are
- * ready.
+ * ready. Nodes with data folders are then upgraded a second time, when their saved markers are outdated.
  */
 final class ManagerUpgrade implements AutoCloseable {
 
@@ -50,21 +54,48 @@ final class ManagerUpgrade implements AutoCloseable {
     load.writers().start(CLIENTS, PAUSE_MILLIS);
     useEveryNode();
 
-    for (Build build : List.of(release.workingTree(), release)) {
-      for (ServerProcess node : nodes) {
-        node.stop();
-        load.awaitAcknowledgements("without node " + node.id());
-        start(node, build);
-        awaitReadiness();
-        build.assertIsAt(ask(node, "/process").getString("library"));
-        useEveryNode();
-      }
+    rollTo(release.workingTree());
+    if (onDisk) {
+      awaitSavedMarkersAfter(0);
+      rollTo(release);
+      long outdated = nodes.stream().mapToLong(this::lastSavedMarker).max().orElseThrow();
+      rollTo(release.workingTree());
+      awaitSavedMarkersAfter(outdated);
+    } else {
+      rollTo(release);
     }
 
     await(load.writers().stop());
     nodes.forEach(this::assertHasAllWrites);
     System.out.println("Cluster managers of " + release.name() + (onDisk ? " with" : " without") + " data folders: "
       + load.writers().summary());
+  }
+
+  private void rollTo(Build build) throws IOException {
+    for (ServerProcess node : nodes) {
+      node.stop();
+      load.awaitAcknowledgements("without node " + node.id());
+      start(node, build);
+      awaitReadiness();
+      build.assertIsAt(ask(node, "/process").getString("library"));
+      useEveryNode();
+    }
+  }
+
+  /** After all nodes have restarted, an upgraded node leads, and so has written a marker. */
+  private void awaitSavedMarkersAfter(long index) {
+    nodes.forEach(node -> until("node " + node.id() + " to save a marker after entry " + index,
+      () -> lastSavedMarker(node) > index));
+  }
+
+  /** The index of the last marker in the file of that node; 0 if there is none. */
+  private long lastSavedMarker(ServerProcess node) {
+    try {
+      return new MarkerFile(FolderDisk.of(folder.resolve(node.id()))).read().stream()
+        .flatMap(saved -> saved.history().markers().stream()).mapToLong(Marker::index).max().orElse(0);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   private void start(ServerProcess node, Build build) throws IOException {
