@@ -272,8 +272,11 @@ class HttpHostTest {
     RaftClusterOptions options = new RaftClusterOptions().setHost(HERE).setPublicHost(HERE)
       .setPeers(Stream.of(HERE + ":" + ports.get(0), published).limit(told ? 1 : 2).toList());
 
-    Vertx first = nodes.start(options.setPort(ports.get(0)));
-    talk(first, nodes.start(options.setPort(ports.get(1)).setPublicPort(told ? ports.get(2) : 0)), published);
+    // The proxy closes connections until the second node runs, so the first node must not bootstrap on its own.
+    Future<Vertx> first = nodes.starting(new RaftClusterOptions(options).setPort(ports.get(0)), new VertxOptions());
+    Vertx second = nodes.start(options.setPort(ports.get(1)).setPublicPort(told ? ports.get(2) : 0));
+
+    talk(await(first), second, published);
   }
 
   @Test

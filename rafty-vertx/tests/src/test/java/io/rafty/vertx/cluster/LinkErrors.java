@@ -22,6 +22,7 @@ final class LinkErrors {
   /** The links on which a connection attempt has failed, each with the time of its repair. */
   private final Map<Link, Long> unconnectedUntil = new HashMap<>();
   private Optional<PeerError> error = Optional.empty();
+  private long delayMillis;
 
   LinkErrors(Fleet fleet) {
     this.fleet = fleet;
@@ -29,6 +30,12 @@ final class LinkErrors {
 
   /** From now on, each request to a running node over a cut link fails with this error. */
   void failCutLinksWith(PeerError failure) {
+    failCutLinksWith(failure, failure.delayMillis());
+  }
+
+  /** The same, but the caller waits for the error for this time. */
+  void failCutLinksWith(PeerError failure, long millis) {
+    delayMillis = millis;
     fleet.happens("cut links fail with " + failure, "network");
     error = Optional.of(failure);
     fleet.respondsToEveryPoll = true;
@@ -70,7 +77,7 @@ final class LinkErrors {
     if (cause instanceof ConnectException) {
       unconnectedUntil.put(new Link(from.address, to), Long.MAX_VALUE);
     }
-    return Future.future(response -> from.host.env().schedule(failure.delayMillis(), () -> response.fail(cause)));
+    return Future.future(response -> from.host.env().schedule(delayMillis, () -> response.fail(cause)));
   }
 
   /**

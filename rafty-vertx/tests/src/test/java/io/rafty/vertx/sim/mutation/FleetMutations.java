@@ -147,7 +147,7 @@ final class FleetMutations {
         "roll.asked().contains(address) && !roll.unknown().contains(address)", "LOCAL_ERRORS", split),
       bug("a connect timeout proves a closed port", "group/RollCall", "ConnectException && !timedOut",
         "ConnectException", "LOCAL_ERRORS", split),
-      bug("a connect timeout on this machine hides no cluster", "group/RollCall", "(!timedOut && (", "((",
+      bug("a connect timeout on this machine hides no cluster", "group/RollCall", "? !timedOut :", "? true :",
         "LOCAL_ERRORS", split),
       bug("a closed port proves a death despite discovery", "group/DeadNodeDetector",
         "self.binding().onLoopback() && roll.closed()", "roll.closed()", "LOCAL_ERRORS", split),

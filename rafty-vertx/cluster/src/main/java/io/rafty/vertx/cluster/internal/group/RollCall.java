@@ -22,13 +22,19 @@ import java.util.stream.Stream;
  * @param answers   by address; only those of nodes of the same application
  * @param strangers the addresses at which a node of another application has answered
  * @param refusals  by address: why nodes have denied access
- * @param silent    the addresses at which a node may be, but has not answered. A firewall can refuse connections, so
- *                  only on this machine does a failure other than a timeout mean that no node is there. The port
- *                  may then be closed, or belong to another program
+ * @param silent    the addresses at which a node may be, but has not answered. A firewall can refuse connections, and a
+ *                  tunnel on the loopback can fail in any way, so only a refusal on the loopback means that no node is
+ *                  there. Without discovery, so does any other failure but a timeout: another program has that port
  * @param closed    the addresses that have refused the connection. No other failure shows that a port is closed
  */
 public record RollCall(long begin, Set<String> asked, Map<String, RollCallResponse> answers,
                        Set<String> strangers, Map<String, String> refusals, Set<String> silent, Set<String> closed) {
+
+  /**
+   * The kernel's timeout of a connection has the same exception as a refusal, so only the time tells them apart. Linux
+   * tries to connect for at least 3 s, while a refusal takes one round trip.
+   */
+  private static final long SLOWEST_REFUSAL_MILLIS = 2000;
 
   /**
    * Asks all addresses at once.
@@ -43,14 +49,16 @@ public record RollCall(long begin, Set<String> asked, Map<String, RollCallRespon
       new TreeSet<>(addresses), new TreeSet<>());
     Promise<Void> decided = Promise.promise();
     Future<?> all = Future.join(addresses.stream().map(address -> ask(self, address).andThen((presence, failure) -> {
-      boolean timedOut = failure instanceof ConnectTimeoutException;
-      if (failure == null || failure instanceof RejectedException
-        || (!timedOut && (NodeAddresses.isLoopback(address) || self.binding().onLoopback()))) {
+      boolean timedOut = failure instanceof ConnectTimeoutException
+        || (failure instanceof ConnectException && host.env().now() - begin > SLOWEST_REFUSAL_MILLIS);
+      boolean refused = failure instanceof ConnectException && !timedOut;
+      boolean noNode = self.binding().onLoopback() ? !timedOut : refused && NodeAddresses.isLoopback(address);
+      if (failure == null || failure instanceof RejectedException || noNode) {
         roll.silent.remove(address);
       }
       if (failure instanceof RejectedException) {
         roll.refusals.put(address, failure.getMessage());
-      } else if (failure instanceof ConnectException && !timedOut) {
+      } else if (refused) {
         roll.closed.add(address);
       } else if (failure == null && presence.reasonToIgnore(self.options()).isPresent()) {
         roll.strangers.add(address);
