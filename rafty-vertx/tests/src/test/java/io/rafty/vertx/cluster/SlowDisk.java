@@ -77,7 +77,8 @@ final class SlowDisk {
 
     @Override
     public Future<Void> append(HardState hardState, List<LogEntry> entries) {
-      Future<Void> hardStateSynced = hardState.equals(stored) ? Future.succeededFuture() : sync(0);
+      // The hard state has two copies.
+      Future<?> hardStateSynced = hardState.equals(stored) ? Future.succeededFuture() : Future.all(sync(0), sync(0));
       stored = hardState;
       long bytes = entries.stream().mapToLong(entry -> entry.data().length()).sum();
       return log.append(hardState, entries).compose(written -> hardStateSynced)

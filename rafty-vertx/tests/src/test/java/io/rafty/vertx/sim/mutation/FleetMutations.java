@@ -170,9 +170,8 @@ final class FleetMutations {
         "RESTORED_VOLUME", "ONE_FOLDER"),
       bug("a restarted node forgets its markers", "group/FolderGuard", "markers.tick(open.replica());", "",
         "RESTORED_VOLUME", "ONE_FOLDER|EQUAL_REPLICAS"),
-      bug("each marker is saved by a snapshot", "group/MarkerStore", "saving = host.writeMarkers(current)",
-        "saving = own.node().snapshot().compose(snapshot -> snapshot.close())"
-          + ".compose(taken -> host.writeMarkers(current))", "SLOW_DISKS", "SETTLES"),
+      bug("each marker is saved by a snapshot", "group/MarkerStore", "savingSince = now;",
+        "savingSince = now; own.node().snapshot().onSuccess(snapshot -> snapshot.close());", "SLOW_DISKS", "SETTLES"),
       bug("a fork leaves the smaller tokens in service", "group/FolderGuard", "losersSeen++;", "",
         "RESTORED_VOLUME", "LOCKS_AND_COUNTERS"));
   }
