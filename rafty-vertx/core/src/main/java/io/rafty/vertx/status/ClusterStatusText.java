@@ -114,8 +114,8 @@ final class ClusterStatusText {
       return "The code does not fit the stored data, as the servers' notes explain. Start the servers with the code"
         + " that the data was written by. Keep their data folders, which are unchanged.";
     } else if (report.member().versions().isBelowReached()) {
-      return "Upgrade the servers, or start one that has the newer version. The cluster has reached a version that their"
-        + " code lacks, as their notes explain, and that cannot be rolled back.";
+      return "Upgrade the servers, or start one that has the newer version. The cluster has reached a version that"
+        + " their code lacks, as their notes explain, and that cannot be rolled back.";
     } else if (report.needsUpgrade()) {
       return "Upgrade the servers, or start one that has the newer version. If they have the newest version, put back"
         + " the command, field, constant or subtype that it has renamed or removed. To delete something that no stored"
