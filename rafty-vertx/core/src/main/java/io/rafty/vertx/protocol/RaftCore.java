@@ -95,6 +95,12 @@ public final class RaftCore {
     replica.lateness().timerSet(due);
   }
 
+  /** This server has begun or ended a sync of another file on the disk of its log. */
+  public void diskShared(long now, boolean isInProgress) {
+    replica.now(now);
+    replica.lateness().diskShared(isInProgress);
+  }
+
   /** Time has passed. */
   public void tick(long now) {
     replica.now(now);

@@ -143,6 +143,7 @@ final class Layers {
       "java.net.ConnectException io.netty.channel.ConnectTimeoutException"),
     // the file of the markers needs the same atomic and private writes as the log
     new Row(".cluster.internal.MarkerFile", ".log.Disk"),
+    new Row(".cluster.internal.group.MarkerStore", ".node.loop.LocalNode"),
     // failing to open a socket does not prove that nothing listens either
     new Row("..MemberProbe", "io.netty.channel.ChannelException"),
     // the command "rafty log" reads and decodes log entries

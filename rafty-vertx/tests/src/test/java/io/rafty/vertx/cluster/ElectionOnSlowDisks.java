@@ -16,6 +16,7 @@ import java.util.List;
 final class ElectionOnSlowDisks {
 
   private static final int VALUE_BYTES = 100_000;
+  private static final long WRITE_INTERVAL_MILLIS = 300;
 
   private final Fleet fleet;
 
@@ -54,10 +55,41 @@ final class ElectionOnSlowDisks {
 
     fleet.run(12 * NODE_TIMEOUT);
 
-    long last = Voters.states(DataGroup.NAME, fleet.nodes()).stream().mapToLong(NodeState::term).max().orElseThrow();
+    long last = highestTerm();
     fleet.check(last == elected, Guarantee.SETTLES,
       () -> "with " + speed + ", the election of term " + elected + " was followed by elections up to term " + last);
     fleet.run(0);
+  }
+
+  /**
+   * Pauses the leader while commands go on, on disks whose syncs take more than half of an election timeout. An
+   * election then needs several attempts, with or without markers, but the elections must end.
+   */
+  void pauseLeaderUnderLoad(Speed speed) {
+    fleet.diskSpeed(speed);
+    leader().freeze(2 * NODE_TIMEOUT / 5);
+    writeFor(12 * NODE_TIMEOUT);
+    long settled = highestTerm();
+    writeFor(6 * NODE_TIMEOUT);
+    long last = highestTerm();
+    fleet.check(last == settled, Guarantee.SETTLES,
+      () -> "with " + speed + ", the elections went on from term " + settled + " to term " + last);
+    fleet.run(0);
+  }
+
+  private void writeFor(long millis) {
+    for (long left = millis; left > 0; left -= WRITE_INTERVAL_MILLIS) {
+      fleet.any(fleet.nodes()).await(node -> {
+        node.manager.sharedData().compose(data -> data.getAsyncMap("small"))
+          .compose(map -> map.put("key", Buffer.buffer("value")));
+        return Future.succeededFuture();
+      });
+      fleet.run(WRITE_INTERVAL_MILLIS);
+    }
+  }
+
+  private long highestTerm() {
+    return Voters.states(DataGroup.NAME, fleet.nodes()).stream().mapToLong(NodeState::term).max().orElseThrow();
   }
 
   private SimNode leader() {

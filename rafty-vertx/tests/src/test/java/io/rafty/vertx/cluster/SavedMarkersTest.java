@@ -93,6 +93,13 @@ class SavedMarkersTest {
     new ElectionOnSlowDisks(fleet, 3).pauseLeader(new Speed(bytesPerSecond, syncMillis));
   }
 
+  @ParameterizedTest(name = "{0} ms per sync")
+  @CsvSource({"560", "900"})
+  @Tag("full")
+  void theSyncOfTheMarkersDoesNotEndALeadership(long syncMillis) {
+    new ElectionOnSlowDisks(fleet, 3).pauseLeaderUnderLoad(new Speed(100_000_000, syncMillis));
+  }
+
   @Test
   void aMarkerIsSavedWithinATickAndWithoutASnapshot() {
     List<SimNode> three = startWithFolders(3);

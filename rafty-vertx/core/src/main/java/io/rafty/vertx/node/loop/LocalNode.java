@@ -414,6 +414,14 @@ public final class LocalNode implements RaftNode, RejectionBeforeEncoding {
     }
   }
 
+  /**
+   * Tells the node that its host begins or has ended a sync on the disk of the log, behind which a write to the log may
+   * wait. May be called from any thread.
+   */
+  public void diskShared(boolean isInProgress) {
+    context.later(() -> loop.ifPresent(running -> running.diskShared(isInProgress)));
+  }
+
   @Override
   public Future<Buffer> request(Buffer command) {
     return requests.request(command);

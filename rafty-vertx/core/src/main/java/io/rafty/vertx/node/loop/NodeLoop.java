@@ -302,6 +302,10 @@ final class NodeLoop {
     return peers;
   }
 
+  void diskShared(boolean isInProgress) {
+    core.diskShared(context.now(), isInProgress);
+  }
+
   DiskDamageRepair repair() {
     return repair;
   }

@@ -41,6 +41,8 @@ public final class Lateness {
   /** The end of the last period. It is kept outside the list for speed, because every turn of every group reads it. */
   private long lateUntil = Long.MIN_VALUE;
   private long timerDue = Long.MAX_VALUE;
+  /** When this server's own sync beside the log has ended; {@link Long#MAX_VALUE} while it is in progress. */
+  private long diskSharedUntil = Long.MIN_VALUE;
 
   Lateness(Replica replica) {
     this.replica = replica;
@@ -72,6 +74,19 @@ public final class Lateness {
       millis += periods.get(i).millisAfter(time);
     }
     return Math.min(millis, limit());
+  }
+
+  /** Called when this server begins or ends a sync of its own on the disk of the log. */
+  public void diskShared(boolean isInProgress) {
+    diskSharedUntil = isInProgress ? Long.MAX_VALUE : replica.now();
+  }
+
+  /**
+   * How long a write to the log that began at this time may take. A write that may have waited behind this server's own
+   * sync gets the time for both, so that this sync cannot end a leadership.
+   */
+  long writeLimit(long startedAt, long millis) {
+    return startedAt < diskSharedUntil ? 2 * millis : millis;
   }
 
   private boolean isLate() {

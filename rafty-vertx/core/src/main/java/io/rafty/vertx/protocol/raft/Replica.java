@@ -303,7 +303,7 @@ public final class Replica {
   }
 
   boolean diskSilentFor(long millis) {
-    return writes.stalled(now - lateness.since(writes.startedAt()), millis);
+    return writes.stalled(now - lateness.since(writes.startedAt()), lateness.writeLimit(writes.startedAt(), millis));
   }
 
   public boolean diskStalled() {

@@ -2,6 +2,7 @@ package io.rafty.vertx.cluster.internal.group;
 
 import io.rafty.vertx.cluster.internal.group.MarkerHistory.Marker;
 import io.rafty.vertx.node.Env;
+import io.rafty.vertx.node.loop.LocalNode;
 import io.vertx.core.Future;
 import java.util.List;
 import java.util.Optional;
@@ -61,7 +62,9 @@ final class MarkerStore {
     List<Marker> inFile = saved.map(file -> file.history().markers()).orElse(List.of());
     if (!current.history().markers().equals(inFile)) {
       savingSince = now;
+      shareDisk(own, true);
       saving = host.writeMarkers(current).andThen(written -> {
+        shareDisk(own, false);
         if (written.succeeded()) {
           saved = Optional.of(current);
         } else if (!retry) {
@@ -69,6 +72,13 @@ final class MarkerStore {
             + self.options().getDataFolder() + ". This node keeps trying");
         }
       });
+    }
+  }
+
+  /** Keeps a leader from stepping down because a write to its log has waited behind the sync of the markers. */
+  private static void shareDisk(Replica<?> own, boolean isInProgress) {
+    if (own.node() instanceof LocalNode node) {
+      node.diskShared(isInProgress);
     }
   }
 
