@@ -198,6 +198,46 @@
 
   <profiles>
     <profile>
+      <!-- the Kotlin classes that a trial's servers run; the compiler is large and slow -->
+      <id>trials</id>
+      <dependencies>
+        <dependency>
+          <groupId>org.jetbrains.kotlin</groupId>
+          <artifactId>kotlin-reflect</artifactId>
+          <version>${kotlin.version}</version>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.jetbrains.kotlin</groupId>
+            <artifactId>kotlin-maven-plugin</artifactId>
+            <version>${kotlin.version}</version>
+            <executions>
+              <execution>
+                <!-- after the trials in Java, whose types they use -->
+                <phase>process-test-classes</phase>
+                <goals>
+                  <goal>test-compile</goal>
+                </goals>
+                <configuration>
+                  <sourceDirs>src/trials/kotlin</sourceDirs>
+                  <!-- a folder of their own, so that an old release can run them without the other test classes -->
+                  <testOutput>${project.build.directory}/kotlin-trials</testOutput>
+                  <jvmTarget>17</jvmTarget>
+                  <useDaemon>false</useDaemon>
+                  <args>
+                    <arg>-Xannotation-default-target=first-only</arg>
+                  </args>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
       <!-- sources and Javadoc of what the test jar contains -->
       <id>release</id>
       <build>
