@@ -36,15 +36,17 @@ The chart's own variables of a server. Write each variable that "rafty.check" al
 {{- end }}
 
 {{/*
-Takes the chart's own variables as YAML, and the value env. Prints both, but only the last entry of each name, because
-server-side apply rejects duplicates.
+Takes the chart's own variables as YAML, the names that the installed servers have twice, and the value env. Prints all
+variables, but only the last entry of each name, because server-side apply rejects duplicates. A name that is installed
+twice stays so, because the patch that removes one of its entries would remove both.
 */}}
 {{- define "rafty.withUserEnv" }}
 {{- $env := last . | default list | deepCopy }}
+{{- $repeated := index . 1 }}
 {{- $lines := list }}
 {{- range $line := first . | splitList "\n" }}
 {{- with $name := regexFind "- \\{name: \\w+" $line | trimPrefix "- {name: " }}
-{{- with include "rafty.remainingName" (list $name (print "REPLACED_" $name) $env) }}
+{{- with include "rafty.remainingName" (list $name (print "REPLACED_" $name) $env $repeated) }}
 {{- $lines = append $lines (replace (print "{name: " $name) (print "{name: " .) $line) }}
 {{- end }}
 {{- else }}
@@ -53,7 +55,7 @@ server-side apply rejects duplicates.
 {{- end }}
 {{- range $i, $entry := $env }}
 {{- $name := toString $entry.name }}
-{{- with include "rafty.remainingName" (list $name (printf "REPLACED_%d_%s" $i $name) (slice $env (add1 $i))) }}
+{{- with include "rafty.remainingName" (list $name (printf "REPLACED_%d_%s" $i $name) (slice $env (add1 $i)) $repeated) }}
 {{- $lines = append $lines (print "- " (toJson (eq . $name | ternary $entry (merge (dict "name" .) $entry)))) }}
 {{- end }}
 {{- end }}
@@ -61,16 +63,16 @@ server-side apply rejects duplicates.
 {{- end }}
 
 {{/*
-Takes the name of an entry, an alias, and the entries after it. Prints the name if none of them replaces the entry.
-Otherwise it prints nothing, unless an entry up to the replacement refers to the old value, as in "$(TMPDIR)/app". It
-then changes those references to the alias, and prints the alias.
+Takes the name of an entry, an alias, the entries after it, and the names that must stay. Prints the name if it must
+stay, or if no entry replaces it. Otherwise it prints nothing, unless an entry up to the replacement refers to the old
+value, as in "$(TMPDIR)/app". It then changes those references to the alias, and prints the alias.
 */}}
 {{- define "rafty.remainingName" }}
 {{- $name := index . 0 }}
 {{- $alias := index . 1 }}
 {{- $isReplaced := false }}
 {{- $readers := list }}
-{{- range $entry := index . 2 }}
+{{- range $entry := has $name (index . 3) | ternary list (index . 2) }}
 {{- if and (not $isReplaced) (kindIs "string" $entry.value) }}
 {{- $readers = append $readers $entry }}
 {{- end }}

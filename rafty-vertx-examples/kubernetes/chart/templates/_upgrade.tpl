@@ -13,7 +13,11 @@ that an upgrade needs no rights beyond those for the chart's own objects.
 {{- end }}
 {{- end }}
 {{- $env := dict }}
+{{- $repeated := list }}
 {{- range $server.env }}
+{{- if hasKey $env .name }}
+{{- $repeated = append $repeated .name }}
+{{- end }}
 {{- $_ := set $env .name .value }}
 {{- end }}
 {{- $secrets := dict }}
@@ -27,7 +31,7 @@ that an upgrade needs no rights beyond those for the chart's own objects.
 {{- end }}
 {{- end }}
 {{- $claim := (first .spec.volumeClaimTemplates).spec }}
-{{- $installed = dict "replicas" .spec.replicas "env" $env "secrets" $secrets "tlsEntries" $tlsEntries }}
+{{- $installed = dict "replicas" .spec.replicas "env" $env "repeatedEnv" $repeated "secrets" $secrets "tlsEntries" $tlsEntries }}
 {{- $_ := set $installed "storage" (dict "size" $claim.resources.requests.storage "className" ($claim.storageClassName | default "") "accessMode" (first $claim.accessModes)) }}
 {{- $_ := set $installed "memory" (dig "resources" "limits" "memory" "0" $server) }}
 {{- $_ := set $installed "group" ($pod.securityContext).fsGroup }}

@@ -65,7 +65,8 @@ spec:
         - name: rafty
           {{- include "rafty.container" . | nindent 10 }}
           env:
-            {{- include "rafty.withUserEnv" (list (include "rafty.serverEnv" .) .Values.env) | nindent 12 }}
+            {{- $repeated := (include "rafty.installed" . | fromJson).repeatedEnv | default list }}
+            {{- include "rafty.withUserEnv" (list (include "rafty.serverEnv" .) $repeated .Values.env) | nindent 12 }}
           ports:
             - {name: servers, containerPort: {{ $ports.servers }}}
             - {name: clients, containerPort: {{ $ports.clients }}}

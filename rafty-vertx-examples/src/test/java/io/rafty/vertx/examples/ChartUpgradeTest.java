@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.options.StateQuotaSizes;
+import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -193,5 +194,21 @@ class ChartUpgradeTest {
     JsonObject before = at(chart.apply("tlsSecret=k").get("StatefulSet shop"), "spec.template");
     chart.put("Secret k", new JsonObject());
     assertEquals(before, at(chart.objects("tlsSecret=k").get("StatefulSet shop"), "spec.template"));
+  }
+
+  @Test
+  void aVariableThatIsInstalledTwiceStaysSoBecauseAPatchWouldRemoveBothEntries() throws IOException {
+    String values = "env[0].name=TMPDIR,env[0].value=/mine,env[1].name=RAFTY_HOST,env[1].value=mine";
+    JsonObject installed = chart.apply(values).get("StatefulSet shop");
+    serverEnv(installed).add(JsonObject.of("name", "TMPDIR", "value", "/mine"));
+    chart.put("StatefulSet shop", installed);
+    List<String> names = serverEnv(chart.objects(values).get("StatefulSet shop")).stream()
+      .map(entry -> ((JsonObject) entry).getString("name")).filter(List.of("TMPDIR", "RAFTY_HOST")::contains).toList();
+    assertEquals(List.of("TMPDIR", "TMPDIR", "RAFTY_HOST"), names);
+  }
+
+  private static JsonArray serverEnv(JsonObject statefulSet) {
+    return statefulSet.getJsonObject("spec").getJsonObject("template").getJsonObject("spec").getJsonArray("containers")
+      .getJsonObject(0).getJsonArray("env");
   }
 }
