@@ -21,7 +21,7 @@ public final class CommandVersionCheck {
   static final String CHECKED = "checked";
   static final String TRANSACTIONAL = "transactional";
   private static final String DISTINCT_KEYS = "distinctKeys";
-  /** Marks the entries of a leader whose release records the facts of a schema. */
+  /** Marks the entries of a leader whose release records each change of the code in an upgrade record. */
   private static final String RECORDS_FACTS = "recordsFacts";
   private static final String REACHED = "reached";
   private static final String RECORDS = "schemas";
