@@ -87,9 +87,25 @@ public record MemberReport(Optional<GroupCounts> groups, Optional<Long> certific
   /**
    * The hash of a service's types, and whether its code can write data that the recorded types cannot read.
    *
-   * @param unaccepted true if the member has rejected its code, or may still reject it when it has caught up
+   * @param id the hash, followed by a question mark unless the member has accepted its code
    */
-  public record Schema(Optional<String> id, boolean unversioned, boolean unaccepted) {
+  public record Schema(Optional<String> id, boolean unversioned) {
+
+    private static final String UNACCEPTED = "?";
+
+    public static Schema of(String hash, boolean isAccepted, boolean unversioned) {
+      return new Schema(Optional.of(isAccepted ? hash : hash + UNACCEPTED), unversioned);
+    }
+
+    /** The hash alone; empty if the member's release has no schemas. */
+    public Optional<String> hash() {
+      return id.map(text -> text.replace(UNACCEPTED, ""));
+    }
+
+    /** True if the member has rejected its code, or may still reject it when it has caught up. */
+    public boolean isUnaccepted() {
+      return id.filter(text -> text.endsWith(UNACCEPTED)).isPresent();
+    }
   }
 
   /** The fingerprint of the state. The other components describe a failed state machine. */
@@ -188,8 +204,7 @@ public record MemberReport(Optional<GroupCounts> groups, Optional<Long> certific
       "certificateExpiry", certificateExpiry, "witness", onlyIfTrue(witness),
       "reachedVersions", toObject(versions.reached, version -> version),
       "quota", features.quota.map(QuotaUsage::toJson), "backlog", features.services.backlog.map(QuotaUsage::toJson),
-      "schemas", toObject(features.services.schemas, each -> json("id", each.id, "unversioned", each.unversioned,
-        "unaccepted", onlyIfTrue(each.unaccepted))),
+      "schemas", toObject(features.services.schemas, each -> json("id", each.id, "unversioned", each.unversioned)),
       "fingerprint", machine.fingerprint.map(StateFingerprint::toJson), "cure", machine.cure.map(Cure::name),
       "failedAtTimer", onlyIfTrue(machine.failedAtTimer), "incompatibleCode", onlyIfTrue(machine.incompatibleCode),
       "lagging", toArray(protocol.lagging, id -> id), "setBack", toArray(protocol.setBack, id -> id),
@@ -240,8 +255,7 @@ public record MemberReport(Optional<GroupCounts> groups, Optional<Long> certific
   private static Features readFeatures(JsonObject json) {
     return new Features(object(json, "quota").map(QuotaUsage::of),
       new Services(object(json, "backlog").map(QuotaUsage::of), map(json, "schemas", (all, name) ->
-        object(all, name).map(schema -> new Schema(text(schema, "id"), flag(schema, "unversioned").orElse(false),
-          flag(schema, "unaccepted").orElse(false))))),
+        object(all, name).map(schema -> new Schema(text(schema, "id"), flag(schema, "unversioned").orElse(false))))),
       new Machine(object(json, "fingerprint").flatMap(StateFingerprint::read),
         constant(json, "cure", List.of(Cure.values())), flag(json, "failedAtTimer").orElse(false),
         flag(json, "incompatibleCode").orElse(false)),

@@ -70,7 +70,7 @@ final class SchemaAgreement {
   Map<String, Schema> ownSchemas() {
     Map<String, Schema> schemas = new TreeMap<>();
     names.forEach(name -> schemas.put(name,
-      new Schema(Optional.of(own(name).id()), own(name).unversioned().isPresent(), !own(name).isAccepted())));
+      Schema.of(own(name).id(), own(name).isAccepted(), own(name).unversioned().isPresent())));
     return schemas;
   }
 
@@ -162,7 +162,7 @@ final class SchemaAgreement {
    */
   private static boolean isUnaccepted(String name, UpgradeSurvey survey) {
     return !survey.ignoresSilent() && survey.responses().stream().flatMap(each -> each.report().stream())
-      .anyMatch(report -> !report.witness() && schemaIn(report, name).unaccepted());
+      .anyMatch(report -> !report.witness() && schemaIn(report, name).isUnaccepted());
   }
 
   /** Returns the schemas to record, by the name of their state machine. */
@@ -201,16 +201,15 @@ final class SchemaAgreement {
 
   private static Stream<String> ids(String name, Stream<Response> responses) {
     return responses.flatMap(each -> each.report().stream()).filter(report -> !report.witness())
-      .flatMap(report -> schemaIn(report, name).id().stream());
+      .flatMap(report -> schemaIn(report, name).hash().stream());
   }
 
   private boolean hasOwnSchema(MemberReport report, String name) {
-    return schemaIn(report, name).id().equals(Optional.of(own(name).id()));
+    return schemaIn(report, name).hash().equals(Optional.of(own(name).id()));
   }
 
   /** Returns the schema of a service in a report. The schema has no id if the member's release has no schemas. */
   private static Schema schemaIn(MemberReport report, String name) {
-    return report.features().services().schemas().map(all -> all.get(name))
-      .orElse(new Schema(Optional.empty(), false, false));
+    return report.features().services().schemas().map(all -> all.get(name)).orElse(new Schema(Optional.empty(), false));
   }
 }
