@@ -1,6 +1,7 @@
 package io.rafty.vertx.cluster;
 
 import io.rafty.vertx.cluster.internal.group.Storage;
+import io.rafty.vertx.log.ForwardingLog;
 import io.rafty.vertx.sim.SimEnv;
 import io.rafty.vertx.sim.World;
 import io.rafty.vertx.spi.HardState;
@@ -61,18 +62,17 @@ final class SlowDisk {
     return new Storage(new SlowLog(folder.log()), new SlowSnapshots(folder.snapshots()));
   }
 
-  private final class SlowLog implements Log {
+  private final class SlowLog extends ForwardingLog {
 
-    private final Log log;
     private HardState stored = HardState.EMPTY;
 
     SlowLog(Log log) {
-      this.log = log;
+      super(log);
     }
 
     @Override
     public Future<RecoveredLog> open() {
-      return log.open().onSuccess(recovered -> stored = recovered.hardState());
+      return super.open().onSuccess(recovered -> stored = recovered.hardState());
     }
 
     @Override
@@ -81,23 +81,8 @@ final class SlowDisk {
       Future<?> hardStateSynced = hardState.equals(stored) ? Future.succeededFuture() : Future.all(sync(0), sync(0));
       stored = hardState;
       long bytes = entries.stream().mapToLong(entry -> entry.data().length()).sum();
-      return log.append(hardState, entries).compose(written -> hardStateSynced)
+      return super.append(hardState, entries).compose(written -> hardStateSynced)
         .compose(synced -> entries.isEmpty() ? Future.succeededFuture() : sync(bytes));
-    }
-
-    @Override
-    public Future<List<LogEntry>> read(long fromIndex, int maxEntries, long maxBytes) {
-      return log.read(fromIndex, maxEntries, maxBytes);
-    }
-
-    @Override
-    public Future<Void> compact(long index, long term) {
-      return log.compact(index, term);
-    }
-
-    @Override
-    public Future<Void> close() {
-      return log.close();
     }
   }
 
