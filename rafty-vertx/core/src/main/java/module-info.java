@@ -31,6 +31,7 @@ module io.rafty.vertx {
   // exported only for the class Env, which a released overload of RaftSharedData.create takes
   exports io.rafty.vertx.node;
 
+  exports io.rafty.vertx.backup to io.rafty.vertx.ops, io.rafty.vertx.testkit;
   exports io.rafty.vertx.conditions to io.rafty.vertx.ops, io.rafty.vertx.testkit;
   exports io.rafty.vertx.safecalls to io.rafty.vertx.client, io.rafty.vertx.shared, io.rafty.vertx.cluster,
     io.rafty.vertx.ops;

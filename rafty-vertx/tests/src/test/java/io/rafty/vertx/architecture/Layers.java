@@ -33,7 +33,8 @@ final class Layers {
   private static final String CLUSTER = BASE + ".cluster.* .shared.* .node.Env .log.InMemory* .options.* "
     + ".http.(PeerAddress|NameResolver|GroupName) .cluster.internal.group.* ";
   private static final String HTTP = BASE + WEB + HEADERS + ".options.* io.netty.handler.codec.http.. ";
-  private static final String TOOL = BASE + ".log.* .http.* .options.* picocli.. io.vertx.ext.web.client.. ";
+  private static final String TOOL = BASE + ".backup.* .log.* .http.* .options.* picocli.. "
+    + "io.vertx.ext.web.client.. ";
   private static final String DIRECTORY = CLUSTER + ".cluster.internal.directory.* .shared.jobs.* ";
 
   /**
@@ -74,6 +75,7 @@ final class Layers {
     new Row(".transaction.*", BASE),
     new Row(".divergence.*", BASE),
     new Row(".log.*", BASE + ".log.."),
+    new Row(".backup.*", BASE + ".log.(Disk|FolderDisk|SnapshotScan)"),
     new Row(".http.*", HTTP + ".http.."),
     new Row(".server.*", BASE + PARTS + HEADERS + ".http.link.PeerLimits .groups.ServerHealthConditions"),
     new Row(".service.*", BASE + WEB + ".service.. .transaction.* .http.* .http.events.* .node.Env "
@@ -106,8 +108,8 @@ final class Layers {
     new Row(".page.*", BASE + WEB + HEADERS + ".http.(Routes|Bodies|BrowserGate|Statuses) .http.events.* .node.Env"),
     new Row(".sim.*", BASE + ".sim.. .node.Env .log.Disk .http.(WireCodec|MessageKind)"),
     new Row(".sim.story.*", JDK),
-    new Row(".testkit.*", BASE + ".sim.. .node..(Env|LocalNode) .log.(Disk|FileLog|FileSnapshots) "
-      + ".http.(WireCodec|MessageKind) .transaction.* .service.loop.*"));
+    new Row(".testkit.*", BASE + ".sim.. .node..(Env|LocalNode) .log.(Disk|FolderDisk|FileLog|FileSnapshots) "
+      + ".log.SnapshotScan .backup.* .http.(WireCodec|MessageKind) .transaction.* .service.loop.*"));
 
   /**
    * The additional dependencies that individual classes may have beyond the row of their package. Only classes that are

@@ -2,6 +2,7 @@ package io.rafty.vertx.tool;
 
 import io.rafty.vertx.Member;
 import io.rafty.vertx.MemberRole;
+import io.rafty.vertx.backup.BackupReader;
 import io.rafty.vertx.log.FileLog;
 import io.rafty.vertx.log.FileSnapshots;
 import io.rafty.vertx.log.FolderReport;
@@ -11,7 +12,6 @@ import io.rafty.vertx.sim.SimServer;
 import io.rafty.vertx.spi.Log;
 import io.rafty.vertx.spi.SnapshotMeta;
 import io.rafty.vertx.spi.SnapshotStore;
-import io.rafty.vertx.tool.backup.ClusterRestore;
 import io.rafty.vertx.tool.recovery.ClusterRecovery;
 import io.rafty.vertx.tool.recovery.RecoveryPlan;
 import io.rafty.vertx.tool.terminal.ToolContext;
@@ -65,13 +65,13 @@ public final class SimulatedTool {
     server.wipe();
     Member first = new Member(server.name(), server.address(), MemberRole.VOTER).in(context.newIncarnation());
     String clusterId = context.newClusterId(backup.meta().configuration().clusterId());
-    SnapshotMeta meta = ClusterRestore.of(backup.meta(), clusterId, first);
+    SnapshotMeta meta = BackupReader.inNewCluster(backup.meta(), clusterId, first);
     Log log = FileLog.create(server.disk(), server.options().getSegmentBytes());
     SnapshotStore store = FileSnapshots.create(server.snapshotDisk());
     cluster.await(log.open());
     cluster.await(store.open());
     write(store, meta, backup.state());
-    cluster.await(log.append(ClusterRestore.hardState(meta, first), List.of()));
+    cluster.await(log.append(BackupReader.hardState(meta), List.of()));
     server.changedCluster();
     return clusterId;
   }

@@ -1,14 +1,12 @@
 package io.rafty.vertx.tool.backup;
 
-import io.rafty.vertx.Configuration;
 import io.rafty.vertx.Member;
 import io.rafty.vertx.RaftOptions;
-import io.rafty.vertx.ServerId;
+import io.rafty.vertx.backup.BackupReader;
 import io.rafty.vertx.log.Disk;
 import io.rafty.vertx.log.FileLog;
 import io.rafty.vertx.log.FileSnapshots;
 import io.rafty.vertx.log.FolderDisk;
-import io.rafty.vertx.spi.HardState;
 import io.rafty.vertx.spi.Log;
 import io.rafty.vertx.spi.SnapshotMeta;
 import io.rafty.vertx.spi.SnapshotStore;
@@ -23,14 +21,10 @@ import io.rafty.vertx.tool.terminal.ToolException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Set;
 
-/**
- * Creates a new cluster from a backup. The snapshot is written first, the hard state last: a server that is started in
- * between finds a snapshot without a log, and refuses to start instead of founding another cluster.
- */
-public final class ClusterRestore {
+/** Creates the data folder of a new cluster from a backup. */
+final class ClusterRestore {
 
   /** What file systems and storage servers put into the root of a new volume. */
   private static final Set<String> OF_VOLUMES = Set.of("lost+found", ".snapshot", ".snapshots", ".zfs", ".fseventsd",
@@ -56,7 +50,7 @@ public final class ClusterRestore {
     mustBeEmpty(folder.snapshots(), folder.snapshots());
     FileOwnershipTransfer ownership = FileOwnershipTransfer.ofNewServer(folder);
     String clusterId = context.newClusterId(backup.configuration().clusterId());
-    SnapshotMeta meta = of(backup, clusterId, first);
+    SnapshotMeta meta = BackupReader.inNewCluster(backup, clusterId, first);
     Disk disk = FolderDisk.of(folder.log());
     Log log = FileLog.create(disk, RaftOptions.DEFAULT_SEGMENT_BYTES);
     SnapshotStore store = FileSnapshots.create(FolderDisk.of(folder.snapshots()));
@@ -64,26 +58,15 @@ public final class ClusterRestore {
       log.open().await();
       store.open().await();
       new AuditLog(disk).restored(context, file.toString(), backup, meta);
-      SnapshotStore.Writer writer = store.create(meta).await();
-      BackupFile.read(context, file, progress, "Restoring", block -> writer.write(block).await());
-      writer.commit().await();
-      log.append(hardState(meta, first), List.of()).await();
-      return clusterId;
+      return BackupFile.withReader(context, file, progress, "Restoring", reader -> {
+        reader.restore(meta, log, store);
+        return clusterId;
+      });
     } finally {
       store.close();
       log.close();
       ownership.handOver();
     }
-  }
-
-  /** The same state at the same entry, but of another cluster, with one member. */
-  public static SnapshotMeta of(SnapshotMeta backup, String clusterId, Member first) {
-    return new SnapshotMeta(backup.lastIncludedIndex(), backup.lastIncludedTerm(),
-      new Configuration(clusterId, List.of(first)), backup.lastIncludedIndex());
-  }
-
-  public static HardState hardState(SnapshotMeta meta, Member first) {
-    return new HardState(first.serverId(), meta.configuration().clusterId(), meta.lastIncludedTerm(), ServerId.NONE);
   }
 
   /** The folder of the snapshots may be a volume of its own, mounted in the data folder. */

@@ -1,8 +1,7 @@
 package io.rafty.vertx.tool.folder;
 
 import io.rafty.vertx.CorruptLogException;
-import io.rafty.vertx.log.Disk;
-import io.rafty.vertx.log.FolderDisk;
+import io.rafty.vertx.backup.BackupReader;
 import io.rafty.vertx.log.SnapshotScan;
 import io.rafty.vertx.spi.SnapshotMeta;
 import io.rafty.vertx.tool.terminal.ExitCode;
@@ -14,17 +13,18 @@ import io.rafty.vertx.tool.terminal.ToolException;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.function.Consumer;
-import java.util.stream.IntStream;
 
 /** The file of a backup. It has the format of a snapshot file, and any name. */
 public final class BackupFile {
 
-  private static final String MAGIC = "RAFTYSNP";
+  /** Work that reads the whole file once. */
+  public interface Reading<T> {
+    T run(BackupReader reader) throws IOException;
+  }
 
   private BackupFile() {
   }
@@ -32,20 +32,18 @@ public final class BackupFile {
   /** Reads the whole file, and checks every byte. */
   public static SnapshotScan read(ToolContext context, Path file, boolean progress, String what, Consumer<Buffer> data)
     throws IOException {
-    if (!Files.isRegularFile(file)) {
-      throw new ToolException(ExitCode.NO_INPUT, "there is no file " + file);
-    }
-    refuseOtherFile(file);
+    return withReader(context, file, progress, what, reader -> reader.read(data));
+  }
+
+  /** Rejects a file that is not a backup, and otherwise shows a progress bar while the file is read. */
+  public static <T> T withReader(ToolContext context, Path file, boolean progress, String what, Reading<T> reading)
+    throws IOException {
+    BackupReader.whyNotABackup(file).ifPresent(why -> {
+      throw new ToolException(ExitCode.NO_INPUT, why);
+    });
     try (ProgressBar bar = new ProgressBar(context.err(), progress && context.terminal(), what,
       Files.size(file))) {
-      // a disk follows no link, but the operator has named this one
-      Path real = file.toRealPath();
-      Disk disk = FolderDisk.readOnly(real.getParent(), bar::add);
-      try {
-        return SnapshotScan.of(disk, real.getFileName().toString(), data);
-      } finally {
-        disk.close();
-      }
+      return reading.run(new BackupReader(file, bar::add));
     }
   }
 
@@ -56,19 +54,6 @@ public final class BackupFile {
     } catch (CorruptLogException e) {
       throw new ToolException(ExitCode.DAMAGED, file + " is damaged: " + e.what() + " at byte " + e.offset()
         + ". Nothing was created. Take another backup", e);
-    }
-  }
-
-  /** A backup that is cut short, or has a few wrong bytes, is a damaged one. Any other file is not. */
-  private static void refuseOtherFile(Path file) throws IOException {
-    byte[] beginning;
-    try (InputStream in = Files.newInputStream(file)) {
-      beginning = in.readNBytes(MAGIC.length());
-    }
-    if (4 * IntStream.range(0, beginning.length).filter(i -> beginning[i] != MAGIC.charAt(i)).count()
-      > beginning.length) {
-      throw new ToolException(ExitCode.NO_INPUT, file + " is not a backup: it does not begin with " + MAGIC
-        + ". If it is compressed or encrypted, unpack it first");
     }
   }
 
