@@ -89,9 +89,19 @@ final class MigrationCursor<S, E> {
     elements.endAt(position.after());
   }
 
-  /** The key of the next entry of a backfill, as JSON. There must be such an entry. */
-  String nextKey() {
-    return elements.nextKey();
+  /** Names the element that is visited next, or whose parts are being visited. There must be such an element. */
+  String describeNext() {
+    return elements.describe(AbstractServiceStateMachine.shown(remainingParts().isPresent() ? elements.position()
+      : elements.nextPosition()));
+  }
+
+  String sourcePath() {
+    return elements.path();
+  }
+
+  /** The number of elements that this step has begun to visit. */
+  long visitedElements() {
+    return elements.visited();
   }
 
   /** Returns the position to store, after this step has visited one or more elements. */

@@ -20,6 +20,7 @@ import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -85,13 +86,19 @@ final class StateMigrationRunner<S, E> {
   }
 
   private final Service<S, E> service;
+  private final MigrationHistory history;
   private Optional<Failure> failure = Optional.empty();
   private Optional<Counted> counted = Optional.empty();
   private int stepElements = FIRST_STEP_ELEMENTS;
   private boolean checksBackfills;
 
-  StateMigrationRunner(Service<S, E> service) {
+  StateMigrationRunner(Service<S, E> service, MigrationHistory history) {
     this.service = service;
+    this.history = history;
+  }
+
+  MigrationHistory history() {
+    return history;
   }
 
   private Stream<Definition<S, E>> unfinished(ServiceMetadata metadata) {
@@ -262,19 +269,21 @@ final class StateMigrationRunner<S, E> {
     int maxElements = isBackfill ? Math.min(stepElements, MAX_BACKFILL_STEP_ELEMENTS) : stepElements;
     int mark = store.mark();
     S state = service.cast(store.state());
-    for (int visited = 0; cursor.hasNext(); visited++) {
-      if (visited == maxElements || (visited > 0 && !hasTime.getAsBoolean())) {
-        Set<String> locked = new TreeSet<>();
-        if (!isBackfill) {
-          running.ifPresent(begun -> locked.addAll(begun.locked()));
-          locked.addAll(store.locks().newIn(version));
-          locked.addAll(store.locks().writtenSince(mark));
-        }
-        return new ServiceMetadataChange.Migrating(cursor.position(locked, visited));
-      }
+    history.began(Objects.requireNonNull(service.migrations().get(version)));
+    int visited = 0;
+    for (; cursor.hasNext() && visited < maxElements && (visited == 0 || hasTime.getAsBoolean()); visited++) {
       cursor.visitNext(state, step);
     }
-    return new ServiceMetadataChange.Migrated(version);
+    Set<String> locked = new TreeSet<>();
+    if (!isBackfill) {
+      running.ifPresent(begun -> locked.addAll(begun.locked()));
+      locked.addAll(store.locks().newIn(version));
+      locked.addAll(store.locks().writtenSince(mark));
+    }
+    history.visited(version, cursor.visitedElements(), isBackfill ? Set.of()
+      : Stream.concat(Stream.of(cursor.sourcePath()), locked.stream()).collect(Collectors.toSet()));
+    return cursor.hasNext() ? new ServiceMetadataChange.Migrating(cursor.position(locked, visited))
+      : new ServiceMetadataChange.Migrated(version);
   }
 
   /** Returns a cursor after a position. Throws if this code does not have the migration that stored the position. */
@@ -351,6 +360,7 @@ final class StateMigrationRunner<S, E> {
   }
 
   void succeeded(int writtenBytes, int maxBytes) {
+    history.kept();
     if (writtenBytes < maxBytes / SMALL_STEPS_PER_ENTRY) {
       stepElements = Math.min(MAX_STEP_ELEMENTS, 2 * stepElements);
     }
@@ -374,9 +384,9 @@ final class StateMigrationRunner<S, E> {
     Optional<BackgroundProgress.Migration> running = metadata.positions().running();
     int version = current(metadata);
     boolean isBackfill = isBackfill(metadata);
-    // a command can correct the entry at which a backfill fails, so the operator needs its key
-    String entry = isBackfill && stepElements == 1 ? ExceptionSafeCalls.value(() ->
-      "at the entry " + AbstractServiceStateMachine.shown(open(store, version, running).nextKey()) + ": ", "") : "";
+    // whoever corrects the function or the data needs to know at which element the step has failed
+    String entry = stepElements > 1 ? ""
+      : ExceptionSafeCalls.value(() -> "at " + open(store, version, running).describeNext() + ": ", "");
     // do not retry after a timeout, because each run of an endless loop would cause an election
     boolean retries = !(cause instanceof StatementLimitError stop && stop.isTimeout());
     failure = Optional.of(new Failure(running, version, entry + describe(cause, isBackfill),

@@ -11,10 +11,12 @@ import io.rafty.vertx.service.loop.HandlerLimits;
 import io.rafty.vertx.service.loop.IndexStatus;
 import io.rafty.vertx.service.loop.PendingBackgroundWork;
 import io.rafty.vertx.service.loop.SchemaStatus;
+import io.rafty.vertx.service.loop.ServiceSummary;
 import io.rafty.vertx.service.loop.TimerStatus;
 import io.rafty.vertx.service.loop.TransactionalMachine;
 import io.rafty.vertx.service.loop.UnreadableData;
 import io.rafty.vertx.service.state.BrokenKeyException;
+import io.rafty.vertx.service.state.CollectionAccessBlocker;
 import io.rafty.vertx.service.state.StateStore;
 import io.rafty.vertx.service.state.UnreadableValueException;
 import io.rafty.vertx.transaction.CommandHandlerOutcome;
@@ -63,8 +65,8 @@ final class TransactionalServiceStateMachine<S, E> extends AbstractServiceStateM
   TransactionalServiceStateMachine(Service<S, E> service) {
     super(service);
     this.consumers = new EventConsumerTracker<>(service);
-    this.migrations = new StateMigrationRunner<>(service);
     this.handlers = new HandlerRunner(service);
+    this.migrations = new StateMigrationRunner<>(service, new MigrationHistory(() -> handlers.limits().now()));
     this.reads = new CrossServiceReads(service.name(), handlers, this::settle);
     this.schemaCheck = new SchemaCheck(service);
     this.schemaStatus = schemaCheck.compare(metadata);
@@ -375,6 +377,18 @@ final class TransactionalServiceStateMachine<S, E> extends AbstractServiceStateM
     hadUnreadableValues = value.isPresent();
     return value.map(found -> new UnreadableData(Optional.of(found), true))
       .orElseGet(() -> pendingWork.search(hasTime));
+  }
+
+  @Override
+  public Optional<String> locateUnreadableValue() {
+    return uncommitted.committedState().unreadable().locate();
+  }
+
+  @Override
+  public ServiceSummary summary() {
+    CollectionAccessBlocker collections = uncommitted.committedState().locks();
+    return new ServiceSummary(collections.sizesByName(), metadata.lastChange(),
+      migrations.history().runs(collections::namesOf));
   }
 
   @Override

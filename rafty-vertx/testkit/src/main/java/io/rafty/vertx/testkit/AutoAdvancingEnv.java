@@ -7,7 +7,7 @@ import io.vertx.core.Future;
 import java.util.random.RandomGenerator;
 
 /** The environment of a node that a test calls directly: time passes during the call, until its Future is complete. */
-final class AutoAdvancingEnv extends SimEnv {
+sealed class AutoAdvancingEnv extends SimEnv permits RehearsalEnv {
 
   private final Simulation simulation;
   private final String id;
@@ -22,6 +22,11 @@ final class AutoAdvancingEnv extends SimEnv {
   @Override
   public long skipped() {
     return simulation.skipped();
+  }
+
+  @Override
+  public long heap() {
+    return simulation.host().options().getHeapBytes();
   }
 
   /**

@@ -3,7 +3,6 @@ package io.rafty.vertx.testkit;
 import io.rafty.vertx.InProcessPeers;
 import io.rafty.vertx.NodeState;
 import io.rafty.vertx.RaftEvent;
-import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.StateMachines;
 import io.rafty.vertx.log.FileLog;
@@ -21,7 +20,7 @@ final class SimulatedServer {
   /** Log segments are small, because a simulated file is copied whenever it grows. */
   private static final int SEGMENT_BYTES = 16 << 10;
 
-  private record Incarnation(AutoAdvancingEnv env, RaftNode node, StateMachineInstances instance,
+  private record Incarnation(AutoAdvancingEnv env, LocalNode node, StateMachineInstances instance,
                              List<SimulatedStateMachine> machines) {
   }
 
@@ -47,8 +46,12 @@ final class SimulatedServer {
     return current.isPresent();
   }
 
-  RaftNode node() {
+  LocalNode node() {
     return incarnation().node;
+  }
+
+  AutoAdvancingEnv env() {
+    return incarnation().env;
   }
 
   NodeState state() {
@@ -69,7 +72,9 @@ final class SimulatedServer {
   Future<Void> start() {
     simulation.tell(id, starts == 0 ? "starts" : "restarts");
     RandomGenerator.SplittableGenerator random = simulation.world().split("life " + ++starts + " of " + id);
-    AutoAdvancingEnv env = new AutoAdvancingEnv(simulation, id, random.split());
+    Optional<RehearsedServer> rehearsal = simulation.rehearsal();
+    AutoAdvancingEnv env = rehearsal.isPresent() ? new RehearsalEnv(simulation, id, random.split())
+      : new AutoAdvancingEnv(simulation, id, random.split());
     InProcessPeers peers = InProcessPeers.create();
     simulation.servers()
       .forEach(to -> peers.register(to.id, new SimulatedNetworkLink(simulation.network(), id, env, to)));
@@ -81,8 +86,9 @@ final class SimulatedServer {
     for (SimulatedStateMachine named : machines.subList(1, machines.size())) {
       all = all.with(named.machine().name(), named);
     }
-    RaftNode node = LocalNode.create(env, options, FileLog.create(log, SEGMENT_BYTES), FileSnapshots.create(snapshots),
-      all, peers);
+    LocalNode node = LocalNode.create(env, options,
+      rehearsal.map(RehearsedServer::newLog).orElseGet(() -> FileLog.create(log, SEGMENT_BYTES)),
+      rehearsal.map(RehearsedServer::newSnapshots).orElseGet(() -> FileSnapshots.create(snapshots)), all, peers);
     node.onEvent(this::onNodeEvent);
     current = Optional.of(new Incarnation(env, node, instance, machines));
     node.onEvent(event -> {
@@ -90,7 +96,8 @@ final class SimulatedServer {
         node.ended().onFailure(cause -> reportFailure("The node of " + id + " has failed", cause));
       }
     });
-    return node.start().onFailure(cause -> reportFailure(id + " cannot start", cause));
+    return node.start().onFailure(cause -> reportFailure(rehearsal.isEmpty() ? id + " cannot start"
+      : "Either the file is the backup of another service, or the servers would reject this code", cause));
   }
 
   private void reportFailure(String what, Throwable cause) {

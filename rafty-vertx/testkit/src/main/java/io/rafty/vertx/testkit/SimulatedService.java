@@ -4,6 +4,7 @@ import io.rafty.vertx.service.loop.HandlerLimits;
 import io.rafty.vertx.service.loop.IndexStatus;
 import io.rafty.vertx.service.loop.PendingBackgroundWork;
 import io.rafty.vertx.service.loop.SchemaStatus;
+import io.rafty.vertx.service.loop.ServiceSummary;
 import io.rafty.vertx.service.loop.TimerStatus;
 import io.rafty.vertx.service.loop.TransactionalMachine;
 import io.rafty.vertx.service.loop.UnreadableData;
@@ -26,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * Stands in for a service of {@code Service.create}. Its handlers run once, so there are no results to compare, and
  * they need not be deterministic.
  */
-final class SimulatedService extends SimulatedStateMachine implements TransactionalMachine {
+sealed class SimulatedService extends SimulatedStateMachine implements TransactionalMachine permits RehearsedService {
 
   private static final Buffer NO_COMMAND = Buffer.buffer(PendingBackgroundWork.NO_COMMAND);
 
@@ -178,6 +179,16 @@ final class SimulatedService extends SimulatedStateMachine implements Transactio
     data.found().ifPresent(found -> simulation.handlerFailed(DetectedBug.of("On " + machine().server() + ", "
       + found.getMessage() + ".", found)));
     return data;
+  }
+
+  @Override
+  public Optional<String> locateUnreadableValue() {
+    return get("the search for an unreadable value", TransactionalMachine::locateUnreadableValue);
+  }
+
+  @Override
+  public ServiceSummary summary() {
+    return get("counting the entries", TransactionalMachine::summary);
   }
 
   @Override

@@ -52,7 +52,9 @@ sealed class SimulatedStateMachine implements StateMachine permits SimulatedBatc
   static SimulatedStateMachine create(Simulation simulation, SimEnv env, StateMachineUnderTest machine,
                                       RandomGenerator random) {
     if (machine.isTransactional()) {
-      return new SimulatedService(simulation, env, machine, random);
+      return simulation.rehearsal().isPresent()
+        ? new RehearsedService(simulation, simulation.rehearsal().get(), env, machine, random)
+        : new SimulatedService(simulation, env, machine, random);
     }
     if (machine.isOnDisk()) {
       return new SimulatedDiskStateMachine(simulation, env, machine, random);
@@ -136,7 +138,8 @@ sealed class SimulatedStateMachine implements StateMachine permits SimulatedBatc
 
   @Override
   public Optional<Alarm> nextAlarm() {
-    alarm = simulation.watching(() -> machine.get("nextAlarm()", StateMachine::nextAlarm));
+    alarm = simulation.rehearsal().filter(RehearsedServer::holdsTimers).isPresent() ? Optional.empty()
+      : simulation.watching(() -> machine.get("nextAlarm()", StateMachine::nextAlarm));
     return alarm;
   }
 
@@ -208,10 +211,13 @@ sealed class SimulatedStateMachine implements StateMachine permits SimulatedBatc
 
   /**
    * Reads all chunks before it calls the application's state machine, because they come from a simulated disk, whose
-   * clock is paused during that call.
+   * clock is paused during that call. A rehearsal has a real disk instead.
    */
   @Override
   public Future<Void> restore(long index, ChunkSource chunks) {
+    if (simulation.rehearsal().isPresent()) {
+      return later(CALL_MICROS, () -> machine.restoreStreaming(index, chunks));
+    }
     Buffer all = Buffer.buffer();
     openCalls++;
     return chunks.forEach(all::appendBuffer).onComplete(read -> openCalls--).compose(read -> later(CALL_MICROS, () -> {

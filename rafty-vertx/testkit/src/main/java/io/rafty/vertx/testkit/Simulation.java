@@ -8,6 +8,7 @@ import io.rafty.vertx.sim.World;
 import io.rafty.vertx.sim.story.StoryEvent;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -28,7 +29,10 @@ final class Simulation implements AutoCloseable {
   /** This much of a long interval is simulated in full, for timeouts and elections. The rest is skipped. */
   private static final long FULL_MILLIS = 60_000;
 
+  private static final Duration MAX_DURATION = Duration.ofDays(36_525);
+
   private final StateMachineTestEnvironment host;
+  private final Optional<RehearsedServer> rehearsal;
   private final World world;
   private final Network network;
   private final FailureReport report;
@@ -49,7 +53,17 @@ final class Simulation implements AutoCloseable {
 
   /** Takes ownership of the host. {@code replay} is the text that explains how to reproduce a failed run. */
   Simulation(StateMachineTestEnvironment host, String replay) {
+    this(host, replay, Optional.empty());
+  }
+
+  /** Creates the simulation of a rehearsal, whose failures depend on no seed. The host must have one server. */
+  Simulation(StateMachineTestEnvironment host, RehearsedServer server) {
+    this(host, "", Optional.of(server));
+  }
+
+  private Simulation(StateMachineTestEnvironment host, String replay, Optional<RehearsedServer> rehearsal) {
     this.host = host;
+    this.rehearsal = rehearsal;
     this.world = new World(host.options().getSeed());
     this.network = new Network(world, world.split("network"));
     this.report = new FailureReport(host, world, history, replay);
@@ -60,6 +74,10 @@ final class Simulation implements AutoCloseable {
 
   StateMachineTestEnvironment host() {
     return host;
+  }
+
+  Optional<RehearsedServer> rehearsal() {
+    return rehearsal;
   }
 
   World world() {
@@ -146,6 +164,14 @@ final class Simulation implements AutoCloseable {
    * Advances time by any amount. A long interval is skipped in steps that end at each alarm, so that the alarm's
    * command runs when it is due.
    */
+  void advance(Duration time) {
+    if (time.isNegative() || time.compareTo(MAX_DURATION) > 0) {
+      throw new IllegalArgumentException("time cannot advance by " + time + ": give zero or more, up to 100 years");
+    }
+    advance(time.toMillis());
+  }
+
+  /** Like {@link #advance(Duration)}, without a check of the argument. */
   void advance(long millis) {
     long end = world.millis() + skipped + millis;
     long step = 2 * host.options().getRaftOptions().getHeartbeatInterval();
@@ -281,7 +307,7 @@ final class Simulation implements AutoCloseable {
   }
 
   /** The only entry point from a test into the simulation. Throws any detected bug as a {@link StateMachineError}. */
-  private <T> T result(Supplier<T> work) {
+  <T> T result(Supplier<T> work) {
     if (error.isPresent()) {
       throw error.get();
     }
@@ -302,8 +328,13 @@ final class Simulation implements AutoCloseable {
     } finally {
       stepping.set(null);
     }
-    error = Optional.of(report.of(detectedBug.orElseThrow(), queries));
+    error = Optional.of(toError(detectedBug.orElseThrow()));
     throw error.get();
+  }
+
+  private StateMachineError toError(DetectedBug bug) {
+    return rehearsal.isEmpty() ? report.of(bug, queries)
+      : new StateMachineError("The rehearsal has failed. " + bug.getMessage(), world.seed(), bug.getCause());
   }
 
   /** True if the caller is a part of the simulation, and not the test. */
@@ -346,8 +377,9 @@ final class Simulation implements AutoCloseable {
           failure = Optional.of(found);
         }
       }
+      rehearsal.ifPresent(RehearsedServer::closeFiles);
       if (failure.isPresent() && error.isEmpty()) {
-        throw report.of(failure.get(), queries);
+        throw toError(failure.get());
       }
     }
   }

@@ -17,10 +17,12 @@ import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -33,6 +35,14 @@ final class StateMachineTestEnvironment implements AutoCloseable {
   static final String NO_FUTURE = "null was returned instead of a Future";
   private static final String REPLAY = "replay";
 
+  /** The real time that the finished calls have taken, and when the running call began, in nanoseconds. */
+  private record CallTime(long finished, OptionalLong runningSince) {
+
+    long total() {
+      return finished + (runningSince.isPresent() ? System.nanoTime() - runningSince.getAsLong() : 0);
+    }
+  }
+
   private final TestOptions options;
   private final Function<TestServer, StateMachines> first;
   private final Map<String, Function<TestServer, StateMachines>> upgraded = new HashMap<>();
@@ -41,6 +51,8 @@ final class StateMachineTestEnvironment implements AutoCloseable {
   private final Set<StateMachine> used = Collections.newSetFromMap(new IdentityHashMap<>());
   /** The factory of the latest version. Replays use it, since it knows all commands. */
   private Function<TestServer, StateMachines> newest;
+  private final AtomicLong chunksRead = new AtomicLong();
+  private volatile CallTime callTime = new CallTime(0, OptionalLong.empty());
   private int replays;
   private boolean stuck;
 
@@ -60,10 +72,19 @@ final class StateMachineTestEnvironment implements AutoCloseable {
     return options;
   }
 
+  Vertx vertx() {
+    return vertx;
+  }
+
+  /** A path within the temporary folder that is deleted at the end. */
+  Path folder(String name) {
+    return folders.resolve(name);
+  }
+
   /** Creates the state machines of a server, on the folder that it had before, if any. They are not open yet. */
   StateMachineInstances create(String id) {
     Function<TestServer, StateMachines> factory = upgraded.getOrDefault(id, id.startsWith(REPLAY) ? newest : first);
-    Path folder = folders.resolve(id);
+    Path folder = folder(id);
     try {
       Files.createDirectories(folder);
     } catch (IOException e) {
@@ -108,8 +129,27 @@ final class StateMachineTestEnvironment implements AutoCloseable {
     return !upgraded.isEmpty();
   }
 
+  /** The real time that all calls have taken so far. May be called from any thread. */
+  long millisInCalls() {
+    return TimeUnit.NANOSECONDS.toMillis(callTime.total());
+  }
+
+  /** Extends the time limit of the running call, which has read a chunk of a large snapshot. From any thread. */
+  void chunkRead() {
+    chunksRead.incrementAndGet();
+  }
+
   /** Makes a call on a context, and waits for its Future. */
   <T> AsyncResult<T> await(Context context, Supplier<String> what, Supplier<Future<T>> call) {
+    callTime = new CallTime(callTime.total(), OptionalLong.of(System.nanoTime()));
+    try {
+      return awaitEnd(context, what, call);
+    } finally {
+      callTime = new CallTime(callTime.total(), OptionalLong.empty());
+    }
+  }
+
+  private <T> AsyncResult<T> awaitEnd(Context context, Supplier<String> what, Supplier<Future<T>> call) {
     BlockingQueue<AsyncResult<T>> end = new ArrayBlockingQueue<>(1);
     context.runOnContext(nothing -> {
       try {
@@ -119,10 +159,14 @@ final class StateMachineTestEnvironment implements AutoCloseable {
       }
     });
     try {
-      AsyncResult<T> result = end.poll(options.getCallTimeout(), TimeUnit.MILLISECONDS);
-      if (result != null) {
-        return result;
-      }
+      long chunksBefore;
+      do {
+        chunksBefore = chunksRead.get();
+        AsyncResult<T> result = end.poll(options.getCallTimeout(), TimeUnit.MILLISECONDS);
+        if (result != null) {
+          return result;
+        }
+      } while (chunksRead.get() > chunksBefore);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       stuck = true;

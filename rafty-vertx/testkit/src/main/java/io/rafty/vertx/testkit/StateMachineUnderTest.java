@@ -8,6 +8,7 @@ import io.rafty.vertx.DiskStateMachine;
 import io.rafty.vertx.StateMachine;
 import io.rafty.vertx.transaction.HandlerReplayingStateMachine;
 import io.rafty.vertx.transaction.LeaderExecutedStateMachine;
+import io.rafty.vertx.transaction.MeasuredStateMachine;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -42,6 +43,7 @@ final class StateMachineUnderTest {
   private Optional<Buffer> lastChunk = Optional.empty();
   private int repeats;
   private int reached;
+  private long restoredBytes;
   private boolean open;
   private boolean closed;
 
@@ -232,6 +234,25 @@ final class StateMachineUnderTest {
         + index + " in chunks of " + size + " bytes, which need not be the chunks that snapshot() gave: "
         + ValueAbbreviator.bytes(snapshot, 0), end.cause());
     }
+  }
+
+  /** Restores a snapshot from chunks that are ready at once on any thread, without keeping it in memory. */
+  AsyncResult<Void> restoreStreaming(long index, ChunkSource chunks) {
+    reached = 0;
+    AsyncResult<Void> end = attempt("restore()",
+      own -> own.restore(index, () -> chunks.next().onComplete(chunk -> host.chunkRead())));
+    restoredBytes = end.succeeded() ? heapBytes() : 0;
+    return end;
+  }
+
+  /** The size of the state that counts toward the quota; 0 if the state machine does not estimate it. */
+  long heapBytes() {
+    return get("the size of the state", own -> own instanceof MeasuredStateMachine sized ? sized.heapBytes() : 0L);
+  }
+
+  /** The {@link #heapBytes} right after {@link #restoreStreaming}, when no index is built yet. */
+  long restoredBytes() {
+    return restoredBytes;
   }
 
   /** Captures the observable state. No snapshot may be open. */

@@ -30,8 +30,6 @@ import java.util.stream.Stream;
  */
 public final class TestCluster implements AutoCloseable {
 
-  private static final Duration MAX_DURATION = Duration.ofDays(36_525);
-
   private final Simulation simulation;
 
   private TestCluster(Simulation simulation) {
@@ -168,10 +166,7 @@ public final class TestCluster implements AutoCloseable {
    * minute, the time between them is skipped, so simulating a year takes no longer than simulating an hour.
    */
   public void advance(Duration time) {
-    if (time.isNegative() || time.compareTo(MAX_DURATION) > 0) {
-      throw new IllegalArgumentException("time cannot advance by " + time + ": give zero or more, up to 100 years");
-    }
-    simulation.advance(time.toMillis());
+    simulation.advance(time);
   }
 
   /**

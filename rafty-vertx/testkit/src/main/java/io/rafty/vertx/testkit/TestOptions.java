@@ -2,16 +2,19 @@ package io.rafty.vertx.testkit;
 
 import io.rafty.vertx.RaftOptions;
 
-/** Options of a {@link TestCluster} or a {@link StateMachineCheck}. */
+/** Options of a {@link TestCluster}, a {@link StateMachineCheck} or a {@link Rehearsal}. */
 public final class TestOptions {
 
   private static final int MAX_SERVERS = 9;
+  /** No server runs in a smaller heap, so a smaller value was probably not meant as bytes. */
+  private static final long MIN_HEAP_BYTES = 16L << 20;
 
   private int servers = 3;
   private long seed = 1;
   private boolean compareSnapshots = true;
   private boolean reportLikelyMistakes = true;
   private long callTimeout = 30_000;
+  private long heapBytes = Long.MAX_VALUE;
   private RaftOptions raftOptions = new RaftOptions();
 
   /** Creates the default options. */
@@ -25,6 +28,7 @@ public final class TestOptions {
     compareSnapshots = other.compareSnapshots;
     reportLikelyMistakes = other.reportLikelyMistakes;
     callTimeout = other.callTimeout;
+    heapBytes = other.heapBytes;
     raftOptions = new RaftOptions(other.raftOptions);
   }
 
@@ -95,6 +99,24 @@ public final class TestOptions {
       throw new IllegalArgumentException("callTimeout is " + callTimeout + " ms; allowed: 1 or more");
     }
     this.callTimeout = callTimeout;
+    return this;
+  }
+
+  /**
+   * The heap from which each server derives its quota and its other memory limits, in bytes; by default unlimited. It
+   * is independent of the heap of the JVM that runs the test.
+   */
+  public long getHeapBytes() {
+    return heapBytes;
+  }
+
+  /** Sets {@link #getHeapBytes()}, such as {@code 2L << 30} for servers that run with {@code -Xmx2g}. */
+  public TestOptions setHeapBytes(long heapBytes) {
+    if (heapBytes < MIN_HEAP_BYTES) {
+      throw new IllegalArgumentException("heapBytes is " + heapBytes + "; allowed: " + MIN_HEAP_BYTES + " (16 MiB) or"
+        + " more. For 2 GiB, write 2L << 30");
+    }
+    this.heapBytes = heapBytes;
     return this;
   }
 

@@ -38,6 +38,8 @@ import io.rafty.vertx.protocol.members.MemberManager;
 import io.rafty.vertx.protocol.raft.Beat;
 import io.rafty.vertx.report.MemberReport;
 import io.rafty.vertx.safecalls.ExceptionSafeCalls;
+import io.rafty.vertx.session.Answer;
+import io.rafty.vertx.session.MigratedCommand;
 import io.rafty.vertx.spi.Log;
 import io.rafty.vertx.spi.PeersProvider;
 import io.rafty.vertx.spi.RaftEndpoint;
@@ -343,6 +345,16 @@ public final class LocalNode implements RaftNode, RejectionBeforeEncoding {
       pauses.add(over);
       over.future().onComplete(end -> pauses.remove(over));
     }));
+  }
+
+  /**
+   * Appends an entry that only stores the cluster time, and returns that time. Like any entry, it makes a leader ask
+   * its state machines for their alarms again. May be called from any thread.
+   */
+  public Future<Long> storeClusterTime() {
+    return inbox.call(() -> Future.<Answer>future(applied ->
+      loop().commands().perform(context.now(), MigratedCommand.onlyTime(), applied))
+      .map(applied -> context.machine().time()));
   }
 
   /** Reports why files with keys and secrets cannot be used; empty once they can. May be called from any thread. */

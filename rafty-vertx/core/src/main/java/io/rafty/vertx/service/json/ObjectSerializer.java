@@ -54,6 +54,11 @@ public final class ObjectSerializer implements TypeSerializer {
       return label;
     }
 
+    /** The name of the field in the code. */
+    public String name() {
+      return property.field().getName();
+    }
+
     public String storedName() {
       return names.stored();
     }

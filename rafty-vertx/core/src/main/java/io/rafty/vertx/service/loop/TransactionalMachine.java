@@ -70,6 +70,12 @@ public interface TransactionalMachine extends LeaderExecutedStateMachine, Measur
   /** Continues the search for data that this code cannot read. */
   UnreadableData findUnreadable(BooleanSupplier hasTime);
 
+  /** Names the entry of the value that {@link #findUnreadable} reports. This may scan a whole collection. */
+  Optional<String> locateUnreadableValue();
+
+  /** Counts the entries of the state, and tells which migrations this server has run. */
+  ServiceSummary summary();
+
   /** Updates and builds the indexes while {@code mayBuild} returns true. Some updates take place regardless. */
   IndexStatus maintainIndexes(BooleanSupplier mayBuild);
 

@@ -4,12 +4,16 @@ import io.rafty.vertx.service.json.ObjectSerializer;
 import io.rafty.vertx.service.json.TypeSerializer;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,17 +45,21 @@ public final class CollectionAccessBlocker {
   }
 
   private List<Outermost> outermost() {
+    return outermost(ObjectSerializer.Part::storedName);
+  }
+
+  private List<Outermost> outermost(Function<ObjectSerializer.Part, String> naming) {
     List<Outermost> all = new ArrayList<>();
-    collect("", 0, store.stateSerializer(), store.storedState(), all);
+    collect(naming, "", 0, store.stateSerializer(), store.storedState(), all);
     return all;
   }
 
-  private static void collect(String path, int since, TypeSerializer serializer, @Nullable Object value,
-                              List<Outermost> all) {
+  private static void collect(Function<ObjectSerializer.Part, String> naming, String path, int since,
+                              TypeSerializer serializer, @Nullable Object value, List<Outermost> all) {
     if (value instanceof StoredCollection.View view) {
       all.add(new Outermost(path, since, Objects.requireNonNull(view.whole())));
     } else if (value != null && serializer instanceof ObjectSerializer fields) {
-      fields.parts().forEach(part -> collect((path.isEmpty() ? "" : path + ".") + part.storedName(),
+      fields.parts().forEach(part -> collect(naming, (path.isEmpty() ? "" : path + ".") + naming.apply(part),
         Math.max(since, part.since()), part.serializer(), part.get(value), all));
     }
   }
@@ -59,6 +67,23 @@ public final class CollectionAccessBlocker {
   /** Returns the path of a top-level collection, and empty for any other collection. */
   Optional<String> pathOf(@Nullable StoredCollection collection) {
     return outermost().stream().filter(each -> each.collection == collection).map(Outermost::path).findFirst();
+  }
+
+  /** The sizes of the top-level collections other than cells, by the paths of their fields in the code. */
+  public Map<String, Long> sizesByName() {
+    Map<String, Long> sizes = new LinkedHashMap<>();
+    outermost(ObjectSerializer.Part::name).stream()
+      .filter(each -> each.collection.serializer.kind() != StateCollectionSerializer.Kind.CELL)
+      .forEach(each -> sizes.put(each.path, (long) (each.collection instanceof StoredMap map ? map.entries().size()
+        : ((StoredSequence) each.collection).size())));
+    return sizes;
+  }
+
+  /** Converts stored paths to the paths of the same fields in the code, which differ after a rename. */
+  public Set<String> namesOf(Set<String> paths) {
+    return outermost(ObjectSerializer.Part::name).stream()
+      .filter(each -> pathOf(each.collection).filter(paths::contains).isPresent()).map(Outermost::path)
+      .collect(Collectors.toCollection(TreeSet::new));
   }
 
   /** True if the state has a top-level collection with that path. */

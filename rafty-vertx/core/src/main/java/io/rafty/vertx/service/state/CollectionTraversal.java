@@ -46,6 +46,7 @@ public final class CollectionTraversal {
   private @Nullable Object position;
   /** The key at which a backfill ends; null for any other traversal. */
   private @Nullable Object lastKey;
+  private long visited;
 
   private CollectionTraversal(StateStore store, Collection<?> elements) {
     this.store = store;
@@ -121,13 +122,26 @@ public final class CollectionTraversal {
 
   /** The position as JSON. An element must have been visited. */
   public String position() {
-    Object last = Objects.requireNonNull(position);
-    return collection instanceof StoredMap ? encodeKey(last) : last.toString();
+    return encodePosition(Objects.requireNonNull(position));
   }
 
-  /** The key of the next entry of a map, as JSON. There must be such an entry. */
-  public String nextKey() {
-    return encodeKey(Objects.requireNonNull(following()));
+  /** The position of the next element, as JSON. There must be such an element. */
+  public String nextPosition() {
+    return encodePosition(Objects.requireNonNull(following()));
+  }
+
+  private String encodePosition(Object keyOrIndex) {
+    return collection instanceof StoredMap ? encodeKey(keyOrIndex) : keyOrIndex.toString();
+  }
+
+  /** Names the element at a position, for a message. */
+  public String describe(String json) {
+    return (collection instanceof StoredMap ? "the entry " : "the index ") + json;
+  }
+
+  /** The number of elements that this traversal has visited. */
+  public long visited() {
+    return visited;
   }
 
   private StoredMap map() {
@@ -201,6 +215,7 @@ public final class CollectionTraversal {
   public void visitNext(Consumer<@Nullable Object> action) {
     Object current = Objects.requireNonNull(following());
     position = current;
+    visited++;
     int mark = store.mark();
     action.accept(source.elementAt.apply(current));
     for (CollectionChange write : store.writesSince(mark)) {

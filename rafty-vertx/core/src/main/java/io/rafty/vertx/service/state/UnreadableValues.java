@@ -10,6 +10,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -132,5 +134,39 @@ public final class UnreadableValues implements ValueHooks {
       all.remove();
     }
     return Optional.empty();
+  }
+
+  /**
+   * Names the first unreadable entry of the collection that {@link #find} reports, and the entries that contain that
+   * collection. The result is empty if the value is not within any entry.
+   */
+  public Optional<String> locate() {
+    return counts.keySet().stream().filter(StoredCollection::isLive).findFirst().flatMap(collection -> {
+      List<String> places = new ArrayList<>();
+      describeFirst(collection, element -> UnreadableValue.in(element) != null).ifPresent(places::add);
+      for (StoredCollection inner = collection; inner.owner != null; inner = inner.owner) {
+        Object container = inner.owner.elementAt(Objects.requireNonNull(inner.slot));
+        describeFirst(inner.owner, element -> isSame(element, container)).ifPresent(places::add);
+      }
+      return Optional.of(String.join(", in ", places)).filter(text -> !text.isEmpty());
+    });
+  }
+
+  @SuppressWarnings("ReferenceEquality") // equal elements may be in several places
+  private static boolean isSame(@Nullable Object one, @Nullable Object other) {
+    return one == other;
+  }
+
+  private static Optional<String> describeFirst(StoredCollection collection, Predicate<@Nullable Object> matches) {
+    StateCollectionSerializer serializer = collection.serializer;
+    Optional<String> place = Optional.empty();
+    if (collection instanceof StoredMap map) {
+      place = map.entries().entrySet().stream().filter(entry -> matches.test(entry.getValue())).findFirst()
+        .map(entry -> "the entry " + serializer.store().elementCopies().json(serializer, entry.getKey()));
+    } else if (collection instanceof StoredSequence list && serializer.kind() != StateCollectionSerializer.Kind.CELL) {
+      place = IntStream.range(0, list.size()).filter(index -> matches.test(list.get(index))).boxed().findFirst()
+        .map(index -> "the index " + index);
+    }
+    return place.map(text -> text + " of " + serializer.field());
   }
 }

@@ -1,0 +1,141 @@
+package io.rafty.vertx.testkit;
+
+import static io.rafty.vertx.options.StateQuotaSizes.mebibytes;
+
+import io.rafty.vertx.NodeCondition;
+import io.rafty.vertx.StateMachines;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.OptionalDouble;
+import java.util.OptionalLong;
+
+/**
+ * What the deployment of a {@link Rehearsal} has changed. {@link #toString} returns it as a table.
+ *
+ * @param machines the state machines, in the order of their names
+ * @param bytesBefore the estimated heap of the state in the backup, without any index
+ * @param bytesAfter the estimated heap after the deployment, with its indexes, as {@code rafty.quota.used} reports it
+ * @param quotaBytes the quota that follows from {@link TestOptions#getHeapBytes()} and from {@code maxStateBytes};
+ *     empty if neither is set
+ * @param conditions those that need attention although the deployment has ended, such as {@code quota-nearly-full} or
+ *     {@code schema-changed}. On real servers, each of them makes {@code rafty status --wait} fail
+ */
+public record RehearsalReport(List<Machine> machines, long bytesBefore, long bytesAfter, OptionalLong quotaBytes,
+                              List<NodeCondition> conditions) {
+
+  /** Copies the lists. */
+  public RehearsalReport {
+    machines = List.copyOf(machines);
+    conditions = List.copyOf(conditions);
+  }
+
+  /**
+   * The changes of one state machine. Only {@code Service.create} has collections, migrations and events here.
+   *
+   * @param name empty for the state machine without a name
+   * @param collections those of the new code, by the name of their field, such as {@code orders} or {@code crm.leads}.
+   *     Collections within the entries of another collection are not listed
+   * @param migrations those that the deployment has run or resumed, in version order
+   * @param events the number of events that the migrations have emitted
+   */
+  public record Machine(String name, int versionBefore, int versionAfter, Map<String, Entries> collections,
+                        List<Migration> migrations, long events) {
+
+    /** Copies the collections. */
+    public Machine {
+      collections = Collections.unmodifiableMap(new LinkedHashMap<>(collections));
+      migrations = List.copyOf(migrations);
+    }
+  }
+
+  /** The size of a collection before and after the deployment. */
+  public record Entries(long before, long after) {
+  }
+
+  /**
+   * A migration or backfill.
+   *
+   * @param name empty if the code gives it none
+   * @param visited the number of elements of its source that it has visited in this deployment
+   * @param locked the collections that commands cannot use while it runs; empty for a backfill
+   * @param duration an estimate of how long it takes on this computer, without replication and other requests
+   */
+  public record Migration(int version, String name, boolean isBackfill, long visited, List<String> locked,
+                          Duration duration) {
+
+    /** Copies the list. */
+    public Migration {
+      locked = List.copyOf(locked);
+    }
+  }
+
+  /** The changes of the state machine without a name. */
+  public Machine machine() {
+    return machine(StateMachines.UNNAMED);
+  }
+
+  /**
+   * The changes of a named state machine.
+   *
+   * @throws IllegalArgumentException if there is no such state machine
+   */
+  public Machine machine(String name) {
+    return machines.stream().filter(each -> each.name.equals(name)).findFirst()
+      .orElseThrow(() -> new IllegalArgumentException("there is no state machine '" + name + "'; the names are "
+        + machines.stream().map(each -> "'" + each.name + "'").toList()));
+  }
+
+  /** The part of the quota that the state uses after the deployment, where 1 is all of it; empty without a quota. */
+  public OptionalDouble quotaUsed() {
+    return quotaBytes.stream().mapToDouble(quota -> (double) bytesAfter / quota).findFirst();
+  }
+
+  @Override
+  public String toString() {
+    List<String> lines = new ArrayList<>(List.of(row("", "before", "after")));
+    for (Machine machine : machines) {
+      String prefix = machine.name.isEmpty() ? "" : machine.name + ": ";
+      lines.add(row(prefix + "version", count(machine.versionBefore), count(machine.versionAfter)));
+      machine.collections.forEach((name, entries) ->
+        lines.add(row(prefix + name, count(entries.before), count(entries.after))));
+    }
+    lines.add(row("estimated size", mebibytes(bytesBefore), mebibytes(bytesAfter)));
+    lines.add("Only the size after includes indexes." + (quotaBytes.isEmpty() ? "" : String.format(Locale.ROOT,
+      " It is %.0f%% of the quota of %s.", 100 * quotaUsed().orElseThrow(), mebibytes(quotaBytes.getAsLong()))));
+    for (Machine machine : machines) {
+      String prefix = machine.name.isEmpty() ? "" : machine.name + ": ";
+      machine.migrations.forEach(migration -> lines.add(prefix + describe(migration)));
+      if (!machine.migrations.isEmpty()) {
+        lines.add(prefix + "events emitted: " + count(machine.events));
+      }
+    }
+    conditions.forEach(condition -> lines.add("NEEDS ATTENTION: " + describe(condition)));
+    return String.join("\n", lines);
+  }
+
+  private static String row(String label, String before, String after) {
+    return String.format(Locale.ROOT, "%-32s %14s %14s", label, before, after);
+  }
+
+  private static String count(long number) {
+    return String.format(Locale.ROOT, "%,d", number);
+  }
+
+  private static String describe(Migration migration) {
+    return String.format(Locale.ROOT, "%s %d%s: visited %,d in %.1f s, locked %s",
+      migration.isBackfill ? "backfill" : "migration", migration.version,
+      migration.name.isEmpty() ? "" : " '" + migration.name + "'", migration.visited,
+      migration.duration.toMillis() / 1000.0,
+      migration.locked.isEmpty() ? "nothing" : String.join(", ", migration.locked));
+  }
+
+  static String describe(NodeCondition condition) {
+    return condition.kind() + (condition.subject().isEmpty() ? "" : " (" + condition.subject() + ")") + ": "
+      + condition.detail();
+  }
+}

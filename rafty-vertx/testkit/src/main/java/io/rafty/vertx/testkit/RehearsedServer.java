@@ -1,0 +1,96 @@
+package io.rafty.vertx.testkit;
+
+import io.rafty.vertx.CorruptLogException;
+import io.rafty.vertx.Member;
+import io.rafty.vertx.MemberRole;
+import io.rafty.vertx.RaftOptions;
+import io.rafty.vertx.backup.BackupReader;
+import io.rafty.vertx.log.FileLog;
+import io.rafty.vertx.log.FileSnapshots;
+import io.rafty.vertx.log.FolderDisk;
+import io.rafty.vertx.spi.HardState;
+import io.rafty.vertx.spi.Log;
+import io.rafty.vertx.spi.SnapshotMeta;
+import io.rafty.vertx.spi.SnapshotStore;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/** What sets the server of a rehearsal apart: its data folder on a real disk, and the work that it must hold back. */
+final class RehearsedServer {
+
+  private final Path folder;
+  /** Closes each log and snapshot store that was created. A simulated process ends without closing them. */
+  private final List<Runnable> closers = new ArrayList<>();
+  private boolean holdsMigrationsAndEvents = true;
+  private boolean holdsTimers = true;
+
+  RehearsedServer(Path folder) {
+    this.folder = folder;
+  }
+
+  /** Creates the data folder of the server {@code id} from a backup, as {@code rafty restore} does. */
+  void restore(Path backup, String id) {
+    if (Files.isDirectory(backup)) {
+      throw new IllegalArgumentException(backup + " is a folder, but a rehearsal needs a file that 'rafty backup' has"
+        + " written. It cannot use a server's data folder. From a backup of all groups, pass the file of one group");
+    }
+    try {
+      BackupReader.whyNotABackup(backup).ifPresent(why -> {
+        throw new IllegalArgumentException(why);
+      });
+      BackupReader reader = new BackupReader(backup, bytes -> { });
+      SnapshotMeta original = reader.read(block -> { }).meta();
+      Log log = newLog();
+      SnapshotStore store = newSnapshots();
+      log.open().await();
+      store.open().await();
+      reader.restore(BackupReader.inNewCluster(original,
+        "rehearsal" + HardState.successorSuffix(original.configuration().clusterId()),
+        new Member(id, id, MemberRole.VOTER).in(1)), log, store);
+    } catch (CorruptLogException e) {
+      throw new IllegalArgumentException(backup + " is damaged: " + e.what() + " at byte " + e.offset()
+        + ". Copy the file again, or take another backup", e);
+    } catch (IOException e) {
+      throw new UncheckedIOException("the test kit cannot copy " + backup + " to " + folder + ": " + e, e);
+    } finally {
+      closeFiles();
+    }
+  }
+
+  Log newLog() {
+    Log log = FileLog.create(FolderDisk.of(folder.resolve("log")), RaftOptions.DEFAULT_SEGMENT_BYTES);
+    closers.add(log::close);
+    return log;
+  }
+
+  SnapshotStore newSnapshots() {
+    SnapshotStore store = FileSnapshots.create(FolderDisk.of(folder.resolve("snapshots")));
+    closers.add(store::close);
+    return store;
+  }
+
+  void closeFiles() {
+    closers.forEach(Runnable::run);
+    closers.clear();
+  }
+
+  boolean holdsMigrationsAndEvents() {
+    return holdsMigrationsAndEvents;
+  }
+
+  void releaseMigrationsAndEvents() {
+    holdsMigrationsAndEvents = false;
+  }
+
+  boolean holdsTimers() {
+    return holdsTimers;
+  }
+
+  void releaseTimers() {
+    holdsTimers = false;
+  }
+}

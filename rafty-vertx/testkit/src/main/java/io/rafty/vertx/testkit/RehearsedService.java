@@ -1,0 +1,67 @@
+package io.rafty.vertx.testkit;
+
+import io.rafty.vertx.service.loop.IndexStatus;
+import io.rafty.vertx.service.loop.PendingBackgroundWork;
+import io.rafty.vertx.service.loop.TimerStatus;
+import io.rafty.vertx.service.loop.UnreadableData;
+import io.rafty.vertx.sim.SimEnv;
+import io.vertx.core.Future;
+import java.util.random.RandomGenerator;
+
+/** Stands in for a service in a rehearsal. It never calls a consumer, and hides the work that is held from the node. */
+final class RehearsedService extends SimulatedService {
+
+  private static final TimerStatus NO_TIMERS = new TimerStatus(0, 0, "");
+
+  private final RehearsedServer server;
+
+  RehearsedService(Simulation simulation, RehearsedServer server, SimEnv env, StateMachineUnderTest machine,
+                   RandomGenerator random) {
+    super(simulation, env, machine, random);
+    this.server = server;
+  }
+
+  /**
+   * Also hides the first step of a migration. That step need only run before a command, and the test cannot send any
+   * command until all migrations have ended.
+   */
+  @Override
+  public boolean hasOwnWork(long clusterMillis, long arrivedAt) {
+    return !server.holdsTimers() && super.hasOwnWork(clusterMillis, arrivedAt);
+  }
+
+  @Override
+  public TimerStatus timerStatus(long clusterMillis) {
+    return server.holdsTimers() ? NO_TIMERS : super.timerStatus(clusterMillis);
+  }
+
+  @Override
+  public PendingBackgroundWork backgroundWork(long clusterMillis) {
+    return server.holdsMigrationsAndEvents() ? PendingBackgroundWork.NONE : super.backgroundWork(clusterMillis);
+  }
+
+  @Override
+  public Future<?> consume(String consumer, long number, String idempotencyKey) {
+    return Future.succeededFuture();
+  }
+
+  /** Acknowledges all events at once, because a backfill may emit millions of events. */
+  @Override
+  public void consumed(String consumer, long number) {
+    super.consumed(consumer, summary().lastEvent());
+  }
+
+  /** True if the schema is recorded, all data has been read and indexed without a problem, and no work is pending. */
+  boolean isFinished() {
+    UnreadableData unreadable = findUnreadable(() -> false);
+    PendingBackgroundWork work = backgroundWork(0);
+    return schemaStatus().isRecorded() && unreadable.complete() && unreadable.found().isEmpty()
+      && maintainIndexes(() -> false).equals(IndexStatus.READY) && work.migration().isEmpty()
+      && work.consumers().stream().noneMatch(consumer -> consumer.defined() && consumer.lag() > 0);
+  }
+
+  /** A number that changes whenever a migration or the build of an index makes progress. */
+  long progress() {
+    return heapBytes() + summary().migrations().stream().mapToLong(run -> 1 + run.steps()).sum();
+  }
+}
