@@ -11,10 +11,15 @@ import example.Inventory.Level;
 import example.Inventory.Look;
 import io.rafty.vertx.CommandFailedException;
 import io.rafty.vertx.service.ServiceNode;
+import io.rafty.vertx.testkit.Rehearsal;
 import io.rafty.vertx.testkit.StateMachineCheck;
 import io.rafty.vertx.testkit.TestCluster;
+import io.rafty.vertx.testkit.TestOptions;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /** The warehouse in a simulated cluster, which needs no ports and no waiting. */
 class InventoryTest {
@@ -48,4 +53,22 @@ class InventoryTest {
     }
   }
   // end::cluster[]
+
+  // tag::rehearsal[]
+  @Test
+  @EnabledIfSystemProperty(named = "backup", matches = ".+")   // mvn test -Dbackup=monday.backup
+  void thisCodeCanBeDeployedOnTheDataOfProduction() {
+    Path backup = Path.of(System.getProperty("backup"));
+    TestOptions production = new TestOptions().setHeapBytes(1L << 30);   // the heap of the real servers
+    try (Rehearsal rehearsal = Rehearsal.create(backup, production, server -> WAREHOUSE.newMachine())) {
+      System.out.println(rehearsal.report());
+      assertEquals(List.of(), rehearsal.report().conditions());
+
+      // check your own invariants with queries and commands
+      ServiceNode<Level> warehouse = WAREHOUSE.on(rehearsal.node());
+      long pieces = warehouse.read(new Look("screws")).await().pieces();
+      assertEquals(new Level("screws", pieces + 1), warehouse.request(new Change("screws", 1)).await());
+    }
+  }
+  // end::rehearsal[]
 }

@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 
 /** Processes of {@link UsersServer}, numbered from 0. Their output goes to {@code target/users-N.log}. */
 final class UsersCluster implements AutoCloseable {
@@ -57,12 +58,22 @@ final class UsersCluster implements AutoCloseable {
   }
 
   void start(int server, int version) throws IOException {
-    running.put(server, new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-      "-Xmx" + heapMiB + "m", "-XX:+UseG1GC", "-XX:FreqInlineSize=50", "-XX:+ExitOnOutOfMemoryError", "-cp",
-      System.getProperty("java.class.path"), UsersServer.class.getName(), Integer.toString(version), "s" + server,
+    running.put(server, jvm(UsersServer.class, Integer.toString(version), "s" + server,
       ports.get(server).toString(), ports.get(MAX_SERVERS + server).toString(), dataOf(server).toString(), peers)
-      .redirectErrorStream(true)
       .redirectOutput(ProcessBuilder.Redirect.appendTo(new File("target", "users-" + server + ".log"))).start());
+  }
+
+  /** Prepares a process with the heap and the JVM options of the servers. */
+  ProcessBuilder jvm(Class<?> main, String... arguments) {
+    String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+    return new ProcessBuilder(Stream.concat(Stream.of(java,
+      "-Xmx" + heapMiB + "m", "-XX:+UseG1GC", "-XX:FreqInlineSize=50", "-XX:+ExitOnOutOfMemoryError", "-cp",
+      System.getProperty("java.class.path"), main.getName()), Stream.of(arguments)).toList()).redirectErrorStream(true);
+  }
+
+  Path backUp(int server) throws IOException {
+    return Files.write(folder.resolve("users.backup"),
+      http.get(ports.get(server), UsersServer.HOST, "/backup").send().await().body().getBytes());
   }
 
   /** Sends SIGTERM, as a service manager does, and waits for the end. */

@@ -14,6 +14,7 @@ import io.rafty.vertx.service.Query;
 import io.rafty.vertx.service.Service;
 import io.rafty.vertx.service.ServiceNode;
 import io.rafty.vertx.service.Since;
+import io.rafty.vertx.spi.RaftMeasurements;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
@@ -74,7 +75,7 @@ final class UsersServer {
         (db, find, now) -> Optional.ofNullable(db.users().get(find.id())).map(BulkImport.User::email));
   }
 
-  private static Service<?, Void> version1() {
+  static Service<?, Void> version1() {
     return Service.create("users", Db.class).index(BY_EMAIL).index(BY_DOMAIN)
       .backfill(1, Db::users, (db, entry, step) -> {
         if (entry.getValue().domain().isEmpty()) {
@@ -153,6 +154,12 @@ final class UsersServer {
         state.configuration().voters().size(), "conditions",
         node.conditions().stream().map(NodeCondition::kind).toList()));
     });
+    web.get("/quota").respond(http -> Future.<Long>future(used -> node.measure(new RaftMeasurements() {
+      @Override
+      public void stateSize(long nodeBytes, long processBytes, long quotaBytes) {
+        used.tryComplete(processBytes);
+      }
+    })));
     web.post("/snapshot").respond(http -> node.snapshot().compose(reader -> reader.close()).map("done"));
     web.get("/heap").handler(http -> {
       ManagementFactory.getMemoryMXBean().gc();
