@@ -194,7 +194,7 @@ class StateMigrationRunnerTest {
     Replica<Shop> replica = upgraded(indexing, 1000);
     runUntilIdle(replica);
     assertEquals(300, replica.state().total.get());
-    assertEquals(Optional.of(IllegalStateException.class.getName()),
+    assertEquals(Optional.of("at the entry 300: " + IllegalStateException.class.getName()),
       replica.work().migration().orElseThrow().failure());
     replica.pass(10_000);
     assertEquals("a bug", replica.commitBackground(5).bug().orElseThrow().cause().getMessage());

@@ -1,6 +1,5 @@
 package io.rafty.vertx.testkit;
 
-import io.rafty.vertx.node.Env;
 import io.rafty.vertx.options.HeapMeter;
 import io.rafty.vertx.options.HeapUsage;
 import java.util.Optional;
@@ -15,14 +14,12 @@ import org.jspecify.annotations.Nullable;
 final class RehearsalEnv extends AutoAdvancingEnv {
 
   private final StateMachineTestEnvironment host;
-  private final Env real;
   private final HeapUsage heapUsage;
   private @Nullable Throwable lastException;
 
   RehearsalEnv(Simulation simulation, String id, RandomGenerator random) {
     super(simulation, id, random);
     this.host = simulation.host();
-    this.real = Env.of(host.vertx());
     this.heapUsage = new HeapUsage(host.options().getHeapBytes(), HeapMeter.NONE);
   }
 
@@ -51,7 +48,7 @@ final class RehearsalEnv extends AutoAdvancingEnv {
   public void log(Level level, String line, Optional<Throwable> cause) {
     if (level == Level.WARNING) {
       lastException = cause.orElse(lastException);
-      real.log(level, line, cause);
+      host.real().log(level, line, cause);
     }
   }
 

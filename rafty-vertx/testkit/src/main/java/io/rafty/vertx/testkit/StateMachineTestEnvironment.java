@@ -2,6 +2,7 @@ package io.rafty.vertx.testkit;
 
 import io.rafty.vertx.StateMachine;
 import io.rafty.vertx.StateMachines;
+import io.rafty.vertx.node.Env;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -38,8 +39,8 @@ final class StateMachineTestEnvironment implements AutoCloseable {
   /** The real time that the finished calls have taken, and when the running call began, in nanoseconds. */
   private record CallTime(long finished, OptionalLong runningSince) {
 
-    long total() {
-      return finished + (runningSince.isPresent() ? System.nanoTime() - runningSince.getAsLong() : 0);
+    long total(Env clock) {
+      return finished + (runningSince.isPresent() ? clock.nanos() - runningSince.getAsLong() : 0);
     }
   }
 
@@ -48,6 +49,7 @@ final class StateMachineTestEnvironment implements AutoCloseable {
   private final Map<String, Function<TestServer, StateMachines>> upgraded = new HashMap<>();
   private final Path folders;
   private final Vertx vertx;
+  private final Env real;
   private final Set<StateMachine> used = Collections.newSetFromMap(new IdentityHashMap<>());
   /** The factory of the latest version. Replays use it, since it knows all commands. */
   private Function<TestServer, StateMachines> newest;
@@ -66,14 +68,16 @@ final class StateMachineTestEnvironment implements AutoCloseable {
       throw new UncheckedIOException("the test kit cannot create a folder in java.io.tmpdir", e);
     }
     this.vertx = Vertx.vertx(new VertxOptions().setEventLoopPoolSize(1).setUseDaemonThread(true));
+    this.real = Env.of(vertx);
   }
 
   TestOptions options() {
     return options;
   }
 
-  Vertx vertx() {
-    return vertx;
+  /** The environment with the real clock and the real log. */
+  Env real() {
+    return real;
   }
 
   /** A path within the temporary folder that is deleted at the end. */
@@ -131,7 +135,7 @@ final class StateMachineTestEnvironment implements AutoCloseable {
 
   /** The real time that all calls have taken so far. May be called from any thread. */
   long millisInCalls() {
-    return TimeUnit.NANOSECONDS.toMillis(callTime.total());
+    return TimeUnit.NANOSECONDS.toMillis(callTime.total(real));
   }
 
   /** Extends the time limit of the running call, which has read a chunk of a large snapshot. From any thread. */
@@ -141,11 +145,11 @@ final class StateMachineTestEnvironment implements AutoCloseable {
 
   /** Makes a call on a context, and waits for its Future. */
   <T> AsyncResult<T> await(Context context, Supplier<String> what, Supplier<Future<T>> call) {
-    callTime = new CallTime(callTime.total(), OptionalLong.of(System.nanoTime()));
+    callTime = new CallTime(callTime.total(real), OptionalLong.of(real.nanos()));
     try {
       return awaitEnd(context, what, call);
     } finally {
-      callTime = new CallTime(callTime.total(), OptionalLong.empty());
+      callTime = new CallTime(callTime.total(real), OptionalLong.empty());
     }
   }
 
