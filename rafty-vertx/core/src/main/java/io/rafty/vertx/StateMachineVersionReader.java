@@ -24,13 +24,16 @@ final class StateMachineVersionReader {
       .compose(configuration -> {
         List<Future<Integer>> versions = configuration.everybody().stream()
           .filter(member -> !member.role().witnesses())
-          .map(member -> node.inspect(member.id()).map(report -> version(report, machine)).otherwise(reached))
+          .map(member -> node.inspect(member.id()).map(report -> version(report, machine, reached))
+            .otherwise(reached))
           .toList();
         return Future.all(versions).map(all -> versions.stream().mapToInt(Future::result).min().orElse(0));
       }).otherwise(reached);
   }
 
-  private static int version(JsonObject report, String machine) {
-    return MemberReport.read(report).versions().ofMachine(machine);
+  /** A member that is still starting has not told its version yet. */
+  private static int version(JsonObject json, String machine, int reached) {
+    MemberReport report = MemberReport.read(json);
+    return report.state().running().orElse(true) ? report.versions().ofMachine(machine) : reached;
   }
 }

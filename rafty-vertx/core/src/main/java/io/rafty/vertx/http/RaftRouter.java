@@ -2,6 +2,7 @@ package io.rafty.vertx.http;
 
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaderValues;
+import io.rafty.vertx.NodeCondition;
 import io.rafty.vertx.NodeState;
 import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.RaftOptions;
@@ -181,7 +182,12 @@ public final class RaftRouter {
         // by this, a client knows whether it can use the addresses of the members
         status.put("address", address);
       }
-      HealthConditionKind.retirement(node.conditions()).ifPresent(why -> status.put(FixedLimits.RETIRED, true));
+      List<NodeCondition> conditions = node.conditions();
+      HealthConditionKind.retirement(conditions).ifPresent(why -> status.put(FixedLimits.RETIRED, true));
+      if (conditions.stream().noneMatch(HealthConditionKind.CALL_OVERDUE::is)) {
+        conditions.stream().filter(HealthConditionKind.STARTING::is)
+          .forEach(phase -> status.put(FixedLimits.STARTING, phase.detail()));
+      }
       context.json(status);
     });
     Routes.reading(router, "/status/cluster").handler(clients).handler(context -> answer(context, JSON, survey.get()));

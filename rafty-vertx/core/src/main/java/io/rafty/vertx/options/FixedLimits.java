@@ -30,6 +30,9 @@ public final class FixedLimits {
   /** The field of {@code /status} that is true if the server has stopped serving in favour of another cluster. */
   public static final String RETIRED = "retired";
 
+  /** The field of {@code /status} that says what a node is doing while its start makes progress. */
+  public static final String STARTING = "starting";
+
   /** The prefix of the message for a result that exceeds its limit. Clients do not retry such a command. */
   public static final String RESULT_TOO_LARGE = "the command was applied, but its result is too large";
 

@@ -112,10 +112,11 @@ final class LeaderCommandExecutor<S, E> {
     try {
       return handlers.runUpkeep(store.statementLimit(), () -> {
         indexes.maintain(mayBuild);
-        return new IndexStatus(indexes.building(), indexes.isBehind(), indexes.problem().map(failure -> failure));
+        return new IndexStatus(indexes.building(), indexes.builtPercent(), indexes.isBehind(),
+          indexes.problem().map(failure -> failure));
       });
     } catch (StatementLimitError | UnreadableValueException e) {
-      return new IndexStatus(List.of(), false,
+      return new IndexStatus(List.of(), 0, false,
         Optional.of(new IllegalStateException("the indexes cannot be updated: " + e.getMessage(), e)));
     }
   }

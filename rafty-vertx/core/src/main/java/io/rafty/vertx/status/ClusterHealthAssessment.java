@@ -6,6 +6,8 @@ import io.rafty.vertx.status.ClusterStatus.Health;
 enum ClusterHealthAssessment {
 
   SELF_NOT_RUNNING(Health.UNKNOWN, "ask-another"),
+  SELF_STARTING(Health.UNKNOWN, "wait"),
+  SELF_CATCHING_UP(Health.UNKNOWN, "wait"),
   SELF_REMOVED(Health.UNKNOWN, "ask-another"),
   SELF_NOT_JOINED(Health.UNKNOWN, "wait"),
   LEADER_SLOW(Health.UNKNOWN, "wait"),
@@ -17,6 +19,7 @@ enum ClusterHealthAssessment {
   SELF_GAVE_WAY(Health.STOPPED, "choose-cluster"),
   LEADER_CANNOT_APPLY(Health.STOPPED, "wait"),
   ELECTING(Health.STOPPED, "wait"),
+  QUORUM_PREPARING(Health.STOPPED, "wait"),
   MACHINES_FAILED(Health.STOPPED, "fix-application"),
   ONLY_WITNESSES(Health.STOPPED, "start"),
   REPLACED(Health.STOPPED, "choose-cluster"),

@@ -47,6 +47,9 @@ final class ClusterStatusText {
   private String describe() {
     return switch (situation) {
       case SELF_NOT_RUNNING -> self + " is not running, and cannot ask the others";
+      case SELF_STARTING -> self + " is starting, and cannot ask the others yet";
+      case SELF_CATCHING_UP -> self + " is catching up with " + survey.own().leaderId().orElseThrow()
+        + ", and does not know the current members yet";
       case SELF_REMOVED -> self + " was removed from the cluster";
       case SELF_NOT_JOINED -> self + " has not joined a cluster yet";
       case LEADER_SLOW -> named.get(0) + " leads, but commands are slow or stuck";
@@ -58,12 +61,13 @@ final class ClusterStatusText {
       case SELF_GAVE_WAY -> self + " was restored or recovered beside another cluster";
       case LEADER_CANNOT_APPLY -> named.get(0) + " leads, but cannot apply commands";
       case ELECTING -> "no leader yet; " + answering();
+      case QUORUM_PREPARING -> answering() + "; waiting for " + list(named, "and");
       case MACHINES_FAILED -> "the state machine has failed at " + firstReport().failed();
       case ONLY_WITNESSES -> "only witnesses are left";
       case FAILED_LEADER_NEEDED -> named.get(0) + " has failed at " + firstReport().failed() + ", and the majority"
         + " needs a server that is behind";
-      case TOO_FEW_CAN_STORE -> (verdict.voters().size() - named.size()) + " of " + verdict.voters().size()
-        + " voters can store commands; repair " + choice();
+      case TOO_FEW_CAN_STORE -> verdict.voters().stream().filter(verdict::counts).count() + " of "
+        + verdict.voters().size() + " voters can store commands; repair " + choice();
       case NO_QUORUM -> answering() + "; start " + choice();
       case TWO_CLUSTERS -> "Two clusters: " + rival().address() + " belongs to cluster " + rival().clusterId()
         + (rival().led() ? ", which has a leader too" : ", which has no leader now");
@@ -79,10 +83,10 @@ final class ClusterStatusText {
     String step = verdict.outcome().advised().map(id -> new ServerStatusText(survey, id).step(verdict.advice(id)))
       .orElse("");
     String next = switch (situation) {
-      case SELF_NOT_RUNNING, SELF_REMOVED -> step + " " + ASK_ANOTHER;
+      case SELF_NOT_RUNNING, SELF_STARTING, SELF_CATCHING_UP, SELF_REMOVED -> step + " " + ASK_ANOTHER;
       case SELF_NOT_JOINED -> "If this persists, check that its peers run and can reach it.";
-      case LEADER_SLOW -> "If this persists, check the load, the disks, and whether the state machine of "
-        + named.get(0) + " hangs.";
+      case LEADER_SLOW -> !step.isEmpty() ? step
+        : "If this persists, check the load, the disks, and whether the state machine of " + named.get(0) + " hangs.";
       case LEADER_UNREACHABLE -> "If this persists, check the network between " + self + " and " + named.get(1) + ". "
         + ASK_ANOTHER;
       case OTHERS_WITHOUT_DATA -> step + " " + LAST_RESORT;
@@ -104,7 +108,8 @@ final class ClusterStatusText {
       case NEXT_LOSS_STOPS, NEXT_LOSS_MAY_STOP -> !step.isEmpty() ? step : verdict.joining()
         .map(id -> "Wait until " + id + " has joined.")
         .orElse("Add servers: it takes three voters, at most one of them a witness, to survive a loss.");
-      case PERHAPS_REPLACED, REPLACED, ONLY_WITNESSES, TOO_FEW_CAN_STORE, REPLICAS_DIFFER, TOLERATES_LOSS -> step;
+      case PERHAPS_REPLACED, REPLACED, ONLY_WITNESSES, QUORUM_PREPARING, TOO_FEW_CAN_STORE, REPLICAS_DIFFER,
+           TOLERATES_LOSS -> step;
     };
     return next.strip();
   }
@@ -147,8 +152,8 @@ final class ClusterStatusText {
     if (!enough.isEmpty()) {
       return list(enough, "or");
     }
-    boolean alike = !survey.configuration().joint() && named.stream().noneMatch(verdict::isWitness);
-    return (alike && -verdict.margin() < named.size() ? -verdict.margin() + " of " : "") + list(named, "and");
+    boolean alike = !survey.configuration().joint() && named.stream().noneMatch(survey::isWitness);
+    return (alike && verdict.missingVotes() < named.size() ? verdict.missingVotes() + " of " : "") + list(named, "and");
   }
 
   private String answering() {

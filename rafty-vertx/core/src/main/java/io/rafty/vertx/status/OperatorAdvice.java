@@ -17,6 +17,7 @@ enum OperatorAdvice {
   STOP_REMOVED("stop"),
   AWAIT_LOST_ENTRIES("wait"),
   AWAIT_CATCH_UP("wait"),
+  AWAIT_PHASE("wait"),
   CHECK_LINK_TO_LEADER("check-network"),
   CHECK_REACHABILITY("check-network"),
   CHECK_SILENT("check-network"),

@@ -11,6 +11,9 @@ import java.util.Optional;
 record OperatorAdviceSelector(Survey survey) {
 
   OperatorAdvice advise(String id) {
+    if (survey.starting(id)) {
+      return whileCatchingUp(id);
+    }
     if ((survey.down(id) || survey.empty(id)) && !survey.canChangeMembers() && survey.anyForeign()) {
       return OperatorAdvice.LEAVE_AS_IT_IS;
     }
@@ -23,9 +26,11 @@ record OperatorAdviceSelector(Survey survey) {
         ? OperatorAdvice.REPAIR_IF_DAMAGE_LASTS : OperatorAdvice.KEEP_DAMAGED_DATA;
     }
     return switch (survey.condition(id)) {
-      case WELL, STANDBY, JOINING, LEAVING, LEADERLESS -> forFindings(id);
+      case WELL, STANDBY, LEAVING -> forFindings(id);
+      case JOINING, LEADERLESS -> mostUrgent(id).isEmpty() && survey.isPreparing(id) ? OperatorAdvice.AWAIT_PHASE
+        : forFindings(id);
       case REMOVED -> OperatorAdvice.STOP_REMOVED;
-      case BEHIND -> survey.setBack(id) ? OperatorAdvice.AWAIT_LOST_ENTRIES : OperatorAdvice.AWAIT_CATCH_UP;
+      case BEHIND -> survey.setBack(id) ? OperatorAdvice.AWAIT_LOST_ENTRIES : whileCatchingUp(id);
       case CUT_OFF -> OperatorAdvice.CHECK_LINK_TO_LEADER;
       case UNREACHABLE -> OperatorAdvice.CHECK_REACHABILITY;
       case SILENT -> OperatorAdvice.CHECK_SILENT;
@@ -42,6 +47,11 @@ record OperatorAdviceSelector(Survey survey) {
       case MACHINE_FAILED -> forFailedMachine(survey.report(id).orElseThrow());
       case FOREIGN -> ifMembersCanChange(OperatorAdvice.ASK_FOREIGN_SERVER, OperatorAdvice.CHOOSE_CLUSTER);
     };
+  }
+
+  private OperatorAdvice whileCatchingUp(String id) {
+    return LongPhase.stall(survey, id).isPresent() ? OperatorAdvice.SEE_FINDING
+      : survey.isPreparing(id) ? OperatorAdvice.AWAIT_PHASE : OperatorAdvice.AWAIT_CATCH_UP;
   }
 
   private OperatorAdvice ifMembersCanChange(OperatorAdvice withQuorum, OperatorAdvice withoutQuorum) {
@@ -66,6 +76,7 @@ record OperatorAdviceSelector(Survey survey) {
     return mostUrgent(id).map(finding -> finding.is(HealthConditionKind.CERTIFICATE_EXPIRED)
       ? OperatorAdvice.RENEW_EXPIRED_CERTIFICATE
       : finding.is(HealthConditionKind.CERTIFICATE_EXPIRING) ? OperatorAdvice.RENEW_CERTIFICATE
+      : finding.is(HealthConditionKind.INDEX_BUILDING) ? OperatorAdvice.AWAIT_PHASE
       : finding.is(HealthConditionKind.KEYS_FAILING) ? OperatorAdvice.FIX_KEYS
       : finding.is(HealthConditionKind.TRANSPORT_FAULTY) ? OperatorAdvice.FIX_TRANSPORT
       : finding.is(HealthConditionKind.SNAPSHOTS_NOT_DURABLE) ? OperatorAdvice.USE_DURABLE_SNAPSHOTS
@@ -74,9 +85,16 @@ record OperatorAdviceSelector(Survey survey) {
       .orElse(OperatorAdvice.NONE);
   }
 
-  /** Returns the first of the findings with the highest impact; empty if no finding needs attention. */
+  /**
+   * Returns the first of the findings with the highest impact; empty if no finding needs attention. The build of an
+   * index comes last, because it ends by itself.
+   */
   Optional<ServerHealthFinding> mostUrgent(String id) {
+    if (survey.condition(id) == ServerStatus.Condition.BEHIND && LongPhase.stall(survey, id).isPresent()) {
+      return LongPhase.stall(survey, id);
+    }
     return survey.findings(id).stream().filter(ServerHealthFinding::needsAttention)
-      .min(Comparator.comparing(finding -> !finding.reducesFaultTolerance()));
+      .min(Comparator.comparing((ServerHealthFinding finding) -> !finding.reducesFaultTolerance())
+        .thenComparing(finding -> finding.is(HealthConditionKind.INDEX_BUILDING)));
   }
 }

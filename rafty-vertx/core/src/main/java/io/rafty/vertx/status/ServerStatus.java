@@ -32,7 +32,7 @@ public record ServerStatus(Member member, boolean leads, Condition condition, St
     REMOVED,
     /** The server runs, but no leader confirms that it is up to date. */
     LEADERLESS,
-    /** The server does not keep up with the leader. */
+    /** The server does not keep up with the leader, or is still starting. */
     BEHIND,
     /** The server answers, but the leader does not hear from it. */
     CUT_OFF,

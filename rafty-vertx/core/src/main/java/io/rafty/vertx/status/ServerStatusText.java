@@ -17,6 +17,9 @@ record ServerStatusText(Survey survey, String id) {
     Condition condition = survey.condition(id);
     boolean repaired = survey.reported(id, HealthConditionKind.REPAIRED).isPresent();
     boolean replica = survey.isReadReplica(id);
+    if (survey.starting(id) || new OperatorAdviceSelector(survey).advise(id) == OperatorAdvice.AWAIT_PHASE) {
+      return id + " " + phase().summary + (survey.isPreparing(id) ? "" : ", but makes no progress");
+    }
     return id + (survey.showsDamage(id) ? " has damaged files" : switch (condition) {
       case WELL -> survey.certificateExpired(id) ? " has a certificate that has expired"
         : survey.certificateExpiring(id) ? " has a certificate that expires soon"
@@ -46,6 +49,10 @@ record ServerStatusText(Survey survey, String id) {
     });
   }
 
+  private LongPhase phase() {
+    return LongPhase.of(survey, id).orElseThrow();
+  }
+
   /** Adds a detail to a finding that has no detail because it was derived from the reports. */
   ServerHealthFinding described(ServerHealthFinding finding) {
     return !finding.detail().isEmpty() ? finding : new ServerHealthFinding(finding.kind(), finding.subject(),
@@ -58,6 +65,7 @@ record ServerStatusText(Survey survey, String id) {
     String detail = new OperatorAdviceSelector(survey).mostUrgent(id).map(ServerHealthFinding::detail).orElse("");
     return switch (advice) {
       case SEE_FINDING -> "On " + id + ", " + detail + (detail.endsWith(".") ? "" : ".");
+      case AWAIT_PHASE -> "Wait for " + id + ", which is " + phase().progress(survey, id) + ".";
       case FIX_KEYS -> "Fix the key and secret files of " + id + " (" + detail + "). Until then, do not restart any"
         + " server: it may be unable to rejoin.";
       case FIND_CAUSE_OF_REPAIRS -> "Do not restart any more servers: " + id + " and another server have needed a"
@@ -70,7 +78,7 @@ record ServerStatusText(Survey survey, String id) {
   /** Returns the text of the advice, with {@code %s} in place of the server's id. */
   private static String template(OperatorAdvice advice) {
     return switch (advice) {
-      case NONE, SEE_FINDING, FIX_KEYS, FIND_CAUSE_OF_REPAIRS -> "";
+      case NONE, SEE_FINDING, AWAIT_PHASE, FIX_KEYS, FIND_CAUSE_OF_REPAIRS -> "";
       case LEAVE_AS_IT_IS -> "Leave %s as it is until you know which cluster is the right one.";
       case REPAIR_IF_DAMAGE_LASTS, KEEP_DAMAGED_DATA -> "Keep %s running while it replaces its damaged files, and check"
         + " its disk. If this persists, see its note, "

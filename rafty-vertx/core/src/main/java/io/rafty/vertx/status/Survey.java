@@ -203,8 +203,30 @@ final class Survey {
       : missing.get(id) == MissingReportCause.Cause.DOWN;
   }
 
+  /** True if the server is {@link #down} only because it is still reading its data. */
+  boolean starting(String id) {
+    return down(id) && reported(id, HealthConditionKind.STARTING).isPresent();
+  }
+
+  /** True if the server is in a {@link LongPhase}, and makes progress. */
+  boolean isPreparing(String id) {
+    return LongPhase.of(this, id).isPresent() && LongPhase.stall(this, id).isEmpty();
+  }
+
+  boolean isWitness(String id) {
+    return configuration.member(id).filter(member -> member.role().witnesses()).isPresent();
+  }
+
+  /** True if the asking server follows a leader, but has not received the current members from that leader yet. */
+  boolean lacksMembers() {
+    return leader.isEmpty() && reported(own.id(), HealthConditionKind.REFUSED_AS_MEMBER).isEmpty()
+      && own.leaderId().filter(id -> !id.equals(own.id()))
+        .filter(id -> configuration.member(id).isEmpty() || configuration.member(own.id()).isEmpty()).isPresent();
+  }
+
   boolean removed(String id) {
     return reported(id, HealthConditionKind.REFUSED_AS_MEMBER).isPresent() || configuration.member(id).isEmpty()
+      && !(lacksMembers() && LongPhase.of(this, id).isPresent())
       && (own.configuration().member(id).isPresent()
         || own.configuration().removed().stream().anyMatch(server -> server.name().equals(id)));
   }
@@ -222,7 +244,8 @@ final class Survey {
   }
 
   String detail(String id) {
-    return reports.containsKey(id) ? reports.get(id).note() : errors.getOrDefault(id, "");
+    return starting(id) ? reported(id, HealthConditionKind.STARTING).orElseThrow()
+      : reports.containsKey(id) ? reports.get(id).note() : errors.getOrDefault(id, "");
   }
 
   /** The note names failing peers only while the server has no leader. */
@@ -240,7 +263,9 @@ final class Survey {
   }
 
   private Condition absence(String id) {
-    if (down(id)) {
+    if (starting(id)) {
+      return Condition.BEHIND;
+    } else if (down(id)) {
       return outOfSpace(id) || lastSeenLow(id) ? Condition.DISK_FULL : Condition.DOWN;
     } else if (foreign(id)) {
       return Condition.FOREIGN;

@@ -68,7 +68,9 @@ final class Verdict {
   }
 
   Health health() {
-    return outcome.situation.health == Health.WELL && outcome.advised.isPresent() ? Health.AT_RISK
+    // a server that is merely joining puts nothing at risk
+    return outcome.situation.health == Health.WELL && outcome.advised.filter(id -> !(survey.isPreparing(id)
+      && survey.condition(id) == Condition.JOINING && !needsAttention())).isPresent() ? Health.AT_RISK
       : outcome.situation.health;
   }
 
@@ -124,13 +126,16 @@ final class Verdict {
 
   private Outcome judge() {
     if (!survey.own().running()) {
-      return advising(ClusterHealthAssessment.SELF_NOT_RUNNING, List.of(self));
+      return advising(survey.starting(self) ? ClusterHealthAssessment.SELF_STARTING
+        : ClusterHealthAssessment.SELF_NOT_RUNNING, List.of(self));
     } else if (survey.reported(self, HealthConditionKind.FOUNDED_SECOND_CLUSTER).isPresent()) {
       return about(ClusterHealthAssessment.SELF_IS_SECOND_CLUSTER);
     } else if (survey.reported(self, HealthConditionKind.GAVE_WAY).filter(why -> !why.isEmpty()).isPresent()) {
       return about(ClusterHealthAssessment.SELF_GAVE_WAY);
     } else if (survey.leader().isEmpty() && survey.removed(self)) {
       return advising(ClusterHealthAssessment.SELF_REMOVED, List.of(self));
+    } else if (survey.lacksMembers()) {
+      return advising(ClusterHealthAssessment.SELF_CATCHING_UP, List.of(self));
     } else if (survey.leader().isEmpty() && configuration.member(self).isEmpty()) {
       return about(ClusterHealthAssessment.SELF_NOT_JOINED);
     }
@@ -143,14 +148,15 @@ final class Verdict {
     List<String> diverged = where(id -> survey.condition(id) == Condition.DIVERGED);
     if (margin < 0) {
       return hoped >= 0 ? unconfirmed() : halted();
-    } else if (leader.diskStalled() || leader.failedAt() > 0 || isWitness(leader.id())) {
+    } else if (leader.diskStalled() || leader.failedAt() > 0 || survey.isWitness(leader.id())) {
       return advising(ClusterHealthAssessment.LEADER_CANNOT_APPLY, List.of(leader.id()));
     } else if (survey.rival().isPresent()) {
       return about(ClusterHealthAssessment.TWO_CLUSTERS);
     } else if (!diverged.isEmpty()) {
       return advising(ClusterHealthAssessment.REPLICAS_DIFFER, diverged);
     } else if (!leader.caughtUp() || leader.isNewLeader()) {
-      return about(ClusterHealthAssessment.LEADER_SLOW, leader.id());
+      return new Outcome(ClusterHealthAssessment.LEADER_SLOW, List.of(leader.id()), Optional.of(leader.id())
+        .filter(id -> survey.isPreparing(id) || LongPhase.stall(survey, id).isPresent()));
     }
     return advising(margin > 0 ? ClusterHealthAssessment.TOLERATES_LOSS
       : hoped > 0 ? ClusterHealthAssessment.NEXT_LOSS_MAY_STOP : ClusterHealthAssessment.NEXT_LOSS_STOPS,
@@ -197,20 +203,31 @@ final class Verdict {
       return advising(ClusterHealthAssessment.REPLACED, where(survey::foreign));
     } else if (uncopied.isPresent()) {
       return about(ClusterHealthAssessment.FAILED_LEADER_NEEDED, uncopied.get().id());
-    } else if (missing.stream().anyMatch(id -> survey.running(id).isPresent())) {
-      return advising(ClusterHealthAssessment.TOO_FEW_CAN_STORE, missing);
+    } else if (Quorum.of(configuration, counts.or(this::willCount))) {
+      return advising(ClusterHealthAssessment.QUORUM_PREPARING, missing.stream().filter(this::willCount).toList());
     }
-    return new Outcome(ClusterHealthAssessment.NO_QUORUM, missing,
-      where(id -> survey.condition(id) == Condition.DISK_FULL || survey.empty(id)).stream().findFirst());
+    List<String> lacking = missing.stream().filter(id -> !willCount(id)).toList();
+    if (lacking.stream().anyMatch(id -> survey.running(id).isPresent())) {
+      return advising(ClusterHealthAssessment.TOO_FEW_CAN_STORE, lacking);
+    }
+    return new Outcome(ClusterHealthAssessment.NO_QUORUM, lacking,
+      where(id -> survey.condition(id) == Condition.DISK_FULL || survey.empty(id)
+        || (survey.starting(id) && !survey.isPreparing(id))).stream().findFirst());
+  }
+
+  /** True if the vote of that server will count as soon as the server has started, or has caught up. */
+  private boolean willCount(String id) {
+    return advice(id) == OperatorAdvice.AWAIT_PHASE && !survey.isReadReplica(id);
   }
 
   /** True if the cluster would work with that server. With witnesses or two sets of voters, not any would do. */
   boolean suffices(String id) {
-    return !survey.neverJoined(id) && margin(counts.or(id::equals)) >= 0;
+    return !survey.neverJoined(id) && margin(counts.or(this::willCount).or(id::equals)) >= 0;
   }
 
-  boolean isWitness(String id) {
-    return configuration.member(id).filter(member -> member.role().witnesses()).isPresent();
+  /** How many more servers an operator must bring back. */
+  int missingVotes() {
+    return -margin(counts.or(this::willCount));
   }
 
   /** A majority is not enough: a voter with a working state machine must be left, too. */
@@ -236,6 +253,7 @@ final class Verdict {
   private Optional<String> mostUrgent(List<String> ids) {
     return ids.stream().filter(id -> advice(id) != OperatorAdvice.NONE)
       .max(Comparator.comparing((String id) -> voters.contains(id) && !counts.test(id))
-        .thenComparing(survey::condition).thenComparing(survey::fragile));
+        .thenComparing(id -> advice(id) != OperatorAdvice.AWAIT_PHASE).thenComparing(survey::condition)
+        .thenComparing(survey::fragile));
   }
 }

@@ -96,8 +96,9 @@ class LongRestoreTest {
     assertFalse(node.state().running());
     time.pass(5_000);
     assertTrue(node.state().running());
-    assertEquals(List.of("3", "5", "8"),
-      progress.stream().map(line -> line.replaceAll(".*: (\\d)\\d % of 35\\d+ bytes read\"", "$1")).toList());
+    assertEquals(List.of("8", "14", "19"), progress.stream().limit(3)
+      .map(line -> line.replaceAll(".*: (\\d+) % of 35\\d+ bytes read\"", "$1")).toList());
+    assertEquals(CHUNKS / 2, progress.size(), "a line every two seconds");
     assertEquals(List.of(), warnings);
   }
 

@@ -189,7 +189,7 @@ class IndexUpkeepTest {
     applyFromOldLeader(chat -> fill(chat, ROOMS));
     calls = 0;
     IndexStatus status = service.leader.machine.maintainIndexes(() -> false);
-    assertEquals(new IndexStatus(List.of(), true, Optional.empty()), status);
+    assertEquals(new IndexStatus(List.of(), 0, true, Optional.empty()), status);
     assertTrue(calls > 0 && calls < ROOMS / 2, calls + " calls");
     assertEquals(IndexStatus.READY, maintain());
     assertEquals(ROOMS, calls);

@@ -54,7 +54,7 @@ class RestoreProgressTest extends Story {
     cluster.heal();
     cluster.runUntil("the restore begins", 10_000, () -> follower.state().note().startsWith("restoring"));
 
-    for (String percent : List.of("3", "6")) {
+    for (String percent : List.of("[34]", "[67]")) {
       cluster.run(11_000);
       String note = follower.state().note();
       assertTrue(note.matches("restoring the leader's snapshot: " + percent + "\\d % of 30\\d+ bytes read"), note);

@@ -32,7 +32,7 @@ public final class Announcer {
   private volatile NodeState latest;
   private NodeState announced;
   private List<NodeCondition> announcedConditions = List.of();
-  private boolean over;
+  private volatile boolean over;
   private volatile boolean diskFull;
 
   public Announcer(String nodeId, LogLines lines) {
@@ -50,13 +50,16 @@ public final class Announcer {
     return conditions;
   }
 
-  /** The conditions that hold. Of a node that does not run, only that is known. */
+  /** The conditions that hold. Of a node that does not run, only that is known, and how far its start has come. */
   public List<NodeCondition> latestConditions() {
     NodeState state = latest;
-    return state.running() ? conditions.all()
-      : (diskFull ? Stream.of(HealthConditionKind.STOPPED, HealthConditionKind.DISK_FULL)
-        : Stream.of(HealthConditionKind.STOPPED))
-        .map(kind -> new NodeCondition(kind.stableName(), "", state.note())).toList();
+    if (state.running()) {
+      return conditions.all();
+    }
+    Stream<NodeCondition> stopped = (diskFull ? Stream.of(HealthConditionKind.STOPPED, HealthConditionKind.DISK_FULL)
+      : Stream.of(HealthConditionKind.STOPPED)).map(kind -> new NodeCondition(kind.stableName(), "", state.note()));
+    return Stream.concat(stopped, conditions.all().stream().filter(each -> !over
+      && (HealthConditionKind.STARTING.is(each) || HealthConditionKind.CALL_OVERDUE.is(each)))).toList();
   }
 
   public void onConditions(Handler<List<NodeCondition>> handler) {

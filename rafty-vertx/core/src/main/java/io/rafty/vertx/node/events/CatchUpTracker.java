@@ -59,6 +59,11 @@ final class CatchUpTracker {
     return caughtUp;
   }
 
+  /** True if the entries that were committed a while ago are still not applied. */
+  boolean isLate() {
+    return late;
+  }
+
   long leaderCommit(NodeState state) {
     return Math.max(leaderCommit, state.commitIndex());
   }

@@ -53,6 +53,12 @@ public final class Inspection {
   private static final int MAX_ENTRIES = 12;
   private static final long MAX_ENTRY_BYTES = 64 << 10;
 
+  /**
+   * Requests a report even if the node is still starting. An ordinary request gets no report then, because leaders of
+   * earlier releases would take such a report for that of a voter without a quota.
+   */
+  private static final Buffer WHILE_STARTING = JsonObject.of("reportWhileStarting", true).toBuffer();
+
   private record RecordedEvent(long number, long at, RaftEvent event) {
   }
 
@@ -234,12 +240,30 @@ public final class Inspection {
 
   /** The report of another member, requested over the connections between servers. */
   public Future<MemberReport> of(Member member, String clusterId) {
-    return jsonOf(member, clusterId).map(MemberReport::read);
+    return ask(member, clusterId, Buffer.buffer()).map(MemberReport::read);
   }
 
-  /** The same as the member has sent it, including the fields of later releases. */
+  /**
+   * The same for operators, as the member has sent it, including the fields of later releases. A member that is still
+   * starting sends a report too.
+   */
   public Future<JsonObject> jsonOf(Member member, String clusterId) {
-    return ask(member, clusterId, Buffer.buffer());
+    return ask(member, clusterId, Buffer.buffer()).recover(failure ->
+      MissingReportCause.causeOf(failure) != MissingReportCause.Cause.DOWN ? Future.failedFuture(failure)
+        : ask(member, clusterId, WHILE_STARTING).transform(second ->
+          // an earlier release that has just finished its start responds with something other than a report
+          second.succeeded() && MemberReport.read(second.result()).state().id().isPresent()
+            ? Future.succeededFuture(second.result()) : Future.failedFuture(failure)));
+  }
+
+  /** True if the body of an INSPECT request asks for the report, and is not a question of some feature. */
+  public static boolean asksForReport(Buffer question) {
+    return question.length() == 0 || asksWhileStarting(question);
+  }
+
+  /** True if the body of an INSPECT request also accepts the report of a node that is still starting. */
+  public static boolean asksWhileStarting(Buffer question) {
+    return WHILE_STARTING.equals(question);
   }
 
   /** The same with a question of the comparison of replicas, which is answered instead of the report. */

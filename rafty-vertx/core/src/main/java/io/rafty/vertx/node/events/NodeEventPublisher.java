@@ -23,6 +23,7 @@ public final class NodeEventPublisher implements NodeLoopParticipant {
   private final Announcer announcer;
   private final HealthConditions conditions;
   private final CatchUpTracker catchUp;
+  private final CatchUpReporter catchUpProgress;
   private final String id;
   /** How long an election may take. */
   private final long timeout;
@@ -36,6 +37,7 @@ public final class NodeEventPublisher implements NodeLoopParticipant {
     this.id = context.options().getNodeId();
     this.timeout = context.options().getMaxElectionTimeout();
     this.catchUp = new CatchUpTracker(context.now(), timeout);
+    this.catchUpProgress = new CatchUpReporter(conditions, catchUp, context.now(), context.callTimeout());
   }
 
   @Override
@@ -88,7 +90,9 @@ public final class NodeEventPublisher implements NodeLoopParticipant {
   public void tick(long now) {
     conditions.set(HealthConditionKind.CALL_OVERDUE, context.overdue(now));
     core.describeFollowers(conditions);
-    catchUp.see(now, core.state());
+    NodeState state = core.state();
+    catchUp.see(now, state);
+    catchUpProgress.tick(now, state, core.appliedState().failedAt() > 0);
   }
 
   /** Called after the protocol has handled a leader's message. */
@@ -114,6 +118,16 @@ public final class NodeEventPublisher implements NodeLoopParticipant {
       conditions.detail(HealthConditionKind.SNAPSHOTS_FAILING, ""), requests.open(),
       requests.bytes(), core.uncommittedBytes(), core.refused(), appliedEntries, core.followers(), transfers,
       context.options().getMaxVoters());
+  }
+
+  /** Reports how many bytes of the leader's snapshot have arrived, if it is not complete yet. */
+  public void receivingSnapshot(long bytes) {
+    catchUpProgress.received(context.now(), bytes);
+  }
+
+  /** Called when the leader's snapshot is complete, or was given up. */
+  public void stoppedReceivingSnapshot() {
+    catchUpProgress.stoppedReceiving();
   }
 
   /** Called when a snapshot has become durable. */

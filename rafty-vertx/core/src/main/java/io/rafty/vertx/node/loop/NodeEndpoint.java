@@ -42,9 +42,8 @@ record NodeEndpoint(LocalNode node, NodeThreadInbox inbox, Inspection inspection
   @Override
   public Future<CommandResponse> command(CommandRequest request) {
     Future<Buffer> answer = inbox.callForPeer(() -> {
-      if (request.kind() == CommandRequest.Kind.INSPECT && request.body().length() == 0
-        && node.conditions().stream().anyMatch(HealthConditionKind.DISK_FULL::is)) {
-        // Send a report, because a rejection could describe the full disk only as text. The report lists no versions of
+      if (request.kind() == CommandRequest.Kind.INSPECT && reportsWithoutRunning(request.body())) {
+        // Send a report, because a rejection could describe the cause only as text. The report lists no versions of
         // state machines, because the server may restart with other versions.
         return Future.succeededFuture(inspection.reportWithoutVersions(NodeVitals.notRunning(node.state())).toBuffer());
       }
@@ -56,12 +55,18 @@ record NodeEndpoint(LocalNode node, NodeThreadInbox inbox, Inspection inspection
     return answer.map(CommandResponse::result).otherwise(CommandResponse::failure);
   }
 
+  private boolean reportsWithoutRunning(Buffer question) {
+    HealthConditionKind cause = Inspection.asksWhileStarting(question) ? HealthConditionKind.STARTING
+      : HealthConditionKind.DISK_FULL;
+    return Inspection.asksForReport(question) && node.conditions().stream().anyMatch(cause::is);
+  }
+
   /**
    * Answers an INSPECT request. This needs no configuration, because a server that was just added has none yet, and
    * must still report how much of its snapshot it has received.
    */
   private Future<Buffer> inspected(NodeLoop loop, CommandRequest request) {
-    if (request.body().length() == 0) {
+    if (Inspection.asksForReport(request.body())) {
       return inspection.own(loop.vitals()).map(JsonObject::toBuffer);
     }
     JsonObject question = question(request.body());

@@ -62,8 +62,10 @@ final class NodeStartup {
 
   /** Runs the first start of a node. */
   Future<InitialState> first() {
+    conditions.set(HealthConditionKind.STARTING, "reading its log");
     return watched(open()
-      .recover(cause -> repair.quarantineOrFail(cause, hasState, this::discover).compose(quarantined -> open())));
+      .recover(cause -> repair.quarantineOrFail(cause, hasState, this::discover).compose(quarantined -> open())))
+      .onComplete(ended -> conditions.clear(HealthConditionKind.STARTING, ""));
   }
 
   /** Restarts a node whose previous run has ended with that failure. */
@@ -93,6 +95,13 @@ final class NodeStartup {
             () -> checkCluster(recovered, snapshot).compose(own -> restore(recovered, snapshot)));
         }))
       .compose(begin -> repair.markDataIntact().map(begin));
+  }
+
+  /** Tells operators what the first start is doing. A node that restarts for a repair has a note instead. */
+  private void report(String phase) {
+    if (conditions.has(HealthConditionKind.STARTING)) {
+      conditions.set(HealthConditionKind.STARTING, phase);
+    }
   }
 
   private void reportIfOverdue(Future<?> steps) {
@@ -213,8 +222,11 @@ final class NodeStartup {
       }
       return snapshot.isEmpty() ? Future.succeededFuture(0L) : repair.beforeRestore().compose(intact -> {
         hasState = true;
-        return Future.<Long>future(restored -> Restore.run(context,
-          progress -> context.lines().inform("restoring a snapshot: " + progress), restored::succeed, restored::fail));
+        report("loading its snapshot");
+        return Future.<Long>future(restored -> Restore.run(context, progress -> {
+          report("loading its snapshot: " + progress);
+          context.lines().inform("restoring a snapshot: " + progress);
+        }, restored::succeed, restored::fail));
       });
     }).compose(index -> step("Log.compact()", replaceLog)
       .compose(replaced -> step("Log.readAppliedMark()", context.log()::readAppliedMark).otherwise(Optional.empty()))

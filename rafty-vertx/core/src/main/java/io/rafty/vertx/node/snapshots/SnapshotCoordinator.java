@@ -59,7 +59,7 @@ public final class SnapshotCoordinator implements NodeLoopParticipant {
     SnapshotStoreLock writers = new SnapshotStoreLock();
     this.taker = new SnapshotTaker(context, core, writers, this);
     this.sender = new SnapshotSender(context, core, peers, taker, this);
-    this.receiver = new SnapshotReceiver(context, core, writers, this);
+    this.receiver = new SnapshotReceiver(context, core, writers, this, events);
     this.compaction = new Compaction(context, core, newest, sender, () -> appliedBytes);
     this.erasure = new Erasure(context, core, commands, conditions, compaction, this);
     if (compaction.keepsAllEntries()) {

@@ -3,6 +3,7 @@ package io.rafty.vertx.node.snapshots;
 import io.rafty.vertx.NodeVitals.SnapshotTransfer;
 import io.rafty.vertx.message.InstallSnapshot;
 import io.rafty.vertx.node.NodeContext;
+import io.rafty.vertx.node.events.NodeEventPublisher;
 import io.rafty.vertx.protocol.RaftCore;
 import io.rafty.vertx.session.SessionMachine;
 import io.rafty.vertx.spi.SnapshotMeta;
@@ -41,6 +42,7 @@ final class SnapshotReceiver {
   private final SnapshotStore store;
   private final SnapshotStoreLock writers;
   private final SnapshotCoordinator owner;
+  private final NodeEventPublisher events;
   private Optional<Incoming> incoming = Optional.empty();
   private long position;
   private long lastPiece;
@@ -48,7 +50,9 @@ final class SnapshotReceiver {
   private boolean unable;
   private boolean rejecting;
 
-  SnapshotReceiver(NodeContext context, RaftCore core, SnapshotStoreLock writers, SnapshotCoordinator owner) {
+  SnapshotReceiver(NodeContext context, RaftCore core, SnapshotStoreLock writers, SnapshotCoordinator owner,
+                   NodeEventPublisher events) {
+    this.events = events;
     this.context = context;
     this.store = context.store();
     this.core = core;
@@ -122,7 +126,7 @@ final class SnapshotReceiver {
     }
     if (incoming.isPresent() && !busy && now - lastPiece > silence) {
       SnapshotStore.Writer writer = incoming.get().writer();
-      incoming = Optional.empty();
+      endIncoming();
       busy = true;
       ask(writer::abort, aborted -> {
         busy = false;
@@ -130,6 +134,11 @@ final class SnapshotReceiver {
         next();
       });
     }
+  }
+
+  private void endIncoming() {
+    incoming = Optional.empty();
+    events.stoppedReceivingSnapshot();
   }
 
   Optional<SnapshotTransfer> transfer() {
@@ -157,6 +166,10 @@ final class SnapshotReceiver {
         context.ask("SnapshotStore.Writer.commit()", writer::commit, durable -> install(call, piece.snapshot()),
           refused);
       } else {
+        // a witness only copies the snapshot, and is not behind meanwhile
+        if (core.lastIndex() < piece.snapshot().lastIncludedIndex()) {
+          events.receivingSnapshot(position);
+        }
         answer(call);
       }
     }, refused);
@@ -165,7 +178,7 @@ final class SnapshotReceiver {
   private void giveUp(long call, Throwable cause) {
     busy = false;
     unable = true;
-    incoming = Optional.empty();
+    endIncoming();
     core.snapshots().refuse(call, "this server could not store the snapshot: " + cause.getMessage());
     writers.release();
     owner.storeFailed("the leader's snapshot could not be stored", cause);
@@ -180,7 +193,7 @@ final class SnapshotReceiver {
 
   private void install(long call, SnapshotMeta meta) {
     busy = false;
-    incoming = Optional.empty();
+    endIncoming();
     writers.release();
     owner.received(meta);
     core.snapshots().installed(call, meta);

@@ -108,7 +108,7 @@ final class JoinClient {
 
   /** Sets the conditions that say what this server waits for. */
   void describe(HealthConditions conditions) {
-    String waiting = !needed() ? ""
+    String waiting = !needed() ? "" : awaitsLog() ? "waiting for the leader to send its log or its snapshot"
       : replica.recent(notedAt) || asked.isEmpty() ? note : "waiting for a response from " + String.join(", ", asked);
     if (replica.options().isReadReplica() && replica.configuration().isVoter(replica.selfId())
       && replica.leaderId().isEmpty() && !waiting.equals(REMOVED)) {
@@ -118,6 +118,12 @@ final class JoinClient {
     conditions.set(HealthConditionKind.COPY_OF_ANOTHER_SERVER, copyCheck.isCopy() ? copied() : "");
     conditions.set(HealthConditionKind.REFUSED_AS_MEMBER, waiting.equals(REMOVED) ? waiting : "");
     conditions.set(HealthConditionKind.JOINING, waiting.equals(REMOVED) ? "" : waiting);
+  }
+
+  /** True if a leader has admitted this server and is in contact with it, but the log is still empty. */
+  private boolean awaitsLog() {
+    return !replica.fresh() && replica.log().lastIndex() == 0 && !replica.leaderId().isEmpty()
+      && calledInTerm <= knownInTerm && !note.equals(REMOVED) && !replica.recent(advisedAt);
   }
 
   private void note(String sentence) {

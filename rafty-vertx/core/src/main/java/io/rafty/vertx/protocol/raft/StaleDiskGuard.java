@@ -52,7 +52,8 @@ public final class StaleDiskGuard {
   /** Why this server may have to reject every candidate; empty if there is no such reason. */
   String trouble() {
     return mayLead(replica.log().lastIndex(), replica.log().lastTerm()) ? "" : "this server lacks committed entries up"
-      + " to " + committedIndex + ", and votes only for a server that has them: start the last leader. Do not restart"
-      + " this server until there is a leader, or it will forget that these entries are committed";
+      + " to " + committedIndex + ", and hears from no leader at the moment. It votes only for a server that has those"
+      + " entries: if this persists and the last leader is down, start that leader. Do not restart this server until"
+      + " there is a leader, or it will forget that these entries are committed";
   }
 }

@@ -2,6 +2,7 @@ package io.rafty.vertx.service.loop;
 
 import io.rafty.vertx.conditions.HealthConditionKind;
 import io.rafty.vertx.conditions.HealthConditions;
+import io.rafty.vertx.conditions.ProgressCondition;
 import io.rafty.vertx.node.NodeContext;
 import io.rafty.vertx.node.commands.CommandRouter;
 import io.rafty.vertx.node.events.Instrumentation;
@@ -23,8 +24,6 @@ final class BackgroundWorkDriver {
 
   /** How often to check whether a failed or paused migration may be retried. */
   private static final long MIGRATION_POLL_MILLIS = 1000;
-  /** The time between two updates of a migration's progress. Each update is also logged. */
-  private static final long PROGRESS_INTERVAL_MILLIS = 2000;
 
   private final NodeContext context;
   private final RaftCore core;
@@ -119,7 +118,7 @@ final class BackgroundWorkDriver {
   }
 
   private String progress(PendingBackgroundWork.MigrationState migration) {
-    if (migration.version() != progressVersion || context.now() - progressAt >= PROGRESS_INTERVAL_MILLIS) {
+    if (migration.version() != progressVersion || context.now() - progressAt >= ProgressCondition.INTERVAL_MILLIS) {
       progressVersion = migration.version();
       progressAt = context.now();
       progress = MigrationMessages.progress(migration);

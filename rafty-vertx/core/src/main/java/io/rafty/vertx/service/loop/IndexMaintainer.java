@@ -2,6 +2,7 @@ package io.rafty.vertx.service.loop;
 
 import io.rafty.vertx.conditions.HealthConditionKind;
 import io.rafty.vertx.conditions.HealthConditions;
+import io.rafty.vertx.conditions.ProgressCondition;
 import io.rafty.vertx.node.BulkWork;
 import io.rafty.vertx.node.NodeContext;
 import io.rafty.vertx.node.limits.StateQuota;
@@ -31,6 +32,9 @@ final class IndexMaintainer {
   private final BulkWork work;
   private final BooleanSupplier mayBuild = this::mayBuild;
   private IndexStatus reported = IndexStatus.READY;
+  /** The progress in the condition's detail, and when it was last updated. */
+  private int percent;
+  private long percentAt;
   private boolean mayBegin;
   private boolean inSlice;
   /**
@@ -65,11 +69,15 @@ final class IndexMaintainer {
     if (status.equals(IndexStatus.READY) && reported.equals(IndexStatus.READY)) {
       return;
     }
+    if (reported.building().isEmpty() || context.now() - percentAt >= ProgressCondition.INTERVAL_MILLIS) {
+      percent = status.percent();
+      percentAt = context.now();
+    }
     reported = status;
     boolean stuck = !status.building().isEmpty() && !quota.hasRoomInReserve();
     String building = status.building().isEmpty() ? "" : "building the indexes " + status.building()
       + (stuck ? " has stopped, because the state has used up its quota and the reserve: restart this server with "
-        + quota.howToEnlarge() : ". Requests that need them are rejected until then");
+        + quota.howToEnlarge() : ": " + percent + " % done. Requests that need them are rejected until then");
     report(HealthConditionKind.INDEX_BUILDING, building);
     if (report(HealthConditionKind.INDEX_FAILED, status.problem().map(Throwable::getMessage).orElse(""))) {
       status.problem().filter(problem -> problem.getCause() != null)

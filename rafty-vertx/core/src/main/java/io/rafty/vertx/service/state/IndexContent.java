@@ -62,6 +62,7 @@ final class IndexContent {
   /** The stop that has suspended the updates of the index; null unless they are suspended. */
   private @Nullable Stop stop;
   private boolean built;
+  private long builtEntries;
   private long keysIndexed;
   /** The changes that have begun and not ended. Counting them needs neither a call nor an allocation. */
   private int openChanges;
@@ -108,6 +109,11 @@ final class IndexContent {
 
   boolean isBuilt() {
     return built;
+  }
+
+  /** The part of the map that the build has indexed, from 0 to 1. It is an estimate, because the map keeps changing. */
+  double builtPart() {
+    return built ? 1 : Math.min(1, builtEntries / (source.size() + 1.0));
   }
 
   /** True if the index certainly has the keys of an entry as it is now. */
@@ -173,6 +179,7 @@ final class IndexContent {
       Map.Entry<Object, @Nullable Object> entry = rest.next();
       index(entry.getKey(), entry.getValue());
       builtUpTo = entry.getKey();
+      builtEntries++;
     }
     built = !rest.hasNext();
   }

@@ -180,6 +180,10 @@ final class StoredIndex {
     return (!content().isBuilt() || content.markedEntries() > MAX_ENTRIES_PER_LOOKUP) && !content.isSuspended();
   }
 
+  double builtPart() {
+    return content.builtPart();
+  }
+
   /** Marks an entry before {@code target} changes. The target is a top-level map, or a collection within its entry. */
   void mark(StoredMap map, Object primary, StoredCollection target, boolean isUnwatched) {
     if (isUnwatched && content.map == map) {

@@ -196,6 +196,12 @@ public final class StoredIndexes {
     return all.stream().filter(StoredIndex::isBuilding).map(index -> index.definition.name()).toList();
   }
 
+  /** How far the builds of all indexes have come, in percent; 0 if no index is {@link #building}. */
+  public int builtPercent() {
+    return all.stream().noneMatch(StoredIndex::isBuilding) ? 0
+      : (int) Math.min(99, 100 * all.stream().mapToDouble(StoredIndex::builtPart).average().orElse(0));
+  }
+
   /** The first failure of a function, or the first duplicate in a unique index. */
   public Optional<IndexFailedException> problem() {
     return all.stream().flatMap(index -> index.problem().stream()).findFirst();

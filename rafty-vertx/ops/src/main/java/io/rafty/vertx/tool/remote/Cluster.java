@@ -38,10 +38,11 @@ public final class Cluster {
    * A server that has answered, with what it knows.
    *
    * @param leader  the id of the leader; empty if the server knows none, or does not run
+   * @param isStarting true if its node is still reading its data; the note then has the progress
    * @param retired true if it has given way to another cluster: it counts only if no other server answers
    */
   record Contact(Server server, String id, boolean running, long term, String leader, Configuration members,
-                 String note, boolean retired) {
+                 String note, boolean isStarting, boolean retired) {
 
     private static final Comparator<Contact> BEST_INFORMED = Comparator.comparing(Contact::running)
       .thenComparing(contact -> !contact.retired).thenComparing(Contact::isMember).thenComparing(Contact::inTouch)
@@ -51,7 +52,8 @@ public final class Cluster {
       return reply.as(json -> new Contact(reply.server(), Objects.requireNonNull(json.getString("id")),
         json.getBoolean("running"), json.getLong("term"),
         json.getBoolean("running") && json.getValue("leader") instanceof String leader ? leader : "",
-        configuration(json), String.valueOf(json.getValue("note")),
+        configuration(json), String.valueOf(json.getValue(FixedLimits.STARTING, json.getValue("note"))),
+        json.containsKey(FixedLimits.STARTING),
         Boolean.TRUE.equals(json.getValue(FixedLimits.RETIRED))));
     }
 

@@ -62,12 +62,17 @@ record Overview(ExitCode code, String headline, String next, Table table, JsonOb
       if (member.filter(known -> known.getBoolean("answers")
         && (address.equals(known.getString("address")) || other.note().equals(known.getString("detail")))).isEmpty()) {
         table.add(other.id(), address, Table.UNKNOWN, other.term(), Table.UNKNOWN, Table.UNKNOWN, Table.UNKNOWN,
-          Table.UNKNOWN, "asked directly: " + other.note());
+          Table.UNKNOWN, "asked directly: " + (other.isStarting() ? "starting, and " : "") + other.note());
         outside.add(new JsonObject().put("id", other.id()).put("address", address).put("note", other.note()));
       }
-      if (other.running() && member.filter(known -> is(known, ServerStatus.Condition.DOWN)
-        && other.id().equals(json.getString("about"))).isPresent()) {
+      boolean isTakenForDown = member.filter(known -> is(known, ServerStatus.Condition.DOWN)
+        && other.id().equals(json.getString("about"))).isPresent();
+      if (other.running() && isTakenForDown) {
         step = other.id() + " runs at " + address + ", but the cluster does not reach it: see its note.";
+      } else if (other.isStarting() && (isTakenForDown || "self-not-joined".equals(json.getString("situation")))) {
+        // the responding server has an older release, has not reconnected yet, or knows no members to ask
+        step = "Wait for " + other.id() + ", which is " + other.note() + ".";
+        json.put("action", "wait");
       }
     }
     return new Overview(code, headline, step, table, json.put("next", step).put("askedDirectly", outside));

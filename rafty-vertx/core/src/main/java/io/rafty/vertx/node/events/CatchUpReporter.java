@@ -1,0 +1,65 @@
+package io.rafty.vertx.node.events;
+
+import io.rafty.vertx.NodeState;
+import io.rafty.vertx.conditions.HealthConditionKind;
+import io.rafty.vertx.conditions.HealthConditions;
+import io.rafty.vertx.conditions.ProgressCondition;
+import io.rafty.vertx.options.StateQuotaSizes;
+
+/** Reports how far a node has come in catching up with its cluster, and reports when it gets nothing any more. */
+final class CatchUpReporter {
+
+  private final HealthConditions conditions;
+  private final CatchUpTracker tracker;
+  private final ProgressCondition receiving;
+  private final ProgressCondition replaying;
+  private final long stalledMillis;
+  private boolean hasCaughtUp;
+  private long lastIndex;
+  /** When this node last got entries or a chunk of a snapshot, or had no reason to expect any. */
+  private long progressAt;
+
+  /** {@code stalledMillis} is the time after which a node that gets nothing needs attention. */
+  CatchUpReporter(HealthConditions conditions, CatchUpTracker tracker, long now, long stalledMillis) {
+    this.conditions = conditions;
+    this.tracker = tracker;
+    this.receiving = new ProgressCondition(conditions, HealthConditionKind.RECEIVING_SNAPSHOT);
+    this.replaying = new ProgressCondition(conditions, HealthConditionKind.REPLAYING_LOG);
+    this.stalledMillis = stalledMillis;
+    this.progressAt = now;
+  }
+
+  /** Called when a chunk of the leader's snapshot is stored, and more chunks must follow. */
+  void received(long now, long bytes) {
+    progressAt = now;
+    hasCaughtUp = false;
+    receiving.update(now, () -> "receiving the leader's snapshot: " + StateQuotaSizes.mebibytes(bytes) + " so far");
+  }
+
+  /** Called when the leader's snapshot is complete, or was given up. */
+  void stoppedReceiving() {
+    receiving.end();
+  }
+
+  /** Called at each tick, after the tracker has seen the state. */
+  void tick(long now, NodeState state, boolean hasFailed) {
+    boolean isReceiving = conditions.has(HealthConditionKind.RECEIVING_SNAPSHOT);
+    boolean isRestoring = conditions.has(HealthConditionKind.RESTORING_SNAPSHOT);
+    long goal = tracker.leaderCommit(state);
+    hasCaughtUp |= tracker.caughtUp() && !isReceiving && !isRestoring;
+    // a node that has caught up once and is late again is merely slow, which its lag shows
+    if (hasCaughtUp || hasFailed || isReceiving || isRestoring || state.lastApplied() >= goal) {
+      replaying.end();
+    } else if (tracker.isLate() && state.lastApplied() < state.commitIndex()) {
+      replaying.update(now, () -> "replaying the log: " + state.lastApplied() + " of " + goal + " entries applied");
+    }
+    // a node that is still applying entries, or whose disk has stalled, is itself the cause of the delay
+    boolean waitsForLeader = state.leaderId().isPresent() && (isReceiving || state.lastIndex() < goal)
+      && state.lastApplied() >= state.commitIndex() && !conditions.has(HealthConditionKind.DISK_STALLED);
+    progressAt = waitsForLeader && state.lastIndex() == lastIndex ? progressAt : now;
+    lastIndex = state.lastIndex();
+    conditions.set(HealthConditionKind.CATCH_UP_STALLED, now - progressAt < stalledMillis ? ""
+      : "this server is behind, but has received no entries and no part of a snapshot for more than " + stalledMillis
+        + " ms: read the leader's status message, and check the network between the two servers");
+  }
+}
