@@ -440,7 +440,7 @@ final class LeaderCommandExecutor<S, E> {
           migrations.paused(metadata, later);
         } else if (isFinal(thrown) || !migrations.shrinkStep()) {
           bug = Optional.of(new CommandHandlerOutcome.Bug(name, thrown, false));
-          migrations.failed(store, metadata, thrown);
+          migrations.failed(metadata, thrown);
         }
         continue;
       }

@@ -89,10 +89,10 @@ final class MigrationCursor<S, E> {
     elements.endAt(position.after());
   }
 
-  /** Names the element that is visited next, or whose parts are being visited. There must be such an element. */
-  String describeNext() {
-    return elements.describe(AbstractServiceStateMachine.shown(remainingParts().isPresent() ? elements.position()
-      : elements.nextPosition()));
+  /** Names the element that was visited last, or whose parts are being visited; empty before the first visit. */
+  Optional<String> describeElement() {
+    return elements.visited() == 0 && parts == null ? Optional.empty()
+      : Optional.of(elements.describe(AbstractServiceStateMachine.shown(elements.position())));
   }
 
   String sourcePath() {

@@ -3,6 +3,8 @@ package io.rafty.vertx.service;
 import io.rafty.vertx.service.loop.ServiceSummary.MigrationRun;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
@@ -27,10 +29,13 @@ final class MigrationHistory {
     }
   }
 
+  /** A step that may still be rolled back. */
+  private record PendingStep(int version, long visited, Set<String> locked) {
+  }
+
   private final LongSupplier clock;
   private final Map<Integer, Totals> byVersion = new TreeMap<>();
-  /** Adds the latest step to the totals. It runs only if that step is not rolled back. */
-  private Runnable countLatest = () -> { };
+  private Optional<PendingStep> pending = Optional.empty();
 
   MigrationHistory(LongSupplier clock) {
     this.clock = clock;
@@ -43,19 +48,19 @@ final class MigrationHistory {
 
   /** Called when a step has visited its elements. {@code locked} has the stored paths of all locks so far. */
   void visited(int version, long elements, Set<String> locked) {
-    countLatest = () -> byVersion.computeIfPresent(version, (same, totals) -> {
-      totals.steps++;
-      totals.visited += elements;
-      totals.locked = locked;
-      totals.endedAt = clock.getAsLong();
-      return totals;
-    });
+    pending = Optional.of(new PendingStep(version, elements, locked));
   }
 
   /** Called when the latest step has passed all checks. */
   void kept() {
-    countLatest.run();
-    countLatest = () -> { };
+    pending.ifPresent(step -> {
+      Totals totals = Objects.requireNonNull(byVersion.get(step.version));
+      totals.steps++;
+      totals.visited += step.visited;
+      totals.locked = step.locked;
+      totals.endedAt = clock.getAsLong();
+    });
+    pending = Optional.empty();
   }
 
   /** Returns the runs in version order. {@code names} converts stored paths to the names in the code. */

@@ -89,6 +89,8 @@ final class StateMigrationRunner<S, E> {
   private final MigrationHistory history;
   private Optional<Failure> failure = Optional.empty();
   private Optional<Counted> counted = Optional.empty();
+  /** The cursor of the step that is being evaluated, which knows the element at which that step may fail. */
+  private Optional<MigrationCursor<S, E>> lastCursor = Optional.empty();
   private int stepElements = FIRST_STEP_ELEMENTS;
   private boolean checksBackfills;
 
@@ -266,6 +268,7 @@ final class StateMigrationRunner<S, E> {
       return abandonBackfill(metadata);
     }
     MigrationCursor<S, E> cursor = open(store, version, running);
+    lastCursor = Optional.of(cursor);
     int maxElements = isBackfill ? Math.min(stepElements, MAX_BACKFILL_STEP_ELEMENTS) : stepElements;
     int mark = store.mark();
     S state = service.cast(store.state());
@@ -361,6 +364,7 @@ final class StateMigrationRunner<S, E> {
 
   void succeeded(int writtenBytes, int maxBytes) {
     history.kept();
+    lastCursor = Optional.empty();
     if (writtenBytes < maxBytes / SMALL_STEPS_PER_ENTRY) {
       stepElements = Math.min(MAX_STEP_ELEMENTS, 2 * stepElements);
     }
@@ -375,20 +379,22 @@ final class StateMigrationRunner<S, E> {
 
   /** Records that a step of a backfill has to wait. */
   void paused(ServiceMetadata metadata, RetryLater later) {
+    lastCursor = Optional.empty();
     failure = Optional.of(new Failure(metadata.positions().running(), current(metadata), later.why(),
       metadata.time() + PAUSE_MILLIS, true));
   }
 
   /** Records a failed step, after it was rolled back. */
-  void failed(StateStore store, ServiceMetadata metadata, Throwable cause) {
+  void failed(ServiceMetadata metadata, Throwable cause) {
     Optional<BackgroundProgress.Migration> running = metadata.positions().running();
     int version = current(metadata);
     boolean isBackfill = isBackfill(metadata);
-    // whoever corrects the function or the data needs to know at which element the step has failed
-    String entry = stepElements > 1 ? ""
-      : ExceptionSafeCalls.value(() -> "at " + open(store, version, running).describeNext() + ": ", "");
     // do not retry after a timeout, because each run of an endless loop would cause an election
     boolean retries = !(cause instanceof StatementLimitError stop && stop.isTimeout());
+    // the last element is to blame if it was the only one, or if the time ran out while it was visited
+    String entry = stepElements > 1 && retries ? "" : ExceptionSafeCalls.value(() ->
+      lastCursor.flatMap(MigrationCursor::describeElement).map(element -> "at " + element + ": ").orElse(""), "");
+    lastCursor = Optional.empty();
     failure = Optional.of(new Failure(running, version, entry + describe(cause, isBackfill),
       retries ? metadata.time() + RETRY_DELAY_MILLIS : Long.MAX_VALUE, false));
   }

@@ -1,10 +1,7 @@
 package io.rafty.vertx.testkit;
 
-import io.rafty.vertx.options.HeapMeter;
-import io.rafty.vertx.options.HeapUsage;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The environment of a rehearsal's server. Its clock also counts the real time that the application's code takes, so
@@ -14,13 +11,12 @@ import org.jspecify.annotations.Nullable;
 final class RehearsalEnv extends AutoAdvancingEnv {
 
   private final StateMachineTestEnvironment host;
-  private final HeapUsage heapUsage;
-  private @Nullable Throwable lastException;
+  private final RehearsedServer server;
 
-  RehearsalEnv(Simulation simulation, String id, RandomGenerator random) {
+  RehearsalEnv(Simulation simulation, RehearsedServer server, String id, RandomGenerator random) {
     super(simulation, id, random);
     this.host = simulation.host();
-    this.heapUsage = new HeapUsage(host.options().getHeapBytes(), HeapMeter.NONE);
+    this.server = server;
   }
 
   @Override
@@ -38,22 +34,12 @@ final class RehearsalEnv extends AutoAdvancingEnv {
     return super.skipped() - host.millisInCalls();
   }
 
-  @Override
-  public HeapUsage heapUsage() {
-    return heapUsage;
-  }
-
   /** Logs warnings as a real server does, because conditions refer to the log. */
   @Override
   public void log(Level level, String line, Optional<Throwable> cause) {
     if (level == Level.WARNING) {
-      lastException = cause.orElse(lastException);
+      cause.ifPresent(server::logged);
       host.real().log(level, line, cause);
     }
-  }
-
-  /** The exception that the server has logged last. */
-  Optional<Throwable> lastException() {
-    return Optional.ofNullable(lastException);
   }
 }

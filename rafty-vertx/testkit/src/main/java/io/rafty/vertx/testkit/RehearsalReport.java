@@ -1,7 +1,5 @@
 package io.rafty.vertx.testkit;
 
-import static io.rafty.vertx.options.StateQuotaSizes.mebibytes;
-
 import io.rafty.vertx.NodeCondition;
 import io.rafty.vertx.StateMachines;
 import java.time.Duration;
@@ -15,18 +13,20 @@ import java.util.OptionalDouble;
 import java.util.OptionalLong;
 
 /**
- * What the deployment of a {@link Rehearsal} has changed. {@link #toString} returns it as a table.
+ * What the deployment of a {@link Rehearsal} has changed. {@link #toString} returns it as a table. Only
+ * {@code Service.create} and the key-value store estimate their sizes, and other state machines count as 0 bytes.
  *
  * @param machines the state machines, in the order of their names
  * @param bytesBefore the estimated heap of the state in the backup, without any index
  * @param bytesAfter the estimated heap after the deployment, with its indexes, as {@code rafty.quota.used} reports it
+ * @param peakBytes the larger of {@code bytesAfter} and the size with the new indexes before the migrations
  * @param quotaBytes the quota that follows from {@link TestOptions#getHeapBytes()} and from {@code maxStateBytes};
- *     empty if neither is set
- * @param conditions those that need attention although the deployment has ended, such as {@code quota-nearly-full} or
+ *     empty if neither is set, or if no state machine estimates its size
+ * @param conditions those that need attention before or after the migrations, such as {@code quota-nearly-full} or
  *     {@code schema-changed}. On real servers, each of them makes {@code rafty status --wait} fail
  */
-public record RehearsalReport(List<Machine> machines, long bytesBefore, long bytesAfter, OptionalLong quotaBytes,
-                              List<NodeCondition> conditions) {
+public record RehearsalReport(List<Machine> machines, long bytesBefore, long bytesAfter, long peakBytes,
+                              OptionalLong quotaBytes, List<NodeCondition> conditions) {
 
   /** Copies the lists. */
   public RehearsalReport {
@@ -62,11 +62,12 @@ public record RehearsalReport(List<Machine> machines, long bytesBefore, long byt
    *
    * @param name empty if the code gives it none
    * @param visited the number of elements of its source that it has visited in this deployment
-   * @param locked the collections that commands cannot use while it runs; empty for a backfill
    * @param duration an estimate of how long it takes on this computer, without replication and other requests
+   * @param locked the collections that commands cannot use until it has ended; empty for a backfill
+   * @param lockedFor how long those locks last, which includes all earlier migrations and backfills of this deployment
    */
-  public record Migration(int version, String name, boolean isBackfill, long visited, List<String> locked,
-                          Duration duration) {
+  public record Migration(int version, String name, boolean isBackfill, long visited, Duration duration,
+                          List<String> locked, Duration lockedFor) {
 
     /** Copies the list. */
     public Migration {
@@ -90,9 +91,9 @@ public record RehearsalReport(List<Machine> machines, long bytesBefore, long byt
         + machines.stream().map(each -> "'" + each.name + "'").toList()));
   }
 
-  /** The part of the quota that the state uses after the deployment, where 1 is all of it; empty without a quota. */
+  /** The part of the quota that the state uses at its peak, where 1 is all of it; empty without a quota. */
   public OptionalDouble quotaUsed() {
-    return quotaBytes.stream().mapToDouble(quota -> (double) bytesAfter / quota).findFirst();
+    return quotaBytes.stream().mapToDouble(quota -> (double) peakBytes / quota).findFirst();
   }
 
   @Override
@@ -104,9 +105,13 @@ public record RehearsalReport(List<Machine> machines, long bytesBefore, long byt
       machine.collections.forEach((name, entries) ->
         lines.add(row(prefix + name, count(entries.before), count(entries.after))));
     }
-    lines.add(row("estimated size", mebibytes(bytesBefore), mebibytes(bytesAfter)));
-    lines.add("Only the size after includes indexes." + (quotaBytes.isEmpty() ? "" : String.format(Locale.ROOT,
-      " It is %.0f%% of the quota of %s.", 100 * quotaUsed().orElseThrow(), mebibytes(quotaBytes.getAsLong()))));
+    if (peakBytes > 0) {
+      lines.add(row("estimated size", size(bytesBefore), size(bytesAfter)));
+      lines.add("Only the size after includes indexes."
+        + (peakBytes > bytesAfter ? " Before the migrations, the size with indexes is " + size(peakBytes) + "." : "")
+        + (quotaBytes.isEmpty() ? "" : String.format(Locale.ROOT, " That is %.0f%% of the quota of %s.",
+        100 * quotaUsed().orElseThrow(), size(quotaBytes.getAsLong()))));
+    }
     for (Machine machine : machines) {
       String prefix = machine.name.isEmpty() ? "" : machine.name + ": ";
       machine.migrations.forEach(migration -> lines.add(prefix + describe(migration)));
@@ -126,12 +131,19 @@ public record RehearsalReport(List<Machine> machines, long bytesBefore, long byt
     return String.format(Locale.ROOT, "%,d", number);
   }
 
+  private static String size(long bytes) {
+    return String.format(Locale.ROOT, "%,.1f MiB", bytes / (double) (1 << 20));
+  }
+
+  private static String seconds(Duration time) {
+    return String.format(Locale.ROOT, "%.1f s", time.toMillis() / 1000.0);
+  }
+
   private static String describe(Migration migration) {
-    return String.format(Locale.ROOT, "%s %d%s: visited %,d in %.1f s, locked %s",
-      migration.isBackfill ? "backfill" : "migration", migration.version,
-      migration.name.isEmpty() ? "" : " '" + migration.name + "'", migration.visited,
-      migration.duration.toMillis() / 1000.0,
-      migration.locked.isEmpty() ? "nothing" : String.join(", ", migration.locked));
+    return (migration.isBackfill ? "backfill " : "migration ") + migration.version
+      + (migration.name.isEmpty() ? "" : " '" + migration.name + "'") + ": visited " + count(migration.visited) + " in "
+      + seconds(migration.duration) + ", locked " + (migration.locked.isEmpty() ? "nothing"
+      : String.join(", ", migration.locked) + " for " + seconds(migration.lockedFor));
   }
 
   static String describe(NodeCondition condition) {

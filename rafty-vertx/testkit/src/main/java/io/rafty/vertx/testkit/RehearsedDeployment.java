@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -36,8 +37,8 @@ final class RehearsedDeployment implements RaftMeasurements {
   private final Simulation simulation;
   private final RehearsedServer rehearsed;
   private final SimulatedServer server;
-  /** The condition of a forgotten {@code @Since} ends at once on a single server, so it is kept for the report. */
-  private final List<NodeCondition> schemaChanges = new ArrayList<>();
+  /** The conditions that have needed attention, by kind and subject. Some end before the deployment does. */
+  private final Map<List<String>, NodeCondition> conditions = new LinkedHashMap<>();
   private OptionalLong usedBytes = OptionalLong.empty();
   private long quotaBytes;
 
@@ -51,35 +52,34 @@ final class RehearsedDeployment implements RaftMeasurements {
     start();
     List<Integer> versionsBefore = machines().map(StateMachineUnderTest::reached).toList();
     awaitEnd();
+    // this is the state of the first upgraded server, at which a rolling upgrade may stop
+    long indexedBytes = measure();
     List<ServiceSummary> before = summaries();
     rehearsed.releaseMigrationsAndEvents();
     awaitEnd();
-    measureQuota();
+    long migratedBytes = measure();
     List<ServiceSummary> after = summaries();
-    List<RehearsalReport.Machine> changes = new ArrayList<>();
-    machines().forEach(machine -> changes.add(describe(machine, versionsBefore.get(changes.size()),
-      before.get(changes.size()), after.get(changes.size()))));
-    long restoredBytes = machines().mapToLong(StateMachineUnderTest::restoredBytes).sum();
-    return new RehearsalReport(changes, restoredBytes, usedBytes.orElse(restoredBytes),
-      hasQuota() && usedBytes.isPresent() ? OptionalLong.of(quotaBytes) : OptionalLong.empty(), needingAttention());
-  }
-
-  private List<NodeCondition> needingAttention() {
-    return Stream.concat(schemaChanges.stream(), server.node().conditions().stream())
-      .filter(each -> HealthConditionKind.impactOf(each.kind()) != HealthConditionKind.Impact.NONE).distinct().toList();
+    List<RehearsalReport.Machine> changes = IntStream.range(0, after.size())
+      .mapToObj(i -> describe(server.machines().get(i).machine(), versionsBefore.get(i), before.get(i), after.get(i)))
+      .toList();
+    return new RehearsalReport(changes, machines().mapToLong(StateMachineUnderTest::restoredBytes).sum(), migratedBytes,
+      Math.max(indexedBytes, migratedBytes), hasQuota() ? OptionalLong.of(quotaBytes) : OptionalLong.empty(),
+      List.copyOf(conditions.values()));
   }
 
   private void start() {
     Future<Void> started = simulation.complete(() -> {
       Future<Void> starting = server.start();
-      server.node().onConditions(all -> all.stream().filter(HealthConditionKind.SCHEMA_CHANGED::is)
-        .forEach(schemaChanges::add));
+      // on a single server, the condition of a forgotten @Since ends at once
+      server.node().onConditions(all -> remember(all.stream().filter(HealthConditionKind.SCHEMA_CHANGED::is)));
       return starting;
     });
     simulation.demand("the server has not started", started::isComplete);
-    // the node measures only services, because the proxies of other state machines do not pass on their sizes
-    server.env().heapUsage().addState(machines().filter(machine -> !machine.isTransactional())
-      .mapToLong(StateMachineUnderTest::restoredBytes).sum());
+  }
+
+  private void remember(Stream<NodeCondition> found) {
+    found.filter(each -> HealthConditionKind.impactOf(each.kind()) != HealthConditionKind.Impact.NONE)
+      .forEach(each -> conditions.put(List.of(each.kind(), each.subject()), each));
   }
 
   private Stream<StateMachineUnderTest> machines() {
@@ -126,7 +126,7 @@ final class RehearsedDeployment implements RaftMeasurements {
         .flatMap(service -> service.locateUnreadableValue().stream())
         .map(place -> "\nThe first unreadable value is at " + place + ".").collect(Collectors.joining())
       + quotaAdvice();
-    throw ((RehearsalEnv) server.env()).lastException().map(cause -> DetectedBug.of(message, cause))
+    throw rehearsed.lastException().map(cause -> DetectedBug.of(message, cause))
       .orElseGet(() -> DetectedBug.of(message));
   }
 
@@ -142,19 +142,22 @@ final class RehearsedDeployment implements RaftMeasurements {
 
   private boolean hasQuota() {
     long option = simulation.host().options().getRaftOptions().getMaxStateBytes();
-    return option != 0 && (option != RaftOptions.DEFAULT_MAX_STATE_BYTES
+    return quotaBytes > 0 && (option != RaftOptions.DEFAULT_MAX_STATE_BYTES
       || simulation.host().options().getHeapBytes() != Long.MAX_VALUE);
   }
 
-  /** Waits for the figures of the meters {@code rafty.quota.used} and {@code rafty.quota.limit}. */
-  private void measureQuota() {
-    if (services().findAny().isPresent()) {
+  /** Returns the figure of the meter {@code rafty.quota.used}, and remembers the conditions that hold with it. */
+  private long measure() {
+    usedBytes = OptionalLong.empty();
+    if (machines().anyMatch(StateMachineUnderTest::isMeasured)) {
       simulation.act(() -> server.node().measure(this));
       simulation.demand("the server has not measured its state", () -> usedBytes.isPresent());
       simulation.act(() -> server.node().measure(RaftMeasurements.NONE));
       // the conditions of the quota are published shortly after the measurement
       simulation.advance(POLL_MILLIS);
     }
+    remember(server.node().conditions().stream());
+    return usedBytes.orElse(0);
   }
 
   @Override
@@ -173,9 +176,15 @@ final class RehearsedDeployment implements RaftMeasurements {
     Map<String, RehearsalReport.Entries> collections = new LinkedHashMap<>();
     after.entries().forEach((name, count) ->
       collections.put(name, new RehearsalReport.Entries(before.entries().getOrDefault(name, 0L), count)));
-    return new RehearsalReport.Machine(machine.name(), versionBefore, machine.reached(), collections,
-      after.migrations().stream().map(run -> new RehearsalReport.Migration(run.version(), run.name(), run.isBackfill(),
-        run.visited(), List.copyOf(run.locked()), Duration.ofMillis(run.millis()))).toList(),
+    List<RehearsalReport.Migration> migrations = new ArrayList<>();
+    // all migrations lock their collections as soon as the version is reached, and so also wait for the earlier ones
+    Duration sinceVersion = Duration.ZERO;
+    for (ServiceSummary.MigrationRun run : after.migrations()) {
+      sinceVersion = sinceVersion.plusMillis(run.millis());
+      migrations.add(new RehearsalReport.Migration(run.version(), run.name(), run.isBackfill(), run.visited(),
+        Duration.ofMillis(run.millis()), List.copyOf(run.locked()), run.isBackfill() ? Duration.ZERO : sinceVersion));
+    }
+    return new RehearsalReport.Machine(machine.name(), versionBefore, machine.reached(), collections, migrations,
       after.lastEvent() - before.lastEvent());
   }
 }

@@ -8,7 +8,6 @@ import io.rafty.vertx.backup.BackupReader;
 import io.rafty.vertx.log.FileLog;
 import io.rafty.vertx.log.FileSnapshots;
 import io.rafty.vertx.log.FolderDisk;
-import io.rafty.vertx.spi.HardState;
 import io.rafty.vertx.spi.Log;
 import io.rafty.vertx.spi.SnapshotMeta;
 import io.rafty.vertx.spi.SnapshotStore;
@@ -18,13 +17,21 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** What sets the server of a rehearsal apart: its data folder on a real disk, and the work that it must hold back. */
 final class RehearsedServer {
 
+  /**
+   * The id lacks the suffix of a restored cluster. A restored server converts the data of {@code Service.of}, which the
+   * servers of a rolling upgrade would reject.
+   */
+  private static final String CLUSTER_ID = "rehearsal";
+
   private final Path folder;
   /** Closes each log and snapshot store that was created. A simulated process ends without closing them. */
   private final List<Runnable> closers = new ArrayList<>();
+  private Optional<Throwable> lastException = Optional.empty();
   private boolean holdsMigrationsAndEvents = true;
   private boolean holdsTimers = true;
 
@@ -48,9 +55,8 @@ final class RehearsedServer {
       SnapshotStore store = newSnapshots();
       log.open().await();
       store.open().await();
-      reader.restore(BackupReader.inNewCluster(original,
-        "rehearsal" + HardState.successorSuffix(original.configuration().clusterId()),
-        new Member(id, id, MemberRole.VOTER).in(1)), log, store);
+      reader.restore(BackupReader.inNewCluster(original, CLUSTER_ID, new Member(id, id, MemberRole.VOTER).in(1)), log,
+        store);
     } catch (CorruptLogException e) {
       throw new IllegalArgumentException(backup + " is damaged: " + e.what() + " at byte " + e.offset()
         + ". Copy the file again, or take another backup", e);
@@ -76,6 +82,15 @@ final class RehearsedServer {
   void closeFiles() {
     closers.forEach(Runnable::run);
     closers.clear();
+  }
+
+  void logged(Throwable exception) {
+    lastException = Optional.of(exception);
+  }
+
+  /** The exception that the server has logged last. */
+  Optional<Throwable> lastException() {
+    return lastException;
   }
 
   boolean holdsMigrationsAndEvents() {

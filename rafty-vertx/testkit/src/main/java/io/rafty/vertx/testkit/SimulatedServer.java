@@ -50,10 +50,6 @@ final class SimulatedServer {
     return incarnation().node;
   }
 
-  AutoAdvancingEnv env() {
-    return incarnation().env;
-  }
-
   NodeState state() {
     return node().state();
   }
@@ -73,7 +69,7 @@ final class SimulatedServer {
     simulation.tell(id, starts == 0 ? "starts" : "restarts");
     RandomGenerator.SplittableGenerator random = simulation.world().split("life " + ++starts + " of " + id);
     Optional<RehearsedServer> rehearsal = simulation.rehearsal();
-    AutoAdvancingEnv env = rehearsal.isPresent() ? new RehearsalEnv(simulation, id, random.split())
+    AutoAdvancingEnv env = rehearsal.isPresent() ? new RehearsalEnv(simulation, rehearsal.get(), id, random.split())
       : new AutoAdvancingEnv(simulation, id, random.split());
     InProcessPeers peers = InProcessPeers.create();
     simulation.servers()
@@ -97,7 +93,7 @@ final class SimulatedServer {
       }
     });
     return node.start().onFailure(cause -> reportFailure(rehearsal.isEmpty() ? id + " cannot start"
-      : "Either the file is the backup of another service, or the servers would reject this code", cause));
+      : "Unless the file is the backup of another service, the servers would fail to start", cause));
   }
 
   private void reportFailure(String what, Throwable cause) {
@@ -113,8 +109,8 @@ final class SimulatedServer {
       && running() && machines().stream().noneMatch(SimulatedStateMachine::takesNoSnapshots)) {
       simulation.reportBug(DetectedBug.of("On " + id + ", " + failing.why()));
     } else if (event instanceof RaftEvent.StateMachineFailed failed) {
-      simulation.reportBug(DetectedBug.of(id + " has stopped applying commands at entry " + failed.index() + ": "
-        + failed.cause().getMessage(), failed.cause()));
+      reportFailure(simulation.rehearsal().isPresent() ? "The servers would apply no commands"
+        : id + " has stopped applying commands at entry " + failed.index(), failed.cause());
     }
   }
 

@@ -22,7 +22,8 @@ import java.util.random.RandomGenerator;
  * The proxy that a simulated node uses in place of the application's state machine. It forwards every call, records the
  * result, and returns it to the node after a delay that depends only on the seed.
  */
-sealed class SimulatedStateMachine implements StateMachine permits SimulatedBatchStateMachine, SimulatedService {
+sealed class SimulatedStateMachine implements StateMachine
+    permits RehearsedStore, SimulatedBatchStateMachine, SimulatedService {
 
   static final int CALL_MICROS = 300;
   /** The maximum delay of a snapshot chunk. It is long enough for commands to be applied between two chunks. */
@@ -55,6 +56,9 @@ sealed class SimulatedStateMachine implements StateMachine permits SimulatedBatc
       return simulation.rehearsal().isPresent()
         ? new RehearsedService(simulation, simulation.rehearsal().get(), env, machine, random)
         : new SimulatedService(simulation, env, machine, random);
+    }
+    if (simulation.rehearsal().isPresent() && machine.isMeasured()) {
+      return new RehearsedStore(simulation, env, machine, random);
     }
     if (machine.isOnDisk()) {
       return new SimulatedDiskStateMachine(simulation, env, machine, random);

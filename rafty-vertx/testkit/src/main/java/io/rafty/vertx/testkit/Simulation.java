@@ -160,10 +160,7 @@ final class Simulation implements AutoCloseable {
     skipped += millis;
   }
 
-  /**
-   * Advances time by any amount. A long interval is skipped in steps that end at each alarm, so that the alarm's
-   * command runs when it is due.
-   */
+  /** Advances time by an amount that a test has given, and that may be invalid. */
   void advance(Duration time) {
     if (time.isNegative() || time.compareTo(MAX_DURATION) > 0) {
       throw new IllegalArgumentException("time cannot advance by " + time + ": give zero or more, up to 100 years");
@@ -171,7 +168,10 @@ final class Simulation implements AutoCloseable {
     advance(time.toMillis());
   }
 
-  /** Like {@link #advance(Duration)}, without a check of the argument. */
+  /**
+   * Advances time by any amount. A long interval is skipped in steps that end at each alarm, so that the alarm's
+   * command runs when it is due.
+   */
   void advance(long millis) {
     long end = world.millis() + skipped + millis;
     long step = 2 * host.options().getRaftOptions().getHeartbeatInterval();

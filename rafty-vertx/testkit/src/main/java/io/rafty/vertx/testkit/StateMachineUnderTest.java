@@ -100,6 +100,10 @@ final class StateMachineUnderTest {
     return machine instanceof HandlerReplayingStateMachine;
   }
 
+  boolean isMeasured() {
+    return machine instanceof MeasuredStateMachine;
+  }
+
   boolean isOnDisk() {
     return machine instanceof DiskStateMachine;
   }

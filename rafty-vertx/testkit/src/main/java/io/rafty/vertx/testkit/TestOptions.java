@@ -110,7 +110,10 @@ public final class TestOptions {
     return heapBytes;
   }
 
-  /** Sets {@link #getHeapBytes()}, such as {@code 2L << 30} for servers that run with {@code -Xmx2g}. */
+  /**
+   * Sets {@link #getHeapBytes()} to what {@code Runtime.maxMemory()} returns on the real servers. With G1, that is
+   * {@code 2L << 30} for {@code -Xmx2g}. The serial and parallel collectors leave up to an eighth less.
+   */
   public TestOptions setHeapBytes(long heapBytes) {
     if (heapBytes < MIN_HEAP_BYTES) {
       throw new IllegalArgumentException("heapBytes is " + heapBytes + "; allowed: " + MIN_HEAP_BYTES + " (16 MiB) or"

@@ -16,6 +16,7 @@ import io.rafty.vertx.StateMachine;
 import io.rafty.vertx.StateMachines;
 import io.rafty.vertx.Waiting;
 import io.rafty.vertx.kv.KeyValueStateMachine;
+import io.rafty.vertx.kv.KvCommand;
 import io.rafty.vertx.service.Cell;
 import io.rafty.vertx.service.Command;
 import io.rafty.vertx.service.Query;
@@ -25,6 +26,7 @@ import io.rafty.vertx.testkit.RehearsalReport.Entries;
 import io.rafty.vertx.testkit.Shops.Mail;
 import io.rafty.vertx.testkit.Shops.Next;
 import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -90,7 +92,7 @@ class RehearsalTest {
       assertTrue(report.quotaUsed().isEmpty());
       assertEquals(List.of(), report.conditions());
       assertContains(report.toString().replaceAll(" +", " "), "version 0 2", "byCustomer 0 100", "sales 3,000 3,000",
-        "migration 1 'customers': visited 3,000 in", "locked byCustomer, sales", "events emitted: 3,000");
+        "migration 1 'customers': visited 3,000 in", "locked byCustomer, sales for", "events emitted: 3,000");
       assertEquals(1, next.on(rehearsal.node()).read(new Next.Find("code2999")).await());
     }
   }
@@ -138,14 +140,17 @@ class RehearsalTest {
       RehearsalReport report = rehearsal.report();
       assertEquals(112L << 20, report.quotaBytes().orElseThrow());
       assertEquals(report.bytesAfter() / (double) (112L << 20), report.quotaUsed().orElseThrow());
-      assertContains(report.toString(), "It is 1% of the quota of 112 MiB");
+      assertContains(report.toString(), "That is 1% of the quota of 112.0 MiB");
     }
     assertThrows(IllegalArgumentException.class, () -> new TestOptions().setHeapBytes(2048));
   }
 
+  private static TestOptions quotaOf(long bytes) {
+    return new TestOptions().setRaftOptions(new RaftOptions().setMaxStateBytes(bytes));
+  }
+
   private Rehearsal withQuota(long bytes) {
-    return Rehearsal.create(backup, new TestOptions().setRaftOptions(new RaftOptions().setMaxStateBytes(bytes)),
-      server -> next.newMachine());
+    return Rehearsal.create(backup, quotaOf(bytes), server -> next.newMachine());
   }
 
   @Test
@@ -163,6 +168,31 @@ class RehearsalTest {
       "would never end", "the backfill to version 2 is waiting", "quota-full", "rehearse with a larger heap");
     assertContains(assertThrows(StateMachineError.class, () -> withQuota(needed / 10)).getMessage(),
       "migration-failed", "has reached its quota", "rehearse with a larger heap");
+  }
+
+  @Test
+  void aQuotaThatIsNearlyFullOnlyBeforeTheMigrationIsReported() {
+    Service<Next.Shop, Mail> purging = Next.handlers().consumer("mail", (mail, key) -> Future.succeededFuture())
+      .index(Next.BY_CENTS).migration(2, shop -> shop.sales().keySet(), (shop, id, step) -> shop.sales().remove(id));
+    long peak;
+    try (Rehearsal unlimited = rehearse(purging)) {
+      peak = unlimited.report().peakBytes();
+      assertTrue(peak > 10 * unlimited.report().bytesAfter(), unlimited.report()::toString);
+    }
+    try (Rehearsal tight = Rehearsal.create(backup, quotaOf(peak + peak / 10), server -> purging.newMachine())) {
+      assertEquals(List.of("quota-nearly-full"), kinds(tight.report()));
+      assertContains(tight.report().toString(), "Before the migrations, the size with indexes is", "That is 91%");
+    }
+  }
+
+  @Test
+  void theLocksOfAMigrationLastThroughAnEarlierBackfill() {
+    try (Rehearsal rehearsal = rehearse(Next.handlers().consumer("mail", (mail, key) -> Future.succeededFuture())
+      .backfill(2, Next.Shop::sales, Next::addCode).migration(3, shop -> shop.notes(), (shop, note, step) -> { }))) {
+      List<RehearsalReport.Migration> runs = rehearsal.report().machine().migrations();
+      assertEquals(List.of(Duration.ZERO, runs.get(0).duration().plus(runs.get(1).duration())),
+        runs.stream().map(RehearsalReport.Migration::lockedFor).toList());
+    }
   }
 
   @Test
@@ -197,7 +227,7 @@ class RehearsalTest {
         }
       });
     assertContains(assertThrows(StateMachineError.class, () -> rehearse(endless)).getMessage(),
-      "migration-failed", "it was stopped after 200 ms");
+      "migration-failed", "at the index 0: it was stopped after 200 ms");
   }
 
   record Counts(Map<String, Long> counts) { }
@@ -230,6 +260,20 @@ class RehearsalTest {
       assertThrows(IllegalArgumentException.class, () -> rehearsal.report().machine("missing"));
     }
     assertContains(failureOf(several, KeyValueStateMachine.create()), "no state machine 'counts'");
+  }
+
+  @Test
+  @Tag("full")
+  void aKeyValueStoreCountsTowardTheQuota(@TempDir Path own) throws IOException {
+    Path store = own.resolve("store.backup");
+    try (RealServers production = new RealServers(own, 1, () -> StateMachines.of(KeyValueStateMachine.create()))) {
+      Buffer put = KvCommand.CODEC.encode(KvCommand.put("key", Buffer.buffer(new byte[90_000]), KvCommand.ANY));
+      Waiting.answer(() -> production.nodes().get(0).request(put));
+      Shops.backUp(production.nodes().get(0), store);
+    }
+    try (Rehearsal rehearsal = Rehearsal.create(store, quotaOf(100_000), server -> KeyValueStateMachine.create())) {
+      assertEquals(List.of("quota-nearly-full"), kinds(rehearsal.report()));
+    }
   }
 
   private static String failureOf(Path file, StateMachine machine) {

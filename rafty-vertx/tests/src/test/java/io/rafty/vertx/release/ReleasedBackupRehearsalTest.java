@@ -2,11 +2,13 @@ package io.rafty.vertx.release;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.service.ServiceNode;
 import io.rafty.vertx.testkit.Rehearsal;
 import io.rafty.vertx.testkit.RehearsalReport;
+import io.rafty.vertx.testkit.StateMachineError;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -15,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -68,6 +71,14 @@ class ReleasedBackupRehearsalTest {
         .contains(contents.getJsonArray("due").getString(0)));
       assertEquals(List.of(), deployment.deliveries());
     }
+  }
+
+  @Test
+  void theMoveFromServiceOfFailsAsARollingUpgradeDoes() {
+    Fixtures.unpack("c534df7c", "service-backup", folder);
+    StateMachineError error = assertThrows(StateMachineError.class, () ->
+      Rehearsal.create(folder.resolve("service.backup"), server -> Lending.Transactional.SERVICE.newMachine()));
+    assertTrue(error.getMessage().contains("its data was not written by Service.create"), error::getMessage);
   }
 
   @ParameterizedTest

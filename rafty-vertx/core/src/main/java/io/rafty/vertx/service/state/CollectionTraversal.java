@@ -122,16 +122,8 @@ public final class CollectionTraversal {
 
   /** The position as JSON. An element must have been visited. */
   public String position() {
-    return encodePosition(Objects.requireNonNull(position));
-  }
-
-  /** The position of the next element, as JSON. There must be such an element. */
-  public String nextPosition() {
-    return encodePosition(Objects.requireNonNull(following()));
-  }
-
-  private String encodePosition(Object keyOrIndex) {
-    return collection instanceof StoredMap ? encodeKey(keyOrIndex) : keyOrIndex.toString();
+    Object last = Objects.requireNonNull(position);
+    return collection instanceof StoredMap ? encodeKey(last) : last.toString();
   }
 
   /** Names the element at a position, for a message. */

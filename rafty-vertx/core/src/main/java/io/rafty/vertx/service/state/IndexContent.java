@@ -26,7 +26,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class IndexContent {
 
-  private static final int MAX_SHOWN_CHARS = 80;
   /** Ends the search in a chain of causes that forms a cycle. */
   private static final int MAX_CAUSES = 16;
   /**
@@ -321,7 +320,6 @@ final class IndexContent {
   }
 
   private String shown(Object primary) {
-    String json = map.serializer.store().elementCopies().json(map.serializer, primary).toString();
-    return json.length() <= MAX_SHOWN_CHARS ? json : json.substring(0, MAX_SHOWN_CHARS) + "...";
+    return map.shown(primary);
   }
 }

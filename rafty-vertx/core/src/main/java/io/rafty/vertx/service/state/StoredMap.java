@@ -18,6 +18,8 @@ final class StoredMap extends StoredCollection {
   /** The value of each key of a set. */
   static final Object PRESENT = true;
 
+  private static final int MAX_SHOWN_CHARS = 80;
+
   private NavigableMap<Object, @Nullable Object> entries;
 
   StoredMap(StateCollectionSerializer serializer, long id, NavigableMap<Object, @Nullable Object> entries) {
@@ -28,6 +30,12 @@ final class StoredMap extends StoredCollection {
   /** Returns the tree, which the caller must not change. {@link #clear} replaces it by a new tree. */
   NavigableMap<Object, @Nullable Object> entries() {
     return entries;
+  }
+
+  /** Returns a key as JSON for a message, shortened if it is long. */
+  String shown(Object key) {
+    String json = serializer.store().elementCopies().json(serializer, key).toString();
+    return json.length() <= MAX_SHOWN_CHARS ? json : json.substring(0, MAX_SHOWN_CHARS) + "...";
   }
 
   /** Returns the stored key that compares as equal to the given key, or null. */

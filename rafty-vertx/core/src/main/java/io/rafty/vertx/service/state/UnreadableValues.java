@@ -162,7 +162,7 @@ public final class UnreadableValues implements ValueHooks {
     Optional<String> place = Optional.empty();
     if (collection instanceof StoredMap map) {
       place = map.entries().entrySet().stream().filter(entry -> matches.test(entry.getValue())).findFirst()
-        .map(entry -> "the entry " + serializer.store().elementCopies().json(serializer, entry.getKey()));
+        .map(entry -> "the entry " + map.shown(entry.getKey()));
     } else if (collection instanceof StoredSequence list && serializer.kind() != StateCollectionSerializer.Kind.CELL) {
       place = IntStream.range(0, list.size()).filter(index -> matches.test(list.get(index))).boxed().findFirst()
         .map(index -> "the index " + index);

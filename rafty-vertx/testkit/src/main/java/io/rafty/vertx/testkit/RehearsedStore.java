@@ -1,0 +1,18 @@
+package io.rafty.vertx.testkit;
+
+import io.rafty.vertx.sim.SimEnv;
+import io.rafty.vertx.transaction.MeasuredStateMachine;
+import java.util.random.RandomGenerator;
+
+/** Stands in for a key-value store in a rehearsal, and passes on its size, which counts toward the quota. */
+final class RehearsedStore extends SimulatedStateMachine implements MeasuredStateMachine {
+
+  RehearsedStore(Simulation simulation, SimEnv env, StateMachineUnderTest machine, RandomGenerator random) {
+    super(simulation, env, machine, random);
+  }
+
+  @Override
+  public long heapBytes() {
+    return machine().heapBytes();
+  }
+}
