@@ -152,6 +152,28 @@ class KotlinClassesTest {
 
   data class HasInitial(val credit: Cell<Int> = Cell.of(100))
 
+  sealed class Payment(val amount: Int) {
+    class Card(amount: Int) : Payment(amount)
+  }
+
+  sealed class OpenPayment(open val amount: Int) {
+    data class Card(override val amount: Int) : OpenPayment(amount)
+  }
+
+  data class Cached(val name: String, @Transient val length: Int = 0)
+
+  class WithoutVal(val name: String, @Suppress("UNUSED_PARAMETER") length: Int)
+
+  @Test
+  fun aParameterThatIsNotStoredGetsTheAdviceForItsCause() {
+    mapOf(Payment::class.java to "with override val", Cached::class.java to "it is @Transient",
+      WithoutVal::class.java to "stored: declare it with val").forEach { (type, words) ->
+      val message = assertThrows<IllegalArgumentException> { HttpForm.create(type) }.message!!
+      assertTrue(words in message, message)
+    }
+    assertEquals(OpenPayment.Card(3), HttpForm.create(OpenPayment::class.java).body("{'Card':{'amount':3}}"))
+  }
+
   @Test
   fun whatWouldBeLostIsRefusedAtOnce() {
     mapOf(HasAssignable::class.java to "only val", HasBody::class.java to "'tags'",

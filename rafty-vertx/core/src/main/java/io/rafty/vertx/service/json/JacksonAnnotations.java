@@ -73,8 +73,9 @@ record JacksonAnnotations(boolean replaying, Consumer<String> faults, Consumer<S
       ? " has its full effect only with Service.create: move to it, or put @JsonIgnore on each field to hide"
       : JacksonAccess.hides(annotation)
       ? " is not supported in a Service: put @JsonIgnore on each field that it hides instead"
-      : " has no effect in a Service: remove it, or give the class a ValueCodec. Only @JsonProperty, @JsonAlias and"
-        + " @JsonIgnore on a field work, and @JsonIgnoreProperties on a field or a class";
+      : " has no effect in a Service: remove it, or give the class a ValueCodec. If Jackson also reads or writes the"
+        + " class, as in a Spring controller, keep the annotation on a separate class for Jackson. Only @JsonProperty,"
+        + " @JsonAlias and @JsonIgnore on a field work, and @JsonIgnoreProperties on a field or a class";
     (annotation.isDirect() || JacksonAccess.cannotHide(annotation, isOnClass) ? faults : warnings)
       .accept("@" + annotation.name() + " on " + place + problem);
   }

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import kotlin.jvm.JvmClassMappingKt;
 import kotlin.reflect.KClass;
 import kotlin.reflect.KFunction;
@@ -53,7 +54,7 @@ final class KotlinClasses {
     for (KParameter parameter : parameters) {
       Field field = ClassLayout.instanceFields(type).stream().filter(each -> each.getName().equals(parameter.getName()))
         .findFirst().orElseThrow(() -> new IllegalArgumentException("the parameter '" + parameter.getName() + "' of "
-          + type.getName() + " cannot be stored: declare it with val"));
+          + type.getName() + " cannot be stored" + whyNotStored(type, parameter)));
       properties.add(new ClassLayout.Property(field, parameter.getType().isMarkedNullable(), parameter.isOptional(),
         nullabilityOf(parameter.getType())));
     }
@@ -67,6 +68,19 @@ final class KotlinClasses {
       Optional.empty());
     KCallablesJvm.setAccessible(primary, true);
     return Optional.of(layout);
+  }
+
+  /** Explains why a parameter of the primary constructor has no stored field, and what to do. */
+  private static String whyNotStored(Class<?> type, KParameter parameter) {
+    for (Class<?> owner = type; owner != null; owner = owner.getSuperclass()) {
+      if (Stream.of(owner.getDeclaredFields()).anyMatch(field -> field.getName().equals(parameter.getName()))) {
+        return owner == type ? ", because it is @Transient: remove that annotation, or compute the value in a getter."
+          + " To hide a stored value from responses, use @field:JsonProperty(access = WRITE_ONLY)"
+          : ", because the property belongs to " + owner.getName() + ": declare it with open val there, and with"
+          + " override val in this constructor";
+      }
+    }
+    return ": declare it with val";
   }
 
   /**
