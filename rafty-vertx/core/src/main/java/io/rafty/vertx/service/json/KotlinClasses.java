@@ -2,18 +2,25 @@ package io.rafty.vertx.service.json;
 
 import java.lang.reflect.Field;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import kotlin.jvm.JvmClassMappingKt;
+import kotlin.jvm.internal.Reflection;
+import kotlin.reflect.KCallable;
 import kotlin.reflect.KClass;
 import kotlin.reflect.KFunction;
 import kotlin.reflect.KParameter;
 import kotlin.reflect.KType;
+import kotlin.reflect.KTypeProjection;
 import kotlin.reflect.full.KClasses;
+import kotlin.reflect.full.KTypes;
 import kotlin.reflect.jvm.KCallablesJvm;
 import org.jspecify.annotations.Nullable;
 
@@ -30,9 +37,38 @@ final class KotlinClasses {
 
   /** Returns the declared class of the Kotlin property behind a field; empty if its type is a type parameter. */
   static Optional<Class<?>> declaredClass(Field field) {
+    return declaredType(field).flatMap(KotlinClasses::classOf);
+  }
+
+  private static Optional<KType> declaredType(Field field) {
     return KClasses.getDeclaredMemberProperties(JvmClassMappingKt.getKotlinClass(field.getDeclaringClass())).stream()
-      .filter(property -> property.getName().equals(field.getName())).findFirst()
-      .flatMap(property -> classOf(property.getReturnType()));
+      .filter(property -> property.getName().equals(field.getName())).findFirst().map(KCallable::getReturnType);
+  }
+
+  /**
+   * Finds the read-only collections in the type of a property. Level 0 is the type itself, and each further level is
+   * the last type argument of the level before. So the result for {@code MutableMap<Long, List<String>>} is {1}.
+   */
+  static Set<Integer> readOnlyLevels(Field field) {
+    Set<Integer> levels = new HashSet<>();
+    KType type = declaredType(field).orElse(null);
+    for (int level = 0; type != null && !type.getArguments().isEmpty(); level++) {
+      if (isReadOnlyCollection(type)) {
+        levels.add(level);
+      }
+      type = type.getArguments().get(type.getArguments().size() - 1).getType();
+    }
+    return levels;
+  }
+
+  /** {@code List} and {@code MutableList} have the same class, so only their Kotlin types tell them apart. */
+  private static boolean isReadOnlyCollection(KType type) {
+    return classOf(type).filter(List.of(List.class, Set.class, Map.class)::contains).filter(collection -> {
+      KTypeProjection[] stars = Collections.nCopies(type.getArguments().size(), KTypeProjection.Companion.getSTAR())
+        .toArray(KTypeProjection[]::new);
+      // this is the code that Kotlin compiles typeOf<MutableList<*>?>() to
+      return !KTypes.isSubtypeOf(type, Reflection.mutableCollectionType(Reflection.nullableTypeOf(collection, stars)));
+    }).isPresent();
   }
 
   private static Optional<Class<?>> classOf(KType type) {

@@ -25,6 +25,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the serializers of declared types. A type that cannot be stored is rejected here, before any command needs it.
@@ -80,6 +81,10 @@ public final class TypeSerializers {
    */
   private static final int MAX_TYPE_DEPTH = 12;
 
+  /** A field of a Kotlin class, and the value of {@link #openTypes} while its declared type is being examined. */
+  private record KotlinProperty(Field field, int openTypes) {
+  }
+
   private final SerializationSettings settings;
   private final Extension extension;
   private final JacksonAnnotations jackson;
@@ -91,7 +96,8 @@ public final class TypeSerializers {
   private int newest;
   /** The field whose type is being examined. */
   private String currentField = "the state";
-  private boolean inKotlinClass;
+  /** The same field if it belongs to a Kotlin class; otherwise null. */
+  private @Nullable KotlinProperty currentProperty;
 
   /** Creates an instance with an empty cache of serializers. */
   public TypeSerializers(SerializationSettings settings, Extension extension) {
@@ -138,7 +144,13 @@ public final class TypeSerializers {
 
   /** True while the field of a Kotlin class is being examined. */
   public boolean isInKotlinClass() {
-    return inKotlinClass;
+    return currentProperty != null;
+  }
+
+  /** True while a type is being examined that Kotlin declares as a read-only {@code List}, {@code Set} or map. */
+  public boolean isInReadOnlyCollection() {
+    return currentProperty != null && ClassLayout.hasKotlinReflect()
+      && KotlinClasses.readOnlyLevels(currentProperty.field).contains(openTypes - currentProperty.openTypes);
   }
 
   private int since(AnnotatedElement element) {
@@ -280,14 +292,14 @@ public final class TypeSerializers {
         + layout.type().getName() + " a record, or remove the modifier");
     }
     String outerField = currentField;
-    boolean outerKotlin = inKotlinClass;
+    KotlinProperty outerProperty = currentProperty;
     currentField = label;
-    inKotlinClass = ClassLayout.isKotlin(layout.type());
+    currentProperty = ClassLayout.isKotlin(layout.type()) ? new KotlinProperty(field, openTypes + 1) : null;
     Type type = Generics.resolve(field.getGenericType(), owner);
     ValueClasses valueClasses = ValueClasses.of(field);
     TypeSerializer serializer = valueClasses.adapt(of(type));
     currentField = outerField;
-    inKotlinClass = outerKotlin;
+    currentProperty = outerProperty;
     int since = since(field);
     JsonNames names = jackson.names(layout, property, storedName(field), valueClasses.declaredType(type));
     ObjectSerializer.Part part = new ObjectSerializer.Part(label, property, names, serializer, since, valueClasses);

@@ -8,7 +8,10 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Warns about a mutable collection that a handler has left in two places. Each place gets its own copy. */
+/**
+ * Warns about a mutable collection that a handler has left in two places. Each place gets its own copy. A collection
+ * that Kotlin declares as read-only is exempt, because {@code copy()} shares it, and no handler can change it.
+ */
 final class SharedCollectionDetector {
 
   /**
@@ -37,8 +40,10 @@ final class SharedCollectionDetector {
     SharedCollectionDetector detector = new SharedCollectionDetector(moves);
     writes.forEach(detector::follow);
     for (StoredCollection stored : List.copyOf(moves.affected())) {
-      detector.inOrder.add(new Shared(stored.serializer.field(),
-        moves.livePlaces(stored).stream().map(place -> place.owner().serializer.field()).toList()));
+      if (!stored.serializer.isReadOnly()) {
+        detector.inOrder.add(new Shared(stored.serializer.field(),
+          moves.livePlaces(stored).stream().map(place -> place.owner().serializer.field()).toList()));
+      }
     }
     detector.inOrder.stream().filter(shared -> shared.places.size() > 1).forEach(shared ->
       warnings.mistake("it stores one collection of " + shared.field + " in two places, in "
@@ -67,7 +72,7 @@ final class SharedCollectionDetector {
     owner.element().forEachContainer(element, (type, container) -> {
       StateCollectionSerializer serializer = (StateCollectionSerializer) type;
       StoredCollection stored = serializer.stored(container);
-      if (stored != null && stored.isLive()) {
+      if (serializer.isReadOnly() || (stored != null && stored.isLive())) {
         return;
       }
       if (!StateCollectionSerializer.isImmutable(container) && !FIXED_SIZE.contains(container.getClass().getName())) {

@@ -59,12 +59,15 @@ final class StateCollectionSerializer implements TypeSerializer {
   private final @Nullable KeyOrder order;
   /** True if the field is declared in a Kotlin class. Kotlin's default maps and sets keep insertion order. */
   private final boolean ofKotlin;
+  private final boolean declaredReadOnly;
   private final boolean warnsOfTies;
   /**
    * Whether the keys or elements contain a mutable value. It is computed at the first use, because the serializers are
    * not complete before then.
    */
   private @Nullable Boolean copiesValues;
+  /** Like {@link #copiesValues}, it is computed at the first use. */
+  private @Nullable Boolean isReadOnly;
   /**
    * Whether the enclosing record's constructor kept the given collection, instead of copying it, when it was last
    * called. This affects only what a leader logs.
@@ -83,6 +86,7 @@ final class StateCollectionSerializer implements TypeSerializer {
     this.plain = plain;
     this.order = kind == Kind.MAP || kind == Kind.SET ? serializers.order(arguments.get(0), key) : null;
     this.ofKotlin = serializers.isInKotlinClass();
+    this.declaredReadOnly = serializers.isInReadOnlyCollection();
     this.warnsOfTies = order != null && !order.isExact() && !declaredSorted;
   }
 
@@ -117,6 +121,14 @@ final class StateCollectionSerializer implements TypeSerializer {
 
   boolean isOfKotlin() {
     return ofKotlin;
+  }
+
+  /** True if Kotlin declares this collection, and all collections within it, as read-only. */
+  boolean isReadOnly() {
+    if (isReadOnly == null) {
+      isReadOnly = !contains(each -> each instanceof StateCollectionSerializer nested && !nested.declaredReadOnly);
+    }
+    return isReadOnly;
   }
 
   boolean copiesValues() {
