@@ -12,11 +12,12 @@ import java.util.function.UnaryOperator;
  *
  * @param differsInHttp true if HTTP responses have other names, fields or values than the stored JSON
  */
-record OutputType(TypeSerializer serializer, boolean isVoid, boolean differsInHttp, UnaryOperator<Buffer> toHttp) {
+record OutputType(Type type, TypeSerializer serializer, boolean isVoid, boolean differsInHttp,
+                  UnaryOperator<Buffer> toHttp) {
 
   static OutputType of(Type type, TypeSerializers serializers) {
     TypeSerializer serializer = serializers.of(type);
-    return new OutputType(serializer, type == Void.class || type.getTypeName().equals("kotlin.Unit"),
+    return new OutputType(type, serializer, type == Void.class || type.getTypeName().equals("kotlin.Unit"),
       serializer.contains(TypeSerializer::differsInHttp), HttpJson.of(serializer));
   }
 

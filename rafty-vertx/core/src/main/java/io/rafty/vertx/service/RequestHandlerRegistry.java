@@ -28,6 +28,13 @@ record RequestHandlerRegistry<F>(PolymorphicSerializer serializer,
     return new RequestHandlerRegistry<>(more, all);
   }
 
+  /** Returns a copy whose results are written by these serializers. */
+  RequestHandlerRegistry<F> withOutputsOf(TypeSerializers serializers) {
+    Map<Class<?>, Entry<F>> all = new HashMap<>(byType);
+    all.replaceAll((kind, entry) -> new Entry<>(entry.function, OutputType.of(entry.output.type(), serializers)));
+    return new RequestHandlerRegistry<>(serializer, all);
+  }
+
   Entry<F> of(Object request) {
     Entry<F> found = byType.get(request instanceof Enum<?> one ? one.getDeclaringClass() : request.getClass());
     if (found == null) {

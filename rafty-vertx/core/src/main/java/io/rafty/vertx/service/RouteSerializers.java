@@ -31,8 +31,8 @@ final class RouteSerializers {
    * The classes of bodies and responses are never stored, so they follow the rules of {@code Service.create} even in a
    * service of {@code Service.of}.
    */
-  RouteSerializers(List<ValueCodec> codecs) {
-    this.declared = new ServiceTypeMetadata(false, codecs);
+  RouteSerializers(ServiceTypeMetadata ofService) {
+    this.declared = new ServiceTypeMetadata(false, ofService.codecs(), ofService.kotlinTypesAsStrings());
   }
 
   /**

@@ -165,7 +165,7 @@ public final class Service<S, E> {
     TypeSerializers serializers = declared.newSerializers();
     TypeSerializer stateSerializer = serializers.of(state);
     Types<S> types = new Types<>(Objects.requireNonNull(name, "name"), state, stateSerializer, serializers.newest(),
-      OutputType.of(events, serializers), declared, new RouteSerializers(declared.codecs()), ExceptionMappings.NONE);
+      OutputType.of(events, serializers), declared, new RouteSerializers(declared), ExceptionMappings.NONE);
     return new Service<>(types, RequestHandlerRegistry.none(), RequestHandlerRegistry.none(),
       new Tasks<>(Map.of(), new TreeMap<>(), List.of()), serializers.newest(),
       new Limits(DEFAULT_KEPT_BYTES, OptionalLong.empty(), OptionalLong.empty()), List.copyOf(serializers.warnings()));
@@ -513,6 +513,19 @@ public final class Service<S, E> {
     return new Service<>(new Types<>(types.name, types.state, types.stateSerializer, types.stateVersion, types.events,
       types.declared, types.routes, types.rejections.with(type, rejection)), commands, queries, tasks, version, limits,
       warnings);
+  }
+
+  /**
+   * Returns a copy of this service whose HTTP responses and events for browsers have {@code kotlin.time.Instant} and
+   * {@code kotlin.uuid.Uuid} as strings, instead of objects with their private fields. A map with such keys becomes a
+   * JSON object. Request bodies may always use either form. The stored data does not change.
+   */
+  public Service<S, E> kotlinTypesAsStrings() {
+    ServiceTypeMetadata declared = new ServiceTypeMetadata(types.declared.isReplaying(), types.declared.codecs(), true);
+    TypeSerializers serializers = declared.newSerializers();
+    return new Service<>(new Types<>(types.name, types.state, types.stateSerializer, types.stateVersion,
+      OutputType.of(types.events.type(), serializers), declared, new RouteSerializers(declared), types.rejections),
+      commands.withOutputsOf(serializers), queries.withOutputsOf(serializers), tasks, version, limits, warnings);
   }
 
   /** The name of the application. */

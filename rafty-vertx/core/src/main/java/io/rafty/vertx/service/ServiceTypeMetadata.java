@@ -12,7 +12,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /** Provides a service's annotations and codecs to {@link TypeSerializers}. */
-record ServiceTypeMetadata(boolean isReplaying, List<ValueCodec> codecs) implements SerializationSettings {
+record ServiceTypeMetadata(boolean isReplaying, List<ValueCodec> codecs, boolean kotlinTypesAsStrings)
+  implements SerializationSettings {
 
   ServiceTypeMetadata {
     Set<Class<?>> types = new HashSet<>();
@@ -21,6 +22,10 @@ record ServiceTypeMetadata(boolean isReplaying, List<ValueCodec> codecs) impleme
         throw new IllegalArgumentException(codec.type().getName() + " has two codecs: remove one");
       }
     }
+  }
+
+  ServiceTypeMetadata(boolean isReplaying, List<ValueCodec> codecs) {
+    this(isReplaying, codecs, false);
   }
 
   /** Creates the serializers for commands, results and events, and for the state of {@code Service.of}. */

@@ -7,6 +7,7 @@ import io.vertx.core.buffer.Buffer;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.Objects;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -73,7 +74,8 @@ public final class HttpJson {
 
   /** Converts the value at the current token. The serializer is null if the value's type is unknown. */
   private void value(@Nullable TypeSerializer serializer) throws IOException {
-    if (serializer instanceof ScalarSerializer && serializer.differsInHttp()) {
+    if (serializer != null && (serializer instanceof ScalarSerializer || KotlinStringForm.of(serializer) != null)
+      && serializer.differsInHttp()) {
       serializer.write(out, serializer.read(in, STORED), HTTP);
     } else if (serializer != null && isWrapper(serializer)) {
       value(serializer.children().get(0));
@@ -100,6 +102,10 @@ public final class HttpJson {
   }
 
   private void array(@Nullable TypeSerializer serializer) throws IOException {
+    if (serializer instanceof MapSerializer map && map.writtenNames(HTTP) instanceof KotlinStringForm names) {
+      entriesAsFields(map, names);
+      return;
+    }
     TypeSerializer element = serializer != null && isCollection(serializer) ? serializer.children().get(0) : null;
     out.writeStartArray();
     while (in.nextToken() != JsonToken.END_ARRAY) {
@@ -110,6 +116,20 @@ public final class HttpJson {
       }
     }
     out.writeEndArray();
+  }
+
+  /** Converts a map that is stored as an array of entries, each with its key before its value, to a JSON object. */
+  private void entriesAsFields(MapSerializer map, KotlinStringForm names) throws IOException {
+    out.writeStartObject();
+    while (in.nextToken() != JsonToken.END_ARRAY) {
+      in.nextFieldName();
+      out.writeFieldName(names.text(Objects.requireNonNull(Json.next(in, map.key(), STORED)), HTTP));
+      in.nextFieldName();
+      in.nextToken();
+      value(map.element());
+      in.nextToken();
+    }
+    out.writeEndObject();
   }
 
   /**

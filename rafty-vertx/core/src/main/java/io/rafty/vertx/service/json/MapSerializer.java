@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The serializer of a map, whose keys are ordered like the elements of a {@link SetSerializer}. The map is written as a
  * JSON object if its key serializer is a {@link StringFormSerializer}, and otherwise as an array of objects with a key
- * and a value.
+ * and a value. In HTTP, keys with a {@link KotlinStringForm} may be field names too.
  */
 record MapSerializer(TypeSerializer key, TypeSerializer element, KeyOrder order, boolean sortedType,
                      boolean sortsOutput) implements TypeSerializer {
@@ -49,6 +49,13 @@ record MapSerializer(TypeSerializer key, TypeSerializer element, KeyOrder order,
       .replaceAll(found -> Matcher.quoteReplacement(Character.toString(Integer.parseInt(found.group(1), 16))));
   }
 
+  /** Returns the serializer that writes the keys as field names; null if the map is written as an array. */
+  @Nullable StringFormSerializer writtenNames(Rules rules) {
+    KotlinStringForm ofKotlin = KotlinStringForm.of(key);
+    return key instanceof StringFormSerializer always ? always
+      : ofKotlin != null && ofKotlin.isWritten(rules) ? ofKotlin : null;
+  }
+
   private boolean keepsOrder(Rules rules) {
     return !sortsOutput && rules.use() == Use.OUTPUT;
   }
@@ -70,7 +77,8 @@ record MapSerializer(TypeSerializer key, TypeSerializer element, KeyOrder order,
     if (!sortsOutput) {
       MergedElements.checkWritten(((Map<?, ?>) value).size(), all.size(), out, rules);
     }
-    if (key instanceof StringFormSerializer text) {
+    StringFormSerializer text = writtenNames(rules);
+    if (text != null) {
       out.writeStartObject();
       for (Map.Entry<?, ?> each : all.entrySet()) {
         out.writeFieldName(escaped(text.text(each.getKey(), rules)));
@@ -94,7 +102,9 @@ record MapSerializer(TypeSerializer key, TypeSerializer element, KeyOrder order,
   @Override
   public Object readValue(JsonParser in, Rules rules) throws IOException {
     Map<Object, @Nullable Object> all = keepsOrder(rules) ? new LinkedHashMap<>() : empty();
-    if (key instanceof StringFormSerializer text) {
+    StringFormSerializer text = key instanceof StringFormSerializer always ? always
+      : rules.view() == View.HTTP && in.hasToken(JsonToken.START_OBJECT) ? KotlinStringForm.of(key) : null;
+    if (text != null) {
       TypeSerializer.expect(in, JsonToken.START_OBJECT, "an object");
       while (in.nextToken() != JsonToken.END_OBJECT) {
         Object name = text.parse(unescaped(in.currentName(), rules), in, rules);

@@ -139,19 +139,21 @@ public final class ObjectSerializer implements TypeSerializer {
   private final TypeSerializers.Extension extension;
   private final boolean setsFields;
   private final boolean isValueClass;
+  private final @Nullable KotlinStringForm stringForm;
   private final RereadCheck rereadCheck = new RereadCheck(parts);
   private boolean mutable = true;
   private int newest;
 
   /** The fields are added later by {@link #complete}, because they may refer to this type. */
   ObjectSerializer(ClassLayout layout, List<String> removed, IgnoredProperties ignored,
-                   TypeSerializers.Extension extension) {
+                   TypeSerializers.Extension extension, boolean kotlinTypesAsStrings) {
     this.layout = layout;
     this.removed = removed;
     this.ignored = ignored;
     this.extension = extension;
     this.setsFields = layout.setsFields();
     this.isValueClass = ValueClasses.isValueClass(layout.type());
+    this.stringForm = KotlinStringForm.of(this, kotlinTypesAsStrings).orElse(null);
   }
 
   void complete(List<Part> all) {
@@ -175,12 +177,20 @@ public final class ObjectSerializer implements TypeSerializer {
     return layout.type();
   }
 
+  @Nullable KotlinStringForm stringForm() {
+    return stringForm;
+  }
+
   boolean hasRemovedFields() {
     return !removed.isEmpty();
   }
 
   @Override
   public void writeValue(JsonGenerator out, Object value, Rules rules) throws IOException {
+    if (stringForm != null && stringForm.isWritten(rules)) {
+      stringForm.writeValue(out, value, rules);
+      return;
+    }
     out.writeStartObject();
     requireDepth(out.getOutputContext().getNestingDepth(), rules);
     for (Part part : parts) {
@@ -213,6 +223,8 @@ public final class ObjectSerializer implements TypeSerializer {
     if (isValueClass && rules.view() == View.HTTP && !in.hasToken(JsonToken.START_OBJECT)
       && !isReadOnly(parts.get(0), rules)) {
       return createChecked(new Object[] {read(parts.get(0), in, rules)}, rules);
+    } else if (stringForm != null && rules.view() == View.HTTP && !in.hasToken(JsonToken.START_OBJECT)) {
+      return stringForm.readValue(in, rules);
     }
     TypeSerializer.expect(in, JsonToken.START_OBJECT, "an object");
     requireDepth(in.getParsingContext().getNestingDepth(), rules);
@@ -249,6 +261,9 @@ public final class ObjectSerializer implements TypeSerializer {
       created = createChecked(values, rules);
     } catch (RuntimeException e) {
       return rules.hooks().rejected(unreadable(values, given, e));
+    }
+    if (stringForm != null && rules.input() != null) {
+      stringForm.requireValid(created, in);
     }
     if (rules.hooks().rejectsChange()) {
       rereadCheck.after(values, before, created, rules);
@@ -443,7 +458,8 @@ public final class ObjectSerializer implements TypeSerializer {
 
   @Override
   public boolean differsInHttp() {
-    return parts.stream().anyMatch(part -> part.names.differInHttp() || NestedOptionals.canBeCleared(part.serializer));
+    return (stringForm != null && stringForm.inResponses())
+      || parts.stream().anyMatch(part -> part.names.differInHttp() || NestedOptionals.canBeCleared(part.serializer));
   }
 
   @Override

@@ -72,7 +72,9 @@ public record RuntimeTypeSerializer(Function<Object, TypeSerializer> serializers
   }
 
   private String nameOf(@Nullable Object key, Rules rules) {
-    if (key != null && serializers.apply(key) instanceof StringFormSerializer form) {
+    TypeSerializer serializer = key == null ? null : serializers.apply(key);
+    StringFormSerializer form = serializer instanceof StringFormSerializer own ? own : KotlinStringForm.of(serializer);
+    if (key != null && form != null) {
       return form.text(key, rules);
     }
     throw new IllegalArgumentException("a map in a response has a key that is " + (key == null ? "null"

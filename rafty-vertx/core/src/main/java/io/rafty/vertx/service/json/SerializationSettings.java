@@ -17,6 +17,11 @@ public interface SerializationSettings {
     return true;
   }
 
+  /** True if responses have Kotlin's {@code Instant} and {@code Uuid} as strings. */
+  default boolean kotlinTypesAsStrings() {
+    return false;
+  }
+
   /** The service version in which a class, field or constant was added; 0 if it has always existed. */
   default int since(AnnotatedElement element) {
     return 0;

@@ -275,7 +275,7 @@ public final class TypeSerializers {
     }
     jackson.check(raw, layout.properties().stream().map(ClassLayout.Property::field).toList());
     ObjectSerializer composite = new ObjectSerializer(layout, settings.removedFields(raw), jackson.ignoredIn(raw),
-      extension);
+      extension, settings.kotlinTypesAsStrings());
     known.put(type, composite);
     // sort plain fields by name, because only constructor parameters have the same order on all JVMs
     composite.complete(layout.properties().stream()
