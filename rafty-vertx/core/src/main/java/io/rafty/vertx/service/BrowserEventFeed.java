@@ -15,6 +15,7 @@ import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.streams.ReadStream;
 import java.util.Map;
@@ -137,11 +138,12 @@ final class BrowserEventFeed {
         }));
   }
 
-  private SharedMessage encode(NumberedChange<Buffer> change) {
+  private SharedMessage encode(NumberedChange<Buffer> change, Vertx vertx) {
     newest.accumulateAndGet(change.number(), Math::max);
     return recent.get(change.number()).orElseGet(() -> {
-      SharedMessage event =
-        SharedMessage.event(id(change.number(), key.history), "", key.service.eventOutput().forHttp(change.event()));
+      OutputType output = key.service.eventOutput();
+      SharedMessage event = SharedMessage.event(id(change.number(), key.history), "",
+        output.forHttp(key.service.routeSerializers().inspected(output, change.event(), vertx)));
       recent.put(change.number(), event);
       return event;
     });
@@ -182,7 +184,7 @@ final class BrowserEventFeed {
     }
 
     private void found(NumberedChange<Buffer> change) {
-      SharedMessage event = encode(change);
+      SharedMessage event = encode(change, context.owner());
       if (first.isEmpty()) {
         first = Optional.of(event);
         // notify the waiters in a later task, because the stream delivers the rest of the page in the current task

@@ -6,8 +6,8 @@ import java.util.function.UnaryOperator;
 
 /**
  * A single value in the state of {@link Service#create}, which commands can replace. In a new state it is zero, false
- * or empty, or null if its type has no such value: use {@code Cell<Optional<T>>} for such types. In JSON, a cell is
- * written as its value.
+ * or empty, or null if its type has no such value: use {@code Cell<Optional<T>>} for such types. That also holds in
+ * Kotlin, where a {@code Cell<Long?>} starts as 0, and causes a warning. In JSON, a cell is written as its value.
  *
  * @param <T> the type of the value
  */

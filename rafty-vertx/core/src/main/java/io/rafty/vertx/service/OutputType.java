@@ -1,6 +1,7 @@
 package io.rafty.vertx.service;
 
 import io.rafty.vertx.service.json.HttpJson;
+import io.rafty.vertx.service.json.MaskDetector;
 import io.rafty.vertx.service.json.TypeSerializer;
 import io.rafty.vertx.service.json.TypeSerializers;
 import io.vertx.core.buffer.Buffer;
@@ -13,12 +14,12 @@ import java.util.function.UnaryOperator;
  * @param differsInHttp true if HTTP responses have other names, fields or values than the stored JSON
  */
 record OutputType(Type type, TypeSerializer serializer, boolean isVoid, boolean differsInHttp,
-                  UnaryOperator<Buffer> toHttp) {
+                  UnaryOperator<Buffer> toHttp, MaskDetector masks) {
 
   static OutputType of(Type type, TypeSerializers serializers) {
     TypeSerializer serializer = serializers.of(type);
     return new OutputType(type, serializer, type == Void.class || type.getTypeName().equals("kotlin.Unit"),
-      serializer.contains(TypeSerializer::differsInHttp), HttpJson.of(serializer));
+      serializer.contains(TypeSerializer::differsInHttp), HttpJson.of(serializer), new MaskDetector(serializer));
   }
 
   /** Converts the stored JSON to the JSON of an HTTP response. */

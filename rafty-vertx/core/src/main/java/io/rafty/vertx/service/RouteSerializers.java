@@ -1,6 +1,7 @@
 package io.rafty.vertx.service;
 
 import io.rafty.vertx.node.Env;
+import io.rafty.vertx.service.json.ResponseWarnings;
 import io.rafty.vertx.service.json.RuntimeTypeSerializer;
 import io.rafty.vertx.service.json.TypeSerializer;
 import io.rafty.vertx.service.json.TypeSerializers;
@@ -10,28 +11,32 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
 /**
  * The serializers for the bodies and responses of an application's routes. Their classes are not part of the service's
- * definition, so each is examined at its first use. Thread-safe.
+ * definition, so each is examined at its first use. Each warning is logged once. Thread-safe.
  */
 final class RouteSerializers {
 
   private static final TypeSerializer.Rules RESPONSE = TypeSerializer.Rules.LENIENT.in(TypeSerializer.View.HTTP);
 
   private final ServiceTypeMetadata declared;
+  private final RequestValidation validation;
   private final TypeSerializer anyResponse = new RuntimeTypeSerializer(this::ofResponse);
   private final Map<Class<?>, TypeSerializer> bodies = new ConcurrentHashMap<>();
   private final Map<Class<?>, TypeSerializer> responses = new ConcurrentHashMap<>();
   private final Queue<String> warnings = new ConcurrentLinkedQueue<>();
+  private final Set<String> logged = ConcurrentHashMap.newKeySet();
 
   /**
    * The classes of bodies and responses are never stored, so they follow the rules of {@code Service.create} even in a
    * service of {@code Service.of}.
    */
-  RouteSerializers(ServiceTypeMetadata ofService) {
+  RouteSerializers(ServiceTypeMetadata ofService, RequestValidation validation) {
+    this.validation = validation;
     this.declared = new ServiceTypeMetadata(false, ofService.codecs(), ofService.kotlinTypesAsStrings());
   }
 
@@ -40,8 +45,11 @@ final class RouteSerializers {
    * supported.
    */
   TypeSerializer ofBody(Class<?> type, Vertx vertx) {
-    TypeSerializer serializer = bodies.computeIfAbsent(type,
-      first -> declared.examine(first, CellSerializer.EXTENSION, warnings));
+    TypeSerializer serializer = bodies.computeIfAbsent(type, first -> {
+      TypeSerializer body = declared.examine(first, CellSerializer.EXTENSION, warnings);
+      warnings.addAll(validation.warnings(body, true));
+      return body;
+    });
     logWarnings(vertx);
     return serializer;
   }
@@ -55,13 +63,28 @@ final class RouteSerializers {
     return json;
   }
 
+  /** Looks for masked values in a result or an event that is about to be sent. Returns its stored JSON unchanged. */
+  Buffer inspected(OutputType output, Buffer stored, Vertx vertx) {
+    output.masks().inspect(stored).forEach(warning -> log(warning, vertx));
+    return stored;
+  }
+
+  /** Keeps the routes from repeating the warnings that a node logs at its start. */
+  void omit(List<String> atStart) {
+    logged.addAll(atStart);
+  }
+
   private TypeSerializer ofResponse(Object value) {
     if (value.getClass() == Object.class) {
       throw new IllegalArgumentException("a response contains a plain Object: use a record");
     }
     // the type arguments of a generic record are erased, so its generic fields are written by their runtime classes
-    return responses.computeIfAbsent(RuntimeTypeSerializer.declaredClass(value),
-      type -> declared.examine(withCodec(type), CellSerializer.EXTENSION.withUndeclared(anyResponse), warnings));
+    return responses.computeIfAbsent(RuntimeTypeSerializer.declaredClass(value), type -> {
+      TypeSerializer response =
+        declared.examine(withCodec(type), CellSerializer.EXTENSION.forResponses(anyResponse, warnings::add), warnings);
+      warnings.addAll(ResponseWarnings.of("the result of a route", response));
+      return response;
+    });
   }
 
   /**
@@ -76,6 +99,12 @@ final class RouteSerializers {
 
   private void logWarnings(Vertx vertx) {
     for (String warning = warnings.poll(); warning != null; warning = warnings.poll()) {
+      log(warning, vertx);
+    }
+  }
+
+  private void log(String warning, Vertx vertx) {
+    if (logged.add(warning)) {
       Env.of(vertx).log(Env.Level.WARNING, warning, Optional.empty());
     }
   }

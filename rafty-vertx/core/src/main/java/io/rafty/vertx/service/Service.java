@@ -6,8 +6,10 @@ import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.ReplicatedMachine;
 import io.rafty.vertx.StateMachine;
 import io.rafty.vertx.options.HeapUsage;
+import io.rafty.vertx.service.json.CellWarnings;
 import io.rafty.vertx.service.json.Json;
 import io.rafty.vertx.service.json.PolymorphicSerializer;
+import io.rafty.vertx.service.json.ResponseWarnings;
 import io.rafty.vertx.service.json.TypeSerializer;
 import io.rafty.vertx.service.json.TypeSerializers;
 import io.rafty.vertx.service.state.BackfillStatus;
@@ -25,6 +27,7 @@ import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -129,7 +132,13 @@ public final class Service<S, E> {
 
   private record Types<S>(String name, Class<S> state, TypeSerializer stateSerializer, int stateVersion,
                           OutputType events,
-    ServiceTypeMetadata declared, RouteSerializers routes, ExceptionMappings rejections) {
+    ServiceTypeMetadata declared, RouteSerializers routes, ExceptionMappings rejections, RequestValidation validation) {
+
+    /** The routes get new serializers, because those depend on all three arguments. */
+    Types<S> with(OutputType newEvents, ServiceTypeMetadata newDeclared, RequestValidation newValidation) {
+      return new Types<>(name, state, stateSerializer, stateVersion, newEvents, newDeclared,
+        new RouteSerializers(newDeclared, newValidation), rejections, newValidation);
+    }
   }
 
   /** The consumers by their names, the migrations by their versions, and the indexes. */
@@ -147,6 +156,8 @@ public final class Service<S, E> {
   private final int version;
   private final Limits limits;
   private final List<String> warnings;
+  /** Computed at the first use, because it depends on the finished service. */
+  private volatile @Nullable List<String> allWarnings;
 
   private Service(Types<S> types, RequestHandlerRegistry<Applier<S, Object, Object, E>> commands,
     RequestHandlerRegistry<Answerer<S, Object, Object>> queries, Tasks<S, E> tasks, int version, Limits limits,
@@ -164,8 +175,10 @@ public final class Service<S, E> {
                                             ServiceTypeMetadata declared) {
     TypeSerializers serializers = declared.newSerializers();
     TypeSerializer stateSerializer = serializers.of(state);
+    RequestValidation validation = RequestValidation.none(declared.isReplaying());
     Types<S> types = new Types<>(Objects.requireNonNull(name, "name"), state, stateSerializer, serializers.newest(),
-      OutputType.of(events, serializers), declared, new RouteSerializers(declared), ExceptionMappings.NONE);
+      OutputType.of(events, serializers), declared, new RouteSerializers(declared, validation), ExceptionMappings.NONE,
+      validation);
     return new Service<>(types, RequestHandlerRegistry.none(), RequestHandlerRegistry.none(),
       new Tasks<>(Map.of(), new TreeMap<>(), List.of()), serializers.newest(),
       new Limits(DEFAULT_KEPT_BYTES, OptionalLong.empty(), OptionalLong.empty()), List.copyOf(serializers.warnings()));
@@ -511,7 +524,33 @@ public final class Service<S, E> {
                                                       Function<? super X, CommandFailedException> rejection) {
     requireTransactions("rejectOn");
     return new Service<>(new Types<>(types.name, types.state, types.stateSerializer, types.stateVersion, types.events,
-      types.declared, types.routes, types.rejections.with(type, rejection)), commands, queries, tasks, version, limits,
+      types.declared, types.routes, types.rejections.with(type, rejection), types.validation), commands, queries, tasks,
+      version, limits, warnings);
+  }
+
+  /**
+   * Returns a copy of this service that passes each command and query to a check before its handler runs, for example
+   * to run Bean Validation. The check also gets the records of {@link ServiceNode#readBody}, but not the commands of
+   * timers. Like a handler, it must not block, and it rejects a request by throwing a {@link CommandFailedException}.
+   * Several checks run in the order in which they were added.
+   *
+   * @throws IllegalStateException if the service was created with {@code Service.of}
+   */
+  public Service<S, E> validator(Consumer<Object> check) {
+    requireTransactions("validator");
+    return with(types.validation.and(Objects.requireNonNull(check, "check")));
+  }
+
+  /**
+   * Returns a copy of this service that does not warn about the checks that it skips: the annotations of Bean
+   * Validation, and the setters of a bean, including missing setters. Use it if a controller checks each request.
+   */
+  public Service<S, E> suppressValidationWarnings() {
+    return with(types.validation.withoutWarnings());
+  }
+
+  private Service<S, E> with(RequestValidation validation) {
+    return new Service<>(types.with(types.events, types.declared, validation), commands, queries, tasks, version, limits,
       warnings);
   }
 
@@ -523,8 +562,7 @@ public final class Service<S, E> {
   public Service<S, E> kotlinTypesAsStrings() {
     ServiceTypeMetadata declared = new ServiceTypeMetadata(types.declared.isReplaying(), types.declared.codecs(), true);
     TypeSerializers serializers = declared.newSerializers();
-    return new Service<>(new Types<>(types.name, types.state, types.stateSerializer, types.stateVersion,
-      OutputType.of(types.events.type(), serializers), declared, new RouteSerializers(declared), types.rejections),
+    return new Service<>(types.with(OutputType.of(types.events.type(), serializers), declared, types.validation),
       commands.withOutputsOf(serializers), queries.withOutputsOf(serializers), tasks, version, limits, warnings);
   }
 
@@ -535,6 +573,8 @@ public final class Service<S, E> {
 
   /** Creates a state machine with an empty state, for one start of one node. Do not wrap it. */
   public StateMachine newMachine() {
+    // this also keeps the search for warnings off the node's thread
+    types.routes.omit(warnings());
     return isTransactional() ? new TransactionalServiceStateMachine<>(this) : new ReplayingServiceStateMachine<>(this);
   }
 
@@ -579,6 +619,9 @@ public final class Service<S, E> {
   Buffer apply(Object state, Command<?> command, Step<E> step) {
     RequestHandlerRegistry.Entry<Applier<S, Object, Object, E>> handler = commands.of(command);
     try {
+      if (!step.isScheduled()) {
+        types.validation.check(command);
+      }
       return Json.encode(handler.output().serializer(), handler.function().apply(cast(state), command, step),
         TypeSerializer.Rules.LENIENT);
     } catch (Exception thrown) {
@@ -590,6 +633,7 @@ public final class Service<S, E> {
   Buffer answer(Object state, Query<?> query, Moment now, TypeSerializer.View view) {
     RequestHandlerRegistry.Entry<Answerer<S, Object, Object>> handler = queries.of(query);
     try {
+      types.validation.check(query);
       return newAnswer(query).encode(handler.output().serializer(), handler.function().answer(cast(state), query, now),
         TypeSerializer.Rules.LENIENT.in(view));
     } catch (Exception thrown) {
@@ -605,6 +649,10 @@ public final class Service<S, E> {
 
   ExceptionMappings rejections() {
     return types.rejections;
+  }
+
+  RequestValidation validation() {
+    return types.validation;
   }
 
   RouteSerializers routeSerializers() {
@@ -635,8 +683,18 @@ public final class Service<S, E> {
     return tasks.migrations;
   }
 
+  /** The warnings about the service's types, which a node logs at its start. */
   List<String> warnings() {
-    return warnings;
+    List<String> all = allWarnings;
+    if (all == null) {
+      all = Stream.of(warnings, commands.resultWarnings(), queries.resultWarnings(),
+        ResponseWarnings.of("the events", types.events.serializer()),
+        types.validation.warnings(commands.serializer(), true), types.validation.warnings(queries.serializer(), false),
+        isTransactional() ? CellWarnings.of(types.stateSerializer, CellSerializer.class::isInstance) : List.<String>of())
+        .flatMap(List::stream).distinct().toList();
+      allWarnings = all;
+    }
+    return all;
   }
 
   Object newState() {

@@ -141,8 +141,8 @@ public final class ServiceNode<E> {
     Future<Buffer> result = ExceptionSafeCalls.call(() -> submit(context, command));
     // only a GET request needs tracking, because a request with another method is assumed to have sent a command
     boolean looksLikeRead = HttpMethod.GET.equals(context.request().method());
-    responses.respond(context, (looksLikeRead ? RouteCommands.track(context, result) : result).map(output::forHttp),
-      output);
+    responses.respond(context, (looksLikeRead ? RouteCommands.track(context, result) : result)
+      .map(stored -> output.forHttp(inspected(context, output, stored))), output);
   }
 
   /**
@@ -152,7 +152,11 @@ public final class ServiceNode<E> {
   public void serve(RoutingContext context, Query<?> query) {
     OutputType output = service.outputOf(query);
     responses.respond(context, ExceptionSafeCalls.call(() -> withHistory(context, machine.read(encode(query))))
-      .map(stored -> service.newAnswer(query).forHttp(output, stored)), output);
+      .map(stored -> service.newAnswer(query).forHttp(output, inspected(context, output, stored))), output);
+  }
+
+  private Buffer inspected(RoutingContext context, OutputType output, Buffer stored) {
+    return service.routeSerializers().inspected(output, stored, context.vertx());
   }
 
   /**
@@ -186,7 +190,8 @@ public final class ServiceNode<E> {
   /**
    * Reads the JSON body of a request as a record, with the same checks and limits as {@link #serveBody}. Call it within
    * {@link #serve(RoutingContext, Supplier)}, and build the command from the record, the path and the logged-in user.
-   * The class may have any types that a command may have, and need not be added to the service.
+   * The class may have any types that a command may have, and need not be added to the service. The service's
+   * {@linkplain Service#validator validator} gets the record too.
    *
    * @return fails if the body is invalid. If the body could not be received, because it is too large for example, the
    *     error response has already been sent, and serving the failure has no effect
@@ -197,7 +202,10 @@ public final class ServiceNode<E> {
     service.requireTransactions("readBody");
     TypeSerializer serializer = service.routeSerializers().ofBody(type, context.vertx());
     responses.prepare(context);
-    return new JsonBodyReader(service).read(context, serializer).map(type::cast);
+    return new JsonBodyReader(service).read(context, serializer).map(body -> {
+      service.validation().check(body);
+      return type.cast(body);
+    });
   }
 
   /**

@@ -31,7 +31,7 @@ record JacksonPlaces(Class<?> type, List<Field> fields) {
     return withParents(type).flatMap(each -> JacksonAnnotation.among(each.getDeclaredAnnotations()).stream()).toList();
   }
 
-  private static Stream<Class<?>> withParents(Class<?> type) {
+  static Stream<Class<?>> withParents(Class<?> type) {
     return Stream.concat(Stream.of(type), Stream.concat(Stream.of(type.getInterfaces()),
       Stream.ofNullable(type.getSuperclass())).filter(parent -> parent.getClassLoader() != null)
       .flatMap(JacksonPlaces::withParents));
@@ -47,12 +47,19 @@ record JacksonPlaces(Class<?> type, List<Field> fields) {
 
   /** The annotations of a field and its getters. */
   List<JacksonAnnotation> onFieldAndGetters(Field field) {
-    return Stream.concat(JacksonAnnotation.among(field.getAnnotations()).stream(),
-      on(methods().filter(method -> isGetter(method, field)))).toList();
+    return Stream.concat(JacksonAnnotation.among(field.getAnnotations()).stream(), on(getters(field))).toList();
   }
 
   List<JacksonAnnotation> onSetters(Field field) {
-    return on(methods().filter(method -> isSetter(method, field))).toList();
+    return on(setters(field)).toList();
+  }
+
+  Stream<Method> getters(Field field) {
+    return methods().filter(method -> isGetter(method, field));
+  }
+
+  Stream<Method> setters(Field field) {
+    return methods().filter(method -> isSetter(method, field));
   }
 
   private static Stream<JacksonAnnotation> on(Stream<Method> methods) {
@@ -103,15 +110,16 @@ record JacksonPlaces(Class<?> type, List<Field> fields) {
    * Returns the annotations of the parameters that set a field, in all constructors and {@code @JsonCreator} methods.
    */
   List<JacksonAnnotation> onParameters(Field field) {
-    List<JacksonAnnotation> found = new ArrayList<>();
-    Stream.concat(Stream.of(type.getDeclaredConstructors()), otherCreators().stream()).distinct()
-      .forEach(creator -> parameters(creator, field).forEach(parameter -> on(parameter)
-        .forEach(annotation -> found.add(annotation.indirect()))));
-    return found;
+    return parameters(field).flatMap(parameter -> on(parameter).stream()).map(JacksonAnnotation::indirect).toList();
   }
 
   private static List<JacksonAnnotation> on(Parameter parameter) {
     return JacksonAnnotation.among(parameter.getAnnotations());
+  }
+
+  Stream<Parameter> parameters(Field field) {
+    return Stream.concat(Stream.of(type.getDeclaredConstructors()), otherCreators().stream()).distinct()
+      .flatMap(creator -> parameters(creator, field));
   }
 
   private Stream<Parameter> parameters(Executable creator, Field field) {

@@ -22,7 +22,11 @@ public final class ObjectSerializer implements TypeSerializer {
   /** A field of the class. */
   public static final class Part {
 
+    /** The number of values that the {@link MaskDetector} has compared with the field's accessors. */
+    int comparedValues;
+
     private final String label;
+    private final ClassLayout layout;
     private final ClassLayout.Property property;
     private final JsonNames names;
     private final TypeSerializer serializer;
@@ -31,9 +35,10 @@ public final class ObjectSerializer implements TypeSerializer {
     private final int primitiveBytes;
     private int index;
 
-    Part(String label, ClassLayout.Property property, JsonNames names, TypeSerializer serializer, int since,
-         ValueClasses valueClasses) {
+    Part(String label, ClassLayout layout, ClassLayout.Property property, JsonNames names, TypeSerializer serializer,
+         int since, ValueClasses valueClasses) {
       this.label = label;
+      this.layout = layout;
       this.property = property;
       this.names = names;
       this.serializer = serializer;
@@ -57,6 +62,15 @@ public final class ObjectSerializer implements TypeSerializer {
     /** The name of the field in the code. */
     public String name() {
       return property.field().getName();
+    }
+
+    /** Like {@link #label}, with the full name of the class. */
+    String fullName() {
+      return layout.type().getName() + "." + property.field().getName();
+    }
+
+    FieldMembers members() {
+      return new FieldMembers(layout, property.field());
     }
 
     public String storedName() {
@@ -99,6 +113,10 @@ public final class ObjectSerializer implements TypeSerializer {
 
     String nullability() {
       return property.nullability();
+    }
+
+    boolean hasDefault() {
+      return property.hasDefault();
     }
 
     /** True if data that lacks the field can be given a value for it. */
@@ -181,6 +199,11 @@ public final class ObjectSerializer implements TypeSerializer {
     return stringForm;
   }
 
+  /** True for a value class, and for Kotlin's {@code Instant} and {@code Uuid}. */
+  boolean isSingleValue() {
+    return isValueClass || stringForm != null;
+  }
+
   boolean hasRemovedFields() {
     return !removed.isEmpty();
   }
@@ -205,6 +228,9 @@ public final class ObjectSerializer implements TypeSerializer {
       if (part.since > rules.version() || unused || isHidden(part, rules)
         || (value instanceof UnreadableValue unreadable && !unreadable.hasField(part.index))) {
         continue;
+      }
+      if (rules.view() == View.HTTP && !isSingleValue()) {
+        extension.responding(part, value);
       }
       out.writeFieldName(part.names.in(rules));
       if (field == null && part.property.nullable()) {
@@ -305,11 +331,11 @@ public final class ObjectSerializer implements TypeSerializer {
     }
   }
 
-  private static boolean isHidden(Part part, Rules rules) {
+  static boolean isHidden(Part part, Rules rules) {
     return rules.hidesFields() && (part.names.hidden() || part.isAmong(IgnoredProperties.in(rules).hidden()));
   }
 
-  private static boolean isReadOnly(Part part, Rules rules) {
+  static boolean isReadOnly(Part part, Rules rules) {
     return rules.view() == View.HTTP && (part.names.readOnly() || part.isAmong(IgnoredProperties.in(rules).readOnly()));
   }
 

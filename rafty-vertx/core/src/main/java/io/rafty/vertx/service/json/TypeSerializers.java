@@ -24,6 +24,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -45,8 +46,15 @@ public final class TypeSerializers {
       return Optional.empty();
     }
 
-    /** An extension with the same {@link #serializerOf}, and with a serializer for {@link #undeclared} types. */
-    default Extension withUndeclared(TypeSerializer serializer) {
+    /** Called before a field of an object is written to an HTTP response. */
+    default void responding(ObjectSerializer.Part field, Object owner) {
+    }
+
+    /**
+     * Returns an extension for responses without a declared type. It has the same {@link #serializerOf}, a serializer
+     * for {@link #undeclared} types, and it reports the accessors that mask their fields.
+     */
+    default Extension forResponses(TypeSerializer serializer, Consumer<String> warnings) {
       return new Extension() {
         @Override
         public Optional<TypeSerializer> serializerOf(ParameterizedType type, String field,
@@ -57,6 +65,11 @@ public final class TypeSerializers {
         @Override
         public Optional<TypeSerializer> undeclared() {
           return Optional.of(serializer);
+        }
+
+        @Override
+        public void responding(ObjectSerializer.Part field, Object owner) {
+          MaskDetector.compare(field, owner, warnings);
         }
       };
     }
@@ -302,7 +315,8 @@ public final class TypeSerializers {
     currentProperty = outerProperty;
     int since = since(field);
     JsonNames names = jackson.names(layout, property, storedName(field), valueClasses.declaredType(type));
-    ObjectSerializer.Part part = new ObjectSerializer.Part(label, property, names, serializer, since, valueClasses);
+    ObjectSerializer.Part part =
+      new ObjectSerializer.Part(label, layout, property, names, serializer, since, valueClasses);
     if (since > 0 && !part.hasValueIfMissing()) {
       throw new IllegalArgumentException("the new field '" + field.getName() + "' of " + layout.type().getName()
         + " has no value in older data: declare it as an Optional or, in Kotlin, with a nullable type");

@@ -1,0 +1,52 @@
+package io.rafty.vertx.service.json;
+
+import io.rafty.vertx.service.json.ObjectSerializer.Part;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/** Finds the cells of a Kotlin state whose initial value contradicts their nullability. */
+public final class CellWarnings {
+
+  private CellWarnings() {
+  }
+
+  /**
+   * Checks the cells that the library creates: those of a new state, and those that {@code @Since} adds to old data. A
+   * handler gives each other cell its initial value.
+   */
+  public static List<String> of(TypeSerializer state, Predicate<TypeSerializer> isCell) {
+    Stream<Part> added = ReachedObject.fieldsWithin(state, (field, rules) -> false).stream()
+      .filter(field -> field.since() > 0);
+    return Stream.concat(fieldsOfNewState(state), added).distinct().filter(field -> isCell.test(field.serializer()))
+      .flatMap(cell -> ofCell(cell).stream()).toList();
+  }
+
+  private static Stream<Part> fieldsOfNewState(TypeSerializer type) {
+    return !(type instanceof ObjectSerializer object) ? Stream.empty() : object.parts().stream()
+      .flatMap(field -> Stream.concat(Stream.of(field), fieldsOfNewState(field.serializer())));
+  }
+
+  /**
+   * The advice never changes the initial value of an existing cell. Servers with a snapshot would keep the old value,
+   * and the other servers would get the new value.
+   */
+  private static Optional<String> ofCell(Part cell) {
+    TypeSerializer content = cell.serializer().children().get(0);
+    if (cell.hasDefault() || content instanceof OptionalSerializer) {
+      return Optional.empty();
+    }
+    Object initial = content.empty();
+    if (initial != null && cell.nullability().startsWith("" + FieldFacts.NOT_NULL + FieldFacts.NULLABLE)) {
+      return Optional.of("the cell " + cell.fullName() + " has a nullable type, but starts as "
+        + Json.encodeText(content, initial, TypeSerializer.Rules.LENIENT) + " instead of null. A Cell<Optional<T>>"
+        + " starts without a value: if the service already has data, add that as a new field. To accept the initial"
+        + " value, declare it as the default, with Cell.of");
+    } else if (initial == null && cell.nullability().startsWith("" + FieldFacts.NOT_NULL + FieldFacts.NOT_NULL)) {
+      return Optional.of("the cell " + cell.fullName() + " starts as null, but its type is not nullable. Declare it as"
+        + " Cell<T?> or Cell<Optional<T>>");
+    }
+    return Optional.empty();
+  }
+}

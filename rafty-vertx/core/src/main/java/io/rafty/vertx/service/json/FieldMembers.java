@@ -1,0 +1,57 @@
+package io.rafty.vertx.service.json;
+
+import java.lang.annotation.Annotation;
+import java.lang.reflect.AnnotatedElement;
+import java.lang.reflect.AnnotatedParameterizedType;
+import java.lang.reflect.AnnotatedType;
+import java.lang.reflect.Field;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** The accessors, setters and annotations of a stored field. The library itself reads and sets only the field. */
+record FieldMembers(ClassLayout layout, Field field) {
+
+  JacksonPlaces places() {
+    return new JacksonPlaces(layout.type(), layout.properties().stream().map(ClassLayout.Property::field).toList());
+  }
+
+  /** The public methods that return the field. A method such as {@code isPaid()} counts only for a boolean field. */
+  List<Method> accessors() {
+    boolean isBoolean = field.getType() == boolean.class || field.getType() == Boolean.class;
+    return places().getters(field).filter(method -> Modifier.isPublic(method.getModifiers())
+      && !Modifier.isStatic(method.getModifiers()) && !method.isBridge() && method.getReturnType() != void.class
+      && (isBoolean || !method.getName().equalsIgnoreCase("is" + field.getName()))).toList();
+  }
+
+  boolean hasSetter() {
+    return places().setters(field).findAny().isPresent();
+  }
+
+  /** True if Jackson too would use the field without an accessor or setter. */
+  boolean isOpenToJackson() {
+    return Modifier.isPublic(field.getModifiers()) || Stream.concat(onFieldAndGetters(), onParametersAndSetters())
+      .flatMap(each -> JacksonAnnotation.among(each).stream()).anyMatch(each -> each.is("JsonProperty"));
+  }
+
+  /** The annotations of the field, its type arguments and its getters. This includes those of a Kotlin property. */
+  Stream<Annotation> onFieldAndGetters() {
+    return Stream.concat(on(Stream.concat(Stream.of(field), places().getters(field))),
+      on(withArguments(field.getAnnotatedType())));
+  }
+
+  Stream<Annotation> onParametersAndSetters() {
+    return Stream.concat(on(places().parameters(field)), places().setters(field)
+      .flatMap(setter -> on(Stream.of(setter, setter.getParameters()[0]))));
+  }
+
+  private static Stream<Annotation> on(Stream<? extends AnnotatedElement> elements) {
+    return elements.flatMap(element -> Stream.of(element.getAnnotations()));
+  }
+
+  private static Stream<AnnotatedType> withArguments(AnnotatedType type) {
+    return !(type instanceof AnnotatedParameterizedType generic) ? Stream.of(type) : Stream.concat(Stream.of(type),
+      Stream.of(generic.getAnnotatedActualTypeArguments()).flatMap(FieldMembers::withArguments));
+  }
+}

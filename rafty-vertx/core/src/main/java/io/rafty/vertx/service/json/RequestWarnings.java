@@ -1,0 +1,110 @@
+package io.rafty.vertx.service.json;
+
+import io.rafty.vertx.service.json.ObjectSerializer.Part;
+import java.lang.annotation.Annotation;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Finds the checks that the class of a request declares, but that the library skips. These are only warnings, because a
+ * controller may run the checks before it sends the request.
+ *
+ * @param replaying true for {@code Service.of}, which cannot have a validator
+ * @param hasValidator true if the service has a validator, which presumably runs Bean Validation
+ */
+public record RequestWarnings(boolean replaying, boolean hasValidator) {
+
+  private static final List<String> PACKAGES = List.of("jakarta.validation.", "javax.validation.");
+  private static final String TURN_OFF = ". If the request is checked elsewhere, add .suppressValidationWarnings() to"
+    + " the service";
+
+  /** Returns the warnings about the annotations of Bean Validation within a type. */
+  public List<String> ofConstraints(TypeSerializer type) {
+    List<String> warnings = new ArrayList<>();
+    List<Part> fields = ReachedObject.fieldsWithin(type, (field, rules) -> false);
+    for (Part field : fields) {
+      FieldMembers members = field.members();
+      Optional<String> forValidator = constraintsAmong(members.onFieldAndGetters());
+      if (forValidator.isEmpty()) {
+        constraintsAmong(members.onParametersAndSetters()).ifPresent(names -> warnings.add(skipped(names,
+          field.fullName(), "A Validator ignores parameters and setters, so annotate the field itself (with @field: in"
+            + " Kotlin). " + (hasValidator ? "The service's validator then checks it" : runValidator()))));
+      } else if (!hasValidator) {
+        warnings.add(skipped(forValidator.get(), field.fullName(), runValidator()));
+      }
+    }
+    if (!hasValidator) {
+      fields.stream().map(field -> field.members().places()).distinct().forEach(places -> ofClass(places, warnings));
+    }
+    return warnings;
+  }
+
+  /** Adds the warnings about constraints on a class, and on its methods that are no accessors of fields. */
+  private void ofClass(JacksonPlaces places, List<String> warnings) {
+    String name = places.type().getName();
+    constraintsAmong(JacksonPlaces.withParents(places.type()).flatMap(each -> Stream.of(each.getAnnotations())))
+      .ifPresent(names -> warnings.add(skipped(names, name, runValidator())));
+    places.otherMethods().forEach(method -> constraintsAmong(Stream.of(method.getAnnotations()))
+      .ifPresent(names -> warnings.add(skipped(names, name + "." + method.getName() + "()", runValidator()))));
+  }
+
+  private static String skipped(String constraints, String place, String cure) {
+    return "a Service does not enforce " + constraints + " on " + place + ". " + cure + TURN_OFF;
+  }
+
+  private String runValidator() {
+    return "Run a Validator " + where();
+  }
+
+  /** A new check in a handler or a constructor of {@code Service.of} would change the outcome of a replay. */
+  private String where() {
+    return replaying ? "before you send the request" : "with Service.validator";
+  }
+
+  private static Optional<String> constraintsAmong(Stream<Annotation> annotations) {
+    return Optional.of(annotations.map(Annotation::annotationType).map(RequestWarnings::repeatedIn)
+      .filter(RequestWarnings::isConstraint).map(type -> "@" + type.getSimpleName()).distinct().sorted()
+      .collect(Collectors.joining(" and "))).filter(names -> !names.isEmpty());
+  }
+
+  /** A repeated constraint such as {@code @Size} appears as its nested annotation {@code Size.List}. */
+  private static Class<?> repeatedIn(Class<?> annotation) {
+    Class<?> outer = annotation.getEnclosingClass();
+    return outer != null && outer.isAnnotation() ? outer : annotation;
+  }
+
+  /** True for the standard constraints, and for those of a provider or an application, which have @Constraint. */
+  private static boolean isConstraint(Class<?> annotation) {
+    return PACKAGES.stream().anyMatch(prefix -> annotation.getName().startsWith(prefix + "constraints.")
+      || Stream.of(annotation.getAnnotations())
+        .anyMatch(meta -> meta.annotationType().getName().equals(prefix + "Constraint")));
+  }
+
+  /** Returns the warnings about the beans within a request body, whose fields are assigned without their setters. */
+  public List<String> ofSetters(TypeSerializer type) {
+    List<String> warnings = new ArrayList<>();
+    for (Part field : ReachedObject.fieldsWithin(type, ObjectSerializer::isReadOnly)) {
+      FieldMembers members = field.members();
+      if (!members.layout().setsFields()) {
+        continue;
+      }
+      if (members.hasSetter()) {
+        warnings.add("a request body sets the field " + field.fullName() + " without calling its setter. If the setter"
+          + " checks or changes the value, check the value " + where() + TURN_OFF);
+      } else if (!members.isOpenToJackson()) {
+        warnings.add("a request body can set the field " + field.fullName() + ", which has no setter. "
+          + preventSetting(field) + ". To allow it, annotate the field with @JsonProperty" + TURN_OFF);
+      }
+    }
+    return warnings;
+  }
+
+  private String preventSetting(Part field) {
+    return replaying ? "To prevent that, build the command from a separate class in your route"
+      : "To prevent that, annotate the field with @JsonProperty(access = READ_ONLY), which is @field:JsonProperty in"
+        + " Kotlin" + (field.hasValueIfMissing() ? "" : ", and declare it as an Optional unless it has an initial value");
+  }
+}
