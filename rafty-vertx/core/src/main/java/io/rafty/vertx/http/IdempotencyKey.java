@@ -48,8 +48,7 @@ public final class IdempotencyKey {
   }
 
   /** A digest fits the limits of a key whatever the scope is. An invalid key is kept, so that it is rejected. */
-  private static String scoped(RoutingContext context, String key) {
-    String scope = context.get(SCOPE);
+  private static String scoped(String scope, String key) {
     if (scope == null || !FixedLimits.isKey(key)) {
       return key;
     }
@@ -75,9 +74,16 @@ public final class IdempotencyKey {
       return machine.request(command);
     }
     tellApplied(context, machine.node());
-    return request(scoped(context, key), context.request().getHeader(SINCE_HEADER), machine, command)
-      .recover(failure -> Future.failedFuture(failure instanceof IllegalArgumentException
-        ? new MalformedMessageException(HEADER + ": " + failure.getMessage()) : failure));
+    return withInvalidKeyAs400(
+      send(scoped(context.get(SCOPE), key), context.request().getHeader(SINCE_HEADER), machine, command));
+  }
+
+  /**
+   * Sends a command with a key in a {@linkplain #scope scope}, for a web framework that has no {@code RoutingContext}.
+   * An invalid key fails with a {@link MalformedMessageException}.
+   */
+  public static Future<Buffer> request(String scope, String key, ReplicatedMachine machine, Buffer command) {
+    return withInvalidKeyAs400(machine.request(scoped(Objects.requireNonNull(scope, "scope"), key), command));
   }
 
   /** As {@link #request(RoutingContext, ReplicatedMachine, Buffer)}, for the state machine without a name. */
@@ -100,7 +106,12 @@ public final class IdempotencyKey {
     context.response().putHeader(APPLIED_HEADER, Long.toString(node.state().lastApplied()));
   }
 
-  private static Future<Buffer> request(String key, String since, ReplicatedMachine machine, Buffer command) {
+  private static Future<Buffer> withInvalidKeyAs400(Future<Buffer> result) {
+    return result.recover(failure -> Future.failedFuture(failure instanceof IllegalArgumentException
+      ? new MalformedMessageException(HEADER + ": " + failure.getMessage()) : failure));
+  }
+
+  private static Future<Buffer> send(String key, String since, ReplicatedMachine machine, Buffer command) {
     if (since == null) {
       return machine.request(key, command);
     }

@@ -77,6 +77,11 @@ public final class Statuses {
     return Answer.to(failure).status;
   }
 
+  /** The body that {@link #fail} sends for a failure. It has the full reason, which may be meant for operators. */
+  public static JsonObject bodyOf(Throwable failure) {
+    return body(failure, Optional.empty()).toJsonObject();
+  }
+
   /** The status and the value of {@code error} for a failure. */
   private record Answer(int status, String error) {
 

@@ -20,6 +20,8 @@ import io.vertx.core.http.HttpServerResponse;
 import io.vertx.ext.web.RoutingContext;
 import io.vertx.ext.web.handler.HttpException;
 import java.util.Optional;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /** Writes the responses of an application's routes, whose callers may be untrusted. */
@@ -121,6 +123,17 @@ final class HttpResponseWriter {
       log(context, failure);
     }
     Statuses.fail(context, replacement.orElse(failure));
+  }
+
+  /** Returns the status and the body with which {@link #fail} would respond. */
+  RouteError errorOf(Throwable cause, boolean afterCommand) {
+    // a CompletionStage wraps the failures of its steps
+    if ((cause instanceof CompletionException || cause instanceof ExecutionException) && cause.getCause() != null) {
+      return errorOf(cause.getCause(), afterCommand);
+    }
+    Throwable failure = service.rejections().apply(cause);
+    Throwable shown = replacement(failure, afterCommand).orElse(failure);
+    return new RouteError(Statuses.of(shown), Statuses.bodyOf(shown), cause);
   }
 
   /**

@@ -5,8 +5,8 @@ import io.rafty.vertx.service.json.InvalidInputException;
 import io.vertx.core.json.JsonObject;
 
 /**
- * Why a request to an application's route has failed: see {@link ServiceNode#withErrorBody}. Everything but {@link
- * #cause()} is safe to show to an untrusted caller.
+ * Why a request to an application's route has failed: see {@link ServiceNode#withErrorBody} and
+ * {@link ServiceNode#errorOf}. Everything but {@link #cause()} is safe to show to an untrusted caller.
  */
 public final class RouteError {
 
@@ -59,6 +59,11 @@ public final class RouteError {
    */
   public Throwable cause() {
     return cause;
+  }
+
+  /** The standard body of the error response. */
+  public JsonObject toJson() {
+    return standardBody.copy();
   }
 
   @Override

@@ -30,6 +30,10 @@ import org.jspecify.annotations.Nullable;
  * IllegalArgumentException} if the service lacks the command or query, or if a field of it is null. A server
  * that is full rejects a command as overloaded before it checks the fields.
  *
+ * <p>A Future completes on the caller's Vert.x context. If the caller has none, as in a Spring controller, it completes
+ * on the node's event loop, where a slow step can cause an election. Continue with {@code await()}, or with
+ * {@code toCompletionStage().thenApplyAsync}.
+ *
  * @param <E> the type of the events
  */
 public final class ServiceNode<E> {
@@ -72,6 +76,14 @@ public final class ServiceNode<E> {
    */
   public <R> Future<R> request(RoutingContext context, Command<R> command) {
     return decoded(command, RouteCommands.track(context, submit(context, command)));
+  }
+
+  /**
+   * Like {@link #request(RoutingContext, Command)}, for another web framework. Pass any failure of the HTTP request to
+   * {@link #errorOf}. An invalid command fails the Future, instead of throwing an exception.
+   */
+  public <R> Future<R> request(ServiceCall call, Command<R> command) {
+    return ExceptionSafeCalls.call(() -> send(command, bytes -> call.send(machine, bytes)));
   }
 
   /** As {@link ReplicatedMachine#read}. */
@@ -244,6 +256,15 @@ public final class ServiceNode<E> {
   public void serveFailure(RoutingContext context, @Nullable Throwable failure) {
     responses.fail(context, failure != null ? failure
       : new HttpException(context.statusCode() < 400 ? 500 : context.statusCode()));
+  }
+
+  /**
+   * Returns the status and the standard body that {@link #serveFailure} would send, for another web framework. The
+   * status is 504 in place of 503 if a command of the call may have taken effect. Add the header {@code Retry-After} to
+   * status 503. This method logs nothing, so log the {@link RouteError#cause()} of status 500.
+   */
+  public RouteError errorOf(ServiceCall call, Throwable failure) {
+    return responses.errorOf(failure, call.mayHaveTakenEffect());
   }
 
   /**

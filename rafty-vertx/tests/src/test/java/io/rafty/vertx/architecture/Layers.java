@@ -129,7 +129,7 @@ final class Layers {
     // an answer counts against the memory limit until it has been written into its frame
     new Row(".http.RouteService", ".node.admission.QueuedAnswer"),
     // a route that has sent a command must not respond that nothing was changed
-    new Row(".service.(ServiceNode|HttpResponseWriter)", ".http.exchange.RouteCommands"),
+    new Row(".service.(ServiceNode|ServiceCall|HttpResponseWriter)", ".http.exchange.RouteCommands"),
     // these classes check the order of transactions
     new Row(".service.UncommittedState .service.state.StorePhase", ".protocol.raft.Invariant"),
     // the only class that asks the JVM about its garbage collections

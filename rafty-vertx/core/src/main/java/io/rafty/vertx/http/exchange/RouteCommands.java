@@ -11,13 +11,17 @@ public final class RouteCommands {
 
   private static final String KEY = RouteCommands.class.getName();
 
-  private RouteCommands() {
+  private final AtomicInteger count = new AtomicInteger();
+
+  /** Like {@link #track(Future)}, with the count of a route's request. */
+  public static <T> Future<T> track(RoutingContext context, Future<T> result) {
+    RouteCommands commands = context.get(KEY, new RouteCommands());
+    context.put(KEY, commands);
+    return commands.track(result);
   }
 
   /** Counts a command until it has certainly failed. */
-  public static <T> Future<T> track(RoutingContext context, Future<T> result) {
-    AtomicInteger count = context.get(KEY, new AtomicInteger());
-    context.put(KEY, count);
+  public <T> Future<T> track(Future<T> result) {
     count.incrementAndGet();
     return result.andThen(outcome -> {
       if (outcome.cause() instanceof RejectedException || outcome.cause() instanceof CommandFailedException) {
@@ -27,7 +31,11 @@ public final class RouteCommands {
   }
 
   public static boolean mayHaveTakenEffect(RoutingContext context) {
-    AtomicInteger count = context.get(KEY);
-    return count != null && count.get() > 0;
+    RouteCommands commands = context.get(KEY);
+    return commands != null && commands.mayHaveTakenEffect();
+  }
+
+  public boolean mayHaveTakenEffect() {
+    return count.get() > 0;
   }
 }

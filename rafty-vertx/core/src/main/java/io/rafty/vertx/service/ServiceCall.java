@@ -1,0 +1,47 @@
+package io.rafty.vertx.service;
+
+import io.rafty.vertx.ReplicatedMachine;
+import io.rafty.vertx.http.IdempotencyKey;
+import io.rafty.vertx.http.exchange.RouteCommands;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One HTTP request in a framework that has no {@code RoutingContext}, such as Spring. It holds the request's
+ * idempotency key, and remembers whether a command of the request may have taken effect. Create an instance for each
+ * request, and pass it to {@link ServiceNode#request(ServiceCall, Command)} and {@link ServiceNode#errorOf}. It may be
+ * used with several services, and from any thread.
+ */
+public final class ServiceCall {
+
+  private final String scope;
+  private final @Nullable String key;
+  private final RouteCommands commands = new RouteCommands();
+
+  private ServiceCall(String scope, @Nullable String key) {
+    this.scope = Objects.requireNonNull(scope, "scope");
+    this.key = key;
+  }
+
+  /**
+   * Creates the call for one request.
+   *
+   * @param scope identifies the caller, so that different callers can use the same key: see
+   *     {@link IdempotencyKey#scope}
+   * @param idempotencyKey the header {@code Idempotency-Key}; null if the request has none. A key stands for one
+   *     command, so a second, different command of the request fails with {@code KEY_REUSED}
+   */
+  public static ServiceCall create(String scope, @Nullable String idempotencyKey) {
+    return new ServiceCall(scope, idempotencyKey);
+  }
+
+  Future<Buffer> send(ReplicatedMachine machine, Buffer command) {
+    return commands.track(key == null ? machine.request(command) : IdempotencyKey.request(scope, key, machine, command));
+  }
+
+  boolean mayHaveTakenEffect() {
+    return commands.mayHaveTakenEffect();
+  }
+}
