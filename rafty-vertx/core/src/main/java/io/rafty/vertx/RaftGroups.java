@@ -35,6 +35,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -79,6 +81,7 @@ public final class RaftGroups extends VerticleBase {
   private final RaftOptions options;
   private final Ports ports;
   private final AtomicInteger busyLeaders = new AtomicInteger();
+  private final Set<String> advised = ConcurrentHashMap.newKeySet();
   private final SharedHeapBudgets memory = new SharedHeapBudgets();
   private Optional<Handler<RoutingContext>> authentication = Optional.empty();
   private volatile Optional<Shared> shared = Optional.empty();
@@ -353,7 +356,7 @@ public final class RaftGroups extends VerticleBase {
     /** A limit that was chosen holds as it is, so only the groups with the default share one. */
     private HostSettings hosting(Shared server) {
       HostSettings among = HostSettings.forGroup(busyLeaders, () -> mayBeCalled(server))
-        .withRegistry(() -> server.roster.registeredClusters(name));
+        .withRegistry(() -> server.roster.registeredClusters(name)).withAdvised(advised);
       return groupOptions.getMaxPendingBytes() == RaftOptions.DEFAULT_MAX_PENDING_BYTES
         ? among.withSharedMemory(memory.join(HeapShare.heap())) : among;
     }

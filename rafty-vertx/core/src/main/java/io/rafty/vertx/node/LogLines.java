@@ -13,10 +13,12 @@ import io.rafty.vertx.Role;
 import io.rafty.vertx.conditions.HealthConditionKind;
 import io.rafty.vertx.node.Env.Level;
 import io.vertx.core.json.JsonObject;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
@@ -33,6 +35,7 @@ public final class LogLines {
   private final String nodeId;
   private final String group;
   private final boolean quiet;
+  private final Set<String> advised;
   private long term;
   private boolean running;
   private Role role = Role.LEARNER;
@@ -40,6 +43,12 @@ public final class LogLines {
 
   /** If {@code quiet}, all but failures, disks and keys is logged at DEBUG. */
   public LogLines(Env env, String nodeId, String group, boolean quiet) {
+    this(env, nodeId, group, quiet, new HashSet<>());
+  }
+
+  /** {@code advised} has the texts that {@link #adviseOnce} has logged, and may be shared by several nodes. */
+  public LogLines(Env env, String nodeId, String group, boolean quiet, Set<String> advised) {
+    this.advised = advised;
     this.quiet = quiet;
     this.env = env;
     this.nodeId = nodeId;
@@ -107,6 +116,13 @@ public final class LogLines {
   /** Names a mistake of the application. */
   public void advise(String what) {
     write(unlessQuiet(Level.WARNING), "Advice", new JsonObject().put("what", what));
+  }
+
+  /** Logs advice about the application's code, unless a node of this server has already logged it. */
+  public void adviseOnce(String what) {
+    if (advised.add(what)) {
+      advise(what);
+    }
   }
 
   /** Logs advice from a thread that is not the node's, and so does not know its term. */

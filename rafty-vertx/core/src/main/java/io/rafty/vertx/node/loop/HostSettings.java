@@ -4,8 +4,10 @@ import io.rafty.vertx.InProcessPeers;
 import io.rafty.vertx.node.admission.SharedHeapBudgets;
 import io.rafty.vertx.node.repair.DataFolderRepairOperations;
 import io.rafty.vertx.spi.PeersProvider;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -23,10 +25,11 @@ import java.util.function.Supplier;
  * @param folder the folder with the node's log and snapshots; empty if they cannot be quarantined
  * @param registeredClusters supplies the ids of the clusters that are registered under this group's name. It is called
  *   on the node's thread
+ * @param advised the warnings about the application's code that the nodes of the server have logged
  */
 public record HostSettings(AtomicInteger busyLeaders, Optional<BooleanSupplier> idleLeaders, boolean quiet,
                                     SharedHeapBudgets.Parts memory, Optional<DataFolderRepairOperations> folder,
-                                    Supplier<List<String>> registeredClusters) {
+                                    Supplier<List<String>> registeredClusters, Set<String> advised) {
 
   /** The settings for the only node of a server. */
   public static HostSettings standalone() {
@@ -36,28 +39,33 @@ public record HostSettings(AtomicInteger busyLeaders, Optional<BooleanSupplier> 
   /** The settings for one of the groups of a server. */
   public static HostSettings forGroup(AtomicInteger busyLeaders, BooleanSupplier idleLeaders) {
     return new HostSettings(busyLeaders, Optional.of(idleLeaders), false, SharedHeapBudgets.Parts.ALONE,
-      Optional.empty(), List::of);
+      Optional.empty(), List::of, new HashSet<>());
   }
 
   /** The settings for a node whose owner decides when to bootstrap a cluster, and how to resolve a split brain. */
   public static HostSettings managed() {
     return new HostSettings(new AtomicInteger(), Optional.empty(), true, SharedHeapBudgets.Parts.ALONE,
-      Optional.empty(), List::of);
+      Optional.empty(), List::of, new HashSet<>());
   }
 
   /** A copy for a group that shares its memory with other groups. */
   public HostSettings withSharedMemory(SharedHeapBudgets.Parts parts) {
-    return new HostSettings(busyLeaders, idleLeaders, quiet, parts, folder, registeredClusters);
+    return new HostSettings(busyLeaders, idleLeaders, quiet, parts, folder, registeredClusters, advised);
   }
 
   /** A copy for a node whose log and snapshots are in this folder. */
   public HostSettings in(DataFolderRepairOperations own) {
-    return new HostSettings(busyLeaders, idleLeaders, quiet, memory, Optional.of(own), registeredClusters);
+    return new HostSettings(busyLeaders, idleLeaders, quiet, memory, Optional.of(own), registeredClusters, advised);
   }
 
   /** A copy for a group whose server has a registry. */
   public HostSettings withRegistry(Supplier<List<String>> clusters) {
-    return new HostSettings(busyLeaders, idleLeaders, quiet, memory, folder, clusters);
+    return new HostSettings(busyLeaders, idleLeaders, quiet, memory, folder, clusters, advised);
+  }
+
+  /** A copy for a group that does not repeat the warnings of the other groups. The set must be thread-safe. */
+  public HostSettings withAdvised(Set<String> ofServer) {
+    return new HostSettings(busyLeaders, idleLeaders, quiet, memory, folder, registeredClusters, ofServer);
   }
 
   /**
@@ -66,6 +74,6 @@ public record HostSettings(AtomicInteger busyLeaders, Optional<BooleanSupplier> 
    */
   HostSettings reaching(PeersProvider peers) {
     return peers instanceof InProcessPeers
-      ? new HostSettings(busyLeaders, Optional.empty(), quiet, memory, folder, registeredClusters) : this;
+      ? new HostSettings(busyLeaders, Optional.empty(), quiet, memory, folder, registeredClusters, advised) : this;
   }
 }

@@ -42,7 +42,7 @@ final class StoredDataMonitor {
     this.names = List.copyOf(machines.keySet());
     this.recoveredIndex = core.lastIndex();
     this.searching = new BulkWork(context.env());
-    machines.values().forEach(each -> each.warnings().forEach(context.lines()::advise));
+    machines.values().forEach(each -> each.warnings().forEach(context.lines()::adviseOnce));
   }
 
   private SchemaStatus own(String name) {

@@ -26,7 +26,7 @@ final class UnsavableStateCheck {
     this.snapshots = snapshots;
     this.services = context.machines().names().stream().map(context.machines()::named)
       .filter(HandlerReplayingStateMachine.class::isInstance).map(HandlerReplayingStateMachine.class::cast).toList();
-    services.forEach(service -> service.warnings().forEach(context.lines()::advise));
+    services.forEach(service -> service.warnings().forEach(context.lines()::adviseOnce));
   }
 
   /** Called at each tick of the node at which no command is being applied. */
