@@ -19,7 +19,8 @@ record RequestValidation(boolean replaying, Optional<Consumer<Object>> validator
   }
 
   RequestValidation and(Consumer<Object> next) {
-    return new RequestValidation(replaying, Optional.of(validator.map(first -> first.andThen(next)).orElse(next)), warns);
+    Consumer<Object> both = validator.map(first -> first.andThen(next)).orElse(next);
+    return new RequestValidation(replaying, Optional.of(both), warns);
   }
 
   RequestValidation withoutWarnings() {

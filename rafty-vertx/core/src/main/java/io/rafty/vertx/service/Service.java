@@ -550,8 +550,8 @@ public final class Service<S, E> {
   }
 
   private Service<S, E> with(RequestValidation validation) {
-    return new Service<>(types.with(types.events, types.declared, validation), commands, queries, tasks, version, limits,
-      warnings);
+    return new Service<>(types.with(types.events, types.declared, validation), commands, queries, tasks, version,
+      limits, warnings);
   }
 
   /**
@@ -687,10 +687,11 @@ public final class Service<S, E> {
   List<String> warnings() {
     List<String> all = allWarnings;
     if (all == null) {
-      all = Stream.of(warnings, commands.resultWarnings(), queries.resultWarnings(),
+      List<String> ofCells =
+        isTransactional() ? CellWarnings.of(types.stateSerializer, CellSerializer.class::isInstance) : List.of();
+      all = Stream.of(warnings, ofCells, commands.resultWarnings(), queries.resultWarnings(),
         ResponseWarnings.of("the events", types.events.serializer()),
-        types.validation.warnings(commands.serializer(), true), types.validation.warnings(queries.serializer(), false),
-        isTransactional() ? CellWarnings.of(types.stateSerializer, CellSerializer.class::isInstance) : List.<String>of())
+        types.validation.warnings(commands.serializer(), true), types.validation.warnings(queries.serializer(), false))
         .flatMap(List::stream).distinct().toList();
       allWarnings = all;
     }

@@ -38,7 +38,8 @@ public final class ServiceCall {
   }
 
   Future<Buffer> send(ReplicatedMachine machine, Buffer command) {
-    return commands.track(key == null ? machine.request(command) : IdempotencyKey.request(scope, key, machine, command));
+    return commands.track(key == null ? machine.request(command)
+      : IdempotencyKey.request(scope, key, machine, command));
   }
 
   boolean mayHaveTakenEffect() {

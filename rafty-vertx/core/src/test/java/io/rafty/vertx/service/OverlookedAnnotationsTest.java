@@ -55,7 +55,7 @@ class OverlookedAnnotationsTest {
   }
 
   static final class Misnamed {
-    private String name = "";
+    public String name = "";
 
     @JsonIgnore
     void setTitle(String title) {

@@ -31,8 +31,8 @@ record FieldMembers(ClassLayout layout, Field field) {
 
   /** True if Jackson too would use the field without an accessor or setter. */
   boolean isOpenToJackson() {
-    return Modifier.isPublic(field.getModifiers()) || Stream.concat(onFieldAndGetters(), onParametersAndSetters())
-      .flatMap(each -> JacksonAnnotation.among(each).stream()).anyMatch(each -> each.is("JsonProperty"));
+    return Modifier.isPublic(field.getModifiers())
+      || JacksonAnnotation.among(field.getAnnotations()).stream().anyMatch(each -> each.is("JsonProperty"));
   }
 
   /** The annotations of the field, its type arguments and its getters. This includes those of a Kotlin property. */

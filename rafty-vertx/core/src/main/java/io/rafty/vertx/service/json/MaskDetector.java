@@ -58,8 +58,9 @@ public final class MaskDetector {
         return created;
       }
     });
+    byte[] start = stored.getBytes(0, Math.min(stored.length(), MAX_BYTES));
     try {
-      Json.read(List.of(stored.getBytes(0, Math.min(stored.length(), MAX_BYTES))), in -> Json.next(in, type, comparing));
+      Json.read(List.of(start), in -> Json.next(in, type, comparing));
     } catch (Exception ignored) {
       // the JSON was cut off, or a constructor rejects an old event. The objects before that point have been compared
     }

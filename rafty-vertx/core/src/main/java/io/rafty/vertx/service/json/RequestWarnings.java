@@ -105,6 +105,7 @@ public record RequestWarnings(boolean replaying, boolean hasValidator) {
   private String preventSetting(Part field) {
     return replaying ? "To prevent that, build the command from a separate class in your route"
       : "To prevent that, annotate the field with @JsonProperty(access = READ_ONLY), which is @field:JsonProperty in"
-        + " Kotlin" + (field.hasValueIfMissing() ? "" : ", and declare it as an Optional unless it has an initial value");
+        + " Kotlin"
+        + (field.hasValueIfMissing() ? "" : ", and declare it as an Optional unless it has an initial value");
   }
 }

@@ -1,0 +1,125 @@
+package io.rafty.vertx.service
+
+import com.fasterxml.jackson.annotation.JsonProperty
+import io.rafty.vertx.service.HiddenValuesTest.assertNames
+import jakarta.validation.constraints.Min
+import java.time.Instant
+import java.util.Optional
+import kotlin.time.Duration
+import kotlin.time.Duration.Companion.seconds
+import org.junit.jupiter.api.Assertions.assertEquals
+import org.junit.jupiter.api.Test
+
+typealias Basket = MutableList<String>
+
+/** The habits of Kotlin programmers cause a warning only if they are mistakes. */
+class KotlinWarningsTest {
+
+  @JvmInline
+  value class Token(private val text: String)
+
+  data class Account(val name: String, @param:JsonProperty("password_hash") private val hash: String,
+                     @kotlinx.serialization.Transient val session: String = "")
+
+  data class Cured(val name: String,
+                   @field:JsonProperty(access = JsonProperty.Access.WRITE_ONLY) private val hash: Token)
+
+  data class Ordinary(val isPaid: Boolean, val isbn: String, internal val count: UInt, @JvmField val open: Int,
+                      val token: Token, val tokens: List<Token>, val stay: Duration, val pause: Duration?,
+                      val pair: Pair<String, Int>)
+
+  class Masked(private val card: String) {
+    fun getCard() = "****" + card.takeLast(4)
+  }
+
+  private fun <T : Any> masksIn(value: T) = HttpForm.create(value.javaClass).service()
+    .let { it.eventOutput().masks().inspect(it.events().encode(value)) }
+
+  @Test
+  fun aPrivateOrTransientPropertyIsNamed() {
+    assertNames(HttpForm.create(Account::class.java).service().warnings(), "Account.hash", "Account.session")
+    assertNames(masksIn(Masked("4111222233334444")), "Masked.card")
+  }
+
+  @Test
+  fun theCureHidesThePropertyOnlyInResponses() {
+    val form = HttpForm.create(Cured::class.java)
+
+    assertNames(form.service().warnings())
+    assertEquals(Cured("ann", Token("h")), form.body("{'name':'ann','hash':'h'}"))
+    assertEquals("{'name':'ann'}", form.response(Cured("ann", Token("h"))))
+  }
+
+  @Test
+  fun ordinaryPropertiesHideNothing() {
+    assertNames(HttpForm.create(Ordinary::class.java).service().warnings())
+    assertNames(masksIn(Ordinary(true, "1", 2u, 3, Token("a"), listOf(Token("b")), 4.seconds, 5.seconds, "a" to 1)))
+  }
+
+  data class Book(@field:Min(1) val nights: Int, @get:Min(1) val beds: Int, @param:Min(1) val guests: Int,
+                  var token: Token) : Command<Unit>
+
+  @Test
+  fun aConstraintOnAParameterIsNamedEvenWithAValidator() {
+    val service = Service.create("a", HttpForm.State::class.java).command(Book::class.java) { _, _, _ -> }
+
+    assertNames(service.warnings(), "Book.nights", "Book.beds", "Book.guests")
+    assertNames(service.validator { }.warnings(), "Book.guests")
+  }
+
+  data class Prefs(val language: String)
+
+  data class Nested(val note: Cell<String?>)
+
+  data class Room(val prefs: Cell<Prefs>, @Since(1) val price: Cell<Long?>)
+
+  data class Contradictions(val holder: Cell<Long?>, val prefs: Cell<Prefs>, val nested: Nested,
+                            val rooms: MutableList<Room>)
+
+  data class Consistent(val count: Cell<Long>, val time: Cell<Instant?>, val holder: Cell<Optional<Long>>,
+                        val prefs: Cell<Prefs?>, val names: Cell<List<String?>>, val zero: Cell<Long?> = Cell.of(0L))
+
+  @Test
+  fun aCellWhoseInitialValueContradictsItsTypeIsNamed() {
+    assertNames(Service.create("a", Contradictions::class.java).warnings(), "Contradictions.holder has a nullable",
+      "Contradictions.prefs starts as null", "Nested.note", "Room.price")
+    assertNames(Service.create("a", Consistent::class.java).warnings())
+  }
+
+  data class Stay(val paid: Boolean, val extras: List<String>?, val rooms: Map<String, Set<Int>>)
+
+  data class Cart(val paid: Boolean, val items: Basket?)
+
+  data class Trip(val paid: Boolean, val carts: List<Cart>)
+
+  data class Hotel(val stays: MutableList<Stay>, val carts: MutableList<Cart>, val trips: MutableList<Trip>,
+                   val tags: MutableMap<Int, List<String>>, val baskets: MutableMap<Int, MutableList<String>>)
+
+  private val hotel = ScriptedService.of(Hotel::class.java)
+
+  private fun warningsOf(handler: (Hotel) -> Unit) = hotel.run(handler).warnings().map { it.message() }
+
+  @Test
+  fun copyMayShareAReadOnlyCollection() {
+    val stay = Stay(false, listOf("wifi").map { it }, mapOf("a" to setOf(1, 2), "b" to setOf(3, 4)))
+
+    assertNames(warningsOf { it.stays += listOf(stay, stay.copy(paid = true)) })
+    assertNames(warningsOf { it.stays += it.stays[0].copy(paid = true) })
+    assertNames(warningsOf { it.tags[1] = stay.extras!! })
+    assertNames(warningsOf { it.tags[2] = it.tags.getValue(1) })
+    assertNames(warningsOf { assertEquals(listOf(stay, stay.copy(paid = true), stay.copy(paid = true)), it.stays) })
+  }
+
+  @Test
+  fun sharingAMutableCollectionIsStillAMistake() {
+    hotel.run {
+      it.carts += Cart(false, mutableListOf("a"))
+      it.trips += Trip(false, listOf(Cart(false, mutableListOf("a"))))
+      it.baskets[1] = mutableListOf("a")
+    }
+
+    assertNames(warningsOf { it.carts += it.carts[0].copy(paid = true) }, "Cart.items")
+    assertNames(warningsOf { it.trips += it.trips[0].copy(paid = true) }, "Trip.carts")
+    assertNames(warningsOf { it.baskets[2] = it.baskets.getValue(1) }, "Hotel.baskets")
+  }
+}
