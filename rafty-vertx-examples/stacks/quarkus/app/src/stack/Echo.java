@@ -1,5 +1,6 @@
 package stack;
 
+import io.quarkus.runtime.Quarkus;
 import io.quarkus.runtime.Startup;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RaftVerticle;
@@ -10,7 +11,6 @@ import jakarta.ws.rs.POST;
 import jakarta.ws.rs.Path;
 import jakarta.ws.rs.PathParam;
 import java.util.List;
-import java.util.concurrent.CompletionStage;
 import relocated.io.vertx.core.Future;
 import relocated.io.vertx.core.Vertx;
 import relocated.io.vertx.core.buffer.Buffer;
@@ -27,19 +27,22 @@ public class Echo {
       .setPeers(List.of(System.getProperty("peers").split(","))).setDataFolder("data/" + System.getProperty("port")),
     (index, command) -> Future.succeededFuture(command));
 
+  // tag::bean[]
   @PostConstruct
   void start() {
     vertx.deployVerticle(raft).await();
+    raft.node().ended().onFailure(failure -> Quarkus.asyncExit(3));
   }
 
   @POST
   @Path("/{text}")
-  public CompletionStage<String> echo(@PathParam("text") String text) {
-    return raft.node().request(Buffer.buffer(text)).map(Buffer::toString).toCompletionStage();
+  public String echo(@PathParam("text") String text) {
+    return raft.node().request(Buffer.buffer(text)).map(Buffer::toString).await();
   }
 
   @PreDestroy
   void stop() {
     vertx.close().await();
   }
+  // end::bean[]
 }
