@@ -4,17 +4,19 @@
   <parent>
     <groupId>org.springframework.boot</groupId>
     <artifactId>spring-boot-starter-parent</artifactId>
-    <version>3.5.7</version>
+    <version>4.0.11</version>
     <relativePath/>
   </parent>
-  <groupId>stack</groupId>
-  <artifactId>spring</artifactId>
+
+  <!-- Copy this folder: it needs nothing around it. "mvn package" runs the tests, and builds target/bookings.jar. -->
+  <groupId>example</groupId>
+  <artifactId>bookings</artifactId>
   <version>1</version>
 
   <properties>
-    <maven.compiler.release>17</maven.compiler.release>
-    <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <!-- Only if Spring Boot would choose an older one, as 3.5 and the first releases of 4.0 do -->
+    <java.version>17</java.version>
+    <rafty.version>0.1.0-SNAPSHOT</rafty.version>
+    <!-- Only if Spring Boot would choose an older Netty, as 3.5 and the first releases of 4.0 do -->
     <netty.version>4.2.20.Final</netty.version>
   </properties>
 
@@ -22,15 +24,49 @@
     <dependency>
       <groupId>io.rafty</groupId>
       <artifactId>rafty-vertx</artifactId>
-      <version>0.1.0-SNAPSHOT</version>
+      <version>${rafty.version}</version>
+    </dependency>
+    <!-- these two are for the probes and meters -->
+    <dependency>
+      <groupId>io.rafty</groupId>
+      <artifactId>rafty-vertx-ops</artifactId>
+      <version>${rafty.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.vertx</groupId>
+      <artifactId>vertx-health-check</artifactId>
+      <version>5.2.3</version>
     </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-starter-web</artifactId>
     </dependency>
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-starter-actuator</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-starter-security</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-starter-validation</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-starter-test</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>
-    <sourceDirectory>src</sourceDirectory>
+    <finalName>bookings</finalName>
+    <plugins>
+      <plugin>
+        <groupId>org.springframework.boot</groupId>
+        <artifactId>spring-boot-maven-plugin</artifactId>
+      </plugin>
+    </plugins>
   </build>
 </project>

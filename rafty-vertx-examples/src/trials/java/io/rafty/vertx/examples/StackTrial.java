@@ -35,8 +35,6 @@ class StackTrial {
   private static final Path KEPT = Path.of("target", "stacks").toAbsolutePath();
   private static final Duration AT_MOST = Duration.ofMinutes(14);
 
-  private static final String SPRING = "run -Dserver.address=localhost -Dserver.port=$http $raft stack.Echo";
-
   /** {@code build} leaves the class path in {@code cp}, and {@code run} starts a class of the project with it. */
   private static final String TOOLS = """
     mvn() { "$PROJECT/mvnw" -q -B -Dmaven.repo.local="$KEPT/m2" -Dmaven.repo.local.tail="$HOME/.m2/repository" \\
@@ -104,20 +102,54 @@ class StackTrial {
   }
 
   @Test
-  void springBoot3NeedsANewerNetty() throws IOException {
-    in("spring", step("build compile", ""), twoServers(SPRING), step("""
-      sed -i.old /netty.version/d pom.xml; build
-      run -Dserver.port=0 -Dport=0 -Dpeers=, stack.Echo 2>&1 | grep -om1 'NoClassDefFoundError: .*'""",
-      "NoClassDefFoundError: io/netty/…"));
+  void springBoot3NeedsANewerNettyAndAnotherImport() throws IOException {
+    in("spring", springServers(1), step("""
+      sed -i.old 's/>4.0.11</>3.5.7</' pom.xml
+      sed -i.old 's/boot.health.contributor/boot.actuate.health/' src/main/java/bookings/RaftConfiguration.java
+      mvn package; echo $?""", "0"), step("""
+      sed -i.old /netty.version/d pom.xml; mvn clean package -DskipTests
+      start 0; wait ${pid[0]}; grep -om1 'NoClassDefFoundError: .*' s0.log""", "NoClassDefFoundError: io/netty/…"));
   }
 
   @ParameterizedTest
   @CsvSource({"4.0.11, -e /netty.version/d", "4.0.0, ''"})
   void springBoot4NeedsANewerNettyOnlyInEarlyReleases(String version, String withoutNetty) throws IOException {
     in("spring", step("""
-      sed -i.old %s -e 's/>3.5.7</>%s</' pom.xml; build compile
-      grep -o 'spring-boot-[0-9.]*jar' cp""".formatted(withoutNetty, version), "spring-boot-" + version + ".jar"),
-      twoServers(SPRING));
+      sed -i.old %s -e 's/>4.0.11</>%s</' pom.xml; build package; echo $?
+      grep -o 'spring-boot-[0-9.]*jar' cp""".formatted(withoutNetty, version), "0\nspring-boot-" + version + ".jar"));
+  }
+
+  @Test
+  void springEndsIfItsNodeCannotStartOrFails() throws IOException {
+    in("spring", springServers(1), step("mvn package -DskipTests; start 0; ready 0; first=${pid[0]}", ""),
+      step("start 0 --rafty.data-folder=other; wait ${pid[0]}; echo $?; grep -om1 BindException s0.log",
+        "1\nBindException"),
+      step("start 0 --rafty.security.secret-file=a; wait ${pid[0]}; echo $?; grep -om1 'unknown property[^:]*' s0.log",
+        "1\nunknown property 'rafty.security.secret-file'"),
+      // with this limit, every write to a file fails
+      step("prlimit --pid $first --fsize=0; book 0 room; wait $first; echo $?", "3"));
+  }
+
+  @Test
+  void threeSpringServersLoseNoAcknowledgedWriteInARollingRestart() throws IOException {
+    in("spring", springServers(3), step("""
+      mvn package -DskipTests
+      write() { n=0; until [ -e stop ]; do n=$((n + 1)); book $1 $1-$n >> acknowledged-$1 || ready $1; done; }
+      count() { wc -l < acknowledged-$1; }
+      written() { goal=$(($(count $1) + 10)); until [ $(count $1) -ge $goal ]; do ready $1; done; }
+      for i in 0 1 2; do start $i; touch acknowledged-$i; done
+      for i in 0 1 2; do ready $i; write $i & writers="$writers $!"; done
+      for i in 0 1 2; do
+        written $i; kill -TERM ${pid[$i]}; wait ${pid[$i]}; echo $? $(grep -c event=Stopped s$i.log)
+        written $(((i + 1) % 3)); start $i; written $i
+      done
+      touch stop; wait $writers""", "143 1\n143 1\n143 1"), step("""
+      for i in 0 1 2; do
+        for id in $(grep -o '"id":[0-9]*' acknowledged-$i | cut -d: -f2); do
+          call $(((i + 1) % 3)) bookings/$id
+        done | diff - acknowledged-$i
+      done
+      echo $(cat acknowledged-* | wc -l) writes; grep -h event=Advice s?.log""", "… writes"));
   }
 
   @Test
@@ -151,6 +183,21 @@ class StackTrial {
     for (String word : page.split("[^\\d.]+")) {
       assertTrue(!word.matches("\\d+\\.\\d+\\.\\d+") || sources.contains(word), word);
     }
+  }
+
+  /** Defines the functions that start and call the servers of the Spring project, which are numbered from 0. */
+  private static Step springServers(int count) throws IOException {
+    List<String> ports = FreePorts.take(2 * count).stream().map(String::valueOf).toList();
+    List<String> ofRaft = ports.subList(count, 2 * count);
+    return step("http=(%s) raft=(%s) peers=localhost:%s\n".formatted(String.join(" ", ports.subList(0, count)),
+      String.join(" ", ofRaft), String.join(",localhost:", ofRaft)) + """
+      start() { java -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -jar target/bookings.jar --server.address=localhost \\
+        --server.port=${http[$1]} --rafty.node-id=s$1 --rafty.port=${raft[$1]} --rafty.peers=$peers \\
+        --spring.security.user.password=secret "${@:2}" >> s$1.log 2>&1 & pid[$1]=$!; }
+      ready() { curl -sf --retry 120 --retry-delay 1 --retry-all-errors -o /dev/null \\
+        localhost:${http[$1]}/actuator/health/readiness; }
+      call() { body=$(curl -sf -u user:secret "${@:3}" localhost:${http[$1]}/$2) && echo "$body"; }
+      book() { call $1 bookings -H 'Content-Type: application/json' -d '{"room":"'$2'","nights":1}'; }""", "");
   }
 
   /**
