@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.FreePorts;
 import io.rafty.vertx.RaftNode;
+import io.rafty.vertx.WrittenLog;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;
@@ -36,6 +37,7 @@ class ConduitTest {
   private static final String PASSWORD = "correct horse";
   private static final String NONE = "";
 
+  private final WrittenLog log = WrittenLog.open();
   private final Vertx vertx = Vertx.vertx();
   private final WebClient client = WebClient.create(vertx);
   private int port;
@@ -54,6 +56,9 @@ class ConduitTest {
   @AfterAll
   void close() {
     vertx.close().await();
+    log.close();
+    // a warning about a type has the full name of its class
+    assertEquals(List.of(), log.with(Conduit.class.getPackageName() + "."));
   }
 
   private HttpResponse<Buffer> send(String request, String token, String key, String body) {
