@@ -167,6 +167,19 @@ class KotlinSchemaTest {
     if (rejection.isEmpty()) assertEquals("", conflict(start(after))) else assertRejected(after, *rejection)
   }
 
+  data class WarnedHotel(val holder: Cell<Long?>, val first: Cell<First>, val last: Cell<First>)
+
+  data class CuredHotel(val holder: Cell<Long?> = Cell.of(0L), val first: Cell<First?>,
+                        val last: Cell<java.util.Optional<First>>)
+
+  @Test
+  fun theAdviceAboutCellsCanBeFollowedInARunningService() {
+    assertEquals(3, code<WarnedHotel>().warnings().size)
+    assertEquals(listOf<String>(), code<CuredHotel>().warnings())
+    assertChange(code<WarnedHotel>(), code<CuredHotel>())
+    assertEquals("", changedDefault(start(code<CuredHotel>())))
+  }
+
   @Test
   fun aNewFieldNeedsAValueThatOldDataCanUse() {
     book()

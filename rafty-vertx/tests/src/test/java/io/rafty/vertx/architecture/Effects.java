@@ -30,7 +30,7 @@ final class Effects {
 
   /** The classes that use reflection to read the types that an application has declared. */
   private static final String RECORDS =
-    ".service.json.(TypeSerializers|ObjectSerializer|ClassLayout|KotlinClasses|Generics"
+    ".service.json.(TypeSerializers|ObjectSerializer|ClassLayout|KotlinClasses|Generics|FieldMembers"
     + "|JacksonAnnotations?|JacksonPlaces|ValueClasses|KotlinDefaults|SerializationSettings|PolymorphicSerializer) "
     + ".service.(ServiceTypeMetadata|CellSerializer|OutputType|RequestHandlerRegistry|Service) "
     + ".service.state.(AllowedStateTypes|IndexKeys|StateCollectionSerializer)";

@@ -8,21 +8,36 @@ import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.List;
+import java.util.function.BiConsumer;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** The accessors, setters and annotations of a stored field. The library itself reads and sets only the field. */
 record FieldMembers(ClassLayout layout, Field field) {
 
-  JacksonPlaces places() {
+  /** A public method that returns the field. */
+  record Accessor(Method method) {
+
+    String name() {
+      return method.getName();
+    }
+
+    @Nullable Object call(Object owner) throws ReflectiveOperationException {
+      return method.invoke(owner);
+    }
+  }
+
+  private JacksonPlaces places() {
     return new JacksonPlaces(layout.type(), layout.properties().stream().map(ClassLayout.Property::field).toList());
   }
 
-  /** The public methods that return the field. A method such as {@code isPaid()} counts only for a boolean field. */
-  List<Method> accessors() {
+  /** A method such as {@code isPaid()} counts as an accessor only for a boolean field. */
+  List<Accessor> accessors() {
     boolean isBoolean = field.getType() == boolean.class || field.getType() == Boolean.class;
     return places().getters(field).filter(method -> Modifier.isPublic(method.getModifiers())
       && !Modifier.isStatic(method.getModifiers()) && !method.isBridge() && method.getReturnType() != void.class
-      && (isBoolean || !method.getName().equalsIgnoreCase("is" + field.getName()))).toList();
+      && (isBoolean || !method.getName().equalsIgnoreCase("is" + field.getName())) && method.trySetAccessible())
+      .map(Accessor::new).toList();
   }
 
   boolean hasSetter() {
@@ -44,6 +59,13 @@ record FieldMembers(ClassLayout layout, Field field) {
   Stream<Annotation> onParametersAndSetters() {
     return Stream.concat(on(places().parameters(field)), places().setters(field)
       .flatMap(setter -> on(Stream.of(setter, setter.getParameters()[0]))));
+  }
+
+  /** Passes on the annotations of the field's class, and of each method that is no accessor, with its full name. */
+  void forClassAndOtherMethods(BiConsumer<String, Stream<Annotation>> action) {
+    String name = layout.type().getName();
+    action.accept(name, on(JacksonPlaces.withParents(layout.type())));
+    places().otherMethods().forEach(each -> action.accept(name + "." + each.getName() + "()", on(Stream.of(each))));
   }
 
   private static Stream<Annotation> on(Stream<? extends AnnotatedElement> elements) {

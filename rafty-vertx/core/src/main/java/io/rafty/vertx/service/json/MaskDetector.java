@@ -1,9 +1,9 @@
 package io.rafty.vertx.service.json;
 
+import io.rafty.vertx.service.json.FieldMembers.Accessor;
 import io.rafty.vertx.service.json.ObjectSerializer.Part;
 import io.rafty.vertx.service.json.TypeSerializer.Rules;
 import io.vertx.core.buffer.Buffer;
-import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -74,10 +74,10 @@ public final class MaskDetector {
       return;
     }
     field.comparedValues++;
-    for (Method accessor : field.members().accessors()) {
-      if (accessor.trySetAccessible() && !returnsCopy(accessor, owner, field.serializer(), value)) {
+    for (Accessor accessor : field.members().accessors()) {
+      if (!returnsCopy(accessor, owner, field.serializer(), value)) {
         field.comparedValues = MAX_VALUES;
-        warnings.accept(ResponseWarnings.revealed(field, "its accessor " + accessor.getName() + "() does not return"
+        warnings.accept(ResponseWarnings.revealed(field, "its accessor " + accessor.name() + "() does not return"
           + " that value") + ". To respond with the accessor's value, put that value into a field");
         return;
       }
@@ -89,9 +89,9 @@ public final class MaskDetector {
     return value instanceof Map<?, ?> map ? map.isEmpty() : ObjectSerializer.isSame(value, type.empty());
   }
 
-  private static boolean returnsCopy(Method accessor, Object owner, TypeSerializer type, Object value) {
+  private static boolean returnsCopy(Accessor accessor, Object owner, TypeSerializer type, Object value) {
     try {
-      return isCopy(type, value, accessor.invoke(owner));
+      return isCopy(type, value, accessor.call(owner));
     } catch (Exception e) {
       // the accessor refuses to reveal the value, or returns another type. The message might contain the value
       return false;

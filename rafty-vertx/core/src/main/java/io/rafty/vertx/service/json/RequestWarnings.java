@@ -3,8 +3,10 @@ package io.rafty.vertx.service.json;
 import io.rafty.vertx.service.json.ObjectSerializer.Part;
 import java.lang.annotation.Annotation;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -24,8 +26,8 @@ public record RequestWarnings(boolean replaying, boolean hasValidator) {
   /** Returns the warnings about the annotations of Bean Validation within a type. */
   public List<String> ofConstraints(TypeSerializer type) {
     List<String> warnings = new ArrayList<>();
-    List<Part> fields = ReachedObject.fieldsWithin(type, (field, rules) -> false);
-    for (Part field : fields) {
+    Set<Class<?>> classes = new HashSet<>();
+    for (Part field : ReachedObject.fieldsWithin(type, (field, rules) -> false)) {
       FieldMembers members = field.members();
       Optional<String> forValidator = constraintsAmong(members.onFieldAndGetters());
       if (forValidator.isEmpty()) {
@@ -35,20 +37,12 @@ public record RequestWarnings(boolean replaying, boolean hasValidator) {
       } else if (!hasValidator) {
         warnings.add(skipped(forValidator.get(), field.fullName(), runValidator()));
       }
-    }
-    if (!hasValidator) {
-      fields.stream().map(field -> field.members().places()).distinct().forEach(places -> ofClass(places, warnings));
+      if (!hasValidator && classes.add(members.layout().type())) {
+        members.forClassAndOtherMethods((place, annotations) ->
+          constraintsAmong(annotations).ifPresent(names -> warnings.add(skipped(names, place, runValidator()))));
+      }
     }
     return warnings;
-  }
-
-  /** Adds the warnings about constraints on a class, and on its methods that are no accessors of fields. */
-  private void ofClass(JacksonPlaces places, List<String> warnings) {
-    String name = places.type().getName();
-    constraintsAmong(JacksonPlaces.withParents(places.type()).flatMap(each -> Stream.of(each.getAnnotations())))
-      .ifPresent(names -> warnings.add(skipped(names, name, runValidator())));
-    places.otherMethods().forEach(method -> constraintsAmong(Stream.of(method.getAnnotations()))
-      .ifPresent(names -> warnings.add(skipped(names, name + "." + method.getName() + "()", runValidator()))));
   }
 
   private static String skipped(String constraints, String place, String cure) {
