@@ -49,9 +49,11 @@ record KotlinStringForm(ObjectSerializer fields, ScalarSerializer jdk, boolean i
   @Override
   public Object parse(String text, JsonParser in, Rules rules) {
     Object parsed = jdk.parse(text, in, rules);
-    return fields.create(parsed instanceof UUID id
-      ? new Object[] {id.getMostSignificantBits(), id.getLeastSignificantBits()}
-      : new Object[] {((Instant) parsed).getEpochSecond(), ((Instant) parsed).getNano()});
+    if (parsed instanceof UUID id) {
+      return fields.create(new Object[] {id.getMostSignificantBits(), id.getLeastSignificantBits()});
+    }
+    Instant time = (Instant) parsed;
+    return fields.create(new Object[] {time.getEpochSecond(), time.getNano()});
   }
 
   /** Rejects an instant in the stored form whose nanoseconds are out of range. Its constructor accepts any number. */
