@@ -86,7 +86,10 @@ class KotlinWarningsTest {
     assertNames(Service.create("a", Consistent::class.java).warnings())
   }
 
-  data class Stay(val paid: Boolean, val extras: List<String>?, val rooms: Map<String, Set<Int>>)
+  @JvmInline
+  value class Guests(val names: List<String>)
+
+  data class Stay(val paid: Boolean, val extras: List<String>?, val rooms: Map<String, Set<Int>>, val guests: Guests)
 
   data class Cart(val paid: Boolean, val items: Basket?)
 
@@ -101,7 +104,8 @@ class KotlinWarningsTest {
 
   @Test
   fun copyMayShareAReadOnlyCollection() {
-    val stay = Stay(false, listOf("wifi").map { it }, mapOf("a" to setOf(1, 2), "b" to setOf(3, 4)))
+    val stay = Stay(false, listOf("wifi").map { it }, mapOf("a" to setOf(1, 2), "b" to setOf(3, 4)),
+      Guests(listOf("ann") + "bob"))
 
     assertNames(warningsOf { it.stays += listOf(stay, stay.copy(paid = true)) })
     assertNames(warningsOf { it.stays += it.stays[0].copy(paid = true) })

@@ -50,6 +50,12 @@ final class KotlinClasses {
    * the last type argument of the level before. So the result for {@code MutableMap<Long, List<String>>} is {1}.
    */
   static Set<Integer> readOnlyLevels(Field field) {
+    // a property of a value class holds the underlying value
+    Optional<Class<?>> inlined = declaredClass(field)
+      .filter(declared -> declared != field.getType() && ValueClasses.isValueClass(declared));
+    if (inlined.isPresent()) {
+      return readOnlyLevels(ClassLayout.instanceFields(inlined.get()).get(0));
+    }
     Set<Integer> levels = new HashSet<>();
     KType type = declaredType(field).orElse(null);
     for (int level = 0; type != null && !type.getArguments().isEmpty(); level++) {
