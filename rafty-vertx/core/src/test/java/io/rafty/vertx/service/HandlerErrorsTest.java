@@ -206,6 +206,8 @@ class HandlerErrorsTest {
   @Test
   void aRecursiveLookupThatChangesNothingCausesNoRebuild() throws Throwable {
     service.read(service.leader, HandlerErrorsTest::describe);
+    // link the lambdas of the lookup first, because the JVM reports an overflow during linking as an InternalError
+    service.read(service.leader, state -> BY_TAG.all(state).values().toList().size());
     onSmallStack(() -> {
       for (int frames = 0, complete = 0; complete == 0; frames++) {
         int left = frames;
