@@ -63,6 +63,13 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <!-- not in the profile 'full', because the Kotlin tests that it has compiled also run in later builds -->
+      <groupId>org.jetbrains.kotlinx</groupId>
+      <artifactId>kotlinx-serialization-core-jvm</artifactId>
+      <version>1.9.0</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <!-- only as the oracle of JacksonOracleTest; WithoutDatabind keeps Vert.x from using it -->
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
@@ -93,14 +100,6 @@
     <profile>
       <!-- the tests in Kotlin, whose compiler is large and slow -->
       <id>full</id>
-      <dependencies>
-        <dependency>
-          <groupId>org.jetbrains.kotlinx</groupId>
-          <artifactId>kotlinx-serialization-core-jvm</artifactId>
-          <version>1.9.0</version>
-          <scope>test</scope>
-        </dependency>
-      </dependencies>
       <build>
         <plugins>
           <plugin>
