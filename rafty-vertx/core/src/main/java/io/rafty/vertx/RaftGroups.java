@@ -282,7 +282,8 @@ public final class RaftGroups extends VerticleBase {
   public Future<?> stop() {
     Optional<Shared> open = shared;
     open.ifPresent(all -> all.roster.stopping());
-    Future<?> nodesStopped = Future.join(nodes().values().stream().map(RaftNode::stop).toList());
+    Future<?> nodesStopped = Future.join(nodes().values().stream().map(LocalNode.class::cast)
+      .map(LocalNode::stopAfterJobs).toList());
     return nodesStopped.transform(stopped -> {
       shared = Optional.empty();
       return open.<Future<?>>map(all -> all.roster.close()).orElse(Future.succeededFuture()).mapEmpty();

@@ -43,7 +43,7 @@ public final class RaftVerticle extends VerticleBase {
   private Optional<Log> ownLog = Optional.empty();
   private Optional<SnapshotStore> ownSnapshots = Optional.empty();
   private Optional<PeersProvider> ownPeers = Optional.empty();
-  private Optional<RaftNode> node = Optional.empty();
+  private Optional<LocalNode> node = Optional.empty();
   private Optional<String> eventAddress = Optional.empty();
 
   RaftVerticle(StateMachine machine, Optional<RaftOptions> options, Optional<NodeHost> group) {
@@ -266,10 +266,11 @@ public final class RaftVerticle extends VerticleBase {
 
   /**
    * Stops the node before the HTTP server, so that the server sends no answer that the node can no longer guarantee.
+   * Runs of the node's periodic jobs first get time to end: their {@code leaseMillis}, but at most 15 s.
    */
   @Override
   public Future<?> stop() {
-    return node.map(RaftNode::stop).orElse(Future.succeededFuture()).transform(
+    return node.map(LocalNode::stopAfterJobs).orElse(Future.succeededFuture()).transform(
       ignored -> host.map(NodeHost::close).orElse(Future.succeededFuture()));
   }
 }

@@ -4,6 +4,7 @@ import io.rafty.vertx.NodeVitals;
 import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.UnknownOutcomeException;
+import java.util.List;
 
 /**
  * Receives the measurements of a node, see {@link RaftNode#measure}; {@code RaftMeters} turns them into meters. The
@@ -97,6 +98,10 @@ public interface RaftMeasurements {
    * @param lateMillis how long the earliest other timer has been due
    */
   default void timersWaiting(String machine, int postponed, long lateMillis) {
+  }
+
+  /** All periodic jobs of this node. Called once per second while it has jobs, and once after the last has closed. */
+  default void jobs(List<JobMeasurement> jobs) {
   }
 
   /** The node has handled an event. Called often: at least whenever a timer of the node fires. */

@@ -40,6 +40,7 @@ import io.rafty.vertx.report.MemberReport;
 import io.rafty.vertx.safecalls.ExceptionSafeCalls;
 import io.rafty.vertx.session.Answer;
 import io.rafty.vertx.session.MigratedCommand;
+import io.rafty.vertx.spi.JobMeasurement;
 import io.rafty.vertx.spi.Log;
 import io.rafty.vertx.spi.PeersProvider;
 import io.rafty.vertx.spi.RaftEndpoint;
@@ -58,6 +59,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -87,6 +89,7 @@ public final class LocalNode implements RaftNode, RejectionBeforeEncoding {
   private final RaftEndpoint endpoint;
   private final ReplicatedMachine requests;
   private final Env.Timer home;
+  private final AtomicReference<Optional<HostedJobs>> jobs = new AtomicReference<>(Optional.empty());
   private Lifecycle lifecycle = Lifecycle.NEW;
   private int stretched = 1;
   private volatile boolean routed;
@@ -375,6 +378,21 @@ public final class LocalNode implements RaftNode, RejectionBeforeEncoding {
       announcer.conditions().set(kind, subject, detail);
       announcer.publishConditions();
     });
+  }
+
+  /** Returns the periodic jobs of this node, which the first caller creates. May be called from any thread. */
+  public HostedJobs hostJobs(Function<Env, HostedJobs> create) {
+    return jobs.updateAndGet(known -> known.or(() -> Optional.of(create.apply(env)))).orElseThrow();
+  }
+
+  /** Called on the node's thread. */
+  public void jobsMeasured(List<JobMeasurement> measurements) {
+    instrumentation.tell(to -> to.jobs(measurements));
+  }
+
+  /** Stops the node after the runs of its periodic jobs have had time to end. May be called from any thread. */
+  public Future<Void> stopAfterJobs() {
+    return jobs.get().map(hosted -> env.call(hosted::finish).transform(finished -> stop())).orElseGet(this::stop);
   }
 
   /** Completes when the node has started, or cannot. May be called from any thread. */
