@@ -19,10 +19,13 @@ import io.rafty.vertx.node.Env;
 import io.rafty.vertx.options.HostNames;
 import io.rafty.vertx.options.VertxVersion;
 import io.rafty.vertx.shared.Job;
+import io.rafty.vertx.shared.JobControl;
+import io.rafty.vertx.shared.JobSchedule;
 import io.rafty.vertx.shared.LockStatus;
 import io.rafty.vertx.shared.PeriodicJob;
 import io.rafty.vertx.shared.jobs.JobDefinition;
 import io.rafty.vertx.shared.jobs.JobThreads;
+import io.rafty.vertx.spi.JobMeasurement;
 import io.vertx.core.Completable;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -128,8 +131,8 @@ public final class RaftClusterManager implements ClusterManager {
   }
 
   /**
-   * Problems that an operator should fix, but that do not make this node unready, such as a node with a wrong clock.
-   * The texts are for people, and may change.
+   * Problems that an operator should fix, but that do not make this node unready, such as a node with a wrong clock,
+   * or an overdue run of a periodic job on this node. The texts are for people, and may change.
    *
    * @return empty if there are none. Completes and fails as {@link #overview()} does
    */
@@ -175,11 +178,61 @@ public final class RaftClusterManager implements ClusterManager {
    * @throws ClusterException         before the node has joined, and after it has begun to leave
    */
   public PeriodicJob every(String name, Duration period, Job job) {
-    JobDefinition definition = new JobDefinition(name, period, job, JobThreads.ofCaller());
+    return start(new JobDefinition(name, period, job, JobThreads.ofCaller()));
+  }
+
+  /**
+   * As {@link #every(String, Duration, Job)}, with a time limit for each run, as {@link
+   * io.rafty.vertx.shared.RaftSharedData#every(String, Duration, Duration, Job)} describes.
+   */
+  public PeriodicJob every(String name, Duration period, Duration timeLimit, Job job) {
+    return start(new JobDefinition(name, period, job, JobThreads.ofCaller()).withTimeLimit(timeLimit));
+  }
+
+  /**
+   * As {@link #every(String, Duration, Job)}, at the instants of a schedule, as {@link
+   * io.rafty.vertx.shared.RaftSharedData#every(String, JobSchedule, Job)} describes. If the shared data is lost, no
+   * missed instant is made up.
+   */
+  public PeriodicJob every(String name, JobSchedule schedule, Job job) {
+    return start(new JobDefinition(name, schedule, job, JobThreads.ofCaller()));
+  }
+
+  /** As {@link #every(String, JobSchedule, Job)}, with a time limit for each run. */
+  public PeriodicJob every(String name, JobSchedule schedule, Duration timeLimit, Job job) {
+    return start(new JobDefinition(name, schedule, job, JobThreads.ofCaller()).withTimeLimit(timeLimit));
+  }
+
+  private PeriodicJob start(JobDefinition definition) {
+    return activeData().start(definition);
+  }
+
+  /**
+   * Shows and controls the periodic job with this name, on whichever nodes it runs. The results complete on the
+   * caller's context.
+   *
+   * @throws IllegalArgumentException if the name is empty or too long
+   * @throws ClusterException         before the node has joined, and after it has begun to leave
+   */
+  public JobControl job(String name) {
+    return activeData().job(name);
+  }
+
+  /**
+   * The measurements of the periodic jobs that this node has started, from which {@code ClusterManagerMeters} makes
+   * meters.
+   *
+   * @return completes and fails as {@link #overview()} does
+   */
+  public Future<List<JobMeasurement>> jobMeasurements() {
+    return ask(node -> Future.succeededFuture(node.jobMeasurements()));
+  }
+
+  private ClusterData activeData() {
     if (!isActive()) {
       throw inactive();
     }
-    return joined().data.start(definition);
+    return joined().data;
   }
 
   /**

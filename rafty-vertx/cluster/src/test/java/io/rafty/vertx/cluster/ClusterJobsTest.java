@@ -9,7 +9,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.shared.FencedLock;
+import io.rafty.vertx.shared.JobControl;
 import io.rafty.vertx.shared.JobRun;
+import io.rafty.vertx.shared.JobStatus;
 import io.rafty.vertx.shared.LockStatus;
 import io.rafty.vertx.shared.PeriodicJob;
 import io.vertx.core.Future;
@@ -17,6 +19,7 @@ import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -71,6 +74,25 @@ class ClusterJobsTest {
     until("the run is interrupted", () -> job.failures() == 1);
     await(job.close());
     assertThrows(ClusterException.class, () -> manager.every("job", OFTEN, late -> Future.succeededFuture()));
+  }
+
+  @Test
+  void anotherNodeShowsAndControlsAJobWithAScheduleAndATimeLimit() throws IOException {
+    RaftClusterOptions options = loopback(2);
+    RaftClusterManager worker = RaftClusterManager.of(nodes.start(options));
+    JobControl control = RaftClusterManager.of(nodes.start(options)).job("job");
+    worker.every("job", after -> Optional.empty(), OFTEN, run -> Promise.promise().future());
+    await(worker.job("job").pause());
+
+    await(control.runNow());
+
+    until("the run has ended", () -> await(control.status()).lastResult()
+      .filter(result -> result.outcome() == JobStatus.Outcome.TIMED_OUT).isPresent());
+    JobStatus status = await(control.status());
+    assertTrue(status.lastResult().orElseThrow().run().server().startsWith(worker.getNodeId()), status::toString);
+    assertTrue(status.paused());
+    await(control.resume());
+    assertFalse(await(worker.job("job").status()).paused());
   }
 
   @Test

@@ -8,7 +8,8 @@ public interface Job {
 
   /**
    * Does the work of one period. Called on a worker thread of its own, without a Vert.x context, so it may block for
-   * any time, also in {@link Future#await()}. The thread is interrupted when the lock is lost.
+   * any time, also in {@link Future#await()}. The thread is interrupted when the lock is lost, and at the job's time
+   * limit.
    *
    * @return completes when the work is done, and the lock is held until then. A job that blocks until it is done
    *     returns {@link Future#succeededFuture()}

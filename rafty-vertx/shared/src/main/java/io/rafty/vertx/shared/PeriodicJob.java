@@ -4,14 +4,15 @@ import io.vertx.core.Future;
 
 /**
  * This server's part in a periodic job: see {@link RaftSharedData#every}. It is closed when the verticle that has
- * created it is undeployed. May be used from any thread.
+ * created it is undeployed. May be used from any thread. {@link RaftSharedData#job} shows and controls the job in the
+ * whole cluster.
  */
 public interface PeriodicJob {
 
   /** The number of runs that have begun on this server. */
   long runs();
 
-  /** The number of those runs that have thrown an exception, or whose Future has failed. */
+  /** The number of those runs that have thrown an exception, whose Future has failed, or that have timed out. */
   long failures();
 
   /**

@@ -10,9 +10,8 @@ import io.rafty.vertx.shared.access.StateAccess;
 import io.rafty.vertx.shared.access.StateSizeUpdater;
 import io.rafty.vertx.shared.format.Command;
 import io.rafty.vertx.shared.jobs.JobDefinition;
-import io.rafty.vertx.shared.jobs.JobSession;
 import io.rafty.vertx.shared.jobs.JobThreads;
-import io.rafty.vertx.shared.jobs.Jobs;
+import io.rafty.vertx.shared.jobs.NodeJobs;
 import io.rafty.vertx.shared.locks.Locks;
 import io.rafty.vertx.shared.maps.RaftCounter;
 import io.rafty.vertx.shared.maps.SharedMap;
@@ -51,16 +50,14 @@ public final class RaftSharedData {
   private final StateAccess access;
   private final SharedDataOptions options;
   private final Locks locks;
-  private final JobSession jobSession;
-  private final Jobs jobs;
+  private final NodeJobs jobs;
   private final NodeStopHook stopHook = new NodeStopHook();
 
   private RaftSharedData(Env env, Supplier<ReplicatedMachine> machine, SharedDataOptions options, boolean acrossNodes) {
     this.access = new StateAccess(env, machine, options);
     this.options = options;
     this.locks = new Locks(access, options, acrossNodes ? LeaseKeeper.FREQUENT_RENEWALS : LeaseKeeper.RENEWALS);
-    this.jobSession = new JobSession(env, machine, options, acrossNodes);
-    this.jobs = new Jobs(env, () -> Future.succeededFuture(jobSession), options.getLeaseMillis());
+    this.jobs = new NodeJobs(env, machine, options, acrossNodes);
     env.execute(() -> {
       new StateSizeUpdater(access, options.getTickMillis()).begin();
       locks.watchCopy();
@@ -129,6 +126,9 @@ public final class RaftSharedData {
    * Acquires a lock, or waits for it, first come, first served. The lock is not reentrant: a server that holds it and
    * asks again waits like any other.
    *
+   * <p>Prefer {@link #withLock}. A caller that stops waiting for the result, by a timeout of the Future or an
+   * interrupt, still gets the lock, and the lock then stays held, because nobody releases it.
+   *
    * @param timeoutMillis how long to wait for other holders. Then the cluster has up to two more seconds to grant the
    *     lock or name its holder, so 0 takes a lock only if it is free
    * @return the lock. Fails with {@link SharedDataException}: {@code TIMEOUT}, {@code NO_MAJORITY}, {@code FULL} or
@@ -190,10 +190,12 @@ public final class RaftSharedData {
    * across restarts and leader changes. Runs can be late, and missed periods are not made up.
    * <li>A run that fails, or whose server dies, is not repeated before the next period. A failure is logged, and
    * counted in {@link PeriodicJob#failures()}.
+   * <li>A run has no time limit. If it takes longer than its period, and at least 60 s, the node reports the condition
+   * {@code job-overdue}.
    * </ul>
    *
    * @param name   identifies the job in the cluster; a lock or map with the same name is not affected
-   * @param period at least 1 ms. If it is changed, the current claim still lasts for the old period
+   * @param period at least 1 ms. A shorter period applies at once, and a longer period from the next run on
    * @throws IllegalArgumentException if the name is empty or too long, or the period is out of range
    * @throws SharedDataException      with {@code CLOSED} if this object is closed
    */
@@ -201,8 +203,57 @@ public final class RaftSharedData {
     return start(new JobDefinition(name, period, job, JobThreads.ofCaller()));
   }
 
+  /**
+   * As {@link #every(String, Duration, Job)}, with a time limit for each run. At the limit, {@link JobRun#isHeld()}
+   * becomes false, the thread is interrupted, the run counts as failed, and its lease is left to expire. The job then
+   * goes on. A run that ignores all this can overlap the next run, so let its resources check {@link JobRun#token()}.
+   *
+   * <p>A thread that does not return is abandoned, and the node reports the condition {@code job-blocked}. A server
+   * with 4 abandoned threads of a job leaves that job to the other servers.
+   *
+   * @param timeLimit at least 1 ms
+   */
+  public PeriodicJob every(String name, Duration period, Duration timeLimit, Job job) {
+    return start(new JobDefinition(name, period, job, JobThreads.ofCaller()).withTimeLimit(timeLimit));
+  }
+
+  /**
+   * Runs a job at the instants of a schedule, on one of the servers that make this call. Locks and failures are as for
+   * {@link #every(String, Duration, Job)}.
+   *
+   * <ul>
+   * <li>Each run claims its instant in the shared data, which keeps the last 64 claimed instants. None of them is
+   * repeated, even if the clocks of the servers differ.
+   * <li>After an outage or a long run, only the latest missed instant is made up. Nothing is made up for a new job, or
+   * if the schedule has changed so that it no longer includes the instant that the cluster was expecting.
+   * </ul>
+   *
+   * @throws IllegalArgumentException if the name is empty or too long, or the schedule has no fixed instants
+   * @throws SharedDataException      with {@code CLOSED} if this object is closed
+   */
+  public PeriodicJob every(String name, JobSchedule schedule, Job job) {
+    return start(new JobDefinition(name, schedule, job, JobThreads.ofCaller()));
+  }
+
+  /**
+   * As {@link #every(String, JobSchedule, Job)}, with a time limit as for {@link #every(String, Duration, Duration,
+   * Job)}.
+   */
+  public PeriodicJob every(String name, JobSchedule schedule, Duration timeLimit, Job job) {
+    return start(new JobDefinition(name, schedule, job, JobThreads.ofCaller()).withTimeLimit(timeLimit));
+  }
+
   PeriodicJob start(JobDefinition job) {
     return jobs.start(job);
+  }
+
+  /**
+   * Shows and controls the periodic job with this name, on whichever servers it runs.
+   *
+   * @throws IllegalArgumentException if the name is empty or too long
+   */
+  public JobControl job(String name) {
+    return jobs.control(name);
   }
 
   /**
@@ -272,32 +323,28 @@ public final class RaftSharedData {
    * closed as by {@link PeriodicJob#close()}, so a run in progress keeps its lock, and delays the result.
    *
    * <p>When the node stops, or when the verticle that created this object is undeployed, it closes by itself. The
-   * cluster then keeps the locks until the lease expires, so that their holders have time to stop. A job's run is
-   * interrupted at once in that case, so wait for this method first if the run needs time to end.
+   * cluster then keeps the locks until the lease expires, so that their holders have time to stop. A job's run has time
+   * to end for as long as the node runs, and a {@link io.rafty.vertx.RaftVerticle} waits for it before it stops the
+   * node.
    *
    * @return completes when the cluster has released everything; if it fails, the cluster does so when the lease expires
    */
   public Future<Void> close() {
     return access.enter(() -> {
       access.close();
-      Future<Void> jobsClosed = jobs.close(options.getLeaseMillis()).andThen(over -> endJobs());
+      stopHook.cancel();
+      Future<Void> jobsClosed = jobs.close();
       return locks.close().eventually(() -> jobsClosed);
     });
   }
 
   private void abandon() {
-    endJobs();
+    stopHook.cancel();
+    jobs.close();
     access.enter(() -> {
       access.close();
       locks.abandon();
       return Future.succeededFuture();
     });
-  }
-
-  /** The hook stays until now, because the node may stop while a closed job is finishing its run. */
-  private void endJobs() {
-    stopHook.cancel();
-    jobs.abandon();
-    jobSession.close();
   }
 }

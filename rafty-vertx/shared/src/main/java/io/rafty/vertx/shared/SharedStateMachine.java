@@ -16,6 +16,7 @@ import io.rafty.vertx.shared.format.Limits;
 import io.rafty.vertx.shared.format.Query;
 import io.rafty.vertx.shared.format.SharedReply;
 import io.rafty.vertx.shared.format.SharedReply.Status;
+import io.rafty.vertx.shared.jobs.JobRecordFormat;
 import io.rafty.vertx.shared.maps.SharedMap;
 import io.rafty.vertx.shared.state.LongPolls;
 import io.rafty.vertx.shared.state.PagedMapQueries;
@@ -188,11 +189,12 @@ public final class SharedStateMachine implements StateMachine, ThreadSafeUrgency
   }
 
   /**
-   * Whether this server's copy of the state has an entry of a map, or a counter that is not 0. The claims of periodic
-   * jobs do not count. Must be called on the node's context.
+   * Whether this server's copy of the state has an entry of a map, a counter that is not 0, or a paused job. The claims
+   * and outcomes of periodic jobs do not count. Must be called on the node's context.
    */
   public boolean hasValues() {
-    return state.maps().hasEntriesOutside(StateAccess.JOB_KIND) || state.counters().size() > 0;
+    return state.maps().hasEntriesOutside(StateAccess.JOB_KIND) || state.counters().size() > 0
+      || state.maps().hasValue(JobRecordFormat.MAP, JobRecordFormat::isPaused);
   }
 
   /**

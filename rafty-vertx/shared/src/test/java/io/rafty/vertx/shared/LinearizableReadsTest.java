@@ -36,6 +36,7 @@ class LinearizableReadsTest {
     return Map.ofEntries(
       Map.entry("lockStatus", () -> data.lockStatus("lock")),
       Map.entry("semaphoreStatus", () -> data.semaphoreStatus("semaphore")),
+      Map.entry("JobControl.status", () -> data.job("job").status()),
       Map.entry("Election.leader", () -> data.election("election").leader()),
       Map.entry("ServiceRegistry.lookup", () -> data.services().lookup("service")),
       Map.entry("Counter.get", counter::get),

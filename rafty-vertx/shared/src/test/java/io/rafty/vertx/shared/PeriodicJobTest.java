@@ -153,15 +153,37 @@ class PeriodicJobTest {
 
   @Test
   @Tag("full")
-  void aRunIsInterruptedWhenItsServerIsUndeployed() throws InterruptedException {
+  void aRunIsInterruptedWhenItsNodeStops() throws InterruptedException {
     PeriodicJob job = start().every("job", OFTEN, this::block);
     JobRun run = begun.take();
 
-    await(vertx.undeploy(deployment));
+    await(server.stop());
 
     await(interrupted.future());
     assertFalse(run.isHeld());
     await(job.close());
+  }
+
+  @Test
+  @Tag("full")
+  void aServerThatIsUndeployedWaitsOnlyOneLeaseForARun() throws InterruptedException {
+    options.setLeaseMillis(1_500);
+    start().every("job", OFTEN, this::block);
+    begun.take();
+
+    await(vertx.undeploy(deployment));
+
+    await(interrupted.future());
+  }
+
+  @Test
+  @Tag("full")
+  void aThreadIsInterruptedAtItsTimeLimit() {
+    PeriodicJob job = start().every("job", DAILY, OFTEN, this::block);
+
+    await(interrupted.future());
+
+    assertEquals(1, job.failures());
   }
 
   @Test

@@ -47,7 +47,7 @@ final class Layers {
     children(".log", BASE + ".log.(Disk|FileReport|Finding)", "files", "segments", "snapshots", "journal"),
     children(".shared", BASE + ".node.Env .log.InMemorySnapshots .options.* .shared.(Candidacy|Election|FencedLock"
         + "|Map(Change|State)|Raft(Map|Semaphore)|Registration|Service(Instance|Registry)"
-        + "|SharedData(Exception|Options)|Watch|Job|JobRun|PeriodicJob|LockStatus)",
+        + "|SharedData(Exception|Options)|Watch|Job|Job(Control|Run|Schedule|Status)|PeriodicJob|LockStatus)",
       "format", "state", "access", "maps", "locks", "services", "jobs"),
     children(".tool", TOOL + ".tool.migration.*", "terminal", "remote", "folder", "backup", "recovery"))
     .flatMap(List::stream).toList();
@@ -122,6 +122,8 @@ final class Layers {
     new Row(".health.RaftMonitoring", WEB + ".http.Routes .metrics.RaftMeters(Options)? io.micrometer.."),
     // KeyReloader reports on the keys of a node, and Diagnosis waits for the node's next heartbeat
     new Row(".http.KeyReloader .status.Diagnosis", ".node.loop.LocalNode .node.(Env|LogLines)"),
+    // the periodic jobs of a node report through that node, and delay its stop
+    new Row(".shared.jobs.JobMonitor", ".node.loop.(LocalNode|HostedJobs)"),
     // these classes read a member's report, or contribute to it
     new Row("..(StateMachineVersionReader|GroupCoordinator|PolledMeters|Overview|LegacyStatusAdapter)", ".report.*"),
     // these classes log what an application or its operator must correct

@@ -12,6 +12,7 @@ import io.rafty.vertx.sim.Coverage;
 import io.rafty.vertx.sim.SimJobs;
 import io.rafty.vertx.sim.Violation;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -84,6 +85,27 @@ class FleetJobsTest {
     assertEquals(1, runs.size(), "the job runs again");
     assertTrue(runs.get(0) - declaredAt >= SharedDataOptions.DEFAULT_LEASE_MILLIS * 0.99,
       () -> "the job has run after " + (runs.get(0) - declaredAt) + " ms");
+  }
+
+  @Test
+  void anOverdueRunIsAWarningOfItsNodeWhileItLasts() {
+    Fleet fleet = new Fleet(1);
+    SimNode node = fleet.start(3).get(0);
+    fleet.awaitJoins();
+    Promise<Void> work = Promise.promise();
+    node.run(() -> node.manager.jobs().start(new JobDefinition("job", Duration.ofSeconds(1), run -> work.future(),
+      (name, thread) -> {
+        thread.run();
+        return () -> { };
+      })));
+    fleet.runUntil(90_000, () -> !node.manager.warnings().isEmpty());
+    assertTrue(node.manager.warnings().get(0).startsWith("job 'job' is overdue"));
+    assertTrue(node.ready());
+
+    work.complete();
+    fleet.run(2_000);
+
+    assertEquals(List.of(), node.manager.warnings());
   }
 
   /** A fleet in which every node starts the jobs. A minority of the nodes suffers one event at a time. */

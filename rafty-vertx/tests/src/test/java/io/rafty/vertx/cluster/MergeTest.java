@@ -124,6 +124,19 @@ class MergeTest {
 
   @Test
   @Tag("full")
+  void aSideThatHasPausedAJobSetsItsDataAside() {
+    clusterOf(3, 2);
+    SimNode young = clusterOf(2, 0).get(0);
+    new JobAcrossFork(fleet, 3_600_000).startOn(young);
+    young.await(on -> on.manager.job("job").pause()).await();
+
+    meet();
+
+    assertSetAside(young);
+  }
+
+  @Test
+  @Tag("full")
   void aFirstWriteDuringTheMergerIsKept() {
     for (int millis = 0; millis < 600; millis += 20) {
       fleet = new Fleet(millis);

@@ -1,17 +1,14 @@
 package io.rafty.vertx.sim;
 
-import io.rafty.vertx.Alarm;
-import io.rafty.vertx.ChunkSource;
 import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.SnapshotOptions;
-import io.rafty.vertx.StateMachine;
 import io.rafty.vertx.shared.JobStarter;
 import io.rafty.vertx.shared.RaftSharedData;
 import io.rafty.vertx.shared.SharedDataOptions;
-import io.rafty.vertx.shared.SharedStateMachine;
 import io.rafty.vertx.shared.format.ClaimId;
 import io.rafty.vertx.shared.format.Command;
 import io.rafty.vertx.shared.format.SharedReply;
+import io.rafty.vertx.sim.ClaimLog.Claim;
 import io.rafty.vertx.sim.fault.Selection;
 import io.rafty.vertx.sim.invariant.Observer;
 import io.vertx.core.Future;
@@ -22,7 +19,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
@@ -42,9 +38,6 @@ final class JobSimulation {
   private static final long EVENTFUL_MILLIS = 60_000;
   private static final List<String> FIVE = List.of("1", "2", "3", "4", "5");
 
-  private record Claim(String map, long clusterMillis, long token) {
-  }
-
   /** What a process has deployed. */
   private record Deployment(SimEnv env, RaftSharedData shared, List<SimJobs.Participant> jobs) {
   }
@@ -60,14 +53,13 @@ final class JobSimulation {
   private final SimJobs jobs;
   private final Map<String, Deployment> deployments = new HashMap<>();
   private final List<Violation> violations = new ArrayList<>();
-  /** The claims, by their log index. */
-  private final Map<Long, Claim> claims = new TreeMap<>();
+  private final ClaimLog claims = new ClaimLog();
   /** For each fencing token, the lock request with which it has claimed a period. */
   private final Map<Long, ClaimId> requests = new HashMap<>();
 
   /** {@code bug} may replace the commands that the jobs send. */
   JobSimulation(long seed, boolean calm, UnaryOperator<Command> bug) {
-    this.cluster = SimCluster.of(seed).machines(ClaimRecorder::new);
+    this.cluster = SimCluster.of(seed).machines(claims::newMachine);
     this.random = cluster.world().split("deployments");
     this.stalls = cluster.world().split("stalled responses");
     this.mix = Mix.draw(random);
@@ -161,7 +153,7 @@ final class JobSimulation {
         if (!method.getName().equals("request")) {
           return method.invoke(node, arguments);
         }
-        Command command = bug.apply(withoutLimits((Buffer) arguments[0]));
+        Command command = bug.apply(ClaimLog.withoutLimits((Buffer) arguments[0]));
         sending(command, latestRequests);
         return responses.to(command, node.request(command.encode()));
       });
@@ -170,8 +162,8 @@ final class JobSimulation {
   private void sending(Command command, Map<String, ClaimId> latestRequests) {
     if (command instanceof Command.Acquire acquire) {
       latestRequests.put(acquire.claim().name(), acquire.claim());
-    } else if (command instanceof Command.Put put) {
-      requests.putIfAbsent(Long.parseLong(put.value().toString()), latestRequests.get(put.map()));
+    } else if (command instanceof Command.Put put && ClaimLog.isClaim(put)) {
+      requests.putIfAbsent(ClaimLog.token(put), latestRequests.get(put.map()));
     }
     requests.forEach((token, request) -> {
       boolean releases =
@@ -182,14 +174,9 @@ final class JobSimulation {
     });
   }
 
-  private static Command withoutLimits(Buffer bytes) {
-    Command command = Command.decode(bytes);
-    return command instanceof Command.Limited limited ? limited.command() : command;
-  }
-
   private void check() {
     for (SimJobs.Kind kind : SimJobs.KINDS) {
-      List<Claim> own = claims.values().stream().filter(claim -> claim.map().equals("job/" + kind.name())).toList();
+      List<Claim> own = claims.of(kind.name());
       for (int next = 1; next < own.size(); next++) {
         if (own.get(next).clusterMillis() - own.get(next - 1).clusterMillis() < kind.periodMillis()) {
           throw new Violation(SimJobs.ONE_PERIOD_APART, own.get(next) + " follows " + own.get(next - 1));
@@ -227,48 +214,6 @@ final class JobSimulation {
         });
       }
       return stallEnded.isComplete() ? response : stallEnded.compose(ended -> response);
-    }
-  }
-
-  /** Records the claims that have succeeded, with their cluster time. */
-  private final class ClaimRecorder implements StateMachine {
-
-    private final StateMachine machine = SharedStateMachine.create();
-
-    @Override
-    public Future<Buffer> apply(long index, Buffer command) {
-      throw new Violation("the time of a command", "entry " + index + " was applied without one");
-    }
-
-    @Override
-    public Future<Buffer> apply(long index, long clusterMillis, Buffer bytes) {
-      Command command = withoutLimits(bytes);
-      return machine.apply(index, clusterMillis, bytes).onSuccess(answer -> {
-        SharedReply reply = SharedReply.decode(answer);
-        if (command instanceof Command.Put put && reply.status() == SharedReply.Status.OK) {
-          claims.put(index, new Claim(put.map(), clusterMillis, Long.parseLong(put.value().toString())));
-        }
-      });
-    }
-
-    @Override
-    public Optional<Alarm> nextAlarm() {
-      return machine.nextAlarm();
-    }
-
-    @Override
-    public Future<Buffer> query(Buffer query) {
-      return machine.query(query);
-    }
-
-    @Override
-    public Future<Optional<ChunkSource>> snapshot() {
-      return machine.snapshot();
-    }
-
-    @Override
-    public Future<Void> restore(long index, ChunkSource chunks) {
-      return machine.restore(index, chunks);
     }
   }
 }

@@ -54,7 +54,8 @@ class PeriodicJobSimulationTest {
 
   @Test
   void aRunWithoutAClaimIsCaught() {
-    assertCaught(JobSimulation.OWN_CLAIM, command -> command instanceof Command.Put ? new Command.Tick() : command);
+    assertCaught(JobSimulation.OWN_CLAIM, command -> command instanceof Command.Put put && ClaimLog.isClaim(put)
+      ? new Command.Tick() : command);
   }
 
   @Test

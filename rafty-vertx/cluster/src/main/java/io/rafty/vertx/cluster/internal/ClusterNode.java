@@ -31,9 +31,12 @@ import io.rafty.vertx.cluster.internal.shared.DataGroup;
 import io.rafty.vertx.cluster.internal.shared.HeldLockTracker;
 import io.rafty.vertx.node.Env;
 import io.rafty.vertx.shared.FencedLock;
+import io.rafty.vertx.shared.JobControl;
 import io.rafty.vertx.shared.RaftSharedData;
 import io.rafty.vertx.shared.SharedStateMachine;
+import io.rafty.vertx.shared.jobs.JobMonitor;
 import io.rafty.vertx.shared.jobs.Jobs;
+import io.rafty.vertx.spi.JobMeasurement;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
@@ -61,6 +64,7 @@ public final class ClusterNode implements Group.Owner<Directory> {
   private final Reaper reaper;
   private final DataGroup data;
   private final HeldLockTracker locks;
+  private final JobMonitor jobMonitor;
   private final Jobs jobs;
   private final ClockWarning clockWarning;
   private final Promise<Void> joined = Promise.promise();
@@ -94,7 +98,8 @@ public final class ClusterNode implements Group.Owner<Directory> {
     this.reaper = new Reaper(self, this::expel);
     this.data = new DataGroup(self, enrollment::listedAt, certainty, this::changed);
     this.locks = new HeldLockTracker(host, data::current, data::locksBarredFor);
-    this.jobs = new Jobs(host.env(), data::forJobs, options.getSharedData().getLeaseMillis());
+    this.jobMonitor = JobMonitor.logging(host.env());
+    this.jobs = new Jobs(jobMonitor, "", data::forJobs, options.getSharedData().getLeaseMillis());
     this.clockWarning = new ClockWarning(self);
   }
 
@@ -442,6 +447,15 @@ public final class ClusterNode implements Group.Owner<Directory> {
     return jobs;
   }
 
+  /** This method may also be called from any thread. */
+  public JobControl job(String name) {
+    return jobs.control(name, data::jobSession);
+  }
+
+  public List<JobMeasurement> jobMeasurements() {
+    return jobMonitor.measurements();
+  }
+
   public Stream<Replica<?>> replicas() {
     return Stream.concat(group.replica().stream(), data.group().replica().stream());
   }
@@ -457,7 +471,7 @@ public final class ClusterNode implements Group.Owner<Directory> {
 
   /** Problems that do not make this node unready. */
   public List<String> warnings() {
-    return clockWarning.current().stream().toList();
+    return Stream.concat(clockWarning.current().stream(), jobMonitor.warnings().stream()).toList();
   }
 
   /** Succeeds within the leave timeout. If the others have not learned of it by then, they take this node for dead. */

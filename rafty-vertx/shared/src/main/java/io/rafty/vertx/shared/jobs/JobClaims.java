@@ -1,117 +1,153 @@
 package io.rafty.vertx.shared.jobs;
 
-import io.rafty.vertx.Codec;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.UnknownOutcomeException;
+import io.rafty.vertx.node.Env;
+import io.rafty.vertx.safecalls.ExceptionSafeCalls;
 import io.rafty.vertx.shared.Candidacy;
 import io.rafty.vertx.shared.FencedLock;
+import io.rafty.vertx.shared.JobStatus;
+import io.rafty.vertx.shared.JobStatus.Result;
+import io.rafty.vertx.shared.JobStatus.Run;
+import io.rafty.vertx.shared.SharedDataException;
 import io.rafty.vertx.shared.Watch;
 import io.rafty.vertx.shared.access.LeaseKeeper;
 import io.rafty.vertx.shared.access.StateAccess;
-import io.rafty.vertx.shared.format.Command;
-import io.rafty.vertx.shared.format.Condition;
-import io.rafty.vertx.shared.format.SharedReply.Status;
 import io.rafty.vertx.shared.locks.Locks;
-import io.rafty.vertx.shared.maps.SharedMap;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
-import io.vertx.core.buffer.Buffer;
+import java.time.Instant;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one job keeps in the shared state: a lock, which keeps its runs from overlapping, and a <em>claim</em>, which
- * keeps them a period apart. The claim is a map entry that lives for one period. Only the holder of the lock writes it,
- * and only if it is absent. Each server watches the entry to learn when it has expired, so a waiting job sends no
- * commands.
+ * One job's access to the shared state: a lock, which keeps its runs from overlapping, and the entries from which its
+ * {@link JobTrigger} learns when it is due. Only the holder of the lock claims a run. Each server watches the entries,
+ * so a waiting job sends no commands.
  */
 final class JobClaims {
 
-  private static final String KEY = "";
   private static final long RETRY_MILLIS = 100;
+
+  /**
+   * If a run has stored no outcome after this time, the other servers queue for the lock. They thus notice that its
+   * server has died, and store that, without waiting until the job is due again.
+   */
+  private static final long OUTCOME_CHECK_MILLIS = 60_000;
 
   private final JobSession session;
   private final StateAccess access;
   private final Locks locks;
   private final LeaseKeeper lease;
   private final JobDefinition job;
-  private final Future<Watch> watch;
+  private final StoredJob stored;
+  private final JobTrigger trigger;
   private final Runnable sessionClosed = this::close;
   /** Fails when this object has ended, and never succeeds. */
   private final Promise<Void> ended = Promise.promise();
-  /** Completes when the current wait is over. The wait is for the end of the period, or for a delay. */
+  /** Completes when the current wait is over. The wait is for the job to be due, or for a delay. */
   private Promise<Void> waiting = Promise.promise();
   private boolean waitingUntilDue;
+  private boolean due;
+  private Env.Timer nextReview = () -> { };
   private @Nullable Candidacy request;
-  /** The revision of the latest known claim. It may come from the reply to a command, before the watch reports it. */
-  private long claimedAt;
-  /** The latest revision at which there was no claim. */
-  private long unclaimedAt = -1;
 
-  JobClaims(JobSession session, StateAccess access, Locks locks, LeaseKeeper lease, JobDefinition job) {
+  JobClaims(JobSession session, JobSession.Connection connection, LeaseKeeper lease, JobDefinition job) {
     this.session = session;
-    this.access = access;
-    this.locks = locks;
+    this.access = connection.access();
+    this.locks = connection.locks();
     this.lease = lease;
     this.job = job;
+    this.stored = new StoredJob(connection.records(), job.name());
+    EntryCopy claim = new EntryCopy(access, job.sharedName(), PeriodTrigger.CLAIM_KEY);
+    this.trigger = job.calendar().<JobTrigger>map(calendar -> new CalendarTrigger(access.env(), stored, calendar))
+      .orElseGet(() -> new PeriodTrigger(access, stored, claim, job.periodMillis()));
     access.addCloseHook(sessionClosed);
-    this.watch = new SharedMap<>(access, job.sharedName(), Codec.text(), Codec.text()).follow(KEY,
-      state -> observe(state.revision(), !state.entries().isEmpty()),
-      change -> observe(change.revision(), change.value().isPresent()));
+    follow(stored.entry());
+    if (trigger instanceof PeriodTrigger) {
+      follow(claim);
+    }
+  }
+
+  private void follow(EntryCopy entry) {
+    Future<Watch> watch = entry.follow(this::review);
     watch.compose(Watch::ended).onFailure(this::end);
+    ended.future().onComplete(over -> watch.onSuccess(Watch::close));
   }
 
   /** True if this object belongs to the given session, and has not ended. */
   boolean isOpenIn(JobSession current) {
-    return session.equals(current) && !ended.future().isComplete();
+    return session.equals(current) && isOpen();
   }
 
-  private boolean isDue() {
-    return unclaimedAt >= claimedAt;
+  private boolean isOpen() {
+    return !ended.future().isComplete();
   }
 
-  private void observe(long revision, boolean claimed) {
-    if (claimed) {
-      claimedAt = Math.max(claimedAt, revision);
-    } else {
-      unclaimedAt = Math.max(unclaimedAt, revision);
+  /** The stored status as far as this server knows it. */
+  Optional<JobStatus> knownStatus() {
+    return isOpen() && stored.entry().isKnown() ? Optional.of(stored.record().status()) : Optional.empty();
+  }
+
+  /** Decides again whether this server needs the lock. The application's schedule may throw an exception. */
+  private void review() {
+    nextReview.cancel();
+    if (isOpen() && stored.entry().isKnown()) {
+      ExceptionSafeCalls.run(() -> awaitOrProceed(waitMillis())).ifPresent(this::end);
     }
-    if (isDue() && waitingUntilDue) {
+  }
+
+  private long waitMillis() {
+    long untilDue = trigger.waitMillis();
+    return stored.record().status().running().isEmpty() ? untilDue
+      : Math.min(untilDue, Math.max(0, OUTCOME_CHECK_MILLIS - stored.entry().age()));
+  }
+
+  private void awaitOrProceed(long waitMillis) {
+    due = waitMillis == 0;
+    if (!due && waitMillis != JobTrigger.NEVER) {
+      nextReview = access.later(waitMillis, this::review);
+    }
+    if (due && waitingUntilDue) {
       waitingUntilDue = false;
       waiting.tryComplete();
-    } else if (!isDue() && request != null && !request.leadership().isComplete()) {
+    } else if (!due && request != null && !request.leadership().isComplete()) {
       request.withdraw();
     }
   }
 
   /**
-   * Waits until the period is unclaimed, then for a delay, and then for the lock.
+   * Waits until the job is due, then for a delay, and then for the lock.
    *
-   * @return the lock, or empty if another server has claimed the period meanwhile
+   * @return the lock, or empty if the job is no longer due, for example because another server has claimed the run
    */
   Future<Optional<FencedLock>> lockWhenDue(long delayMillis) {
-    return untilDue().compose(due -> pause(delayMillis)).compose(waited -> {
-      if (!isDue() || ended.future().isComplete()) {
+    return untilDue().compose(reached -> pause(delayMillis)).compose(waited -> {
+      if (!due || !isOpen()) {
         return Future.succeededFuture(Optional.empty());
       }
       Candidacy candidacy = locks.lockUnder(lease, job.sharedName());
       request = candidacy;
       return candidacy.leadership().map(Optional::of)
-        .recover(failure -> isDue() ? Future.failedFuture(failure) : Future.succeededFuture(Optional.empty()));
+        .recover(failure -> due ? Future.failedFuture(failure) : Future.succeededFuture(Optional.empty()));
     });
   }
 
   private Future<Void> untilDue() {
-    if (ended.future().isComplete()) {
+    if (!isOpen()) {
       return ended.future();
     }
-    waiting = Promise.promise();
-    waitingUntilDue = !isDue();
-    return waitingUntilDue ? waiting.future() : Future.succeededFuture();
+    Promise<Void> reached = Promise.promise();
+    waiting = reached;
+    waitingUntilDue = true;
+    review();
+    return reached.future();
   }
 
   private Future<Void> pause(long millis) {
-    if (ended.future().isComplete()) {
+    if (!isOpen()) {
       return ended.future();
     }
     Promise<Void> over = Promise.promise();
@@ -121,22 +157,41 @@ final class JobClaims {
   }
 
   /**
-   * Claims the period. The entry contains the token, so a retry recognizes a claim whose outcome was unknown.
+   * Claims a run, if one is still due. It reads the record first, because the copy may still show a request that the
+   * previous holder of the lock has fulfilled. The record contains the token, so a retry recognizes its own run.
    *
-   * @return true if the period belongs to this holder of the lock
+   * @return the run that this holder of the lock must begin
    */
-  Future<Boolean> claim(FencedLock lock) {
+  Future<Optional<Run>> claim(FencedLock lock) {
+    long token = lock.token();
+    Supplier<Future<Void>> attempt = () -> stored.entry().refresh()
+      .compose(read -> stored.update(record -> lock.isHeld() ? record.lockedBy(token) : record))
+      .compose(updated -> !lock.isHeld() || stored.record().running(token).isPresent() ? Future.succeededFuture()
+        : trigger.claim(token, instant -> newRun(lock, instant)));
+    return retryWhile(lock::isHeld, attempt).map(claimed -> stored.record().running(token));
+  }
+
+  private Run newRun(FencedLock lock, Optional<Instant> scheduledAt) {
     if (!lock.isHeld()) {
-      return Future.succeededFuture(false);
+      throw new SharedDataException(SharedDataException.Reason.LEASE_LOST, "its lease has ended before its run could"
+        + " begin. Look for a pause or an outage, or raise option 'leaseMillis'");
     }
-    Buffer token = Buffer.buffer(Long.toString(lock.token()));
-    return access.command(new Command.Put(job.sharedName(), KEY, Condition.ABSENT, job.periodMillis(), 0, token))
-      .map(reply -> {
-        claimedAt = Math.max(claimedAt, reply.number());
-        return reply.status() == Status.OK || reply.value().equals(Optional.of(token));
-      })
+    return new Run(locks.holderName(), lock.token(), Instant.ofEpochMilli(access.env().wallClock()), scheduledAt);
+  }
+
+  /** Stores the result of a run. Retries for the duration of a lease, after which the outcome stays unknown. */
+  Future<Void> store(Result result) {
+    long deadline = access.env().now() + session.leaseMillis();
+    return retryWhile(() -> access.env().now() < deadline, () -> stored.update(record -> record.ended(result)));
+  }
+
+  private Future<Void> retryWhile(BooleanSupplier worthwhile, Supplier<Future<Void>> attempt) {
+    if (!isOpen() || !worthwhile.getAsBoolean()) {
+      return Future.succeededFuture();
+    }
+    return ExceptionSafeCalls.call(attempt)
       .recover(failure -> failure instanceof UnknownOutcomeException || failure instanceof RejectedException
-        ? pause(RETRY_MILLIS).compose(waited -> claim(lock)) : Future.failedFuture(failure));
+        ? pause(RETRY_MILLIS).compose(waited -> retryWhile(worthwhile, attempt)) : Future.failedFuture(failure));
   }
 
   /** Releases the lock, or leaves its queue. Must not be called during a run. Never fails. */
@@ -144,6 +199,12 @@ final class JobClaims {
     Candidacy last = request;
     request = null;
     return last == null ? Future.succeededFuture() : last.withdraw();
+  }
+
+  /** Stops renewing the lease, without releasing the lock. The next request for the lock gets a new lease. */
+  void letLeaseExpire() {
+    request = null;
+    lease.abandon();
   }
 
   /** Stops watching, and stops renewing the lease. A lock that was not released stays taken until the lease expires. */
@@ -154,11 +215,11 @@ final class JobClaims {
   private void end(Throwable why) {
     if (ended.tryFail(why)) {
       access.removeCloseHook(sessionClosed);
+      nextReview.cancel();
       if (request != null && !request.leadership().isComplete()) {
         request.withdraw();
       }
       lease.abandon();
-      watch.onSuccess(Watch::close);
       waiting.tryFail(why);
     }
   }

@@ -4,10 +4,16 @@ import io.rafty.vertx.Printable;
 import io.rafty.vertx.node.Env;
 import io.rafty.vertx.safecalls.ExceptionSafeCalls;
 import io.rafty.vertx.shared.FencedLock;
+import io.rafty.vertx.shared.JobStatus;
+import io.rafty.vertx.shared.JobStatus.Outcome;
+import io.rafty.vertx.shared.JobStatus.Result;
+import io.rafty.vertx.shared.JobStatus.Run;
 import io.rafty.vertx.shared.PeriodicJob;
 import io.rafty.vertx.shared.SharedDataException;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
@@ -15,9 +21,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One server's part in a periodic job. In each round, it waits until the period is unclaimed, takes the lock, claims
- * the period, runs the job, and releases the lock. A round begins only after the previous round has ended, so two runs
- * never overlap on one server, even if the first run has lost its lock.
+ * One server's part in a periodic job. In each round, it waits until the job is due, takes the lock, claims the run,
+ * runs the job, stores the outcome, and releases the lock. A round begins only after the previous round has ended, so
+ * two runs never overlap on one server, even if the first run has lost its lock. Only a time limit ends a round early.
  */
 final class JobLoop implements PeriodicJob {
 
@@ -30,11 +36,14 @@ final class JobLoop implements PeriodicJob {
    */
   private static final long MAX_STANDBY_MILLIS = 1_000;
 
+  /** A schedule may have an instant in every second, so the other servers must not wait for a whole second. */
+  private static final long SCHEDULE_STANDBY_MILLIS = 500;
+
   /**
-   * A run is logged if it takes longer than both its period and this limit, since it may be hanging, and it keeps all
-   * servers from running the job.
+   * A run without a time limit is overdue if it takes longer than both its period and this limit. It may be hanging,
+   * and it keeps all servers from running the job.
    */
-  private static final long LONG_RUN_MILLIS = 60_000;
+  private static final long MIN_OVERDUE_MILLIS = 60_000;
 
   private final Env env;
   private final JobDefinition job;
@@ -43,8 +52,12 @@ final class JobLoop implements PeriodicJob {
   private final Promise<Void> closed;
   private final AtomicLong runs = new AtomicLong();
   private final AtomicLong failures = new AtomicLong();
+  /** Null until the loop has begun. */
+  private @Nullable MonitoredJob monitored;
   private @Nullable JobClaims claims;
   private @Nullable ActiveRun active;
+  /** Completes when the outcome of the latest run is stored, or cannot be. */
+  private Future<Void> outcomeStored = Future.succeededFuture();
   private boolean goesFirst;
   private boolean warnedOfObstacle;
   private volatile boolean closing;
@@ -62,9 +75,32 @@ final class JobLoop implements PeriodicJob {
     return closed.future();
   }
 
+  /** True from the beginning of a run until its outcome is stored. */
+  boolean isBusy() {
+    return !outcomeStored.isComplete();
+  }
+
+  Optional<ActiveRun> activeRun() {
+    return Optional.ofNullable(active);
+  }
+
+  Optional<JobStatus> knownStatus() {
+    return claims == null ? Optional.empty() : claims.knownStatus();
+  }
+
+  void begin(MonitoredJob monitor) {
+    monitored = monitor;
+    monitor.add(this);
+    nextRound();
+  }
+
   /** Starts the next round. Each round schedules its successor, until the job is closed. */
-  void nextRound() {
+  private void nextRound() {
     if (closing) {
+      return;
+    }
+    if (lacksThreads()) {
+      env.schedule(RETRY_MILLIS, this::nextRound);
       return;
     }
     long delay = goesFirst ? 0 : standbyMillis();
@@ -78,8 +114,13 @@ final class JobLoop implements PeriodicJob {
       });
   }
 
+  private boolean lacksThreads() {
+    return monitored != null && monitored.lacksThreads();
+  }
+
   private long standbyMillis() {
-    long longest = Math.min(job.periodMillis() / 2, MAX_STANDBY_MILLIS);
+    long longest = job.period() == null ? SCHEDULE_STANDBY_MILLIS
+      : Math.min(job.periodMillis() / 2, MAX_STANDBY_MILLIS);
     return longest / 2 + env.random().nextLong(longest / 2 + 1);
   }
 
@@ -112,40 +153,85 @@ final class JobLoop implements PeriodicJob {
   }
 
   /**
-   * Claims the period, and runs the job. It gets the session again first, because the shared data may have gone out of
-   * service during the wait for the lock.
+   * Claims a run, and runs the job. It gets the session again first, because the shared data may have gone out of
+   * service during the wait for the lock. Other jobs may also have used up the threads of the process meanwhile.
    */
   private Future<Void> claimAndRun(JobClaims current, FencedLock lock) {
     return sessions.get()
-      .compose(session -> !closing && current.isOpenIn(session) ? current.claim(lock) : Future.succeededFuture(false))
-      .compose(claimed -> claimed && !closing && lock.isHeld() ? run(lock) : Future.succeededFuture());
+      .compose(session -> !closing && !lacksThreads() && current.isOpenIn(session) ? current.claim(lock)
+        : Future.succeededFuture(Optional.<Run>empty()))
+      .compose(claimed -> claimed.isPresent() && !closing && lock.isHeld() ? run(current, lock, claimed.get())
+        : Future.succeededFuture());
   }
 
-  private Future<Void> run(FencedLock lock) {
-    ActiveRun run = new ActiveRun(lock);
+  private Future<Void> run(JobClaims current, FencedLock lock, Run description) {
+    ActiveRun run = new ActiveRun(lock, description, overdueAt());
+    Promise<Result> ended = Promise.promise();
     active = run;
     runs.incrementAndGet();
-    long longMillis = Math.max(job.periodMillis(), LONG_RUN_MILLIS);
-    Env.Timer tooLong = env.schedule(longMillis, () -> warn("has been running with token " + lock.token() + " for "
-      + longMillis + " ms, and delays its next run. Check that the job returns, and that its Future completes"));
-    Promise<Void> ended = Promise.promise();
+    outcomeStored = ended.future().compose(result -> {
+      active = null;
+      goesFirst = result.outcome() == Outcome.SUCCEEDED;
+      return current.store(result);
+    });
+    Duration limit = job.timeLimit();
+    if (limit != null) {
+      Env.Timer timer = env.schedule(limit.toMillis(), () -> timeOut(current, run, limit).ifPresent(ended::complete));
+      ended.future().onComplete(over -> timer.cancel());
+    }
     run.start(job).onComplete(outcome -> {
       // This handler may run on any thread. The context of the jobs may have ended by now.
-      run.signal();
-      if (outcome.failed()) {
-        failures.incrementAndGet();
-        env.log(Env.Level.WARNING, job.label() + " has failed in its run with token " + lock.token() + ", and is not"
-          + " repeated before its next period", Optional.of(outcome.cause()));
+      if (run.decideOutcome()) {
+        Result result = outcome.succeeded() ? result(run, Outcome.SUCCEEDED, null) : failed(run, outcome.cause());
+        execute(() -> ended.complete(result));
       }
-      execute(() -> {
-        tooLong.cancel();
-        goesFirst = outcome.succeeded();
-        runEnded();
-        ended.complete();
-      });
     });
     lock.lost().onSuccess(lost -> interrupt(run));
-    return ended.future();
+    return outcomeStored.andThen(stored -> {
+      if (closing) {
+        releaseAndEnd();
+      }
+    });
+  }
+
+  private long overdueAt() {
+    long untilNextRun = job.calendar().map(calendar -> calendar.millisUntilNext(env.wallClock()))
+      .orElseGet(job::periodMillis);
+    return job.timeLimit() != null ? Long.MAX_VALUE
+      : env.now() + Math.max(MIN_OVERDUE_MILLIS, untilNextRun == Long.MAX_VALUE ? 0 : untilNextRun);
+  }
+
+  private Result failed(ActiveRun run, Throwable failure) {
+    failures.incrementAndGet();
+    env.log(Env.Level.WARNING, job.label() + " has failed in its run with token " + run.token() + ", and is not"
+      + " repeated before it is due again", Optional.of(failure));
+    return result(run, Outcome.FAILED, failure);
+  }
+
+  /** Gives up a run, unless it has just ended. Its lease expires, so that its work has the most time to stop. */
+  private Optional<Result> timeOut(JobClaims current, ActiveRun run, Duration limit) {
+    if (!run.decideOutcome()) {
+      return Optional.empty();
+    }
+    active = null;
+    failures.incrementAndGet();
+    warn("has reached its time limit of " + limit.toMillis() + " ms in its run with token " + run.token() + ", and is"
+      + " being interrupted. Find out what it was waiting for, or raise the limit");
+    run.interrupt();
+    current.letLeaseExpire();
+    abandonThread(run);
+    return Optional.of(result(run, Outcome.TIMED_OUT, null));
+  }
+
+  private void abandonThread(ActiveRun run) {
+    if (monitored != null) {
+      monitored.abandon(run, closeMillis);
+    }
+  }
+
+  private Result result(ActiveRun run, Outcome outcome, @Nullable Throwable failure) {
+    return new Result(run.description(), outcome, Optional.of(Instant.ofEpochMilli(env.wallClock())),
+      Optional.ofNullable(failure).map(thrown -> thrown.getClass().getName()));
   }
 
   private void interrupt(ActiveRun run) {
@@ -154,13 +240,6 @@ final class JobLoop implements PeriodicJob {
         + (closing ? "the job or its server was closed before the run had ended"
         : "its lease has ended. Look for a pause or an outage, or raise option 'leaseMillis'"));
       run.interrupt();
-    }
-  }
-
-  private void runEnded() {
-    active = null;
-    if (closing) {
-      releaseAndEnd();
     }
   }
 
@@ -189,10 +268,15 @@ final class JobLoop implements PeriodicJob {
     closed.future().onComplete(over -> deadline.cancel());
     if (active != null) {
       active.signal();
-    } else if (first) {
+    } else if (first && !isBusy()) {
       releaseAndEnd();
     }
     return closed.future();
+  }
+
+  /** As {@link #closeWithin}, but never for longer than {@link #close()}. */
+  Future<Void> finishWithin(long millis) {
+    return closeWithin(Math.min(millis, closeMillis));
   }
 
   private void releaseAndEnd() {
@@ -205,6 +289,9 @@ final class JobLoop implements PeriodicJob {
     if (claims != null) {
       claims.close();
       claims = null;
+    }
+    if (active != null) {
+      abandonThread(active);
     }
     closed.tryComplete();
   }

@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class JobSession {
 
-  private record Connection(StateAccess access, Locks locks) {
+  /** {@code records} is separate from {@code access}, so that each job needs only one of the watches of either. */
+  record Connection(StateAccess access, StateAccess records, Locks locks) {
   }
 
   private final Env env;
@@ -36,17 +37,30 @@ public final class JobSession {
 
   /** Each job has a lease of its own, so that its lock can expire while the other locks of the server are kept. */
   JobClaims open(JobDefinition job) {
+    Connection open = connect();
+    LeaseKeeper lease =
+      LeaseKeeper.lettingExpire(open.access(), options.getLeaseMillis(), options.getMaxClockDrift(), renewals);
+    return new JobClaims(this, open, lease, job);
+  }
+
+  StoredJob stored(String name) {
+    return new StoredJob(connect().records(), name);
+  }
+
+  long leaseMillis() {
+    return options.getLeaseMillis();
+  }
+
+  private Connection connect() {
     if (closed) {
       throw StateAccess.closedFailure();
     }
     if (connection == null) {
       StateAccess access = new StateAccess(env, machine, options);
-      connection = new Connection(access, new Locks(access, options, renewals));
+      connection = new Connection(access, new StateAccess(env, machine, options), new Locks(access, options, renewals));
       connection.locks().watchCopy();
     }
-    LeaseKeeper lease =
-      LeaseKeeper.lettingExpire(connection.access(), options.getLeaseMillis(), options.getMaxClockDrift(), renewals);
-    return new JobClaims(this, connection.access(), connection.locks(), lease, job);
+    return connection;
   }
 
   /**
@@ -56,6 +70,7 @@ public final class JobSession {
     closed = true;
     if (connection != null) {
       connection.access().close();
+      connection.records().close();
       connection.locks().abandon();
     }
   }

@@ -105,7 +105,12 @@ public final class Locks {
   }
 
   private Buffer holder() {
-    return Buffer.buffer(options.getHolderName().isEmpty() ? access.node().state().id() : options.getHolderName());
+    return Buffer.buffer(holderName());
+  }
+
+  /** The name under which this server holds its locks. */
+  public String holderName() {
+    return options.getHolderName().isEmpty() ? access.node().state().id() : options.getHolderName();
   }
 
   /** Requests a lock without a time limit, under a lease that the caller controls. No verticle owns the lock. */

@@ -15,6 +15,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** The maps. An entry expires when its time to live is over, or its lease ends. */
 public final class Maps {
@@ -71,6 +73,12 @@ public final class Maps {
   /** True if a map whose name does not start with this prefix has an entry. */
   public boolean hasEntriesOutside(String prefix) {
     return names.keySet().stream().anyMatch(name -> !name.startsWith(prefix));
+  }
+
+  /** True if an entry of this map has a value that passes the test. */
+  public boolean hasValue(String map, Predicate<byte[]> test) {
+    return Stream.generate(entries.from(entry -> entry.compareTo(map, "") < 0)::next).limit(size(map))
+      .map(Entry::bytes).anyMatch(test);
   }
 
   /** The number of entries that belong to no lease. */

@@ -257,6 +257,11 @@ public final class DataGroup implements Group.Owner<SharedStateMachine> {
     return lockPause.remainingMillis();
   }
 
+  /** The session for reading or changing the status of a periodic job, which needs no lock. */
+  public Future<JobSession> jobSession() {
+    return current().map(serving -> access.orElseThrow().jobs());
+  }
+
   /** The session for a round of a periodic job. As a request for a lock does, it waits while locks are paused. */
   public Future<JobSession> forJobs() {
     return current().compose(serving -> {

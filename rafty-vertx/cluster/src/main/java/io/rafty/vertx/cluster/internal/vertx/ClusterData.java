@@ -8,6 +8,8 @@ import io.rafty.vertx.cluster.internal.vertx.SharedDataThrottle.CallSize;
 import io.rafty.vertx.node.Env;
 import io.rafty.vertx.options.HeapShare;
 import io.rafty.vertx.shared.FencedLock;
+import io.rafty.vertx.shared.JobControl;
+import io.rafty.vertx.shared.JobStatus;
 import io.rafty.vertx.shared.LockStatus;
 import io.rafty.vertx.shared.PeriodicJob;
 import io.rafty.vertx.shared.RaftMap;
@@ -74,6 +76,10 @@ public final class ClusterData {
 
   public PeriodicJob start(JobDefinition job) {
     return new ClusterJob(this, node.jobs().start(job));
+  }
+
+  public JobControl job(String name) {
+    return new ClusterJobControl(this, node.job(name));
   }
 
   private <T> Future<T> onRaft(SharedDataThrottle.Kind kind, CallSize weight, Supplier<Future<T>> work) {
@@ -152,6 +158,34 @@ public final class ClusterData {
     @Override
     public Future<Void> close() {
       return data.onRaft(SharedDataThrottle.Kind.RELEASE, CallSize.NONE, job::close).otherwiseEmpty();
+    }
+  }
+
+  /** Keeps the handlers of the results off Raft's thread. */
+  private record ClusterJobControl(ClusterData data, JobControl job) implements JobControl {
+
+    private <T> Future<T> call(Supplier<Future<T>> work) {
+      return data.onRaft(SharedDataThrottle.Kind.DATA, CallSize.NONE, work);
+    }
+
+    @Override
+    public Future<JobStatus> status() {
+      return call(job::status);
+    }
+
+    @Override
+    public Future<Void> runNow() {
+      return call(job::runNow);
+    }
+
+    @Override
+    public Future<Void> pause() {
+      return call(job::pause);
+    }
+
+    @Override
+    public Future<Void> resume() {
+      return call(job::resume);
     }
   }
 

@@ -1,0 +1,84 @@
+package io.rafty.vertx.shared.jobs;
+
+import io.rafty.vertx.node.Env;
+import io.rafty.vertx.shared.JobStatus.Run;
+import io.vertx.core.Future;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.function.Function;
+
+/**
+ * Runs a job at the instants of its schedule. Each server follows its own clock, and claims an instant unless the job's
+ * record lists it. The next instant in the record only tells a server that starts whether an instant was missed. It
+ * never delays a run, so a server with a wrong clock cannot stop the job.
+ */
+final class CalendarTrigger implements JobTrigger {
+
+  /** The wall clock may jump, and timers do not follow it, so the clock is read at least this often. */
+  private static final long MAX_WAIT_MILLIS = 10_000;
+
+  private final Env env;
+  private final StoredJob stored;
+  private final JobCalendar calendar;
+  /** The earliest instant that this server may still have to run. */
+  private long pending;
+  private boolean hasSeenRecord;
+  private boolean wasPaused;
+  /**
+   * True once the record has had this server's next instant. A server corrects the stored instant only until then, so
+   * that servers with different schedules or clocks do not fight over it.
+   */
+  private boolean hasAgreedOnNext;
+
+  CalendarTrigger(Env env, StoredJob stored, JobCalendar calendar) {
+    this.env = env;
+    this.stored = stored;
+    this.calendar = calendar;
+    this.pending = calendar.next(JobCalendar.seconds(env.wallClock()));
+  }
+
+  @Override
+  public long waitMillis() {
+    JobRecord record = stored.record();
+    long wallClock = env.wallClock();
+    long now = JobCalendar.seconds(wallClock);
+    return dueInstant(record, now).isPresent() || record.status().runRequested() || lacksNext(record, now) ? 0
+      : Math.min(calendar.millisUntilNext(wallClock), MAX_WAIT_MILLIS);
+  }
+
+  @Override
+  public Future<Void> claim(long token, Function<Optional<Instant>, Run> newRun) {
+    return stored.update(record -> {
+      long now = JobCalendar.seconds(env.wallClock());
+      Optional<Instant> due = dueInstant(record, now);
+      if (due.isPresent() || record.status().runRequested()) {
+        return record.begun(newRun.apply(due), 0).expecting(calendar.next(now));
+      }
+      return lacksNext(record, now) ? record.expecting(calendar.next(now)) : record;
+    });
+  }
+
+  /** Moves {@link #pending} past the instants that need no run, and returns it if it is due. */
+  private Optional<Instant> dueInstant(JobRecord record, long now) {
+    long upcoming = calendar.next(now);
+    if (!hasSeenRecord && record.next() != JobRecord.NO_INSTANT && record.next() <= now
+      && calendar.includes(record.next())) {
+      pending = Math.min(pending, record.next());
+    }
+    // The upcoming instant is earlier than the pending instant if the clock has been set back.
+    pending = record.status().paused() || wasPaused ? upcoming : Math.min(pending, upcoming);
+    hasSeenRecord = true;
+    wasPaused = record.status().paused();
+    hasAgreedOnNext |= record.next() == upcoming;
+    if (pending <= now) {
+      long latest = calendar.latest(pending, now);
+      pending = record.instants().contains(latest) ? upcoming : latest;
+    }
+    return pending <= now ? Optional.of(Instant.ofEpochSecond(pending)) : Optional.empty();
+  }
+
+  private boolean lacksNext(JobRecord record, long now) {
+    return !record.status().paused() && record.next() != calendar.next(now)
+      && (record.next() == JobRecord.NO_INSTANT || !hasAgreedOnNext);
+  }
+}

@@ -1,0 +1,89 @@
+package io.rafty.vertx.sim;
+
+import io.rafty.vertx.Alarm;
+import io.rafty.vertx.ChunkSource;
+import io.rafty.vertx.StateMachine;
+import io.rafty.vertx.shared.SharedStateMachine;
+import io.rafty.vertx.shared.format.Command;
+import io.rafty.vertx.shared.format.SharedReply;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** The claims of periodic jobs that have succeeded in a simulated cluster, with their cluster time. */
+final class ClaimLog {
+
+  record Claim(String map, long clusterMillis, long token) {
+  }
+
+  /** The claims, by their log index. */
+  private final Map<Long, Claim> claims = new TreeMap<>();
+
+  static Command withoutLimits(Buffer bytes) {
+    Command command = Command.decode(bytes);
+    return command instanceof Command.Limited limited ? limited.command() : command;
+  }
+
+  /** False for a write to the records of the jobs. */
+  static boolean isClaim(Command.Put put) {
+    return !put.map().equals("job/");
+  }
+
+  static long token(Command.Put claim) {
+    return Long.parseLong(claim.value().toString().split(" ")[0]);
+  }
+
+  /** The claims of one job, in order. A claim that was shortened appears again, with the same token. */
+  List<Claim> of(String job) {
+    return claims.values().stream().filter(claim -> claim.map().equals("job/" + job)).toList();
+  }
+
+  /** Creates the state machine of one server. */
+  StateMachine newMachine() {
+    return new Recorder();
+  }
+
+  private final class Recorder implements StateMachine {
+
+    private final StateMachine machine = SharedStateMachine.create();
+
+    @Override
+    public Future<Buffer> apply(long index, Buffer command) {
+      throw new Violation("the time of a command", "entry " + index + " was applied without one");
+    }
+
+    @Override
+    public Future<Buffer> apply(long index, long clusterMillis, Buffer bytes) {
+      Command command = withoutLimits(bytes);
+      return machine.apply(index, clusterMillis, bytes).onSuccess(answer -> {
+        SharedReply reply = SharedReply.decode(answer);
+        if (command instanceof Command.Put put && isClaim(put) && reply.status() == SharedReply.Status.OK) {
+          claims.put(index, new Claim(put.map(), clusterMillis, token(put)));
+        }
+      });
+    }
+
+    @Override
+    public Optional<Alarm> nextAlarm() {
+      return machine.nextAlarm();
+    }
+
+    @Override
+    public Future<Buffer> query(Buffer query) {
+      return machine.query(query);
+    }
+
+    @Override
+    public Future<Optional<ChunkSource>> snapshot() {
+      return machine.snapshot();
+    }
+
+    @Override
+    public Future<Void> restore(long index, ChunkSource chunks) {
+      return machine.restore(index, chunks);
+    }
+  }
+}
