@@ -210,6 +210,33 @@ groups:
           description: >-
             Keep it running until `rafty status` no longer names it: it replaces the files. Then check the disk.
 
+      # Every server that has the job reports the same last run. The label "name" is the name of the periodic job.
+      - alert: RaftyJobFailing
+        expr: >-
+          max by (job, group, machine, name) ((rafty_job_failing == 1 unless rafty_job_paused == 1)
+          or (rafty_cluster_job_failing == 1 unless rafty_cluster_job_paused == 1))
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: >-
+            The last run of the periodic job {{ $labels.name }} of {{ $labels.job }} has not succeeded.
+          description: >-
+            Find the failure in the log of the server that the job's status names, and fix the cause. If the work
+            is safe to repeat and cannot wait for the next run, call runNow.
+
+      - alert: RaftyJobStuck
+        expr: >-
+          rafty_job_overdue == 1 or rafty_job_blocked_threads > 0
+          or rafty_cluster_job_overdue == 1 or rafty_cluster_job_blocked_threads > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: >-
+            A run of the periodic job {{ $labels.name }} on {{ $labels.instance }} does not end.
+          description: >-
+            Check whether the run makes progress. If it hangs, take a thread dump, and restart that server once the
+            others are healthy. Give the job a time limit, and its blocking calls a timeout.
+
       # Covers the conditions that have no alert of their own, so it waits longer than the other alerts.
       - alert: RaftyNeedsAttention
         expr: min by (job, group) (rafty_attention) == 1

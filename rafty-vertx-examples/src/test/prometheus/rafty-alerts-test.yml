@@ -395,6 +395,58 @@ tests:
                 Keep it running until `rafty status` no longer names it: it replaces the files. Then check the disk.
       - {alertname: RaftyDiskDamaged, eval_time: 70m, exp_alerts: []}
 
+  - name: a failed job alerts once for its cluster, until it succeeds or is paused
+    interval: 1m
+    input_series:
+      - series: 'rafty_job_failing{job="rafty", group="default", node="a", name="report"}'
+        values: 1x20 0x10
+      - series: 'rafty_job_failing{job="rafty", group="default", node="b", name="report"}'
+        values: 1x20 0x10
+      - series: 'rafty_cluster_job_failing{job="shop", name="report"}'
+        values: 1x30
+      - series: 'rafty_cluster_job_paused{job="shop", name="report"}'
+        values: 0x20 1x10
+    alert_rule_test:
+      - {alertname: RaftyJobFailing, eval_time: 14m, exp_alerts: []}
+      - alertname: RaftyJobFailing
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: rafty, group: default, name: report}
+            exp_annotations:
+              summary: "The last run of the periodic job report of rafty has not succeeded."
+              description: &failing >-
+                Find the failure in the log of the server that the job's status names, and fix the cause. If the work
+                is safe to repeat and cannot wait for the next run, call runNow.
+          - exp_labels: {severity: warning, job: shop, name: report}
+            exp_annotations:
+              summary: "The last run of the periodic job report of shop has not succeeded."
+              description: *failing
+      - {alertname: RaftyJobFailing, eval_time: 22m, exp_alerts: []}
+
+  - name: an overdue run and an abandoned thread alert while they last
+    interval: 1m
+    input_series:
+      - series: 'rafty_job_overdue{job="rafty", instance="a:8081", name="report"}'
+        values: 1x20 0x10
+      - series: 'rafty_cluster_job_blocked_threads{job="shop", instance="b:8081", name="report"}'
+        values: 2x20 0x10
+    alert_rule_test:
+      - {alertname: RaftyJobStuck, eval_time: 14m, exp_alerts: []}
+      - alertname: RaftyJobStuck
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: rafty, instance: "a:8081", name: report}
+            exp_annotations:
+              summary: "A run of the periodic job report on a:8081 does not end."
+              description: &stuck >-
+                Check whether the run makes progress. If it hangs, take a thread dump, and restart that server once the
+                others are healthy. Give the job a time limit, and its blocking calls a timeout.
+          - exp_labels: {severity: warning, job: shop, instance: "b:8081", name: report}
+            exp_annotations:
+              summary: "A run of the periodic job report on b:8081 does not end."
+              description: *stuck
+      - {alertname: RaftyJobStuck, eval_time: 22m, exp_alerts: []}
+
   - name: a condition that needs attention alerts once for its cluster, if it lasts
     interval: 1m
     input_series:

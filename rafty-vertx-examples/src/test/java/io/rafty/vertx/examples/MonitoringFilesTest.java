@@ -13,12 +13,19 @@ import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RaftVerticle;
 import io.rafty.vertx.RaftyVersion;
+import io.rafty.vertx.cluster.RaftClusterManager;
+import io.rafty.vertx.cluster.RaftClusterOptions;
 import io.rafty.vertx.conditions.HealthConditionKind;
 import io.rafty.vertx.kv.KeyValueStateMachine;
 import io.rafty.vertx.kv.KvCommand;
+import io.rafty.vertx.log.InMemoryLog;
+import io.rafty.vertx.metrics.ClusterManagerMeters;
 import io.rafty.vertx.metrics.RaftMeters;
 import io.rafty.vertx.metrics.RaftMetersOptions;
 import io.rafty.vertx.node.loop.LocalNode;
+import io.rafty.vertx.shared.Job;
+import io.rafty.vertx.shared.RaftSharedData;
+import io.rafty.vertx.shared.SharedStateMachine;
 import io.rafty.vertx.spi.RaftMeasurements.Outcome;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -27,6 +34,7 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -55,6 +63,7 @@ class MonitoringFilesTest {
   private static Path folder;
   private static String percentiles;
   private static String histograms;
+  private static String jobs;
 
   @BeforeAll
   static void scrapeACluster() throws IOException {
@@ -81,6 +90,7 @@ class MonitoringFilesTest {
       ((LocalNode) nodes.get(1)).certificate(0, true, "it has expired");
       percentiles = scrape(vertx, nodes, new RaftMetersOptions());
       histograms = scrape(vertx, nodes, new RaftMetersOptions().setHistograms(true));
+      jobs = scrapeJobs(vertx);
     } finally {
       vertx.close().await();
     }
@@ -98,6 +108,29 @@ class MonitoringFilesTest {
         && largest("rafty_snapshot_size_bytes", found) > 0).await();
     meters.forEach(RaftMeters::close);
     return text;
+  }
+
+  /** Scrapes a server with a periodic job, and a node of the cluster manager with such a job. */
+  private static String scrapeJobs(Vertx vertx) throws IOException {
+    PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
+    Job job = run -> Future.succeededFuture();
+    vertx.deployVerticle(RaftVerticle.create(new RaftOptions().setNodeId("a").setPort(0), SharedStateMachine.create())
+      .log(InMemoryLog.create()).routes((router, node) -> {
+        RaftMeters.create(node, registry);
+        RaftSharedData.create(vertx, node).every("report", Duration.ofDays(1), job);
+      })).await();
+    int port = FreePorts.take(1).get(0);
+    Vertx clustered = Vertx.builder().withClusterManager(RaftClusterManager.create(new RaftClusterOptions()
+      .setHost("127.0.0.1").setPort(port).setPeers(List.of("127.0.0.1:" + port)))).buildClustered().await();
+    try {
+      RaftClusterManager.of(clustered).every("report", Duration.ofDays(1), job);
+      ClusterManagerMeters.create(clustered, registry);
+      return until(vertx, () -> Future.succeededFuture(registry.scrape()),
+        found -> found.contains("rafty_job_blocked_threads{") && found.contains("rafty_cluster_job_blocked_threads{"))
+        .await();
+    } finally {
+      clustered.close().await();
+    }
   }
 
   private static Future<String> until(Vertx vertx, Supplier<Future<String>> attempt, Predicate<String> good) {
@@ -152,6 +185,7 @@ class MonitoringFilesTest {
   void promtoolAcceptsTheMetrics() throws Exception {
     promtool(percentiles, "check", "metrics");
     promtool(histograms, "check", "metrics");
+    promtool(jobs, "check", "metrics");
   }
 
   @Test
@@ -176,7 +210,8 @@ class MonitoringFilesTest {
 
   private static List<String> unknownSeries(String text) {
     return all("\\b(rafty_\\w+(\\{[^}]*})?)", text).stream()
-      .filter(selector -> (percentiles + histograms).lines().noneMatch(sample -> selects(selector, sample))).toList();
+      .filter(selector -> (percentiles + histograms + jobs).lines().noneMatch(sample -> selects(selector, sample)))
+      .toList();
   }
 
   private static boolean selects(String selector, String sample) {
@@ -189,7 +224,7 @@ class MonitoringFilesTest {
     List<String> exposed = all("[{,]" + label + "=\"(.*?)\"", sample);
     return switch (label) {
       // added by Prometheus
-      case "job" -> true;
+      case "job", "instance" -> true;
       case "node", "group", "peer", "version" -> !exposed.isEmpty();
       // a healthy cluster shows only one of them
       case "outcome" -> !exposed.isEmpty() && Stream.of(Outcome.values())

@@ -11,8 +11,8 @@ import java.util.Optional;
 import java.util.function.ToDoubleFunction;
 
 /**
- * The meters of a clustered Vert.x node, refreshed once a second. They have no tags, so create them once for each
- * registry. The application adds the dependency {@code rafty-vertx-cluster} itself.
+ * The meters of a clustered Vert.x node, refreshed once a second. They have no tag for the node, so create them once
+ * for each registry. The application adds the dependency {@code rafty-vertx-cluster} itself.
  */
 public final class ClusterManagerMeters implements AutoCloseable {
 
@@ -21,6 +21,7 @@ public final class ClusterManagerMeters implements AutoCloseable {
   private final Vertx vertx;
   private final RaftClusterManager manager;
   private final MeterSet meters;
+  private final JobMeters jobs;
   private final long timer;
   private Future<?> poll = Future.succeededFuture();
   private volatile Optional<ClusterOverview> latest = Optional.empty();
@@ -39,6 +40,7 @@ public final class ClusterManagerMeters implements AutoCloseable {
     gauge("registrations", "Consumers on all nodes, without local ones", ClusterOverview::registrations);
     gauge("own.registrations", "Consumers on this node, without local ones", cluster -> cluster.nodes().stream()
       .filter(node -> node.id().equals(cluster.nodeId())).mapToInt(ClusterOverview.Node::registrations).sum());
+    this.jobs = new JobMeters("rafty.cluster.job.", job -> meters.with("name", job.name()));
     this.timer = vertx.setPeriodic(1, POLL_MILLIS, due -> poll());
   }
 
@@ -66,7 +68,7 @@ public final class ClusterManagerMeters implements AutoCloseable {
       poll = manager.overview().onSuccess(cluster -> {
         isolations = cluster.isolations();
         latest = Optional.of(cluster);
-      });
+      }).compose(cluster -> manager.jobMeasurements()).onSuccess(jobs::update);
     }
   }
 
@@ -74,6 +76,7 @@ public final class ClusterManagerMeters implements AutoCloseable {
   @Override
   public void close() {
     vertx.cancelTimer(timer);
+    jobs.close();
     meters.close();
   }
 }

@@ -7,6 +7,7 @@ import io.rafty.vertx.NodeVitals;
 import io.rafty.vertx.RaftEvent;
 import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.Role;
+import io.rafty.vertx.spi.JobMeasurement;
 import io.rafty.vertx.spi.RaftMeasurements;
 import io.rafty.vertx.spi.RaftMeasurements.Outcome;
 import io.rafty.vertx.spi.RaftMeasurements.RequestKind;
@@ -33,6 +34,7 @@ public final class RaftMeters implements AutoCloseable {
   private final NodeMeters own;
   private final PolledMeters polled;
   private final MeterSet meters;
+  private final JobMeters jobs;
   private final RunningGauge running;
   private final Map<String, PeerMeters> peers = new ConcurrentHashMap<>();
   private volatile boolean over;
@@ -45,6 +47,7 @@ public final class RaftMeters implements AutoCloseable {
     this.meters = new MeterSet(registry, tags, options.isHistograms());
     this.polled = new PolledMeters(node, meters, registry.config().clock(), options);
     this.own = new NodeMeters(node, meters);
+    this.jobs = new JobMeters("rafty.job.", job -> meters.with("machine", job.machine(), "name", job.name()));
     this.running = new RunningGauge(node, registry, tags);
   }
 
@@ -84,6 +87,7 @@ public final class RaftMeters implements AutoCloseable {
       over = true;
       node.measure(RaftMeasurements.NONE);
       peers.values().forEach(PeerMeters::close);
+      jobs.close();
       meters.close();
     }
   }
@@ -170,6 +174,11 @@ public final class RaftMeters implements AutoCloseable {
       if (!over) {
         own.consumerLag(machine, consumer, events);
       }
+    }
+
+    @Override
+    public void jobs(List<JobMeasurement> measurements) {
+      jobs.update(measurements);
     }
 
     @Override

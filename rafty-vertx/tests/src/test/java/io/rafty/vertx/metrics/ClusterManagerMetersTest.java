@@ -12,12 +12,15 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.rafty.vertx.Manual;
 import io.rafty.vertx.cluster.ManagedNodes;
+import io.rafty.vertx.cluster.RaftClusterManager;
 import io.rafty.vertx.cluster.RaftClusterOptions;
 import io.rafty.vertx.health.ClusterManagerHealth;
+import io.rafty.vertx.shared.PeriodicJob;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.ext.healthchecks.Status;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -70,8 +73,27 @@ class ClusterManagerMetersTest {
   }
 
   @Test
+  @Tag("full")
+  void aJobHasMetersUntilItIsClosed() throws IOException {
+    Vertx vertx = nodes.start(ManagedNodes.loopback(1));
+    ClusterManagerMeters.create(vertx, registry);
+    PeriodicJob job = RaftClusterManager.of(vertx).every("report", Duration.ofDays(1),
+      run -> Future.failedFuture("failed"));
+    until("the job has all its meters", () -> registry.find("rafty.cluster.job.blocked.threads").gauge() != null);
+
+    shows("job.failing", 1);
+    assertEquals(1, registry.get("rafty.cluster.job.failures").tag("name", "report").functionCounter().count());
+
+    await(job.close());
+    until("the meters are gone", () -> registry.find("rafty.cluster.job.failing").gauge() == null);
+  }
+
+  @Test
   void theManualHasATableOfThem() throws IOException {
-    ClusterManagerMeters.create(nodes.start(ManagedNodes.loopback(1)), registry);
+    Vertx vertx = nodes.start(ManagedNodes.loopback(1));
+    RaftClusterManager.of(vertx).every("report", Duration.ofDays(1), run -> Future.succeededFuture());
+    ClusterManagerMeters.create(vertx, registry);
+    until("the job has all its meters", () -> registry.find("rafty.cluster.job.blocked.threads").gauge() != null);
     Manual.says("metrics.adoc", "cluster-meters", registry.getMeters().stream().map(Meter::getId)
       .map(id -> "| `" + id.getName() + "` | " + id.getDescription() + "\n").sorted()
       .collect(Collectors.joining("", "[cols=\"2,3\"]\n|===\n| Meter | Description\n\n", "|===\n")));

@@ -26,6 +26,7 @@ import io.rafty.vertx.node.PassingTime;
 import io.rafty.vertx.node.loop.LocalNode;
 import io.rafty.vertx.sim.SimCluster;
 import io.rafty.vertx.sim.SimServer;
+import io.rafty.vertx.spi.JobMeasurement;
 import io.rafty.vertx.spi.RaftMeasurements;
 import io.rafty.vertx.spi.SnapshotStore;
 import io.vertx.core.Future;
@@ -408,6 +409,8 @@ class RaftMetersTest {
     ofService.consumerLag("", "mail", 0);
     ofService.stateSize(0, 0, 0);
     ofService.timersWaiting("", 0, 0);
+    ((LocalNode) leader().node()).jobsMeasured(
+      List.of(new JobMeasurement("", "report", 0, 0, false, 0, false, false, Optional.empty(), Optional.empty())));
     Map<String, String> rows = new TreeMap<>();
     registry.getMeters().stream().filter(meter -> !meter.getId().getName().endsWith(".percentile"))
       .forEach(meter -> rows.put(meter.getId().getName(), row(meter)));
