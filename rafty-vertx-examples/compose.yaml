@@ -6,8 +6,8 @@ x-server: &server
     context: ..
     dockerfile: rafty-vertx-examples/Containerfile
   restart: unless-stopped
-  # longer than a server takes to hand over and close
-  stop_grace_period: 15s
+  # longer than a server takes to finish its requests and periodic jobs, hand over and close
+  stop_grace_period: 40s
   # the heap is half of this
   mem_limit: 2g
   read_only: true

@@ -87,8 +87,8 @@ spec:
       annotations:
         cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes: scratch
     spec:
-      # longer than preStop and the time that a server takes to hand over and close
-      terminationGracePeriodSeconds: 30
+      # longer than preStop, plus the time to finish requests and periodic jobs, hand over and close
+      terminationGracePeriodSeconds: 45
       # Kubernetes would set variables such as RAFTY_PORT for the Services
       enableServiceLinks: false
       automountServiceAccountToken: false

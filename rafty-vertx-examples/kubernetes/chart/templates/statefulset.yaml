@@ -36,8 +36,8 @@ spec:
         {{ quote $key }}: {{ include "rafty.text" $value }}
         {{- end }}
     spec:
-      # longer than preStop and the time that a server takes to hand over and close
-      terminationGracePeriodSeconds: 30
+      # longer than preStop, plus the time to finish requests and periodic jobs, hand over and close
+      terminationGracePeriodSeconds: 45
       {{- include "rafty.pod" . | nindent 6 }}
       # servers that share a machine are lost together
       topologySpreadConstraints:
