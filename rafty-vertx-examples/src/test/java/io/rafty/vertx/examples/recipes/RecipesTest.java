@@ -72,6 +72,20 @@ class RecipesTest {
   }
 
   @Test
+  void theNightlyReportCanBeRequested() {
+    Promise<Long> reported = Promise.promise();
+    RaftSharedData shared = inRoutes(SharedStateMachine.create(), node -> {
+      RaftSharedData created = RaftSharedData.create(vertx, node);
+      NightlyReport.schedule(created, (day, token) -> reported.tryComplete(token));
+      return created;
+    });
+
+    Waiting.answer(() -> shared.job("report").runNow());
+
+    assertTrue(await(reported.future()) > 0);
+  }
+
+  @Test
   void aMemberIsListedUntilItLeaves() {
     MemberList members = new MemberList();
     Registration own = await(inRoutes(SharedStateMachine.create(),
