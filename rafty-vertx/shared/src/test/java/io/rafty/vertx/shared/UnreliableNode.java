@@ -56,6 +56,7 @@ final class UnreliableNode {
         case "request" -> request((Buffer) arguments[0]);
         case "read", "readLocal" -> deliver(query, (Buffer) arguments[0], queryDelay, queryDelay);
         case "state" -> FOLLOWER;
+        case "name" -> "";
         case "node", "onChange" -> proxy;
         default -> throw new UnsupportedOperationException(method.getName());
       });
