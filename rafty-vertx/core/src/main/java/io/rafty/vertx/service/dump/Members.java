@@ -1,6 +1,7 @@
 package io.rafty.vertx.service.dump;
 
 import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
 import io.rafty.vertx.service.dump.StoredType.Layout;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
@@ -21,11 +22,23 @@ final class Members {
   private final JsonParser in;
   private final StoredType type;
   private final Layout layout;
+  private final boolean readsEntries;
   private long index;
+  private boolean isInEntry;
 
   /** The parser must be at the first token of the object or collection. */
   Members(JsonParser in, StoredType type) throws IOException {
+    this(in, type, false);
+  }
+
+  /**
+   * With {@code readsEntries}, an array of objects with the fields {@code key} and {@code value} is read as a map.
+   * {@code Service.of} stores a map in that form if its keys are records. The members of any other array are then only
+   * good for being skipped.
+   */
+  Members(JsonParser in, StoredType type, boolean readsEntries) throws IOException {
     this.in = in;
+    this.readsEntries = readsEntries;
     this.type = type;
     this.layout = type.layoutAt(in.currentToken());
     if (layout.hasId()) {
@@ -35,8 +48,14 @@ final class Members {
 
   /** Returns null at the end. The value of the previous member must have been read or skipped. */
   @Nullable Member next() throws IOException {
+    while (isInEntry && in.nextToken() != JsonToken.END_OBJECT) {
+      in.skipChildren();
+    }
+    isInEntry = false;
     if (in.nextToken().isStructEnd()) {
       return null;
+    } else if (readsEntries && in.currentToken() == JsonToken.START_OBJECT) {
+      return entry();
     } else if (layout == Layout.OBJECT) {
       String name = in.currentName();
       in.nextToken();
@@ -50,5 +69,20 @@ final class Members {
       in.nextToken();
     }
     return new Member(text == null ? key : text, key, layout == Layout.MAP ? type.element() : null);
+  }
+
+  private Member entry() throws IOException {
+    String position = Long.toString(index++);
+    if ("key".equals(in.nextFieldName())) {
+      in.nextToken();
+      String key = ValueConverter.toText(in, type);
+      if ("value".equals(in.nextFieldName())) {
+        in.nextToken();
+        isInEntry = true;
+        return new Member(key, key, type);
+      }
+    }
+    isInEntry = in.currentToken() != JsonToken.END_OBJECT;
+    return new Member(position, null, type);
   }
 }

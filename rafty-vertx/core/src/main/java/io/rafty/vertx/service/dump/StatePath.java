@@ -31,6 +31,12 @@ public record StatePath(List<String> segments) {
     return new StatePath(Stream.concat(segments.stream(), Stream.of(segment)).toList());
   }
 
+  /** Returns this path with one segment in place of {@code count} segments. */
+  StatePath replace(int from, int count, String segment) {
+    return new StatePath(Stream.concat(prefix(from).child(segment).segments.stream(),
+      segments.stream().skip((long) from + count)).toList());
+  }
+
   /** The first segments of this path. */
   StatePath prefix(int length) {
     return new StatePath(segments.subList(0, length));

@@ -1,6 +1,7 @@
 package io.rafty.vertx.service.dump;
 
 import com.fasterxml.jackson.core.JsonParser;
+import io.rafty.vertx.Printable;
 import io.rafty.vertx.service.dump.Members.Member;
 import io.rafty.vertx.service.dump.StoredType.Layout;
 import io.rafty.vertx.service.dump.StoredType.Unknown;
@@ -14,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 final class StateWalker {
 
   private static final int MAX_SUGGESTED_FIELDS = 30;
+  private static final int MAX_EXAMPLE_CHARS = 1000;
 
   private final JsonParser in;
   private final JsonLines lines;
@@ -28,7 +30,8 @@ final class StateWalker {
    *
    * @param depth the number of segments that lead to the value
    */
-  void dump(StoredType start, StatePath path, int depth) throws IOException {
+  void dump(StoredType start, StatePath written, int depth) throws IOException {
+    StatePath path = written;
     Member found = new Member("", null, start);
     boolean inCollection = depth > 0;
     for (int at = depth; at < path.segments().size(); at++) {
@@ -46,7 +49,10 @@ final class StateWalker {
           + path.prefix(at) + "', so a path cannot select its entries: end the path there");
       }
       inCollection |= type == Unknown.PLAIN && at > 0;
-      found = find(type, layout, path, at);
+      KeyMatcher wanted = matcher(type, layout, path.segments().subList(at, path.segments().size()));
+      found = find(type, layout, wanted, path.prefix(at));
+      // an entry is always printed with the same path, however its key was written
+      path = path.replace(at, wanted.segments(), found.segment());
     }
     write(found, path, inCollection);
   }
@@ -71,20 +77,34 @@ final class StateWalker {
     return type;
   }
 
-  private Member find(StoredType type, Layout layout, StatePath path, int at) throws IOException {
-    Members members = new Members(in, type);
+  private static KeyMatcher matcher(StoredType type, Layout layout, List<String> segments) {
+    return layout == Layout.MAP || layout == Layout.SET || layout == Layout.ARRAY ? KeyMatcher.of(type.key(), segments)
+      : KeyMatcher.exact(segments.get(0));
+  }
+
+  private Member find(StoredType type, Layout layout, KeyMatcher wanted, StatePath parent) throws IOException {
+    Members members = new Members(in, type, layout == Layout.ARRAY && KeyMatcher.isComposite(wanted.text()));
     List<String> others = new ArrayList<>();
     for (Member member = members.next(); member != null; member = members.next()) {
-      if (member.segment().equals(path.segments().get(at))) {
+      if (wanted.matches(member)) {
         return member;
-      } else if (layout == Layout.OBJECT && others.size() <= MAX_SUGGESTED_FIELDS) {
+      } else if (others.isEmpty() || (layout == Layout.OBJECT && others.size() <= MAX_SUGGESTED_FIELDS)) {
         others.add(member.segment());
       }
       in.skipChildren();
     }
-    throw notFound(path, at, "has no '" + path.segments().get(at) + "': "
-      + (others.isEmpty() || others.size() > MAX_SUGGESTED_FIELDS ? "end the path there to see what it has"
-      : "choose from " + String.join(", ", others)));
+    throw notFound(parent, parent.segments().size(),
+      "has no '" + wanted.text() + "': " + advice(layout, parent, others));
+  }
+
+  private static String advice(Layout layout, StatePath parent, List<String> existing) {
+    if (existing.isEmpty()) {
+      return "it is empty";
+    } else if (layout == Layout.OBJECT && existing.size() <= MAX_SUGGESTED_FIELDS) {
+      return "choose from " + String.join(", ", existing);
+    }
+    return "the path of its first entry is '"
+      + Printable.prefix(parent.child(existing.get(0)).toString(), MAX_EXAMPLE_CHARS) + "'";
   }
 
   private static DumpException notFound(StatePath path, int depth, String fault) {

@@ -35,6 +35,16 @@ sealed interface StoredType {
   /** The layout of a value of this type that begins with the token. */
   Layout layoutAt(JsonToken token);
 
+  /** The kind of the type in the schema; empty without a schema. */
+  default String kind() {
+    return "";
+  }
+
+  /** True if a command may write a value of this type as a JSON object or array. */
+  default boolean isComposite() {
+    return true;
+  }
+
   /** The type of a field of an object. */
   default StoredType field(String name) {
     return this;
@@ -106,6 +116,21 @@ sealed interface StoredType {
     }
 
     @Override
+    public String kind() {
+      return node.kind();
+    }
+
+    @Override
+    public boolean isComposite() {
+      return isComposite(node);
+    }
+
+    private static boolean isComposite(Schema.Node type) {
+      return !type.kind().equals(Schema.ENUM) && (!type.members().isEmpty()
+        || Set.of(Schema.RECORD, Schema.SEALED, Schema.JSON_OBJECT, Schema.JSON_ARRAY).contains(type.kind()));
+    }
+
+    @Override
     public StoredType field(String name) {
       for (Schema.Member member : node.members()) {
         if (member.name().equals(name) && member.type() >= 0) {
@@ -127,9 +152,7 @@ sealed interface StoredType {
 
     @Override
     public boolean hasStringKeys() {
-      Schema.Node key = schema.types().get(node.members().get(0).type());
-      return key.kind().equals(Schema.ENUM) || (key.members().isEmpty()
-        && !Set.of(Schema.RECORD, Schema.SEALED, Schema.JSON_OBJECT, Schema.JSON_ARRAY).contains(key.kind()));
+      return !isComposite(schema.types().get(node.members().get(0).type()));
     }
 
     private StoredType argument(int index) {

@@ -65,6 +65,16 @@ class ServiceDumpTest {
   }
 
   @Test
+  void aRecordKeyOfServiceOfIsFoundAmongTheEntries() throws IOException {
+    String snapshot = head(1, "") + "{'m':[{},[{}],3,{'a':{'key':1}},{'key':{'x':2,'y':1},'b':[]},"
+      + "{'key':{'x':1,'y':2},'value':{'n':[1]}},{'key':{'x':2,'y':1},'value':{'n':5}}]}";
+    assertEquals(List.of("{'path':'m/{\\'x\\':2,\\'y\\':1}','key':{'x':2,'y':1},'value':{'n':5}}"),
+      dump(snapshot, "m/{y: 1, x: 2}"));
+    assertEquals(List.of("{'path':'m/6/value/n','value':5}"), dump(snapshot, "m/6/value/n"));
+    assertEquals(DumpException.Kind.NOT_FOUND, failure(snapshot, "m/{x: 2}"));
+  }
+
+  @Test
   void aFieldThatTheSchemaLacksIsRaw() throws IOException {
     assertEquals(List.of("{'path':'all/0','value':{'all':[],'new':[3,'x']}}"),
       dump(head(3, SCHEMA) + "{'all':[1,{'all':[2],'new':[3,'x']}]}", ""));

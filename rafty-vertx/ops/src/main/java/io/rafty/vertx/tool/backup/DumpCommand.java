@@ -35,7 +35,8 @@ import picocli.CommandLine.Parameters;
 /** The command {@code rafty dump}. */
 @Command(name = "dump", description = {"Prints the state of a service as JSON lines, from a cluster or a backup.",
   "Each entry of a collection is one line, with its path and its value. Hidden fields are included. From a cluster,"
-    + " the command first downloads a backup to TMPDIR, which requires an operator's credentials."})
+    + " the command makes the leader take a snapshot, and downloads it to TMPDIR, which requires an operator's"
+    + " credentials. For several lookups, run 'rafty backup' once, and use --backup."})
 public final class DumpCommand implements Callable<Integer> {
 
   private static final String AS_STORED = "in the stored form: an array of an id and the elements, or of an id and"
@@ -44,7 +45,7 @@ public final class DumpCommand implements Callable<Integer> {
   private final ToolContext context;
 
   @Parameters(arity = "0..1", paramLabel = "PATH", description = "the part of the state, such as articles or"
-    + " articles/42; within a key, write ~1 for a slash and ~0 for a tilde")
+    + " articles/42; write a key that is a record as JSON; within a key, write ~1 for a slash and ~0 for a tilde")
   private String path = "";
 
   @Option(names = "--backup", paramLabel = "FILE", description = "read this backup or snapshot instead of a cluster;"
