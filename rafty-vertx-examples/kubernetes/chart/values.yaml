@@ -77,6 +77,11 @@ backup:
 startupSeconds: 1800
 clusterDomain: cluster.local
 
+# The options of all servers, as the JSON of RaftOptions, such as {eraseWithin: 1d, snapshots: {logBytes: 128MB}}.
+# They become the variable RAFTY_OPTIONS, which an image with release c534df7c or older ignores. Null removes an option.
+# Options that have their own variable, or that cannot hold for all pods, such as witness, are rejected.
+# options: {}
+
 # More variables for the servers, in the format of a container's "env". Backups and the hook do not get them.
 # An entry replaces the chart's RAFTY_HOST, RAFTY_ZONE, RAFTY_SERVERS, RAFTY_CA, RAFTY_SECRET_FILE or TMPDIR.
 # The chart's other variables follow from its values, and are rejected here.

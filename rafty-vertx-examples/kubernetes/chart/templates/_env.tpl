@@ -29,6 +29,11 @@ The chart's own variables of a server. Write each variable that "rafty.check" al
 # Kubernetes 1.35 and newer copy this label from the node
 - {name: RAFTY_ZONE, valueFrom: {fieldRef: {fieldPath: "metadata.labels['topology.kubernetes.io/zone']"}}}
 {{- end }}
+{{- if include "rafty.options" . | fromJson }}
+{{- /* Kubernetes reads "$$" as a dollar sign that begins no reference */}}
+- name: RAFTY_OPTIONS
+  value: {{ include "rafty.options" . | replace "$" "$$" | toJson }}
+{{- end }}
 {{- if .Values.maintenance }}
 # for the scripts 'restore', 'set-aside' and 'check-volumes'
 - {name: MAINTENANCE, value: "true"}

@@ -74,7 +74,7 @@ the NetworkPolicy change at once, but the pods only when they are replaced.
 {{- define "rafty.upgradeRecord" }}
 {{- $record := dict }}
 {{- $inUse := list }}
-{{- range list "assignedIds" "automountServiceAccountToken" "commonLabels" "podLabels" "podSecurityContext" "securityContext" "serviceAccountName" "tlsEntries" "webClosed" }}
+{{- range list "assignedIds" "automountServiceAccountToken" "commonLabels" "options" "podLabels" "podSecurityContext" "securityContext" "serviceAccountName" "tlsEntries" "webClosed" }}
 {{- if get $.Values . }}
 {{- $inUse = append $inUse . }}
 {{- end }}

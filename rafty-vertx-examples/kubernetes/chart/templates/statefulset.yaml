@@ -1,4 +1,5 @@
 {{- include "rafty.check" . }}
+{{- include "rafty.checkOptions" . }}
 {{- include "rafty.checkUpgrade" . }}
 {{- include "rafty.checkSecrets" . }}
 {{- $name := .Release.Name }}

@@ -45,7 +45,7 @@ record ExampleOptions(boolean help, boolean metrics, List<RaftOptions> servers, 
       --read-replica       it serves reads and forwards commands, but never votes
       Also from the environment: RAFTY_ID, RAFTY_HOST, RAFTY_PORT, RAFTY_ADDRESS, RAFTY_PEERS, RAFTY_CLIENT_PORT,
       RAFTY_DATA, RAFTY_ZONE, RAFTY_TLS. RAFTY_SECRETS_FOLDER names a folder with the files servers, clients and
-      operators, which hold their secrets.
+      operators, which hold their secrets. RAFTY_OPTIONS holds any other options, as JSON.
 
     Either way:
       --tls FOLDER         with key.pem, cert.pem, and ca.pem of who signs: all who connect need a certificate,
@@ -58,6 +58,7 @@ record ExampleOptions(boolean help, boolean metrics, List<RaftOptions> servers, 
   private static final Set<String> OF_ONE = Set.of("id", "host", "port", "address", "peers", "client-port", "data",
     "zone", "tls");
   private static final String SECRETS = "RAFTY_SECRETS_FOLDER";
+  private static final String OPTIONS = "RAFTY_OPTIONS";
   private static final String METRICS = "--metrics";
   private static final String READ_REPLICA = "--read-replica";
   private static final int DEFAULT_PORT = 8081;
@@ -113,12 +114,17 @@ record ExampleOptions(boolean help, boolean metrics, List<RaftOptions> servers, 
     if (readReplica && !one) {
       throw new UsageException(READ_REPLICA + " is for a server of its own: give it an --id, too");
     }
-    if (!one && settings.exact(SECRETS).isPresent()) {
-      throw new UsageException(SECRETS + " is for a server of its own: give it an --id, too");
+    for (String variable : List.of(SECRETS, OPTIONS)) {
+      if (!one && settings.exact(variable).isPresent()) {
+        throw new UsageException(variable + " is for a server of its own: give it an --id, too");
+      }
     }
     checkFlags(flags);
-    return new ExampleOptions(false, metrics,
-      one ? List.of(server.options().setReadReplica(readReplica)) : many(given), server.warnings());
+    List<RaftOptions> servers = one ? List.of(server.options()) : many(given);
+    if (readReplica) {
+      servers.get(0).setReadReplica(true);
+    }
+    return new ExampleOptions(false, metrics, servers, server.warnings());
   }
 
   private static Map<String, String> asVariables(Map<String, String> flags) {

@@ -39,7 +39,8 @@ class ChartTest {
   static final String EVERYTHING = "replicas=5,ports.web=7000,ports.servers=7001,ports.clients=7002,"
     + "tlsSecret=keys,authSecret=secrets,minZones=3,clusterDomain=example,backup.schedule=@daily,backup.claim=safe,"
     + "storage.className=fast,nodeSelector.disk=ssd,env[0].name=MODE,env[0].value=live,podAnnotations.team=shop,"
-    + "hook.enabled=true,hook.image=tools:1,commonLabels.team=shop,podLabels.tier=data,serviceAccountName=shop";
+    + "hook.enabled=true,hook.image=tools:1,commonLabels.team=shop,podLabels.tier=data,serviceAccountName=shop,"
+    + "options.eraseWithin=1d";
   private static final String POD = "spec.template.spec";
   private static final String JOB = "spec.jobTemplate.spec.template";
 
@@ -119,6 +120,42 @@ class ChartTest {
     }
     assertEquals(Set.of("RAFTY_HOST", "RAFTY_ZONE", "RAFTY_SERVERS", "RAFTY_CA", "RAFTY_SECRET_FILE", "TMPDIR", "MODE"),
       replaced);
+  }
+
+  @Test
+  void theOptionsReachEachServerAsTheyWereWritten() throws IOException {
+    RaftOptions options = RaftEnvironment.of(variables(at(chart.objects("""
+      {tlsSecret: keys, options: {eraseWithin: 1d, maxPendingBytes: 33554432, maxClockDrift: 0.25, witness: null,
+        snapshots: {logBytes: 128MB, chunkBytes: null}, security: {hostNames: ["$(RAFTY_ID)'s $$"]}}}
+      """).get("StatefulSet shop"), POD + ".containers"))).options();
+
+    assertEquals(List.of(86_400_000L, 32L << 20, 0.25, 128L << 20), List.of(options.getEraseWithin(),
+      options.getMaxPendingBytes(), options.getMaxClockDrift(), options.getSnapshots().getLogBytes()));
+    assertEquals(List.of("$(RAFTY_ID)'s $$"), options.getSecurity().getHostNames());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"witness", "readReplica", "nodeId", "zone", "security.clientPort", "security.clientHost",
+    "security.requireClientCertificates"})
+  @Tag("full")
+  void anOptionThatCannotHoldForAllPodsIsRejected(String option) throws IOException {
+    String rejection = chart.rejection("options." + option + "=true");
+    assertTrue(rejection.contains("options sets " + option), rejection);
+  }
+
+  @Test
+  @Tag("full")
+  void withoutOptionsEnvMaySetTheirVariable() throws IOException {
+    assertEquals("mine", variables(at(chart.objects("env[0].name=RAFTY_OPTIONS,env[0].value=mine")
+      .get("StatefulSet shop"), POD + ".containers")).get("RAFTY_OPTIONS"));
+  }
+
+  @Test
+  @Tag("full")
+  void theWarningAboutSmallVolumesFollowsTheQuotaInTheOptions() throws IOException {
+    assertTrue(chart.notes("options.maxStateBytes=1GB").contains("may grow to 1024 MiB"));
+    assertTrue(chart.notes("{memory: 16Gi, options: {maxStateBytes: 2147483648}}").contains("may grow to 2048 MiB"));
+    assertFalse(chart.notes("memory=16Gi,options.maxStateBytes=100MB").contains("may grow to"));
   }
 
   @Test

@@ -49,6 +49,7 @@ class ChartUpgradeTest {
     maintenance=true                      | would reset maintenance:
     backup.schedule=@daily,backup.claim=c | would reset backup.schedule:
     ports.web=0,ports.clients=8080        | would become public
+    options.eraseWithin=1d                | would reset options:
     ports.servers=7001                    | on port 7001
     memory=8Gi                            | would reset memory:
     hook.enabled=true,hook.image=tools:1  | would reset hook:

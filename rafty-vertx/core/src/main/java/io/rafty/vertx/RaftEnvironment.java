@@ -1,7 +1,9 @@
 package io.rafty.vertx;
 
 import io.rafty.vertx.input.Settings;
+import io.rafty.vertx.input.WrittenJson;
 import io.rafty.vertx.options.Addresses;
+import io.vertx.core.json.JsonObject;
 import java.io.File;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -31,6 +33,8 @@ import java.util.stream.Stream;
  * <tr><td>{@code RAFTY_SECRETS_FOLDER}</td><td>A folder with the secrets {@code servers}, {@code clients} and
  * {@code operators}</td><td>None</td></tr>
  * <tr><td>{@code RAFTY_WEB_PORT}</td><td>See {@link #webPort()}</td><td>8080</td></tr>
+ * <tr><td>{@code RAFTY_OPTIONS}</td><td>Any option without a variable of its own, as the JSON of
+ * {@link RaftOptions#RaftOptions(JsonObject)}</td><td>None</td></tr>
  * </table>
  *
  * <p>Values are read as {@link Settings} reads them. An empty variable counts as not set. Empty and unknown
@@ -49,9 +53,18 @@ public final class RaftEnvironment {
   private static final String TLS = "RAFTY_TLS";
   private static final String SECRETS = "RAFTY_SECRETS_FOLDER";
   private static final String WEB_PORT = "RAFTY_WEB_PORT";
+  private static final String OPTIONS = "RAFTY_OPTIONS";
 
   private static final List<String> NAMES =
-    List.of(ADDRESS, CLIENT_PORT, DATA, HOST, ID, PEERS, PORT, SECRETS, TLS, WEB_PORT, ZONE);
+    List.of(ADDRESS, CLIENT_PORT, DATA, HOST, ID, OPTIONS, PEERS, PORT, SECRETS, TLS, WEB_PORT, ZONE);
+
+  /** The options that {@code RAFTY_OPTIONS} must not contain, each with the variable that sets it. */
+  private static final Map<String, String> OWN_VARIABLES = Map.of("nodeId", ID, "host", HOST, "port", PORT,
+    "address", ADDRESS, "peers", PEERS, "dataFolder", DATA, "zone", ZONE);
+  /** The same for the options under {@code security}. */
+  private static final Map<String, String> OWN_SECURITY_VARIABLES = Map.of("clientPort", CLIENT_PORT, "keyPath", TLS,
+    "certPath", TLS, "trustPath", TLS, "storePasswordPath", TLS, "secretPath", SECRETS, "clientSecretPath", SECRETS,
+    "operatorSecretPath", SECRETS);
 
   private static final String PREFIX = "RAFTY_";
 
@@ -144,27 +157,61 @@ public final class RaftEnvironment {
   }
 
   private static Optional<String> read(Settings settings, String name) {
+    if (name.equals(OPTIONS)) {
+      // Settings.text would quote the value in its errors. A similar name only causes a warning, because applications
+      // had variables such as RAFTY_OPTION before this variable existed.
+      return settings.exact(name);
+    }
     settings.refuseMisspelt(name, MISTAKES.getOrDefault(name, List.of()));
     // The id or folder of an existing server may contain a space or quotes, so the server decides if that is a mistake.
     return name.equals(ID) || name.equals(DATA) ? settings.exact(name) : settings.text(name);
   }
 
   /**
-   * Returns new options, on which the application may set further options.
+   * Returns new options, on which the application may set further options. Those replace the values of the variables,
+   * including the values in {@code RAFTY_OPTIONS}.
    *
-   * @throws IllegalArgumentException if {@code RAFTY_ID} is not set, or a value is invalid; the message names it
+   * @throws IllegalArgumentException if {@code RAFTY_ID} is not set, a value is invalid, or {@code RAFTY_OPTIONS} has
+   *     an option that is unknown or has its own variable; the message names it
    */
   public RaftOptions options() {
+    // check the other variables first, so that RAFTY_OPTIONS is not blamed for their mistakes
+    RaftOptions plain = withVariables(new JsonObject());
+    return value(OPTIONS).map(text -> withOptions(WrittenJson.ofVariable(OPTIONS, text))).orElse(plain);
+  }
+
+  private RaftOptions withOptions(JsonObject json) {
+    if (!(json.getValue("security", new JsonObject()) instanceof JsonObject security)) {
+      throw new IllegalArgumentException(OPTIONS + ": option 'security' has a wrong value (hidden); allowed: an object"
+        + " with options");
+    }
+    refuseOwnVariables("", json, OWN_VARIABLES);
+    refuseOwnVariables("security.", security, OWN_SECURITY_VARIABLES);
+    try {
+      return withVariables(json);
+    } catch (IllegalArgumentException e) {
+      throw new IllegalArgumentException(OPTIONS + ": " + e.getMessage(), e);
+    }
+  }
+
+  private static void refuseOwnVariables(String prefix, JsonObject json, Map<String, String> variables) {
+    json.fieldNames().stream().filter(variables::containsKey).findFirst().ifPresent(name -> {
+      throw new IllegalArgumentException(OPTIONS + ": option '" + prefix + name + "' has its own variable: remove the"
+        + " option, and use " + variables.get(name));
+    });
+  }
+
+  private RaftOptions withVariables(JsonObject json) {
     String id = value(ID).orElseThrow(() -> new IllegalArgumentException(ID + " is not set: set it to a permanent name"
       + " for this server, which no other server of the cluster has"));
-    return new RaftOptions()
+    return new RaftOptions(json)
       .setNodeId(id)
       .setHost(value(HOST).orElse(RaftOptions.DEFAULT_HOST))
       .setPort(raftPort())
       .setAddress(value(ADDRESS).orElse(""))
       .setPeers(peers())
       .setZone(value(ZONE).orElse(""))
-      .setSecurity(security())
+      .setSecurity(security(json.getJsonObject("security", new JsonObject())))
       .setDataFolder(value(DATA).orElse(RaftOptions.DEFAULT_DATA_FOLDER + File.separator + id))
       .validate();
   }
@@ -205,18 +252,19 @@ public final class RaftEnvironment {
     return Addresses.parse(text).filter(parts -> parts.port() >= 1 && parts.port() <= MAX_PORT).isPresent();
   }
 
-  private SecurityOptions security() {
-    SecurityOptions security = new SecurityOptions().setClientPort(clientPort());
+  private SecurityOptions security(JsonObject json) {
+    SecurityOptions security = new SecurityOptions(json).setClientPort(clientPort());
+    long reloadMillis = json.containsKey("reloadInterval") ? security.getReloadInterval() : RELOAD_MILLIS;
     value(TLS).map(Path::of).ifPresent(folder -> security
       .setKeyPath(folder.resolve("key.pem").toString())
       .setCertPath(folder.resolve("cert.pem").toString())
       .setTrustPath(folder.resolve("ca.pem").toString())
-      .setReloadInterval(RELOAD_MILLIS));
+      .setReloadInterval(reloadMillis));
     value(SECRETS).map(Path::of).ifPresent(folder -> security
       .setSecretPath(folder.resolve("servers").toString())
       .setClientSecretPath(folder.resolve("clients").toString())
       .setOperatorSecretPath(folder.resolve("operators").toString())
-      .setReloadInterval(RELOAD_MILLIS));
+      .setReloadInterval(reloadMillis));
     return security;
   }
 

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.vertx.core.json.JsonObject;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -13,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class RaftEnvironmentTest {
 
@@ -133,5 +135,90 @@ class RaftEnvironmentTest {
     "RAFTY_ADMIN_PORT, tcp://10.0.0.1:80", "RAFTYARD, 1"})
   void theVariablesOfOtherProgramsCauseNoWarning(String name, String value) {
     assertEquals(List.of(), with(name, value).warnings());
+  }
+
+  private static RaftOptions withOptions(String json) {
+    return with("RAFTY_OPTIONS", json.replace('`', '"')).options();
+  }
+
+  @Test
+  void oneVariableSetsAllOtherOptionsWithTheirUnits() {
+    RaftEnvironment environment = RaftEnvironment.of(Map.of("RAFTY_ID", "a", "RAFTY_PORT", "7001", "RAFTY_TLS", "/keys",
+      "RAFTY_CLIENT_PORT", "7002", "RAFTY_OPTIONS", """
+        '{"eraseWithin": "1d", "requestTimeout": 9000, "snapshots": {"logBytes": "128MB"},
+          "security": {"maxConnections": 7}}'
+        """));
+    RaftOptions options = environment.options();
+
+    assertEquals(List.of(), environment.warnings());
+    assertEquals(List.of(86_400_000L, 9000L, 128L << 20),
+      List.of(options.getEraseWithin(), options.getRequestTimeout(), options.getSnapshots().getLogBytes()));
+    assertEquals(List.of(7001, 7002, 7),
+      List.of(options.getPort(), options.getSecurity().getClientPort(), options.getSecurity().getMaxConnections()));
+    assertEquals(60_000, options.getSecurity().getReloadInterval());
+    assertEquals(100, options.setRequestTimeout(100).validate().getRequestTimeout());
+    assertEquals(9000, environment.options().getRequestTimeout());
+  }
+
+  @Test
+  void theOptionsReplaceTheDefaultIntervalForReloadingKeys() {
+    assertEquals(0, RaftEnvironment.of(Map.of("RAFTY_ID", "a", "RAFTY_TLS", "/keys", "RAFTY_SECRETS_FOLDER", "/secrets",
+      "RAFTY_OPTIONS", "{\"security\": {\"reloadInterval\": 0}}")).options().getSecurity().getReloadInterval());
+  }
+
+  @ParameterizedTest
+  @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+    {`eraseWhithin`: `1d`}                 | unknown option 'eraseWhithin'
+    {`snapshots`: {`size`: 1}}             | unknown option 'snapshots.size'
+    {`eraseWithin`: `soon`}                | 'eraseWithin' is 'soon'
+    {`heartbeatInterval`: `5s`}            | at most half of minElectionTimeout
+    {`port`: 1}                            | 'port' has its own variable: remove the option, and use RAFTY_PORT
+    {`security`: {`keyPath`: `k`}}         | 'security.keyPath' has its own variable
+    {`priority`: 1, `priority`: 2}         | give each name only once
+    {`requestTimeout`: 600.000}            | thousands separator
+    {`priority`: 1} {`witness`: true}      | more text
+    [1]                                    | not a JSON object
+    """)
+  void aMistakeInTheOptionsIsNamed(String json, String named) {
+    String message = refusal(() -> withOptions(json));
+    assertTrue(message.startsWith("RAFTY_OPTIONS") && message.contains(named), message);
+  }
+
+  @Test
+  void eachOptionThatAnotherVariableSetsIsRejectedInTheOptions() {
+    JsonObject defaults = new RaftOptions().toJson();
+    JsonObject set = RaftEnvironment.of(Map.of("RAFTY_ID", "a", "RAFTY_HOST", "h", "RAFTY_PORT", "1", "RAFTY_ADDRESS",
+      "a:1", "RAFTY_PEERS", "b:1", "RAFTY_CLIENT_PORT", "2", "RAFTY_DATA", "d", "RAFTY_ZONE", "z", "RAFTY_TLS", "t",
+      "RAFTY_SECRETS_FOLDER", "s")).options().toJson();
+    JsonObject security = (JsonObject) set.remove("security");
+    security.remove("reloadInterval");
+    List<JsonObject> rejected = Stream.concat(changed(set, defaults),
+      changed(security, defaults.getJsonObject("security")).map(option -> JsonObject.of("security", option))).toList();
+
+    assertEquals(14, rejected.size(), rejected::toString);
+    rejected.forEach(json -> assertTrue(refusal(() -> withOptions(json.encode())).contains("has its own variable")));
+  }
+
+  private static Stream<JsonObject> changed(JsonObject options, JsonObject defaults) {
+    return options.fieldNames().stream().filter(name -> !options.getValue(name).equals(defaults.getValue(name)))
+      .map(name -> JsonObject.of(name, options.getValue(name)));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"hunter2", "$hunter2", "`{`a`: `hunter2`}`", "{`password`: `hunter2`}", "{`a`: hunter2}",
+    "{`a`: `hunter2 # $HOME", "{`security`: `hunter2`}", "{`security`: {`secret`: `hunter2`}}",
+    "{`security`: {`secretPath`: `hunter2`}}", "{`security`: {`storePasswordPath`: `hunter2`}}",
+    "{`security`: {`idleTimeout`: `hunter2`}}", "{`security`: {`keyCertOptions`: {`password`: `hunter2`}}}"})
+  void noErrorQuotesASecretInTheOptions(String json) {
+    Throwable failure = assertThrows(IllegalArgumentException.class, () -> withOptions(json));
+    for (; failure != null; failure = failure.getCause()) {
+      assertFalse(failure.getMessage().contains("hunter2"), failure.getMessage());
+    }
+  }
+
+  @Test
+  void aNameThatResemblesTheOptionsOnlyCausesAWarning() {
+    assertEquals(List.of("unknown variable RAFTY_OPTION is ignored: did you mean RAFTY_OPTIONS?"),
+      with("RAFTY_OPTION", "1").warnings());
   }
 }

@@ -38,26 +38,47 @@ public final class WrittenJson {
 
   /** Parses the JSON object in a file. The exception names the file, the line and the mistake. */
   public static JsonObject ofFile(String name, byte[] content) {
-    String text = WrittenText.ofFile(name, content);
+    String subject = "file '" + name + "'";
+    try {
+      return parse(subject, WrittenText.ofFile(name, content));
+    } catch (IOException e) {
+      throw new IllegalArgumentException(subject + " has a mistake" + (e instanceof JsonProcessingException at
+        && at.getLocation() != null ? " in line " + at.getLocation().getLineNr() + ": " + at.getOriginalMessage()
+        : ": " + e.getMessage()), e);
+    }
+  }
+
+  /**
+   * Parses the JSON object in an environment variable, which may be in single quotes. The exception has the position of
+   * a syntax error, but does not quote the text, which may contain a secret.
+   */
+  public static JsonObject ofVariable(String name, String value) {
+    try {
+      return parse(name, WrittenText.visible(value).replaceFirst("(?s)^'(.*)'$", "$1"));
+    } catch (IOException e) {
+      throw new IllegalArgumentException(name + " is not valid JSON" + (e instanceof JsonProcessingException at
+        && at.getLocation() != null ? " near line " + at.getLocation().getLineNr() + ", column "
+        + at.getLocation().getColumnNr() : "") + ": put names and texts in double quotes, give each name only once, and"
+        + " in a shell, put the whole value in single quotes");
+    }
+  }
+
+  private static JsonObject parse(String subject, String text) throws IOException {
     try (JsonParser parser = STRICT.createParser(text)) {
       if (parser.nextToken() != JsonToken.START_OBJECT) {
-        throw new IllegalArgumentException("file '" + name + "' "
+        throw new IllegalArgumentException(subject + " "
           + (text.isBlank() ? "is empty" : "is not a JSON object") + ": write the options between { and }");
       }
       while (!parser.getParsingContext().inRoot()) {
         if (parser.nextToken() == JsonToken.VALUE_NUMBER_FLOAT && parser.getText().matches("\\d{1,3}\\.000")) {
-          throw new IllegalArgumentException("file '" + name + "' has the number " + parser.getText() + " in line "
+          throw new IllegalArgumentException(subject + " has the number " + parser.getText() + " in line "
             + parser.currentLocation().getLineNr() + ", whose point may be a thousands separator: remove the point");
         }
       }
       if (parser.nextToken() != null) {
-        throw new IllegalArgumentException("file '" + name + "' has more text in line "
+        throw new IllegalArgumentException(subject + " has more text in line "
           + parser.currentLocation().getLineNr() + ", after its object has ended: check the braces");
       }
-    } catch (IOException e) {
-      throw new IllegalArgumentException("file '" + name + "' has a mistake" + (e instanceof JsonProcessingException at
-        && at.getLocation() != null ? " in line " + at.getLocation().getLineNr() + ": " + at.getOriginalMessage()
-        : ": " + e.getMessage()), e);
     }
     return new JsonObject(text);
   }
