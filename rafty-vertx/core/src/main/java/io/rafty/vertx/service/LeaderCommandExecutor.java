@@ -337,8 +337,9 @@ final class LeaderCommandExecutor<S, E> {
       store.warnings().mistakes().stream()
         .map(what -> new CommandHandlerOutcome.Warning(handler + " may lose data: " + what, false)),
       store.warnings().discarded().stream().map(what -> new CommandHandlerOutcome.Warning(what + " in " + handler
-        + " was discarded, because not all members have reached its version. If that matters, check step.version()"
-        + " first", true))).toList();
+        + " was discarded, because not all members have reached its version. That is harmless if a backfill or"
+        + " migration of that version fills in the value. Otherwise, if it matters, check step.version() first",
+        true))).toList();
   }
 
   /**

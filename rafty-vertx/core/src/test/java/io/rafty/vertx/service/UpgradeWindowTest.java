@@ -91,6 +91,7 @@ class UpgradeWindowTest {
       state.count.update(count -> count + 1);
     }).warnings();
     assertEquals(5, warnings.size(), warnings::toString);
+    assertTrue(warnings.get(0).message().contains("harmless if a backfill"), warnings::toString);
     assertTrue(warnings.stream().allMatch(CommandHandlerOutcome.Warning::discarded));
     assertTrue(warnings.get(0).message().startsWith("a write to Shop.index in the handler of Run"), warnings::toString);
   }
