@@ -89,9 +89,11 @@ abstract sealed class AbstractServiceStateMachine<S, E>
   /**
    * Returns the failure for a request that cannot be decoded. {@code Service.of} keeps status 422 for requests that
    * earlier releases could not read either, because old clients expect that status.
+   *
+   * @param request "command" or "query"
    */
-  private CommandFailedException refusal(Exception failure) {
-    String why = "the command cannot be read: " + failure.getMessage();
+  private CommandFailedException refusal(String request, Exception failure) {
+    String why = "the " + request + " cannot be read: " + failure.getMessage();
     if (failure instanceof InvalidInputException invalid && (invalid.kind() == InvalidInputException.Kind.UNSAFE
       || invalid.kind() == InvalidInputException.Kind.TOO_LARGE)) {
       return new CommandFailedException(invalid.status(), "", why);
@@ -216,7 +218,7 @@ abstract sealed class AbstractServiceStateMachine<S, E>
     } catch (Exception e) {
       throw e instanceof CommandFailedException own && service.isTransactional() ? own
         : e instanceof UnknownJsonNameException ? new CommandFailedException(Service.UNKNOWN_COMMAND,
-          "the command cannot be read: " + e.getMessage()) : refusal(e);
+          "the query cannot be read: " + e.getMessage()) : refusal("query", e);
     }
   }
 
@@ -274,7 +276,7 @@ abstract sealed class AbstractServiceStateMachine<S, E>
       } catch (CommandFailedException own) {
         throw own;
       } catch (Exception e) {
-        throw refusal(e);
+        throw refusal("command", e);
       }
     }
   }

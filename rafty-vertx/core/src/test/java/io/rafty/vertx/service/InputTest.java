@@ -78,6 +78,16 @@ class InputTest {
     }
   }
 
+  @Test
+  void anUnknownQueryIsNotCalledACommand() {
+    for (StateMachine machine : List.of(created, replaying)) {
+      CommandFailedException unknown = (CommandFailedException) machine.query(Buffer.buffer("{\"New\":{}}")).cause();
+      assertEquals(Service.UNKNOWN_COMMAND, unknown.code());
+      assertTrue(unknown.getMessage().startsWith("the query cannot be read: 'New'"), unknown::getMessage);
+      assertTrue(machine.query(Buffer.buffer("[")).cause().getMessage().startsWith("the query cannot be read: "));
+    }
+  }
+
   private void assertVerdicts(String fields, String ofCreate, String ofReplaying) {
     Map.of(created, ofCreate, replaying, ofReplaying).forEach((machine, expected) -> {
       String verdict = verdict(machine, order(fields));
