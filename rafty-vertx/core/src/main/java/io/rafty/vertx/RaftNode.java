@@ -207,6 +207,9 @@ public interface RaftNode extends ReplicatedMachine {
    * <li>{@code traffic}: the {@code requests} that callers have made to it, of which a sample of {@code timed}
    * successful ones took {@code timedMicros} together; and the last minutes in steps of {@code stepMillis}, the newest
    * last: requests {@code perSecond}, and their mean {@code latencyMicros}, or -1 if none was timed
+   * <li>{@code handlers}, if a service has recently run any: the {@code busiest} handlers of the last {@code millis},
+   * each with {@code machine}, {@code kind}, {@code name}, {@code calls}, {@code failures}, {@code nanos} and
+   * {@code maxNanos}
    * <li>{@code events}: its latest {@link RaftEvent}s, the newest last, each with its {@code number} since the server
    * was started, and how many milliseconds {@code ago} it happened
    * <li>{@code tail}: the last entries of its log, each with {@code index}, {@code term}, {@code type} and its size in

@@ -72,8 +72,13 @@ public record MemberReport(Optional<GroupCounts> groups, Optional<Long> certific
   public record Features(Optional<QuotaUsage> quota, Services services, Machine machine, Protocol protocol) {
   }
 
-  /** The retained events of all services, and the schema of each service by name. */
-  public record Services(Optional<QuotaUsage> backlog, Optional<Map<String, Schema>> schemas) {
+  /**
+   * The retained events of all services, and the schema of each service by name.
+   *
+   * @param handlers the busiest handlers, which only the cluster page reads
+   */
+  public record Services(Optional<QuotaUsage> backlog, Optional<Map<String, Schema>> schemas,
+                         Optional<JsonObject> handlers) {
 
     /**
      * True for release 080440d2, the only release that reports schemas without a backlog. In that release, maps and
@@ -205,6 +210,7 @@ public record MemberReport(Optional<GroupCounts> groups, Optional<Long> certific
       "reachedVersions", toObject(versions.reached, version -> version),
       "quota", features.quota.map(QuotaUsage::toJson), "backlog", features.services.backlog.map(QuotaUsage::toJson),
       "schemas", toObject(features.services.schemas, each -> json("id", each.id, "unversioned", each.unversioned)),
+      "handlers", features.services.handlers,
       "fingerprint", machine.fingerprint.map(StateFingerprint::toJson), "cure", machine.cure.map(Cure::name),
       "failedAtTimer", onlyIfTrue(machine.failedAtTimer), "incompatibleCode", onlyIfTrue(machine.incompatibleCode),
       "lagging", toArray(protocol.lagging, id -> id), "setBack", toArray(protocol.setBack, id -> id),
@@ -255,7 +261,8 @@ public record MemberReport(Optional<GroupCounts> groups, Optional<Long> certific
   private static Features readFeatures(JsonObject json) {
     return new Features(object(json, "quota").map(QuotaUsage::of),
       new Services(object(json, "backlog").map(QuotaUsage::of), map(json, "schemas", (all, name) ->
-        object(all, name).map(schema -> new Schema(text(schema, "id"), flag(schema, "unversioned").orElse(false))))),
+        object(all, name).map(schema -> new Schema(text(schema, "id"), flag(schema, "unversioned").orElse(false)))),
+        object(json, "handlers")),
       new Machine(object(json, "fingerprint").flatMap(StateFingerprint::read),
         constant(json, "cure", List.of(Cure.values())), flag(json, "failedAtTimer").orElse(false),
         flag(json, "incompatibleCode").orElse(false)),

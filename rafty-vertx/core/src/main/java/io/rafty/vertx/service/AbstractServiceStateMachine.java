@@ -6,6 +6,7 @@ import io.rafty.vertx.ChangePage;
 import io.rafty.vertx.Codec;
 import io.rafty.vertx.CommandFailedException;
 import io.rafty.vertx.Printable;
+import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.StateMachine;
 import io.rafty.vertx.safecalls.ExceptionSafeCalls;
 import io.rafty.vertx.service.json.InvalidInputException;
@@ -16,8 +17,11 @@ import io.rafty.vertx.service.json.StrictRequestValidator;
 import io.rafty.vertx.service.json.TypeSerializer;
 import io.rafty.vertx.service.json.UnknownJsonNameException;
 import io.rafty.vertx.service.loop.EventRetainingStateMachine;
+import io.rafty.vertx.service.loop.HandlerTimer;
 import io.rafty.vertx.service.loop.PendingBackgroundWork;
 import io.rafty.vertx.service.loop.ServiceMachine;
+import io.rafty.vertx.spi.RaftMeasurements.HandlerKind;
+import io.rafty.vertx.spi.RaftMeasurements.HandlerOutcome;
 import io.rafty.vertx.transaction.AllFieldsMarker;
 import io.rafty.vertx.transaction.IncompatibleCodeException;
 import io.rafty.vertx.transaction.RemovedNames;
@@ -55,6 +59,7 @@ abstract sealed class AbstractServiceStateMachine<S, E>
   ServiceMetadata metadata = new ServiceMetadata();
   /** The reason why the last snapshot was left unread; empty if the snapshot was read. */
   Optional<LaterVersionException> unreadSnapshot = Optional.empty();
+  HandlerTimer handlerTimer = HandlerTimer.NONE;
   /** True once {@link #eraseHistory} was called. A restore must then turn on erasure in the new metadata too. */
   private boolean erases;
 
@@ -84,6 +89,31 @@ abstract sealed class AbstractServiceStateMachine<S, E>
   /** Runs the handler of a query. */
   Buffer guarded(String name, Buffer query, Supplier<Buffer> handler) {
     return handler.get();
+  }
+
+  @Override
+  public void useTimer(HandlerTimer timer) {
+    handlerTimer = timer;
+  }
+
+  /** Runs and times a handler that either returns its result or throws. */
+  final Buffer timed(HandlerKind kind, Object request, Supplier<Buffer> handler) {
+    long started = handlerTimer.start();
+    HandlerOutcome outcome = HandlerOutcome.FAILED;
+    try {
+      Buffer result = handler.get();
+      outcome = HandlerOutcome.OK;
+      return result;
+    } catch (CommandFailedException e) {
+      outcome = e.code().equals(CommandFailedException.HANDLER_FAILED) ? HandlerOutcome.FAILED
+        : HandlerOutcome.REJECTED;
+      throw e;
+    } catch (RejectedException e) {
+      outcome = HandlerOutcome.REJECTED;
+      throw e;
+    } finally {
+      handlerTimer.stop(kind, request, outcome, started);
+    }
   }
 
   /**
@@ -205,8 +235,8 @@ abstract sealed class AbstractServiceStateMachine<S, E>
       Moment now = new Moment(Math.max(clusterMillis, metadata.time()), metadata.version(), metadata.lastChange());
       TypeSerializer.View view = AllFieldsMarker.asksForAllFields(bytes) ? TypeSerializer.View.STORED
         : TypeSerializer.View.REDACTED;
-      return Future.succeededFuture(guarded(query.getClass().getSimpleName(), bytes,
-        () -> service.answer(state(), query, now, view)));
+      return Future.succeededFuture(timed(HandlerKind.QUERY, query,
+        () -> guarded(query.getClass().getSimpleName(), bytes, () -> service.answer(state(), query, now, view))));
     });
   }
 

@@ -5,6 +5,7 @@ import io.rafty.vertx.OverloadCause;
 import io.rafty.vertx.service.TimerQueue.Due;
 import io.rafty.vertx.service.TransactionAdmission.Transaction;
 import io.rafty.vertx.service.json.UnknownJsonNameException;
+import io.rafty.vertx.service.loop.HandlerTimer;
 import io.rafty.vertx.service.loop.IndexStatus;
 import io.rafty.vertx.service.loop.PendingBackgroundWork;
 import io.rafty.vertx.service.state.ChangedContent;
@@ -17,6 +18,8 @@ import io.rafty.vertx.service.state.StatementLimitError;
 import io.rafty.vertx.service.state.StoredIndexes;
 import io.rafty.vertx.service.state.UnreadableValueException;
 import io.rafty.vertx.service.state.UnstorableException;
+import io.rafty.vertx.spi.RaftMeasurements.HandlerKind;
+import io.rafty.vertx.spi.RaftMeasurements.HandlerOutcome;
 import io.rafty.vertx.transaction.CommandHandlerOutcome;
 import io.rafty.vertx.transaction.EarlyRefusal;
 import io.vertx.core.buffer.Buffer;
@@ -132,13 +135,15 @@ final class LeaderCommandExecutor<S, E> {
    * @param timer null unless it is a scheduled command
    */
   CommandHandlerOutcome command(Supplier<Command<?>> decoder, Supplier<Buffer> request, @Nullable Due timer,
-                                int maxBytes) {
+                                int maxBytes, HandlerTimer handlerTimer) {
     Transaction transaction = begin(timer);
-    String name = "a command";
+    Command<?> command = null;
+    long started = 0;
+    CommandHandlerOutcome outcome;
     try {
-      Command<?> command = decoder.get();
-      name = command.getClass().getSimpleName();
-      return command instanceof BuiltInCommand builtIn ? runBuiltIn(transaction, builtIn)
+      command = decoder.get();
+      started = handlerTimer.start();
+      outcome = command instanceof BuiltInCommand builtIn ? runBuiltIn(transaction, builtIn)
         : run(transaction, command, request, maxBytes);
     } catch (Throwable thrown) {
       if (!store.isInTransaction()) {
@@ -146,24 +151,46 @@ final class LeaderCommandExecutor<S, E> {
         throw thrown;
       }
       abort(transaction);
-      if (RetryLater.AFTER_COMMIT.equals(thrown)) {
-        return CommandHandlerOutcome.AFTER_COMMIT;
-      } else if (thrown instanceof RetryLater later) {
-        return retryLater(timer, later);
-      } else if (thrown instanceof IndexNotReadyException) {
-        return retryLater(timer, withoutIndex(thrown));
-      } else if (thrown instanceof EarlyMoveException || (timer != null && needsOtherCode(thrown))) {
-        return retryLater(timer, new RetryLater(OverloadCause.UPGRADE, thrown.getMessage()
-          + (thrown instanceof UnreadableValueException || thrown instanceof IndexFailedException ? ""
-            : ": retry when the upgrade is finished")));
-      } else if (timer == null && thrown instanceof UnknownJsonNameException) {
-        return refuseEarly(new CommandFailedException(Service.UNKNOWN_COMMAND, String.valueOf(thrown.getMessage())));
-      } else if (timer == null && thrown instanceof CommandFailedException own
-        && own.code().equals(Service.UNKNOWN_COMMAND)) {
-        return refuseEarly(own);
-      }
-      return failed(name, Optional.ofNullable(timer).map(Due::key), thrown);
+      outcome = aborted(command == null ? "a command" : command.getClass().getSimpleName(), timer, thrown);
     }
+    if (command != null && !(command instanceof BuiltInCommand)) {
+      stop(handlerTimer, timer == null ? HandlerKind.COMMAND : HandlerKind.TIMER, command, outcome, started);
+    }
+    return outcome;
+  }
+
+  @SuppressWarnings("ReferenceEquality") // AFTER_COMMIT is a marker
+  private static void stop(HandlerTimer timer, HandlerKind kind, Command<?> command, CommandHandlerOutcome outcome,
+                           long started) {
+    if (outcome == CommandHandlerOutcome.AFTER_COMMIT) {
+      timer.suspend(kind, command, started);
+    } else if (outcome.bug().isPresent()) {
+      timer.stop(kind, command, HandlerOutcome.FAILED, started);
+    } else {
+      boolean isRejected = outcome.refusal().isPresent() || outcome.rejection().isPresent();
+      timer.stop(kind, command, isRejected ? HandlerOutcome.REJECTED : HandlerOutcome.OK, started);
+    }
+  }
+
+  /** Returns the outcome of a command whose transaction was undone after an exception. */
+  private CommandHandlerOutcome aborted(String name, @Nullable Due timer, Throwable thrown) {
+    if (RetryLater.AFTER_COMMIT.equals(thrown)) {
+      return CommandHandlerOutcome.AFTER_COMMIT;
+    } else if (thrown instanceof RetryLater later) {
+      return retryLater(timer, later);
+    } else if (thrown instanceof IndexNotReadyException) {
+      return retryLater(timer, withoutIndex(thrown));
+    } else if (thrown instanceof EarlyMoveException || (timer != null && needsOtherCode(thrown))) {
+      return retryLater(timer, new RetryLater(OverloadCause.UPGRADE, thrown.getMessage()
+        + (thrown instanceof UnreadableValueException || thrown instanceof IndexFailedException ? ""
+          : ": retry when the upgrade is finished")));
+    } else if (timer == null && thrown instanceof UnknownJsonNameException) {
+      return refuseEarly(new CommandFailedException(Service.UNKNOWN_COMMAND, String.valueOf(thrown.getMessage())));
+    } else if (timer == null && thrown instanceof CommandFailedException own
+      && own.code().equals(Service.UNKNOWN_COMMAND)) {
+      return refuseEarly(own);
+    }
+    return failed(name, Optional.ofNullable(timer).map(Due::key), thrown);
   }
 
   /**

@@ -9,6 +9,7 @@ import io.rafty.vertx.service.json.Json;
 import io.rafty.vertx.service.json.RoundTripCopy;
 import io.rafty.vertx.service.json.SnapshotLayout;
 import io.rafty.vertx.service.json.TypeSerializer;
+import io.rafty.vertx.spi.RaftMeasurements.HandlerKind;
 import io.rafty.vertx.transaction.HandlerReplayingStateMachine;
 import io.rafty.vertx.transaction.WrongStateMachineKindException;
 import io.vertx.core.Context;
@@ -137,7 +138,8 @@ final class ReplayingServiceStateMachine<S, E> extends AbstractServiceStateMachi
 
   private Buffer run(Command<?> command, boolean scheduled) {
     Step<E> step = new Step<>(service, metadata, scheduled, null, null, new ArrayList<>());
-    Buffer result = service.apply(state, command, step);
+    Buffer result = timed(scheduled ? HandlerKind.TIMER : HandlerKind.COMMAND, command,
+      () -> service.apply(state, command, step));
     step.effects().forEach(effect -> effect.applyTo(metadata, service.keptBytes()));
     return result;
   }

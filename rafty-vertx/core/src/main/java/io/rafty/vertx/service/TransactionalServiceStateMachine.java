@@ -257,12 +257,13 @@ final class TransactionalServiceStateMachine<S, E> extends AbstractServiceStateM
     if (command.isPresent() ? NOTHING.equals(command.get()) : migrations.isFirstStepDue(metadata, metadata.time())) {
       return evaluator.background(maxBytes, hasTime);
     } else if (command.isPresent()) {
-      return evaluator.command(() -> takeDecoded(command.get()), command::get, null, maxBytes);
+      return evaluator.command(() -> takeDecoded(command.get()), command::get, null, maxBytes, handlerTimer);
     }
     TimerQueue.Due timer = Objects.requireNonNull(
       evaluator.nextTimer(metadata.time(), Math.min(metadata.time(), commandArrivedAt)));
     return pendingWork.decodeTimer(timer.key(), uncommitted.timers().timer(timer.key()).orElseThrow())
-      .map(scheduled -> evaluator.command(() -> scheduled, () -> Buffer.buffer(timer.toString()), timer, maxBytes))
+      .map(scheduled -> evaluator.command(() -> scheduled, () -> Buffer.buffer(timer.toString()), timer, maxBytes,
+        handlerTimer))
       .orElseGet(() -> evaluator.retryLater(timer,
         new RetryLater(OverloadCause.UPGRADE, "this code cannot read the scheduled command")));
   }

@@ -9,7 +9,7 @@ import java.util.List;
 /**
  * Receives the measurements of a node, see {@link RaftNode#measure}; {@code RaftMeters} turns them into meters. The
  * node calls all methods on its context, so they must not block. If a method throws, the node continues without
- * measurements. A node without a receiver does not read the clock for measurements.
+ * measurements. A node without a receiver measures only what the cluster page shows.
  */
 public interface RaftMeasurements {
 
@@ -41,6 +41,26 @@ public interface RaftMeasurements {
     FAILED
   }
 
+  /** The reason why a handler of a {@code Service} runs. */
+  enum HandlerKind {
+    /** A caller has sent a command. */
+    COMMAND,
+    /** A caller has sent a query. */
+    QUERY,
+    /** A scheduled command is due. */
+    TIMER
+  }
+
+  /** How the call of a handler ended. */
+  enum HandlerOutcome {
+    /** The handler has returned its result. */
+    OK,
+    /** The handler has rejected the request, or the library has, for example because the quota is full. */
+    REJECTED,
+    /** The handler has thrown any other exception, or was stopped. */
+    FAILED
+  }
+
   /**
    * A write to the log is durable. It contains all entries that arrived during the write before it.
    *
@@ -64,6 +84,24 @@ public interface RaftMeasurements {
 
   /** On this leader, the handler of a command or timer in a {@code Service} has thrown, other than to refuse it. */
   default void handlerFailed() {
+  }
+
+  /**
+   * A handler of a {@code Service} has run on this server.
+   *
+   * @param machine the name of the state machine; empty for the state machine without a name
+   * @param handler the simple name of the class of the command or query
+   * @param nanos the time on the event loop, including the encoding of the result and the writes, and the work on
+   *              indexes that the call has caused
+   */
+  default void handlerEnded(String machine, HandlerKind kind, String handler, HandlerOutcome outcome, long nanos) {
+  }
+
+  /**
+   * On this leader, the {@code Future} of a consumer has completed, or has exceeded its time limit, {@code nanos} after
+   * the event was passed on. Each attempt is reported.
+   */
+  default void consumerEnded(String machine, String consumer, boolean succeeded, long nanos) {
   }
 
   /**

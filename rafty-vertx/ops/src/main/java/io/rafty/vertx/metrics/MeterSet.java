@@ -69,6 +69,11 @@ final class MeterSet {
       .register(registry));
   }
 
+  /** A timer with only a count, a total and a maximum, for a meter that has many series. */
+  Timer plainTimer(String name, String description, String... more) {
+    return added(Timer.builder(name).tags(tags.and(more)).description(description).register(registry));
+  }
+
   DistributionSummary summary(String name, String unit, String description) {
     var builder = DistributionSummary.builder(name).tags(tags).description(description);
     builder = histograms ? builder.serviceLevelObjectives(SIZE_BUCKETS) : builder.publishPercentiles(PERCENTILES);

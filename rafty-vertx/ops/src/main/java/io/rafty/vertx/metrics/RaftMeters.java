@@ -32,6 +32,7 @@ public final class RaftMeters implements AutoCloseable {
 
   private final RaftNode node;
   private final NodeMeters own;
+  private final HandlerMeters handlers;
   private final PolledMeters polled;
   private final MeterSet meters;
   private final JobMeters jobs;
@@ -48,6 +49,7 @@ public final class RaftMeters implements AutoCloseable {
     this.polled = new PolledMeters(node, meters, registry.config().clock(), options);
     this.own = new NodeMeters(node, meters);
     this.jobs = new JobMeters("rafty.job.", job -> meters.with("machine", job.machine(), "name", job.name()));
+    this.handlers = new HandlerMeters(meters);
     this.running = new RunningGauge(node, registry, tags);
   }
 
@@ -145,6 +147,20 @@ public final class RaftMeters implements AutoCloseable {
     public void handlerFailed() {
       if (!over) {
         own.handlerFailed();
+      }
+    }
+
+    @Override
+    public void handlerEnded(String machine, HandlerKind kind, String handler, HandlerOutcome outcome, long nanos) {
+      if (!over) {
+        handlers.handlerEnded(machine, kind, handler, outcome, nanos);
+      }
+    }
+
+    @Override
+    public void consumerEnded(String machine, String consumer, boolean succeeded, long nanos) {
+      if (!over) {
+        handlers.consumerEnded(machine, consumer, succeeded, nanos);
       }
     }
 

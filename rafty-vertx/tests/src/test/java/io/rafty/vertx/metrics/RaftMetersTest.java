@@ -411,6 +411,9 @@ class RaftMetersTest {
     ofService.timersWaiting("", 0, 0);
     ((LocalNode) leader().node()).jobsMeasured(
       List.of(new JobMeasurement("", "report", 0, 0, false, 0, false, false, Optional.empty(), Optional.empty())));
+    HandlerMeters ofHandlers = new HandlerMeters(new MeterSet(registry, Tags.empty(), false));
+    ofHandlers.handlerEnded("", RaftMeasurements.HandlerKind.COMMAND, "Pay", RaftMeasurements.HandlerOutcome.OK, 1);
+    ofHandlers.consumerEnded("", "mail", true, 1);
     Map<String, String> rows = new TreeMap<>();
     registry.getMeters().stream().filter(meter -> !meter.getId().getName().endsWith(".percentile"))
       .forEach(meter -> rows.put(meter.getId().getName(), row(meter)));

@@ -58,7 +58,8 @@ public final class Instrumentation {
     measurements = Objects.requireNonNull(by, "measurements");
   }
 
-  private boolean on() {
+  /** True if the application receives measurements. */
+  public boolean on() {
     return measurements != RaftMeasurements.NONE;
   }
 

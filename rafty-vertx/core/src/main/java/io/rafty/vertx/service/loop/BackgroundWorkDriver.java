@@ -95,7 +95,8 @@ final class BackgroundWorkDriver {
     // the key includes the cluster id, because a cluster that is restored from a backup reuses event numbers
     return new EventConsumerDispatcher(context, machine, consumer,
       event -> machine.clusterOfEvent(event) + ":" + (name.isEmpty() ? "" : name + ":") + consumer + ":" + event,
-      this::leads, this::look);
+      this::leads, this::look,
+      (succeeded, nanos) -> instrumentation.tell(to -> to.consumerEnded(name, consumer, succeeded, nanos)));
   }
 
   private String subject(PendingBackgroundWork.ConsumerState consumer) {

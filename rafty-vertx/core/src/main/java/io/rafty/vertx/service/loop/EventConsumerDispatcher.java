@@ -34,12 +34,19 @@ final class EventConsumerDispatcher {
     }
   }
 
+  /** Receives the outcome and the duration of each call. */
+  interface CallListener {
+
+    void ended(boolean succeeded, long nanos);
+  }
+
   private final NodeContext context;
   private final TransactionalMachine machine;
   private final String name;
   private final LongFunction<String> idempotencyKey;
   private final BooleanSupplier leads;
   private final Runnable ended;
+  private final CallListener calls;
   private final BulkWork work;
   /** True while a call is scheduled, is running, or is waiting for its retry. */
   private boolean busy;
@@ -57,13 +64,15 @@ final class EventConsumerDispatcher {
   private Optional<Throwable> failure = Optional.empty();
 
   EventConsumerDispatcher(NodeContext context, TransactionalMachine machine, String name,
-                          LongFunction<String> idempotencyKey, BooleanSupplier leads, Runnable ended) {
+                          LongFunction<String> idempotencyKey, BooleanSupplier leads, Runnable ended,
+                          CallListener calls) {
     this.context = context;
     this.machine = machine;
     this.name = name;
     this.idempotencyKey = idempotencyKey;
     this.leads = leads;
     this.ended = ended;
+    this.calls = calls;
     this.work = new BulkWork(context.env());
   }
 
@@ -104,6 +113,7 @@ final class EventConsumerDispatcher {
       release();
       return;
     }
+    long started = context.env().nanos();
     Promise<Void> outcome = Promise.promise();
     ExceptionSafeCalls.call(() -> machine.consume(name, event, idempotencyKey.apply(event)).mapEmpty())
       .onComplete(done -> outcome.tryComplete(), outcome::tryFail);
@@ -112,6 +122,7 @@ final class EventConsumerDispatcher {
     callBegan = context.now();
     timeout = outcome.future().isComplete() ? () -> { } : context.after(callMillis, () -> checkTime(outcome));
     context.back(outcome.future(), (done, cause) -> {
+      calls.ended(cause == null, context.env().nanos() - started);
       if (!outcome.equals(current)) {
         return;
       }

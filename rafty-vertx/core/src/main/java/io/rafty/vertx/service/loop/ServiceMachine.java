@@ -16,6 +16,10 @@ import java.util.function.Supplier;
  */
 public interface ServiceMachine extends ParticipatingStateMachine {
 
+  /** Sets the timer for the handlers. A proxy of the test kit ignores it, because its handlers run in virtual time. */
+  default void useTimer(HandlerTimer timer) {
+  }
+
   @Override
   default <T> Future<T> aroundRestore(NodeContext context, RecoveredLog log, Optional<SnapshotMeta> snapshot,
                                       Supplier<Future<T>> restore) {

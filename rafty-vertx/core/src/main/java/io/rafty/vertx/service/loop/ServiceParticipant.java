@@ -22,6 +22,7 @@ final class ServiceParticipant implements StateMachineParticipant {
   private final EventQuota events;
   private final HandlerFailureReporter failures;
   private final HandlerMonitor handlers;
+  private final HandlerStatistics statistics;
   private final List<BackgroundWorkDriver> tasks;
   private final List<IndexMaintainer> indexes;
   private final List<DeletedMigrationAdvisor> advisors;
@@ -38,6 +39,7 @@ final class ServiceParticipant implements StateMachineParticipant {
     this.events = new EventQuota(node);
     this.failures = new HandlerFailureReporter(node);
     this.handlers = new HandlerMonitor(node, machines, events);
+    this.statistics = new HandlerStatistics(node);
     this.tasks = machines.entrySet().stream()
       .map(each -> new BackgroundWorkDriver(node, each.getKey(), each.getValue())).toList();
     this.indexes = machines.entrySet().stream()
@@ -109,8 +111,8 @@ final class ServiceParticipant implements StateMachineParticipant {
 
   @Override
   public MemberReport.Services reportPart() {
-    return tasks.isEmpty() ? StateMachineParticipant.super.reportPart()
-      : new MemberReport.Services(Optional.of(events.usage()), Optional.of(schemas.ownSchemas()));
+    return tasks.isEmpty() ? new MemberReport.Services(Optional.empty(), Optional.empty(), statistics.busiest())
+      : new MemberReport.Services(Optional.of(events.usage()), Optional.of(schemas.ownSchemas()), statistics.busiest());
   }
 
   @Override
