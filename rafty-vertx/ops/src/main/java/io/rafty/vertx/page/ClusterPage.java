@@ -39,7 +39,8 @@ import java.util.function.Predicate;
  * only one of them. It polls only while the page has viewers, and once for all of them.
  *
  * <p>The application decides who may see the page, with an {@link io.vertx.ext.web.handler.AuthenticationHandler} on
- * the same path, mounted before the page. Ids, addresses, terms and sizes are shown; commands and state never are.
+ * the same path, mounted before the page. Ids, addresses, terms, sizes and the names of handlers are shown; the
+ * contents of commands and of the state never are.
  *
  * <p><b>Threading.</b> Configure the page on any thread, before you mount it. Any number of event loops may serve its
  * routes.

@@ -9,7 +9,15 @@ import io.rafty.vertx.Configuration;
 import io.rafty.vertx.Member;
 import io.rafty.vertx.MemberRole;
 import io.rafty.vertx.RaftEvent;
+import io.rafty.vertx.RaftNode;
+import io.rafty.vertx.RaftOptions;
+import io.rafty.vertx.RaftVerticle;
 import io.rafty.vertx.divergence.CommandOutcomeChecksum;
+import io.rafty.vertx.log.InMemoryLog;
+import io.rafty.vertx.log.InMemorySnapshots;
+import io.rafty.vertx.service.Cell;
+import io.rafty.vertx.service.Command;
+import io.rafty.vertx.service.Service;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;
@@ -192,8 +200,12 @@ class ClusterPageBrowserTest {
   }
 
   private void serve(FakeNode fake) {
+    serve(fake.node());
+  }
+
+  private void serve(RaftNode node) {
     Router router = Router.router(VERTX);
-    ClusterPage.create(VERTX, fake.node()).mount(router, "/raft/cluster");
+    ClusterPage.create(VERTX, node).mount(router, "/raft/cluster");
     int port = await(VERTX.createHttpServer().requestHandler(router).listen(0, "127.0.0.1"))
       .actualPort();
     browser.open("http://127.0.0.1:" + port + "/raft/cluster");
@@ -227,6 +239,62 @@ class ClusterPageBrowserTest {
     assertTrue(browser.text(card("5")).contains("server '5' is silent"), browser.text(card("5")));
     browser.pictures("progress");
     assertEquals(List.of(), browser.errors());
+  }
+
+  private static JsonObject handler(String machine, String name, long calls, long failures, long nanos) {
+    return JsonObject.of("machine", machine, "kind", "command", "name", name, "calls", calls, "failures", failures,
+      "nanos", nanos, "maxNanos", 2 * nanos / calls);
+  }
+
+  private Object handlerRows(String columns) {
+    return browser.evaluate("[...document.querySelectorAll('#handlers tr')].map(row => " + columns
+      + ".map(column => row.children[column].textContent).join('|')).join('\\n')");
+  }
+
+  @Test
+  void theHandlersOfAllServersAreOrderedByTheirShareOfTheEventLoop() throws Exception {
+    // server 3 has an older release, which reports no handlers
+    serve(new FakeNode(FakeNode.voter("1"), FakeNode.voter("2"), FakeNode.voter("3"))
+      .reports("1", 9, JsonObject.of("events", list(lost("1", "2", 1, 5)), "handlers", JsonObject.of("millis", 100_000,
+        "busiest", list(handler("", "Pay", 200_000, 3, 5_000_000_000L), handler("shop", "<b>Rare", 1, 0, 1500)))))
+      .reports("2", 9, JsonObject.of("handlers", JsonObject.of("millis", 10_000,
+        "busiest", list(handler("", "Revenue", 50, 0, 2_000_000_000L)))))
+      .reports("3", 9, new JsonObject()));
+
+    assertEquals("""
+      Revenue|command|2|20.0%|50|0|40.0 ms|80.0 ms
+      Pay|command|1|5.0%|200,000|3|25.0 µs|50.0 µs
+      shop/<b>Rare|command|1|< 0.1%|1|0|1.5 µs|3.0 µs""", handlerRows("[0, 1, 2, 3, 4, 5, 6, 7]"));
+    assertEquals("3", browser.text("#handlers .failing"));
+    browser.pictures("handlers", "light", "phone");
+    assertEquals(List.of(), browser.errors());
+  }
+
+  record Counter(Cell<Integer> value) {
+  }
+
+  record Count() implements Command<Void> {
+  }
+
+  @Test
+  void theTableOfHandlersAppearsWithTheFirstCallOfARealService() {
+    Service<Counter, Void> service =
+      Service.create("counter", Counter.class).command(Count.class, (counter, count, step) -> null);
+    RaftVerticle server = RaftVerticle.create(new RaftOptions().setNodeId("1").setPort(0), service.newMachine())
+      .log(InMemoryLog.create()).snapshots(InMemorySnapshots.create());
+    String deployment = await(VERTX.deployVerticle(server));
+    try {
+      serve(server.node());
+      assertEquals(false, browser.evaluate("document.querySelector('#busiest').checkVisibility()"));
+      await(service.on(server.node()).request(new Count()));
+      await(service.on(server.node()).request(new Count()));
+      browser.until("document.querySelector('#handlers tr')?.children[4].innerText === '2'");
+      assertEquals(true, browser.evaluate("document.querySelector('#busiest').checkVisibility()"));
+      assertEquals("Count|command|1|2|0", handlerRows("[0, 1, 2, 4, 5]"));
+      assertEquals(List.of(), browser.errors());
+    } finally {
+      await(VERTX.undeploy(deployment));
+    }
   }
 
   private static JsonObject lost(String node, String member, int number, long ago) {
