@@ -23,6 +23,8 @@ import io.rafty.vertx.metrics.ClusterManagerMeters;
 import io.rafty.vertx.metrics.RaftMeters;
 import io.rafty.vertx.metrics.RaftMetersOptions;
 import io.rafty.vertx.node.loop.LocalNode;
+import io.rafty.vertx.service.Command;
+import io.rafty.vertx.service.Service;
 import io.rafty.vertx.shared.Job;
 import io.rafty.vertx.shared.RaftSharedData;
 import io.rafty.vertx.shared.SharedStateMachine;
@@ -59,6 +61,19 @@ class MonitoringFilesTest {
   private static final Path MANUAL = Path.of("../src-docs/monitoring.adoc");
   private static final Path METERS = Path.of("../src-docs/metrics.adoc");
 
+  record Orders(List<String> items) {
+  }
+
+  record Order() implements Command<Void> {
+  }
+
+  private static final Service<Orders, String> ORDERS = Service.create("orders", Orders.class, String.class)
+    .command(Order.class, (orders, order, step) -> {
+      step.emit("ordered");
+      return null;
+    })
+    .consumer("mail", (event, key) -> Future.succeededFuture());
+
   @TempDir
   private static Path folder;
   private static String percentiles;
@@ -74,7 +89,8 @@ class MonitoringFilesTest {
       for (int port : ports) {
         RaftVerticle server = RaftVerticle.create(new RaftOptions().setNodeId("n" + port).setPort(port)
           .setPeers(ports.stream().map(peer -> "localhost:" + peer).toList())
-          .setDataFolder(folder.resolve("n" + port).toString()), KeyValueStateMachine.create());
+          .setDataFolder(folder.resolve("n" + port).toString()), KeyValueStateMachine.create())
+          .machine("orders", ORDERS.newMachine());
         vertx.deployVerticle(server).await();
         nodes.add(server.node());
       }
@@ -96,16 +112,17 @@ class MonitoringFilesTest {
     }
   }
 
-  /** Scrapes when there is a leader, a command and a snapshot, and all values are known. */
+  /** Scrapes when there is a leader, a command, a call of a consumer and a snapshot, and all values are known. */
   private static String scrape(Vertx vertx, List<RaftNode> nodes, RaftMetersOptions options) {
     PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     List<RaftMeters> meters = nodes.stream()
       .map(node -> RaftMeters.create(node, registry, options.setPollInterval(100))).toList();
     RaftNode asked = nodes.get(0);
     String text = until(vertx, () -> asked.request(KvCommand.CODEC.encode(KvCommand.get("key")))
+        .compose(result -> ORDERS.on(asked.machine("orders")).request(new Order()))
         .compose(result -> asked.snapshot()).compose(reader -> reader.close()).map(closed -> registry.scrape()),
       found -> found.contains("rafty_peer_") && found.contains("outcome=\"ok\"") && !found.contains("} NaN")
-        && largest("rafty_snapshot_size_bytes", found) > 0).await();
+        && found.contains("rafty_consumer_seconds") && largest("rafty_snapshot_size_bytes", found) > 0).await();
     meters.forEach(RaftMeters::close);
     return text;
   }
@@ -158,8 +175,10 @@ class MonitoringFilesTest {
   @Test
   void oneOptionReplacesPercentilesWithHistograms() {
     List<String> summaries = all("# TYPE (\\w+) summary", percentiles);
-    assertEquals(5, summaries.size());
-    assertEquals(summaries, all("# TYPE (\\w+) histogram", histograms));
+    assertEquals(7, summaries.size());
+    // the timer of the handlers has so many series that it has neither percentiles nor buckets
+    assertEquals(summaries.stream().filter(name -> !name.equals("rafty_handler_seconds")).toList(),
+      all("# TYPE (\\w+) histogram", histograms));
     assertFalse(histograms.contains("quantile="));
     assertFalse(percentiles.contains("_bucket"));
   }
