@@ -194,10 +194,10 @@ public final class RaftEnvironment {
     }
   }
 
-  private static void refuseOwnVariables(String prefix, JsonObject json, Map<String, String> variables) {
-    json.fieldNames().stream().filter(variables::containsKey).findFirst().ifPresent(name -> {
+  private static void refuseOwnVariables(String prefix, JsonObject json, Map<String, String> variableByOption) {
+    json.fieldNames().stream().filter(variableByOption::containsKey).findFirst().ifPresent(name -> {
       throw new IllegalArgumentException(OPTIONS + ": option '" + prefix + name + "' has its own variable: remove the"
-        + " option, and use " + variables.get(name));
+        + " option, and use " + variableByOption.get(name));
     });
   }
 
