@@ -26,6 +26,9 @@ import java.util.function.Function;
 /** The meters of a node, except those of its peers. */
 final class NodeMeters {
 
+  private record RequestSeries(RequestKind kind, Outcome outcome) {
+  }
+
   private final RaftNode node;
   private final MeterSet meters;
   private final Counter electionsStarted;
@@ -40,7 +43,7 @@ final class NodeMeters {
   private final Timer write;
   private final DistributionSummary writeEntries;
   private final DistributionSummary writeBytes;
-  private final Map<String, Timer> requests = new ConcurrentHashMap<>();
+  private final Map<RequestSeries, Timer> requests = new ConcurrentHashMap<>();
   private final Map<List<Object>, AtomicReference<Number>> reported = new ConcurrentHashMap<>();
   private final Set<String> conditionKinds = ConcurrentHashMap.newKeySet();
   private volatile List<NodeCondition> counted = List.of();
@@ -178,7 +181,7 @@ final class NodeMeters {
   }
 
   void requestEnded(RequestKind kind, Outcome outcome, long nanos) {
-    requests.computeIfAbsent(name(kind) + " " + name(outcome), fresh -> meters.timer("rafty.request",
+    requests.computeIfAbsent(new RequestSeries(kind, outcome), fresh -> meters.timer("rafty.request",
       "Duration of requests to this server, from call to outcome", "kind", name(kind), "outcome", name(outcome)))
       .record(nanos, TimeUnit.NANOSECONDS);
   }
