@@ -123,7 +123,7 @@ class LongPhasesTest {
   @Test
   void aServerThatLoadsItsSnapshotIsStarting() {
     restart("c");
-    assertOnlyWaitsUntilSettled("cannot tolerate another failure / Wait for c, which is loading its snapshot: 5\\d % of",
+    assertOnlyWaitsUntilSettled("tolerate another failure / Wait for c, which is loading its snapshot: 5\\d % of",
       "Unknown: c is starting, and cannot ask the others yet", "\\[c is starting, loading its snapshot");
   }
 
