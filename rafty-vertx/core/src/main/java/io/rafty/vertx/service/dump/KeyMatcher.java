@@ -105,9 +105,9 @@ final class KeyMatcher {
   private static Object read(JsonParser in, StoredType type) throws IOException {
     JsonToken token = in.currentToken();
     if (token == JsonToken.START_OBJECT) {
-      return readObject(in, type);
+      return readFields(in, type);
     } else if (token == JsonToken.START_ARRAY) {
-      return readArray(in, type);
+      return readItems(in, type);
     } else if (token.isNumeric() && isEmbeddedJson(type)) {
       // 1, 1.0 and 1.00 are different values in a JsonObject, so the literal must be the same
       return Map.entry(token, in.getText());
@@ -126,7 +126,7 @@ final class KeyMatcher {
     return number.signum() == 0 && text.startsWith("-") ? "-0.0" : number;
   }
 
-  private static Map<String, Object> readObject(JsonParser in, StoredType type) throws IOException {
+  private static Map<String, Object> readFields(JsonParser in, StoredType type) throws IOException {
     boolean isMap = type.kind().equals(Schema.MAP);
     Map<String, Object> fields = new HashMap<>();
     while (in.nextToken() == JsonToken.FIELD_NAME) {
@@ -144,7 +144,7 @@ final class KeyMatcher {
     return fields;
   }
 
-  private static Collection<Object> readArray(JsonParser in, StoredType type) throws IOException {
+  private static Collection<Object> readItems(JsonParser in, StoredType type) throws IOException {
     Collection<Object> items = type.kind().equals(Schema.SET) || type.kind().equals(Schema.MAP) ? new HashSet<>()
       : new ArrayList<>();
     StoredType itemType = switch (type.kind()) {
