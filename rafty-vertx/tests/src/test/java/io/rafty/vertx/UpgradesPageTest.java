@@ -35,6 +35,7 @@ class UpgradesPageTest {
     Map.entry("sessions in a snapshot", List.of("session/TableSnapshot")),
     Map.entry("the snapshot of a `Service`", List.of("service/json/SnapshotLayout")),
     Map.entry("an entry of `Service.create`", List.of("session/TransactionEntry")),
+    Map.entry("the record of a periodic job", List.of("shared/jobs/JobRecordFormat")),
     Map.entry("a folder in a snapshot", List.of("folders/FolderSnapshotFormat")),
     Map.entry("commands, results and snapshots of the key-value machine and of shared data",
       List.of("kv/KvCommand", "kv/KvResult", "kv/KvSnapshot", "shared/format/Command",

@@ -32,6 +32,7 @@ import java.util.TreeSet;
 final class JoinClient {
 
   private static final String REMOVED = "this server was removed from the cluster, or replaced: stop it";
+  private static final String AWAITS_LOG = "waiting for the leader to send its log or its snapshot";
 
   /** A member asks the voters, and so many of the other servers in turn: in a large cluster, all may ask at once. */
   private static final int OTHERS_ASKED = 4;
@@ -108,8 +109,8 @@ final class JoinClient {
 
   /** Sets the conditions that say what this server waits for. */
   void describe(HealthConditions conditions) {
-    String waiting = !needed() ? "" : awaitsLog() ? "waiting for the leader to send its log or its snapshot"
-      : replica.recent(notedAt) || asked.isEmpty() ? note : "waiting for a response from " + String.join(", ", asked);
+    String waiting = !needed() ? "" : replica.recent(notedAt) || asked.isEmpty() ? note
+      : awaitsLog() ? AWAITS_LOG : "waiting for a response from " + String.join(", ", asked);
     if (replica.options().isReadReplica() && replica.configuration().isVoter(replica.selfId())
       && replica.leaderId().isEmpty() && !waiting.equals(REMOVED)) {
       waiting = "this server runs as a read replica and does not vote, but is still listed as a voter: if the others"
@@ -122,8 +123,7 @@ final class JoinClient {
 
   /** True if a leader has admitted this server and is in contact with it, but the log is still empty. */
   private boolean awaitsLog() {
-    return !replica.fresh() && replica.log().lastIndex() == 0 && !replica.leaderId().isEmpty()
-      && calledInTerm <= knownInTerm && !note.equals(REMOVED) && !replica.recent(advisedAt);
+    return !replica.fresh() && replica.log().lastIndex() == 0 && !replica.leaderId().isEmpty();
   }
 
   private void note(String sentence) {
@@ -366,7 +366,8 @@ final class JoinClient {
     } else if (logged != null && logged.address().equals(self()) && !logged.zone().equals(options.getZone())) {
       return "telling the leader the zone '" + options.getZone() + "': if this lasts, upgrade the leader";
     }
-    return moved() ? "telling the others the new address " + self() : "looking for a leader";
+    return moved() ? "telling the others the new address " + self()
+      : awaitsLog() ? AWAITS_LOG : "looking for a leader";
   }
 
   /** The leader knows a live server with this identity elsewhere: this one at its old address, or a copy. */
