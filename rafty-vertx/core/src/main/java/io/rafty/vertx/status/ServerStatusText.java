@@ -96,7 +96,7 @@ record ServerStatusText(Survey survey, String id) {
       case AWAIT_CATCH_UP -> "If %s does not catch up, check its disk, CPU and network.";
       case CHECK_LINK_TO_LEADER -> "If this persists, check the network and the keys between %s and the leader.";
       case CHECK_REACHABILITY -> "Check that %s runs, and that every server can reach it.";
-      case CHECK_SILENT -> "Check that %s runs, and check its network and keys.";
+      case CHECK_SILENT -> "If this persists, check that %s runs, and check its network and keys.";
       case AWAIT_JOIN -> "Wait for %s to join. If it does not, check its peers.";
       case RESTART_WITH_DATA -> "If this persists, restart %s with its own data folder: an empty server cannot vote.";
       case START_OR_REPLACE -> "Start %s. If it is permanently lost, replace it.";

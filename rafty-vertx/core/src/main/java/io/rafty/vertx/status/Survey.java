@@ -312,7 +312,7 @@ final class Survey {
     } else if (leader.isEmpty()) {
       return Condition.LEADERLESS;
     } else if (!heard(id)) {
-      return Condition.CUT_OFF;
+      return report.hasJustStarted() ? Condition.BEHIND : Condition.CUT_OFF;
     } else if (configuration.members().stream().noneMatch(member -> member.id().equals(id))) {
       return Condition.LEAVING;
     }

@@ -109,7 +109,8 @@ class IndexReplayTest {
   @Test
   void aServerThatCannotReplayItsLogBuildsItsIndexesAnyway() {
     cluster.isolate(follower.id());
-    assertTrue(isBuilding());
+    assertTrue(follower.node().conditions().stream()
+      .anyMatch(condition -> condition.detail().startsWith("building the indexes [price] once the log is replayed")));
     cluster.runUntil("the end of the build", 30_000, () -> !isBuilding());
     assertTrue(lag() > LONG_REPLAY, "the follower has replayed its log");
   }

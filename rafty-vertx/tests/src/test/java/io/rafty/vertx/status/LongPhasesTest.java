@@ -128,6 +128,16 @@ class LongPhasesTest {
   }
 
   @Test
+  void theLeaderHasTimeToReconnectToAServerThatHasJustStarted() {
+    restart("c");
+    cluster.network().cut("a", "c");
+    cluster.runUntil("c runs", 60_000, () -> cluster.server("c").state().running());
+    assertEquals("wait", statusAt("b").getString("action"));
+    cluster.run(5_000);
+    assertEquals("check-network", statusAt("b").getString("action"));
+  }
+
+  @Test
   void aMajorityThatIsStartingIsWaitedFor() {
     restart("b", "c");
     assertOnlyWaitsUntilSettled("Stopped: 1 of 3 voters answers; waiting for b and c / Wait for");

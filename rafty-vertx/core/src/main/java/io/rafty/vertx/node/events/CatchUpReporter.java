@@ -5,6 +5,7 @@ import io.rafty.vertx.conditions.HealthConditionKind;
 import io.rafty.vertx.conditions.HealthConditions;
 import io.rafty.vertx.conditions.ProgressCondition;
 import io.rafty.vertx.options.StateQuotaSizes;
+import io.rafty.vertx.protocol.raft.AppliedState;
 
 /** Reports how far a node has come in catching up with its cluster, and reports when it gets nothing any more. */
 final class CatchUpReporter {
@@ -42,20 +43,22 @@ final class CatchUpReporter {
   }
 
   /** Called at each tick, after the tracker has seen the state. */
-  void tick(long now, NodeState state, boolean hasFailed) {
+  void tick(long now, NodeState state, AppliedState applied) {
     boolean isReceiving = conditions.has(HealthConditionKind.RECEIVING_SNAPSHOT);
-    boolean isRestoring = conditions.has(HealthConditionKind.RESTORING_SNAPSHOT);
+    boolean isRestoring = applied.isRestoring();
     long goal = tracker.leaderCommit(state);
     hasCaughtUp |= tracker.caughtUp() && !isReceiving && !isRestoring;
     // a node that has caught up once and is late again is merely slow, which its lag shows
-    if (hasCaughtUp || hasFailed || isReceiving || isRestoring || state.lastApplied() >= goal) {
+    if (hasCaughtUp || applied.failedAt() > 0 || isReceiving || isRestoring || state.lastApplied() >= goal) {
       replaying.end();
     } else if (tracker.isLate() && state.lastApplied() < state.commitIndex()) {
       replaying.update(now, () -> "replaying the log: " + state.lastApplied() + " of " + goal + " entries applied");
     }
     // a node that is still applying entries, or whose disk has stalled, is itself the cause of the delay
-    boolean waitsForLeader = state.leaderId().isPresent() && (isReceiving || state.lastIndex() < goal)
-      && state.lastApplied() >= state.commitIndex() && !conditions.has(HealthConditionKind.DISK_STALLED);
+    boolean needsData = applied.awaitsState() ? !isRestoring
+      : (isReceiving || state.lastIndex() < goal) && state.lastApplied() >= state.commitIndex();
+    boolean waitsForLeader =
+      needsData && state.leaderId().isPresent() && !conditions.has(HealthConditionKind.DISK_STALLED);
     progressAt = waitsForLeader && state.lastIndex() == lastIndex ? progressAt : now;
     lastIndex = state.lastIndex();
     conditions.set(HealthConditionKind.CATCH_UP_STALLED, now - progressAt < stalledMillis ? ""

@@ -92,7 +92,7 @@ public final class NodeEventPublisher implements NodeLoopParticipant {
     core.describeFollowers(conditions);
     NodeState state = core.state();
     catchUp.see(now, state);
-    catchUpProgress.tick(now, state, core.appliedState().failedAt() > 0);
+    catchUpProgress.tick(now, state, core.appliedState());
   }
 
   /** Called after the protocol has handled a leader's message. */

@@ -88,8 +88,13 @@ public final class AppliedState {
     return failedAt > 0 || restoresSlowly();
   }
 
+  /** True from the arrival of a leader's snapshot until the state machine has been restored from that snapshot. */
+  public boolean isRestoring() {
+    return lastApplied < restoredTo;
+  }
+
   private boolean restoresSlowly() {
-    return lastApplied < restoredTo && replica.now() - restoreBegan > replica.options().getMinElectionTimeout();
+    return isRestoring() && replica.now() - restoreBegan > replica.options().getMinElectionTimeout();
   }
 
   /** Sets the data of the entry with which this server begins a term: what the state machines tell their peers. */

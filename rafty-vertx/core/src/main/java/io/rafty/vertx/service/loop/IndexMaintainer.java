@@ -77,7 +77,8 @@ final class IndexMaintainer {
     boolean stuck = !status.building().isEmpty() && !quota.hasRoomInReserve();
     String building = status.building().isEmpty() ? "" : "building the indexes " + status.building()
       + (stuck ? " has stopped, because the state has used up its quota and the reserve: restart this server with "
-        + quota.howToEnlarge() : ": " + percent + " % done. Requests that need them are rejected until then");
+        + quota.howToEnlarge() : (waits ? " once the log is replayed" : ": " + percent + " % done")
+        + ". Requests that need them are rejected until then");
     report(HealthConditionKind.INDEX_BUILDING, building);
     if (report(HealthConditionKind.INDEX_FAILED, status.problem().map(Throwable::getMessage).orElse(""))) {
       status.problem().filter(problem -> problem.getCause() != null)
