@@ -22,10 +22,9 @@ final class Quiescence {
   private long lastBusy;
   private long lastRequest = Progress.NEVER;
   private boolean slow;
-  private long slowSince;
-  /** When the last idle time ended, and by how many milliseconds answers could be late then. */
+  /** When the last idle time began, and when it ended. */
+  private long slowSince = Progress.NEVER;
   private long wokeAt = Progress.NEVER;
-  private long lastAllowance;
 
   Quiescence(Replica replica, Followers followers) {
     this.replica = replica;
@@ -48,7 +47,6 @@ final class Quiescence {
     if (!nothing || !followers.all().stream().allMatch(each -> level(each) || !health.isAlive(each.id()))) {
       end();
     } else if (timeoutFactor() > 1) {
-      slowSince = slow ? slowSince : replica.now();
       slow(followers.all().stream().allMatch(each -> each.timeoutFactor() > 1 || !health.isAlive(each.id())));
     }
   }
@@ -81,16 +79,20 @@ final class Quiescence {
   private void slow(boolean now) {
     if (slow && !now) {
       followers.touchAll();
-      lastAllowance = allowance();
       wokeAt = replica.now();
+    } else if (!slow && now) {
+      slowSince = replica.now();
     }
     slow = now;
   }
 
   /** The milliseconds since a time, without those in which this leader was late, or was idle and expected no answer. */
   long since(long time) {
-    long expectedFrom = slow ? Math.min(replica.now(), time + allowance()) : Math.min(wokeAt, time + lastAllowance);
-    return replica.waitedSince(Math.max(time, expectedFrom));
+    // the wait before the slowdown is measured by itself, because this leader may have been late only then
+    long beforeIdle = time < slowSince ? replica.waitedSince(time) - replica.waitedSince(slowSince) : 0;
+    long idleFrom = Math.max(time, slowSince);
+    long expectedFrom = Math.min(slow ? replica.now() : wokeAt, idleFrom + allowance());
+    return beforeIdle + replica.waitedSince(Math.max(idleFrom, expectedFrom));
   }
 
   /**
@@ -124,8 +126,8 @@ final class Quiescence {
     return (dueAfter(sent) + together - 1) / together * together;
   }
 
-  /** By how many milliseconds the answers of followers may be late. Silence before the slowdown is not excused. */
+  /** By how many milliseconds the responses of followers may be late while this leader is idle. */
   private long allowance() {
-    return Math.min(interval() + replica.options().getHeartbeatInterval(), replica.now() - slowSince);
+    return (slowdown + 1L) * replica.options().getHeartbeatInterval();
   }
 }

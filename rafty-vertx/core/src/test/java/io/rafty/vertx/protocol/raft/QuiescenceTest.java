@@ -8,6 +8,7 @@ import io.rafty.vertx.Member;
 import io.rafty.vertx.MemberRole;
 import io.rafty.vertx.NodeVitals;
 import io.rafty.vertx.RaftOptions;
+import io.rafty.vertx.message.AppendEntriesResponse;
 import io.rafty.vertx.protocol.CoreBench;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;
@@ -60,6 +61,20 @@ class QuiescenceTest {
     }
     leader.followedBy("b", "c");
     assertTrue(beat() > (SLOWDOWN - 1) * BEAT);
+  }
+
+  @Test
+  void aLeaderThatWasLateBeforeItSlowedDownDoesNotBlameItsFollowers() {
+    leader.leads(3 * TIMEOUT - BEAT, "b", "c");
+    beat();
+    // the followers agree to the slowdown, but the leader loses the CPU before its next turn
+    leader.taken().forEach(heartbeat -> leader.core().answered(leader.now(), (Ready.SendAppend) heartbeat,
+      new AppendEntriesResponse(leader.core().term(), true, leader.core().lastIndex(), 0, 0)));
+    leader.core().timerSet(leader.now(), leader.now());
+    leader.pass(2 * TIMEOUT).core().timerSet(leader.now(), Long.MAX_VALUE);
+    leader.pass(SLOWDOWN * BEAT).propose(Buffer.buffer("x"));
+    assertTrue(leader.pass(BEAT).core().isLeader());
+    assertFalse(leader.pass(TIMEOUT).core().isLeader());
   }
 
   @Test

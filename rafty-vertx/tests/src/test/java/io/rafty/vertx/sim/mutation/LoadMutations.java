@@ -22,7 +22,7 @@ final class LoadMutations {
       blames("A server counts its own lateness against others", "protocol/raft/Lateness",
         "return Math.min(millis, limit());", "return 0;").by(LoadRuns::commonStarvation),
       blames("A late leader blames its followers", "protocol/raft/Quiescence",
-        "replica.waitedSince(Math.max(time, expectedFrom))", "replica.now() - Math.max(time, expectedFrom)"),
+        "replica.waitedSince(Math.max(idleFrom, expectedFrom))", "replica.now() - Math.max(idleFrom, expectedFrom)"),
       blames("A follower does not check whether it is late", "protocol/RaftCore",
         "electionTimer.nextLatenessCheck(previous)", "Long.MAX_VALUE"),
       Mutation.edit("A late vote is dropped", LOAD, "node/peers/Peers", "      requestVote(vote);",
