@@ -105,6 +105,11 @@ public final class StatePairs<T> {
     return pairs((hasOccurred, isImpossible) -> !hasOccurred && !isImpossible);
   }
 
+  /** True if these two states are a possible pair that has not occurred. */
+  public boolean isMissing(String state, String other) {
+    return missing().contains(pair(indexOf(state), indexOf(other)));
+  }
+
   /** The pairs that are declared impossible, but have occurred, each with the reason that was given. */
   public List<String> contradictions() {
     return pairs((hasOccurred, isImpossible) -> hasOccurred && isImpossible).stream()

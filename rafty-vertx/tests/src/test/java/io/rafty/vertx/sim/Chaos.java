@@ -23,6 +23,7 @@ final class Chaos {
   private static final int FIRST_RARE = 1001;
   private static final long RARE_GAP_MILLIS = 5_000;
   private static final int FIRST_NARROW = 5001;
+  private static final int FIRST_EXTRA = 9001;
 
   private final SimCluster cluster;
   private final World world;
@@ -116,6 +117,23 @@ final class Chaos {
     world.after(RESTART_MICROS, this::restartSome);
   }
 
+  /** Plays a change of members in addition to the faults of the mix. */
+  void changeMembers() {
+    int number = FIRST_EXTRA + played.size();
+    Fault fault = new Fault(number, world.micros(), world.split("extra fault " + number));
+    played.add(fault);
+    operators.changeMembership(fault);
+  }
+
+  /** Runs a task after a delay, unless all faults have ended by then. */
+  void unlessOver(long micros, Runnable task) {
+    world.after(micros, () -> {
+      if (!over) {
+        task.run();
+      }
+    });
+  }
+
   /** The faults played so far. */
   List<Fault> played() {
     return played.stream().filter(Fault::played).toList();
@@ -137,11 +155,7 @@ final class Chaos {
   void endLater(Fault fault, String how, long maxMillis, Runnable task) {
     long micros = 1 + fault.random().nextLong(maxMillis * 1000);
     fault.ends(how, world.micros() + micros);
-    world.after(micros, () -> {
-      if (!over) {
-        task.run();
-      }
-    });
+    unlessOver(micros, task);
   }
 
   /** Records that this fault has stopped the server. */

@@ -66,6 +66,14 @@ record Mix(int clients, int keys, long thinkMillis, long calmStartMillis, long g
     return (1 + drift) / (1 - drift) - 1;
   }
 
+  /** The same mix with faults so frequent that they overlap. */
+  Mix dense() {
+    return new Mix(Math.min(clients, 6), keys, thinkMillis, 2_000, Math.min(gapMillis, 400 + gapMillis % 1_500),
+      partitions, crashes, kills, pauses, blackouts, disks, members + 1, weather, slowDisks, drift, entriesPerBatch,
+      window, tailBytes, segmentBytes, leases, snapshotBytes, chunkBytes, preferences, witness, pendingBytes,
+      sessionMillis);
+  }
+
   /** The same mix without what the selection leaves out. */
   Mix less(Selection selection) {
     return new Mix(selection.lacks(Background.CLIENTS) ? 1 : clients, keys, thinkMillis, calmStartMillis, gapMillis,

@@ -23,7 +23,11 @@ final class Seeds {
       run.accept(single);
       return;
     }
-    long from = Depth.firstSeed("rafty.sim.from");
+    check(test, Depth.firstSeed("rafty.sim.from"), count, run);
+  }
+
+  /** Runs {@code count} seeds, starting at {@code from}. */
+  static void check(String test, long from, long count, LongConsumer run) {
     List<String> failures = LongStream.range(from, from + count).parallel().mapToObj(seed -> failure(seed, run))
       .flatMap(Optional::stream).peek(System.out::println).toList();
     assertTrue(failures.isEmpty(), () -> failures.size() + " of " + count + " seeds failed:\n"

@@ -56,6 +56,7 @@ public final class SimCluster {
   private Optional<Buffer> queryAtStart = Optional.empty();
   private final TreeSet<Long> commands = new TreeSet<>();
   private Optional<SimCluster> neighbour = Optional.empty();
+  private Optional<Pressure> pressure = Optional.empty();
   private boolean losesGreetings;
   private Optional<Host.Tuning> http = Optional.empty();
   private ToLongFunction<Object> responseDelay = request -> 0;
@@ -220,6 +221,16 @@ public final class SimCluster {
 
   boolean repairs() {
     return repairs;
+  }
+
+  /** Puts the servers under pressure. Call it before any server is added. */
+  Pressure putUnderPressure() {
+    pressure = Optional.of(new Pressure(this));
+    return pressure.get();
+  }
+
+  Optional<Pressure> pressure() {
+    return pressure;
   }
 
   boolean hasJournals() {

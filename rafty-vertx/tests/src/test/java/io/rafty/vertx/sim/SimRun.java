@@ -33,6 +33,8 @@ public final class SimRun {
   /** The duration of the faults, in milliseconds of virtual time. */
   public static final long FAULTS_MILLIS = 60_000;
 
+  private static final long PRESSURE_MILLIS = 20_000;
+
   /** The lowest rate of a clock. */
   static final double SLOWEST_CLOCK = 0.95;
 
@@ -60,6 +62,7 @@ public final class SimRun {
   private final Mix mix;
   private final Rarities rarities;
   private final OptionEnds ends;
+  private final Optional<Pressure> pressure;
   private final Clients clients;
   private final Chaos chaos;
   private final Set<Feature> features;
@@ -74,15 +77,26 @@ public final class SimRun {
 
   /** A run of a selection of the faults that a seed draws. */
   public SimRun(long seed, Plant plant, Selection selection) {
+    this(seed, plant, selection, false);
+  }
+
+  /** A shorter run with denser faults, under {@link Pressure}. */
+  static SimRun underPressure(long seed) {
+    return new SimRun(seed, Plant.NONE, Selection.ALL, true);
+  }
+
+  private SimRun(long seed, Plant plant, Selection selection, boolean isUnderPressure) {
     cluster = SimCluster.of(seed).plant(plant).machines(KeyValueStateMachine::create)
       .overHttpInOneOf(OVER_HTTP, BEHIND_A_PROXY);
     RandomGenerator random = cluster.world().split();
-    mix = Mix.draw(random).less(selection);
+    Mix drawn = Mix.draw(random).less(selection);
+    mix = isUnderPressure ? drawn.dense() : drawn;
+    pressure = isUnderPressure ? Optional.of(cluster.putUnderPressure()) : Optional.empty();
     rarities = Rarities.draw(cluster.world().split("rarities"), mix.leases()).less(selection);
     features = features(seed, plant);
     RandomGenerator ofEnds = cluster.world().split("ends");
-    ends = ofEnds.nextInt(AT_THE_ENDS) == 0 ? OptionEnds.draw(ofEnds, KEPT) : OptionEnds.NONE;
-    cluster.limits(options -> withErasure(ends.applyTo(options.setMaxEntriesPerAppend(mix.entriesPerBatch())
+    ends = ofEnds.nextInt(AT_THE_ENDS) == 0 && !isUnderPressure ? OptionEnds.draw(ofEnds, KEPT) : OptionEnds.NONE;
+    cluster.limits(options -> withLimits(withErasure(ends.applyTo(options.setMaxEntriesPerAppend(mix.entriesPerBatch())
       .setMaxAppendsInFlight(mix.window())
       .setTailBytes(mix.tailBytes()).setSegmentBytes(mix.segmentBytes())
       .setMaxPendingBytes(mix.pendingBytes()).setMaxCommandBytes(256)
@@ -93,7 +107,7 @@ public final class SimRun {
       .setPriority(mix.preferences() ? Math.floorMod(options.getNodeId().hashCode(), 3) : 0)
       .setWitness(mix.witness() && witnesses(seed).contains(options.getNodeId()))
       .setZone(has(Feature.ZONES) ? "z" + Math.floorMod(options.getNodeId().hashCode(), 3) : "")
-      .setReadReplica(has(Feature.READ_REPLICA) && options.getNodeId().equals("2")))));
+      .setReadReplica(has(Feature.READ_REPLICA) && options.getNodeId().equals("2"))))));
     cluster.slowCommands(rarities.late());
     setUpFeatures(seed);
     LongSupplier latency = () -> random.nextDouble() < mix.slowDisks() && !faultsOver && !bootstrapping
@@ -137,6 +151,10 @@ public final class SimRun {
     drawn.put(Feature.ERASURE, cluster.world().split("eraseWithin").nextInt(ERASING) == 0 && plain);
     drawn.values().removeIf(on -> !on);
     return drawn.keySet();
+  }
+
+  private RaftOptions withLimits(RaftOptions options) {
+    return pressure.map(limits -> limits.limit(options)).orElse(options);
   }
 
   /** Each server has its own limit, and some have none, as during a deployment. */
@@ -243,11 +261,13 @@ public final class SimRun {
       bootstrapWithoutOneServer();
     }
     chaos.begin();
-    cluster.run(FAULTS_MILLIS);
+    pressure.ifPresent(dimension -> dimension.begin(chaos));
+    cluster.run(pressure.isPresent() ? PRESSURE_MILLIS : FAULTS_MILLIS);
     clients.stop();
     faultsOver = true;
     chaos.end();
     cluster.runUntil("all requests of clients have completed", 20_000, clients::idle);
+    pressure.ifPresent(Pressure::awaitResponses);
     cluster.runUntil("there is a leader, and all members are up to date", 60_000, this::membersUpToDate);
     cluster.runUntil("the neighbouring cluster has a leader", 60_000, chaos::neighbourIsHealthy);
     if (SpreadVotes.objection(cluster).isPresent()) {
@@ -260,6 +280,7 @@ public final class SimRun {
     Linearizability.check(clients.history()).ifPresent(why -> {
       throw new Violation("linearizability", why);
     });
+    pressure.ifPresent(ledgers -> ledgers.check(replicas()));
     noAlarm.check();
   }
 
@@ -277,7 +298,8 @@ public final class SimRun {
   /** The faults and options of the run. */
   public String mix() {
     return features + " " + mix + " " + rarities + " " + ends
-      + cluster.http().map(tuning -> " over HTTP, " + tuning).orElse("");
+      + cluster.http().map(tuning -> " over HTTP, " + tuning).orElse("")
+      + pressure.map(dimension -> " " + dimension).orElse("");
   }
 
   /** The faults that were played, in the order of their numbers. */
@@ -310,13 +332,14 @@ public final class SimRun {
       || configuration.removed().contains(server.serverId()));
   }
 
+  private List<SimServer> replicas() {
+    return cluster.leader().orElseThrow().state().configuration().members().stream().map(cluster::server)
+      .filter(server -> !server.witness()).toList();
+  }
+
   private void compareReplicas() {
     SimServer leader = cluster.leader().orElseThrow();
-    for (Member member : leader.state().configuration().members()) {
-      SimServer replica = cluster.server(member);
-      if (replica.witness()) {
-        continue;
-      }
+    for (SimServer replica : replicas()) {
       for (int key = 0; key < mix.keys(); key++) {
         Buffer query = KvCommand.CODEC.encode(KvCommand.get("k" + key));
         KvResult one = KvResult.CODEC.decode(leader.machine().query(query).result());

@@ -245,11 +245,7 @@ public final class SimServer {
       disks.reopenSnapshots();
     }
     SnapshotStore store = plant.nodes().snapshots(disks.snapshots());
-    node = plant.node(this, !cluster.repairs() ? plant.nodes().node(env, options, observed, store, applier, peers())
-      : LocalNode.create(env, options, observed, store, StateMachines.of(applier), peers(),
-        HostSettings.standalone().withRegistry(registeredClusters).in(new RepairableFolder(
-          new SimFolder(disks, cluster.hasTwoFileSystems()), () -> newLog(plant),
-            RepairSpaceReservations.UNSHARED))));
+    node = plant.node(this, newNode(observed, store, applier));
     transport.serve(node);
     node.onEvent(event -> cluster.judges().told(this, event));
     node.onChange(state -> {
@@ -263,6 +259,20 @@ public final class SimServer {
       node.ended().onFailure(this::nodeFailed);
       cluster.queryAtStart().ifPresent(node::readLocal);
     });
+  }
+
+  private RaftNode newNode(Log log, SnapshotStore store, StateMachine applier) {
+    Optional<Pressure> pressure = cluster.pressure();
+    if (!cluster.repairs() && pressure.isEmpty()) {
+      return cluster.plant().nodes().node(env, options, log, store, applier, peers());
+    }
+    HostSettings hosting = !cluster.repairs() ? HostSettings.standalone()
+      : HostSettings.standalone().withRegistry(registeredClusters).in(new RepairableFolder(
+        new SimFolder(disks, cluster.hasTwoFileSystems()), () -> newLog(cluster.plant()),
+        RepairSpaceReservations.UNSHARED));
+    StateMachines usual = StateMachines.of(applier);
+    return LocalNode.create(pressure.map(limits -> limits.limit(this)).orElse(env), options, log, store,
+      pressure.map(ledgers -> ledgers.addLedgers(this, usual)).orElse(usual), peers(), hosting);
   }
 
   /** Sets the clusters that its registry of groups has. Only for a cluster that repairs. */

@@ -1,0 +1,125 @@
+package io.rafty.vertx.sim;
+
+import static io.rafty.vertx.Internals.get;
+import static io.rafty.vertx.Internals.isSet;
+
+import io.rafty.vertx.StatePairs;
+import io.rafty.vertx.node.admission.RequestLimits;
+import io.rafty.vertx.node.loop.LocalNode;
+import io.rafty.vertx.protocol.RaftCore;
+import io.rafty.vertx.protocol.raft.Membership;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/** The states in which the package {@code node} behaves differently. They are read between two tasks of a server. */
+enum NodeStates {
+
+  LEADING(node -> node.leads()),
+  NEW_LEADER(node -> node.core.isNewLeader()),
+  HANDING_OVER(node -> node.has("core.leadership.transfer")),
+  FOLLOWER_DOWN(node -> node.core.followers().stream().anyMatch(follower -> !follower.alive())),
+  SENDING_SNAPSHOT(node -> node.leads() && node.has("snapshots.sender.deliveries")),
+  COMMANDS_QUEUED(node -> node.leads() && (node.has("commands.queue.queue") || node.has("commands.queue.voided"))),
+  TRANSACTIONS_UNCOMMITTED(node -> node.leads() && node.has("commands.transactions.queue")),
+
+  NO_LEADER(node -> node.core.leaderId().isEmpty()),
+  RECEIVING_SNAPSHOT(node -> !node.leads() && node.isStoreLockIn("RECEIVING", "YIELDING")),
+  COMMANDS_FORWARDED(node -> !node.leads() && node.anyRequestTable(table -> isSet(table, "window.forwarded"))),
+  COMMANDS_HELD(node -> !node.leads() && node.anyRequestTable(table -> isSet(table, "window.heldBytes"))),
+  RESULTS_HELD(node -> !node.leads() && node.has("applier.localResults.held")),
+
+  CHANGING_MEMBERS(node -> node.server.state().configuration().joint()
+    || ((Membership) get(node.core, "replica.membership")).index() > node.server.state().commitIndex()),
+  DISK_STALLED(node -> node.server.node().conditions().stream().anyMatch(each -> each.kind().equals("disk-stalled"))),
+  STOPPING(node -> isSet(node.server.node(), "stopped") || isSet(node.server.node(), "left")),
+  MACHINE_FAILED(node -> !node.works()),
+  /** A call of {@code apply} has not completed yet. A restore may be waiting for it. */
+  APPLYING(node -> node.works() && node.has("reads.applying")
+    && (!node.core.appliedState().isRestoring() || node.has("applier.interruption"))),
+  APPLYING_PAUSED(node -> node.works() && node.has("applier.work.waiting")),
+  RESTORING(node -> node.works() && node.core.appliedState().isRestoring()),
+  TAKING_SNAPSHOT(node -> node.isStoreLockIn("TAKING", "YIELDING")),
+  READS_UNCONFIRMED(node -> node.works() && node.has("reads.unconfirmed")),
+  READS_WAITING(node -> node.works() && node.has("reads.waiting")),
+  READS_PAUSED(node -> node.works() && node.has("reads.due")),
+  INBOX_PAUSED(node -> isSet(node.server.node(), "inbox.tasks.deferred")),
+  REQUESTS_AT_LIMIT(node ->
+    ((RequestLimits) get(node.loop, "limits")).open() >= node.server.options().getMaxPendingRequests()),
+  COMMANDS_PROPOSED(node -> node.has("commands.proposals.waiting") || node.has("commands.proposals.displaced"));
+
+  static final StatePairs<Set<NodeStates>> PAIRS = declarePairs();
+
+  /** A running node, with its {@code NodeLoop}. */
+  private record Node(SimServer server, Object loop, RaftCore core) {
+
+    boolean has(String path) {
+      return isSet(loop, path);
+    }
+
+    boolean leads() {
+      return core.isLeader();
+    }
+
+    boolean works() {
+      return core.appliedState().failedAt() == 0;
+    }
+
+    boolean isStoreLockIn(String... states) {
+      return List.of(states).contains(String.valueOf(get(loop, "snapshots.taker.writers.state")));
+    }
+
+    boolean anyRequestTable(Predicate<Object> holds) {
+      return ((Map<?, ?>) get(loop, "commands.tables")).values().stream().anyMatch(holds);
+    }
+  }
+
+  private final Predicate<Node> probe;
+
+  NodeStates(Predicate<Node> probe) {
+    this.probe = probe;
+  }
+
+  private static StatePairs<Set<NodeStates>> declarePairs() {
+    StatePairs<Set<NodeStates>> pairs = new StatePairs<>("node");
+    Stream.of(values()).forEach(state -> pairs.state(state.name(), holding -> holding.contains(state)));
+    return pairs
+      .impossible("the first state is a leader's, and the second is that of any other server",
+        names(LEADING, NEW_LEADER, HANDING_OVER, FOLLOWER_DOWN, SENDING_SNAPSHOT, COMMANDS_QUEUED,
+          TRANSACTIONS_UNCOMMITTED),
+        names(NO_LEADER, RECEIVING_SNAPSHOT, COMMANDS_FORWARDED, COMMANDS_HELD, RESULTS_HELD))
+      .impossible("a failure ends all reads and proposals, and the state machine gets no further call",
+        names(MACHINE_FAILED), names(APPLYING, APPLYING_PAUSED, RESTORING, READS_UNCONFIRMED, READS_WAITING,
+          READS_PAUSED, COMMANDS_PROPOSED))
+      .impossible("the applier pauses only between two commands", names(APPLYING), names(APPLYING_PAUSED))
+      .impossible("handlers run only after the leader has applied the first entry of its term",
+        names(TRANSACTIONS_UNCOMMITTED), names(NEW_LEADER, RESTORING));
+  }
+
+  private static List<String> names(NodeStates... states) {
+    return Stream.of(states).map(NodeStates::name).toList();
+  }
+
+  static boolean isMissing(NodeStates first, NodeStates second) {
+    return PAIRS.isMissing(first.name(), second.name());
+  }
+
+  /** Records the states of a server, and returns them. */
+  static Set<NodeStates> observe(SimServer server) {
+    Set<NodeStates> holding = EnumSet.noneOf(NodeStates.class);
+    Object loop = server.running() && server.node() instanceof LocalNode local ? get(local, "loop") : null;
+    if (loop != null) {
+      Node node = new Node(server, loop, (RaftCore) get(loop, "core"));
+      for (NodeStates state : values()) {
+        if (state.probe.test(node)) {
+          holding.add(state);
+        }
+      }
+      PAIRS.observe(holding);
+    }
+    return holding;
+  }
+}

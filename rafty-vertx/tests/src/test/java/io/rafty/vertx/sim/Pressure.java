@@ -1,0 +1,154 @@
+package io.rafty.vertx.sim;
+
+import io.rafty.vertx.RaftOptions;
+import io.rafty.vertx.StateMachines;
+import io.rafty.vertx.node.Env;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.random.RandomGenerator;
+
+/**
+ * A dimension of a {@link SimRun} that makes the states of a node overlap. Servers have low {@link Limits}, and run
+ * two {@link Ledger}s beside their usual state machine. Bursts of requests arrive during the usual faults. Each seed
+ * also aims at one pair of {@link NodeStates}: it provokes the first state again and again, and provokes the second
+ * state whenever a server has entered the first.
+ */
+final class Pressure {
+
+  /** A provocation may cause the first state again. Without this pause, the cluster would never recover. */
+  private static final long MIN_AIMING_GAP_MILLIS = 700;
+
+  /** The pair of states that a seed aims at. Consecutive seeds go through all ordered pairs. */
+  record Aim(NodeStates first, NodeStates second) {
+
+    static final int COUNT = NodeStates.values().length * NodeStates.values().length;
+
+    static Aim of(long seed) {
+      NodeStates[] all = NodeStates.values();
+      int first = Math.floorMod(seed, all.length);
+      return new Aim(all[first], all[(Math.floorMod(seed, COUNT) / all.length + 7 * first + 1) % all.length]);
+    }
+
+    boolean includes(NodeStates state) {
+      return first == state || second == state;
+    }
+  }
+
+  private final SimCluster cluster;
+  private final RandomGenerator random;
+  private final Aim aim;
+  private final double asyncShare;
+  private final boolean hasService;
+  private final List<LedgerHistory> histories = new ArrayList<>();
+  /** The ledger of each server's current process. */
+  private final Map<String, LedgerMachine> machines = new HashMap<>();
+  private long nextAimingAt;
+  /** The server that was last provoked. It stays a preferred target, so that its faults repeat. */
+  private String unluckyServer = "";
+
+  Pressure(SimCluster cluster) {
+    this.cluster = cluster;
+    this.random = cluster.world().split("pressure");
+    this.aim = Aim.of(cluster.world().seed());
+    this.asyncShare = List.of(0.0, 0.02, 0.3).get(random.nextInt(3));
+    // on a Vert.x context, even a simulated one, a service parses its snapshot on a real thread
+    this.hasService = random.nextInt(4) > 0 && cluster.http().isEmpty();
+    histories.add(new LedgerHistory(cluster, LedgerMachine.NAME, LedgerMachine.CLIENT));
+    if (hasService) {
+      histories.add(new LedgerHistory(cluster, LedgerService.NAME, new LedgerService()));
+    }
+  }
+
+  private Limits limitsOf(String nodeId) {
+    return Limits.draw(cluster.world().split("limits of " + nodeId));
+  }
+
+  RaftOptions limit(RaftOptions options) {
+    if (aim.includes(NodeStates.SENDING_SNAPSHOT) || aim.includes(NodeStates.RECEIVING_SNAPSHOT)
+      || aim.includes(NodeStates.RESTORING)) {
+      // the log is compacted early, and a transfer takes about a second
+      options.getSnapshots().setLogBytes(2_000).setChunkBytes(1_000).setMaxBytesPerSecond(20_000);
+    }
+    return limitsOf(options.getNodeId()).applyTo(options);
+  }
+
+  /** Returns the environment for the node of a new process. */
+  Env limit(SimServer server) {
+    return limitsOf(server.name()).applyTo(server.env(), generator("passes", server));
+  }
+
+  /** Adds the state machines of a new process. */
+  StateMachines addLedgers(SimServer server, StateMachines usual) {
+    machines.put(server.id(), new LedgerMachine(server.env(), generator("ledger", server), asyncShare));
+    StateMachines all = usual.with(LedgerMachine.NAME, machines.get(server.id()));
+    return hasService ? all.with(LedgerService.NAME, LedgerService.newMachine()) : all;
+  }
+
+  private RandomGenerator generator(String purpose, SimServer server) {
+    return cluster.world().split(purpose + " of " + server.id() + " " + server.lives());
+  }
+
+  /** Begins the requests and provocations. They end together with the other faults. */
+  void begin(Chaos chaos) {
+    Provocations provocations = new Provocations(cluster, chaos, histories, server -> machines.get(server.id()));
+    repeat(chaos, random.nextLong(200, 800),
+      () -> target().ifPresent(server -> provocations.sendBurst(server, random.nextInt(3) / 2.0)));
+    repeat(chaos, random.nextLong(1_500, 4_000), () -> provokeTarget(provocations,
+      NodeStates.values()[random.nextInt(NodeStates.values().length)]));
+    repeat(chaos, 1_500, () -> provokeTarget(provocations, aim.first));
+    repeat(chaos, 1, () -> List.copyOf(cluster.servers()).forEach(server -> observe(provocations, server)));
+  }
+
+  private void repeat(Chaos chaos, long averageGapMillis, Runnable action) {
+    chaos.unlessOver(1 + random.nextLong(2_000 * averageGapMillis), () -> {
+      action.run();
+      repeat(chaos, averageGapMillis, action);
+    });
+  }
+
+  private Optional<SimServer> target() {
+    return switch (random.nextInt(3)) {
+      case 0 -> cluster.leader();
+      case 1 -> Optional.ofNullable(cluster.server(unluckyServer)).filter(SimServer::running);
+      default -> Faults.randomServer(cluster, random);
+    };
+  }
+
+  private void provokeTarget(Provocations provocations, NodeStates state) {
+    target().ifPresent(server -> provoke(provocations, state, server));
+  }
+
+  private void provoke(Provocations provocations, NodeStates state, SimServer server) {
+    unluckyServer = server.id();
+    provocations.provoke(state, server);
+    // some states last only until the server's next task, such as the stop of a follower
+    cluster.world().after(1, () -> NodeStates.observe(server));
+  }
+
+  private void observe(Provocations provocations, SimServer server) {
+    if (NodeStates.observe(server).contains(aim.first) && cluster.world().millis() >= nextAimingAt) {
+      nextAimingAt = cluster.world().millis() + random.nextLong(MIN_AIMING_GAP_MILLIS, 3 * MIN_AIMING_GAP_MILLIS);
+      provoke(provocations, aim.second, server);
+    }
+  }
+
+  /** Waits for the open requests, which must all end within their timeout. */
+  void awaitResponses() {
+    cluster.run(20_000);
+    if (!histories.stream().allMatch(LedgerHistory::isIdle)) {
+      throw new Violation("liveness", "requests to a ledger have not ended long after their timeout");
+    }
+  }
+
+  void check(List<SimServer> replicas) {
+    histories.forEach(history -> history.check(replicas));
+  }
+
+  @Override
+  public String toString() {
+    return "under pressure, with " + aim + ", async share " + asyncShare + (hasService ? " and a service" : "");
+  }
+}

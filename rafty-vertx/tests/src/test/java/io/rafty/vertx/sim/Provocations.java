@@ -1,0 +1,169 @@
+package io.rafty.vertx.sim;
+
+import io.rafty.vertx.message.CommandRequest;
+import io.rafty.vertx.sim.Ledger.Consistency;
+import io.rafty.vertx.spi.SnapshotStore;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.random.RandomGenerator;
+
+/** For each of the {@link NodeStates}, the requests and faults that are likely to bring a server into that state. */
+final class Provocations {
+
+  /** More than the 1,024 commands that a follower forwards at once. */
+  static final int LARGE_BURST = 1_300;
+  /** Above the size from which a follower holds the results of its own state machine for forwarded commands. */
+  private static final int LARGE_RESULT_BYTES = 60_000;
+  private static final long MAX_FAULT_MILLIS = 3_000;
+
+  private final SimCluster cluster;
+  private final Chaos chaos;
+  private final RandomGenerator random;
+  /** The history of the {@link LedgerMachine}, and then that of the {@link LedgerService} if there is one. */
+  private final List<LedgerHistory> histories;
+  private final Function<SimServer, LedgerMachine> machines;
+
+  Provocations(SimCluster cluster, Chaos chaos, List<LedgerHistory> histories,
+               Function<SimServer, LedgerMachine> machines) {
+    this.cluster = cluster;
+    this.chaos = chaos;
+    this.random = cluster.world().split("provocations");
+    this.histories = histories;
+    this.machines = machines;
+  }
+
+  void provoke(NodeStates state, SimServer server) {
+    if (server.running() && server.state().running()) {
+      cluster.world().tell("provokes " + state + " on " + server.id());
+      actionFor(state, server).run();
+    }
+  }
+
+  private Runnable actionFor(NodeStates state, SimServer server) {
+    return switch (state) {
+      case LEADING, NEW_LEADER -> () -> cluster.leader().ifPresent(leader -> replaceLeader(leader, server));
+      case HANDING_OVER -> () -> other(server).ifPresent(successor -> handOverSlowly(server, successor));
+      case FOLLOWER_DOWN -> () -> other(server).ifPresent(this::isolate);
+      case SENDING_SNAPSHOT -> () -> other(server).ifPresent(this::letFallBehind);
+      case RECEIVING_SNAPSHOT, RESTORING -> () -> letFallBehind(server);
+      case NO_LEADER -> () -> isolate(server);
+      case CHANGING_MEMBERS -> chaos::changeMembers;
+      case STOPPING -> server::stop;
+      case TAKING_SNAPSHOT -> () -> server.node().snapshot().onSuccess(SnapshotStore.Reader::close);
+      case DISK_STALLED -> () -> stallDisk(server);
+      case MACHINE_FAILED -> () -> failStateMachine(server);
+      case APPLYING, COMMANDS_QUEUED -> () -> hangStateMachine(server);
+      case TRANSACTIONS_UNCOMMITTED -> () -> send(server, histories.get(histories.size() - 1), burstSize(), 0);
+      case COMMANDS_PROPOSED -> () -> loseProposals(server);
+      case COMMANDS_FORWARDED -> () -> sendWithLateResponses(server, burstSize(), 0);
+      case COMMANDS_HELD, REQUESTS_AT_LIMIT -> () -> sendWithLateResponses(server, LARGE_BURST, 0);
+      case RESULTS_HELD -> () -> sendWithLateResponses(server, random.nextInt(1, 50), LARGE_RESULT_BYTES);
+      case APPLYING_PAUSED, INBOX_PAUSED -> () -> sendBurst(server, 0);
+      case READS_UNCONFIRMED, READS_WAITING, READS_PAUSED -> () -> sendBurst(server, 1);
+    };
+  }
+
+  /** Sends reads of all kinds, and commands with and without keys, to all ledgers at once. */
+  void sendBurst(SimServer server, double readShare) {
+    for (int left = burstSize(); left > 0; left--) {
+      LedgerHistory history = histories.get(random.nextInt(histories.size()));
+      if (random.nextDouble() < readShare) {
+        history.read(server, Consistency.values()[random.nextInt(Consistency.values().length)]);
+      } else {
+        history.append(server, random.nextInt(8) == 0, 0);
+      }
+    }
+  }
+
+  private int burstSize() {
+    return 1 << random.nextInt(8);
+  }
+
+  private void send(SimServer server, LedgerHistory history, int commands, int resultBytes) {
+    for (int left = commands; left > 0; left--) {
+      history.append(server, false, resultBytes);
+    }
+  }
+
+  /** Makes all servers write to their logs, and apply commands of the {@link LedgerMachine}. */
+  private void sendToLeader() {
+    cluster.leader().ifPresent(leader -> send(leader, histories.get(0), burstSize(), 0));
+  }
+
+  /** The heartbeats go on, so a follower keeps its leader, and applies commands whose responses are late. */
+  private void sendWithLateResponses(SimServer server, int commands, int resultBytes) {
+    long micros = faultMicros();
+    cluster.delayResponses(request -> request instanceof CommandRequest ? micros : 0);
+    later(() -> cluster.delayResponses(request -> 0));
+    send(server, histories.get(0), commands, resultBytes);
+  }
+
+  private Optional<SimServer> other(SimServer server) {
+    return Faults.randomServer(cluster, random).filter(other -> other != server);
+  }
+
+  private void replaceLeader(SimServer leader, SimServer successor) {
+    if (random.nextInt(3) > 0) {
+      leader.node().transferLeadership(successor.name());
+    } else {
+      leader.kill();
+    }
+  }
+
+  private void handOverSlowly(SimServer leader, SimServer successor) {
+    cluster.network().slow(leader.id(), successor.id(), faultMicros() / 5);
+    later(() -> cluster.network().slow(leader.id(), successor.id(), 0));
+    leader.node().transferLeadership(successor.name());
+  }
+
+  private void isolate(SimServer server) {
+    cluster.isolate(server.id());
+    later(cluster::heal);
+  }
+
+  /** The leader compacts its log while the server gets no entries. */
+  private void letFallBehind(SimServer server) {
+    isolate(server);
+    for (int round = 1; round <= 4; round++) {
+      chaos.unlessOver(round * 400_000L, this::sendToLeader);
+    }
+  }
+
+  /** The commands reach the log of a leader that is then replaced. */
+  private void loseProposals(SimServer server) {
+    letFallBehind(server);
+    send(server, histories.get(0), burstSize(), 0);
+  }
+
+  private void stallDisk(SimServer server) {
+    server.disk().stall(true);
+    later(() -> server.disk().stall(false));
+    sendToLeader();
+  }
+
+  private void hangStateMachine(SimServer server) {
+    machines.apply(server).hangInNextCommand(1 + faultMicros() / 1000);
+    sendToLeader();
+  }
+
+  /** An operator restarts the server a little later, which removes the cause. */
+  private void failStateMachine(SimServer server) {
+    int life = server.lives();
+    machines.apply(server).failInNextCommand();
+    sendToLeader();
+    later(() -> {
+      if (server.lives() == life) {
+        server.kill();
+      }
+    });
+  }
+
+  private long faultMicros() {
+    return 1 + random.nextLong(1000 * MAX_FAULT_MILLIS);
+  }
+
+  private void later(Runnable end) {
+    cluster.world().after(faultMicros(), end);
+  }
+}
