@@ -69,9 +69,11 @@ final class Pressure {
   RaftOptions limit(RaftOptions options) {
     if (aim.includes(NodeStates.SENDING_SNAPSHOT) || aim.includes(NodeStates.RECEIVING_SNAPSHOT)
       || aim.includes(NodeStates.RESTORING)) {
-      // the log is compacted early, and a transfer takes about a second
-      options.getSnapshots().setLogBytes(2_000).setChunkBytes(1_000).setMaxBytesPerSecond(20_000);
+      // the log is compacted early, and a transfer takes some time
+      options.getSnapshots().setLogBytes(2_000).setMaxBytesPerSecond(200_000);
     }
+    // the snapshots contain the ledgers and large results, so tiny chunks would dominate the time of a run
+    options.getSnapshots().setChunkBytes(Math.max(4_000, options.getSnapshots().getChunkBytes()));
     return limitsOf(options.getNodeId()).applyTo(options);
   }
 

@@ -14,7 +14,9 @@ final class Provocations {
   /** More than the 1,024 commands that a follower forwards at once. */
   static final int LARGE_BURST = 1_300;
   /** Above the size from which a follower holds the results of its own state machine for forwarded commands. */
-  private static final int LARGE_RESULT_BYTES = 60_000;
+  private static final int LARGE_RESULT_BYTES = 5_000;
+  /** A burst of such results makes that follower pause. */
+  private static final int HUGE_RESULT_BYTES = 100_000;
   private static final long MAX_FAULT_MILLIS = 3_000;
 
   private final SimCluster cluster;
@@ -58,7 +60,8 @@ final class Provocations {
       case COMMANDS_PROPOSED -> () -> loseProposals(server);
       case COMMANDS_FORWARDED -> () -> sendWithLateResponses(server, burstSize(), 0);
       case COMMANDS_HELD, REQUESTS_AT_LIMIT -> () -> sendWithLateResponses(server, LARGE_BURST, 0);
-      case RESULTS_HELD -> () -> sendWithLateResponses(server, random.nextInt(1, 50), LARGE_RESULT_BYTES);
+      case RESULTS_HELD -> () -> sendWithLateResponses(server, random.nextInt(1, 30),
+        random.nextInt(5) == 0 ? HUGE_RESULT_BYTES : LARGE_RESULT_BYTES);
       case APPLYING_PAUSED, INBOX_PAUSED -> () -> sendBurst(server, 0);
       case READS_UNCONFIRMED, READS_WAITING, READS_PAUSED -> () -> sendBurst(server, 1);
     };
