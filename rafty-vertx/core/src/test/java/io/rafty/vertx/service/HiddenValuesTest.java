@@ -165,6 +165,10 @@ class HiddenValuesTest {
       return tags.stream().sorted(Collections.reverseOrder());
     }
 
+    public Iterable<byte[]> getFiles() {
+      return files::iterator;
+    }
+
     @Override
     public JsonObject json() {
       return json.copy();
@@ -243,15 +247,70 @@ class HiddenValuesTest {
       "Masked.card");
   }
 
+  record Report(Optional<Masked> payment, String text) {
+  }
+
   @Test
-  void theSearchWaitsForAValueButNotForever() {
-    for (int empty : List.of(MaskDetector.MAX_RESPONSES - 1, MaskDetector.MAX_RESPONSES)) {
-      HttpForm<Payments> form = HttpForm.create(Payments.class);
-      for (int i = 0; i < empty; i++) {
-        inspect(form, new Payments(List.of()));
+  void theSearchWaitsForAValueUntilItHasReadEnoughBytes() {
+    int limit = MaskDetector.MAX_TOTAL_BYTES / MaskDetector.MAX_BYTES;
+    for (int without : List.of(limit - 1, limit)) {
+      HttpForm<Report> form = HttpForm.create(Report.class);
+      for (int i = 0; i < without; i++) {
+        inspect(form, new Report(Optional.empty(), "a".repeat(2 * MaskDetector.MAX_BYTES)));
       }
-      assertEquals(MaskDetector.MAX_RESPONSES - empty, inspect(form, new Payments(List.of(new Masked(CARD)))).size());
+      assertEquals(limit - without, inspect(form, new Report(Optional.of(new Masked(CARD)), "")).size());
     }
+  }
+
+  static final class Price {
+  }
+
+  record Offer(Masked payment, Price price) {
+  }
+
+  record Lazy(List<String> cards) {
+    public Stream<String> getCards() {
+      return cards.stream().map(card -> {
+        throw new AssertionError(card);
+      });
+    }
+  }
+
+  @Test
+  void anErrorInACodecOrAnAccessorDoesNotFailTheResponse() {
+    ValueCodec writeOnly = ValueCodec.create(Price.class, price -> "1", text -> {
+      throw new AssertionError("not implemented");
+    });
+    HttpForm<Offer> form =
+      new HttpForm<>(Offer.class, Service.create("a", HttpForm.State.class, Offer.class, writeOnly));
+
+    assertNames(inspect(form, new Offer(new Masked(CARD), new Price())), "Masked.card");
+    assertNames(inspect(HttpForm.create(Lazy.class), new Lazy(List.of(CARD))), "Lazy.cards");
+  }
+
+  sealed interface Means {
+  }
+
+  interface MasksItsNumber {
+    default String getNumber() {
+      return "****";
+    }
+  }
+
+  record Card(String number) implements Means, MasksItsNumber {
+  }
+
+  record Box<T>(T value) {
+  }
+
+  record Wallet(Map<String, List<Optional<Means>>> means, Map<Masked, Box<Cell<Lazy>>> byCard) {
+  }
+
+  @Test
+  void aMaskIsFoundAtAnyDepthAndInAnInheritedAccessor() {
+    assertNames(inspect(HttpForm.create(Wallet.class), new Wallet(Map.of("a", List.of(Optional.of(new Card(CARD)))),
+      Map.of(new Masked(CARD), new Box<>(Cell.of(new Lazy(List.of(CARD))))))), "Card.number", "Masked.card",
+      "Lazy.cards");
   }
 
   record Counted(String text) {

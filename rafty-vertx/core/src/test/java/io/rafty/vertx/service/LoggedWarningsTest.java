@@ -23,6 +23,7 @@ import io.vertx.core.http.HttpMethod;
 import io.vertx.ext.web.RoutingContext;
 import jakarta.validation.constraints.Min;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
@@ -110,6 +111,23 @@ class LoggedWarningsTest {
   @Test
   void aMaskIsFoundInTheResultOfARoute() {
     assertMaskIsFoundBy((node, context) -> node.serve(context, () -> Future.succeededFuture(Map.of("a", PAYMENT))));
+  }
+
+  record Inbox(List<String> unread) {
+    @Override
+    public List<String> unread() {
+      List<String> copy = List.copyOf(unread);
+      unread.clear();
+      return copy;
+    }
+  }
+
+  @Test
+  void anAccessorWithASideEffectDoesNotChangeTheResultOfARoute() {
+    start(service, (node, context) ->
+      node.serve(context, () -> Future.succeededFuture(new Inbox(new ArrayList<>(List.of("hello"))))));
+
+    assertEquals("200 {\"unread\":[\"hello\"]}", post(""));
   }
 
   @Test

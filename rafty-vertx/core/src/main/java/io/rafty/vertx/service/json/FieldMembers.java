@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The accessors, setters and annotations of a stored field. The library itself reads and sets only the field. */
-record FieldMembers(ClassLayout layout, Field field) {
+final class FieldMembers {
 
   /** A public method that returns the field. */
   record Accessor(Method method) {
@@ -27,12 +27,35 @@ record FieldMembers(ClassLayout layout, Field field) {
     }
   }
 
+  private final ClassLayout layout;
+  private final Field field;
+  /** Cached, because the search is slow, and responses need it on an event loop. A race only repeats the search. */
+  private @Nullable List<Accessor> accessors;
+
+  FieldMembers(ClassLayout layout, Field field) {
+    this.layout = layout;
+    this.field = field;
+  }
+
+  ClassLayout layout() {
+    return layout;
+  }
+
   private JacksonPlaces places() {
     return new JacksonPlaces(layout.type(), layout.properties().stream().map(ClassLayout.Property::field).toList());
   }
 
-  /** A method such as {@code isPaid()} counts as an accessor only for a boolean field. */
   List<Accessor> accessors() {
+    List<Accessor> found = accessors;
+    if (found == null) {
+      found = findAccessors();
+      accessors = found;
+    }
+    return found;
+  }
+
+  /** A method such as {@code isPaid()} counts as an accessor only for a boolean field. */
+  private List<Accessor> findAccessors() {
     boolean isBoolean = field.getType() == boolean.class || field.getType() == Boolean.class;
     return places().getters(field).filter(method -> Modifier.isPublic(method.getModifiers())
       && !Modifier.isStatic(method.getModifiers()) && !method.isBridge() && method.getReturnType() != void.class

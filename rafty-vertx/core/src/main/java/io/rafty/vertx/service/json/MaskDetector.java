@@ -5,7 +5,6 @@ import io.rafty.vertx.service.json.ObjectSerializer.Part;
 import io.rafty.vertx.service.json.TypeSerializer.Rules;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -14,7 +13,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,30 +27,31 @@ public final class MaskDetector {
 
   /** The number of values of each field that are compared. Empty values do not count. */
   public static final int MAX_VALUES = 100;
-  /** The number of responses after which the search ends, even if some field has always been absent or empty. */
-  public static final int MAX_RESPONSES = 10_000;
   /** Only the objects that end within this many bytes of a response are decoded. */
-  private static final int MAX_BYTES = 64 << 10;
+  public static final int MAX_BYTES = 64 << 10;
+  /** The search ends when it has decoded this many bytes, even if some field has always been absent or empty. */
+  public static final int MAX_TOTAL_BYTES = 4 << 20;
   /** A larger collection counts as a copy if it has the right size, because the comparison encodes each element. */
   private static final int MAX_ELEMENTS = 1000;
   private static final Rules SORTED = new Rules(Integer.MAX_VALUE, TypeSerializer.Use.STATE);
 
   private final TypeSerializer type;
   private final Set<Part> shown;
-  private int responses;
+  private int remainingBytes = MAX_TOTAL_BYTES;
 
   /** Creates a detector for the type of a result or an event. */
   public MaskDetector(TypeSerializer type) {
     this.type = type;
-    this.shown = Set.copyOf(ReachedObject.fieldsWithin(type, ObjectSerializer::isHidden));
+    this.shown = ReachedObject.fieldsWithin(type, ObjectSerializer::isHidden).stream()
+      .filter(field -> !field.members().accessors().isEmpty()).collect(Collectors.toUnmodifiableSet());
   }
 
   /** Compares the fields in a response, which is given as its stored JSON, and returns the warnings. */
   public List<String> inspect(Buffer stored) {
-    if (responses >= MAX_RESPONSES) {
+    if (remainingBytes <= 0 || shown.stream().allMatch(field -> field.comparedValues >= MAX_VALUES)) {
+      remainingBytes = 0;
       return List.of();
     }
-    responses = shown.stream().allMatch(field -> field.comparedValues >= MAX_VALUES) ? MAX_RESPONSES : responses + 1;
     List<String> warnings = new ArrayList<>();
     Rules comparing = Rules.LENIENT.with(new ValueHooks() {
       @Override
@@ -59,10 +61,11 @@ public final class MaskDetector {
       }
     });
     byte[] start = stored.getBytes(0, Math.min(stored.length(), MAX_BYTES));
+    remainingBytes -= start.length;
     try {
       Json.read(List.of(start), in -> Json.next(in, type, comparing));
-    } catch (Exception ignored) {
-      // the JSON was cut off, or a constructor rejects an old event. The objects before that point have been compared
+    } catch (Throwable ignored) {
+      // the JSON was cut off, or a constructor or a codec rejects it. The objects before that point have been compared
     }
     return warnings;
   }
@@ -92,7 +95,7 @@ public final class MaskDetector {
   private static boolean returnsCopy(Accessor accessor, Object owner, TypeSerializer type, Object value) {
     try {
       return isCopy(type, value, accessor.call(owner));
-    } catch (Exception e) {
+    } catch (Throwable thrown) {
       // the accessor refuses to reveal the value, or returns another type. The message might contain the value
       return false;
     }
@@ -107,13 +110,17 @@ public final class MaskDetector {
     } else if (returned == null) {
       return false;
     } else if (value instanceof Collection<?> elements) {
-      Collection<?> others = returned instanceof Stream<?> stream ? stream.toList()
-        : returned instanceof Object[] array ? Arrays.asList(array) : (Collection<?>) returned;
+      List<?> others = streamOf(returned).limit(elements.size() + 1L).toList();
       return elements.size() == others.size()
         && (others.size() > MAX_ELEMENTS || texts(contentOf(type), elements).equals(texts(contentOf(type), others)));
     }
     return (type instanceof StringFormSerializer form && form.text(value, SORTED).equals(returned.toString()))
       || Json.encodeText(type, value, SORTED).equals(Json.encodeText(type, returned, SORTED));
+  }
+
+  private static Stream<?> streamOf(Object elements) {
+    return elements instanceof Stream<?> stream ? stream : elements instanceof Object[] array ? Stream.of(array)
+      : StreamSupport.stream(((Iterable<?>) elements).spliterator(), false);
   }
 
   /** True for an {@code Optional} or a cell. */
