@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.rafty.vertx.CommandFailedException;
 import io.rafty.vertx.service.HttpForm.State;
@@ -19,8 +21,11 @@ import jakarta.validation.constraints.Pattern;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
 /** Checks that a request's class declares either run in a validator, or cause a warning. */
@@ -94,6 +99,19 @@ class SkippedChecksTest {
   @Test
   void skippedAndMissingSettersAreNamed() {
     assertNames(with(Bean.class).warnings(), "Bean.nights without calling its setter", "Bean.admin, which has no");
+  }
+
+  record Audit(@JsonProperty(access = JsonProperty.Access.READ_ONLY) UUID id, Instant since) {
+  }
+
+  record Stamp(@JsonIgnore Instant at, @JsonIgnore Optional<Instant> cured, @JsonIgnore long count,
+               @JsonIgnoreProperties("since") Audit audit) implements Command<Void> {
+  }
+
+  @Test
+  void aFieldThatNoBodyCanFillIsNamed() {
+    assertNames(with(Stamp.class).warnings(), "Stamp.at", "Audit.id", "Audit.since");
+    assertNames(with(Stamp.class).suppressValidationWarnings().warnings());
   }
 
   @Test

@@ -29,6 +29,11 @@ record ReachedObject(String place, ObjectSerializer type, List<Part> fields) {
     return within("", root, isLeftOut).stream().flatMap(each -> each.fields.stream()).distinct().toList();
   }
 
+  /** The fields that the search was told to leave out. */
+  List<Part> leftOut() {
+    return type.isSingleValue() ? List.of() : type.parts().stream().filter(field -> !fields.contains(field)).toList();
+  }
+
   /** The rules are part of a visit, because a field may hide properties of its value that other fields show. */
   private record Visit(Part field, Rules rules) {
   }
