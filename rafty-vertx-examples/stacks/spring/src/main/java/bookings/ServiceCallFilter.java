@@ -14,12 +14,21 @@ import org.springframework.web.filter.OncePerRequestFilter;
 @Component
 class ServiceCallFilter extends OncePerRequestFilter {
 
+  private final RaftServer server;
+
+  ServiceCallFilter(RaftServer server) {
+    this.server = server;
+  }
+
   @Override
   protected void doFilterInternal(HttpServletRequest request, HttpServletResponse response, FilterChain chain)
       throws ServletException, IOException {
     // tag::call[]
     String caller = request.getRemoteUser() == null ? "anonymous" : "user " + request.getRemoteUser();
-    request.setAttribute("call", ServiceCall.create(caller, request.getHeader(IdempotencyKey.HEADER)));
+    request.setAttribute("call", ServiceCall.create(caller, request::getHeader));
+    if (request.getHeader(IdempotencyKey.HEADER) != null) {
+      response.setHeader(IdempotencyKey.APPLIED_HEADER, Long.toString(server.node().state().lastApplied()));
+    }
     // end::call[]
     chain.doFilter(request, response);
   }

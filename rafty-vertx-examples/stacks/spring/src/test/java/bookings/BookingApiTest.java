@@ -88,6 +88,14 @@ class BookingApiTest {
   }
 
   @Test
+  void aCallerMaySendTheIndexFromAnEarlierResponse() {
+    String since = book(ann, "7", "Idempotency-Key", "first").headers().firstValue("X-Raft-Applied").orElseThrow();
+
+    assertThat(book(ann, "8", "Idempotency-Key", "second", "Idempotency-Since", since).statusCode()).isEqualTo(201);
+    assertThat(book(ann, "9", "Idempotency-Key", "third", "Idempotency-Since", "soon").statusCode()).isEqualTo(400);
+  }
+
+  @Test
   void twoUsersWithTheSameKeyEachGetTheirOwnBookingOnce() {
     HttpResponse<String> forAnn = book(ann, "4", "Idempotency-Key", "same");
     HttpResponse<String> forBob = book(bob, "5", "Idempotency-Key", "same");

@@ -6,6 +6,7 @@ import io.rafty.vertx.http.exchange.RouteCommands;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.Objects;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,11 +19,13 @@ public final class ServiceCall {
 
   private final String scope;
   private final @Nullable String key;
+  private final @Nullable String since;
   private final RouteCommands commands = new RouteCommands();
 
-  private ServiceCall(String scope, @Nullable String key) {
+  private ServiceCall(String scope, @Nullable String key, @Nullable String since) {
     this.scope = Objects.requireNonNull(scope, "scope");
     this.key = key;
+    this.since = since;
   }
 
   /**
@@ -30,16 +33,16 @@ public final class ServiceCall {
    *
    * @param scope identifies the caller, so that different callers can use the same key: see
    *     {@link IdempotencyKey#scope}
-   * @param idempotencyKey the header {@code Idempotency-Key}; null if the request has none. A key stands for one
-   *     command, so a second, different command of the request fails with {@code KEY_REUSED}
+   * @param headers returns a header of the request by its name, or null. This method reads {@code Idempotency-Key} and
+   *     {@code Idempotency-Since}. A key stands for one command, so a second, different command of the request fails
+   *     with {@code KEY_REUSED}
    */
-  public static ServiceCall create(String scope, @Nullable String idempotencyKey) {
-    return new ServiceCall(scope, idempotencyKey);
+  public static ServiceCall create(String scope, Function<String, @Nullable String> headers) {
+    return new ServiceCall(scope, headers.apply(IdempotencyKey.HEADER), headers.apply(IdempotencyKey.SINCE_HEADER));
   }
 
   Future<Buffer> send(ReplicatedMachine machine, Buffer command) {
-    return commands.track(key == null ? machine.request(command)
-      : IdempotencyKey.request(scope, key, machine, command));
+    return commands.track(IdempotencyKey.request(scope, key, since, machine, command));
   }
 
   boolean mayHaveTakenEffect() {

@@ -9,12 +9,14 @@ import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RaftVerticle;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.UnknownOutcomeException;
+import io.rafty.vertx.http.IdempotencyKey;
 import io.rafty.vertx.log.InMemoryLog;
 import io.rafty.vertx.log.InMemorySnapshots;
 import io.rafty.vertx.service.HttpForm.State;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -39,7 +41,7 @@ class ServiceCallTest {
     new RejectedException(RejectedException.Reason.STOPPED, "cannot write to data/a");
 
   private final Vertx vertx = Vertx.vertx();
-  private final ServiceCall call = ServiceCall.create("ann", null);
+  private final ServiceCall call = callOf("ann", null);
   private ServiceNode<Void> node;
 
   @BeforeEach
@@ -55,8 +57,16 @@ class ServiceCallTest {
     vertx.close().await();
   }
 
+  private static ServiceCall callOf(String user, String key) {
+    return ServiceCall.create(user, name -> name.equals(IdempotencyKey.HEADER) ? key : null);
+  }
+
+  private static ServiceCall callSince(String since) {
+    return ServiceCall.create("ann", Map.of(IdempotencyKey.HEADER, "k", IdempotencyKey.SINCE_HEADER, since)::get);
+  }
+
   private int add(String user, String key) {
-    return node.request(ServiceCall.create(user, key), new Add("a")).await();
+    return node.request(callOf(user, key), new Add("a")).await();
   }
 
   private RouteError failureOf(ServiceCall in, Add command) {
@@ -67,12 +77,18 @@ class ServiceCallTest {
   void aKeyIsOptionalAndBelongsToItsCaller() {
     assertEquals(List.of(1, 2, 1, 2, 3, 4),
       List.of(add("ann", "k"), add("bob", "k"), add("ann", "k"), add("bob", "k"), add("ann", null), add("ann", null)));
-    assertEquals("KEY_REUSED", failureOf(ServiceCall.create("ann", "k"), new Add("b")).error());
+    assertEquals("KEY_REUSED", failureOf(callOf("ann", "k"), new Add("b")).error());
+  }
+
+  @Test
+  void theHeaderIdempotencySinceIsReadAsInARoute() {
+    assertEquals(400, failureOf(callSince("soon"), new Add("a")).status());
+    assertEquals(1, node.request(callSince("0"), new Add("a")).await());
   }
 
   @Test
   void anInvalidCommandOrKeyGets400() {
-    assertEquals(400, failureOf(ServiceCall.create("ann", "with space"), new Add("a")).status());
+    assertEquals(400, failureOf(callOf("ann", "with space"), new Add("a")).status());
     RouteError missing = failureOf(call, new Add(null));
     assertEquals(400, missing.status());
     assertFalse(missing.reason().contains("Optional"), missing::toString);
@@ -107,6 +123,6 @@ class ServiceCallTest {
 
     assertEquals(504, failureOf(call, new Add("b")).status());
     assertEquals(504, node.errorOf(call, new CompletionException(STOPPED)).status());
-    assertEquals(503, failureOf(ServiceCall.create("ann", null), new Add("b")).status());
+    assertEquals(503, failureOf(callOf("ann", null), new Add("b")).status());
   }
 }
