@@ -15,7 +15,7 @@
 
   <properties>
     <java.version>17</java.version>
-    <rafty.version>0.1.0-SNAPSHOT</rafty.version>
+    <rafty-vertx.version>0.1.0-SNAPSHOT</rafty-vertx.version>
     <!-- Only if Spring Boot would choose an older Netty, as 3.5 and the first releases of 4.0 do -->
     <netty.version>4.2.20.Final</netty.version>
   </properties>
@@ -24,13 +24,13 @@
     <dependency>
       <groupId>io.rafty</groupId>
       <artifactId>rafty-vertx</artifactId>
-      <version>${rafty.version}</version>
+      <version>${rafty-vertx.version}</version>
     </dependency>
     <!-- these two are for the probes and meters -->
     <dependency>
       <groupId>io.rafty</groupId>
       <artifactId>rafty-vertx-ops</artifactId>
-      <version>${rafty.version}</version>
+      <version>${rafty-vertx.version}</version>
     </dependency>
     <dependency>
       <groupId>io.vertx</groupId>

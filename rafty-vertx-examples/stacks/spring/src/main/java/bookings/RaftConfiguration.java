@@ -16,7 +16,7 @@ import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
-import org.springframework.core.env.Environment;
+import org.springframework.core.env.ConfigurableEnvironment;
 
 /** The beans of the node, its probes and its meters. */
 @Configuration
@@ -31,7 +31,7 @@ class RaftConfiguration {
 
   // tag::beans[]
   @Bean
-  RaftServer raftServer(Environment environment, Service<Bookings.Hotel, Void> service) {
+  RaftServer raftServer(ConfigurableEnvironment environment, Service<Bookings.Hotel, Void> service) {
     return new RaftServer(RaftVerticle.create(RaftProperties.read(environment), service.newMachine()));
   }
 

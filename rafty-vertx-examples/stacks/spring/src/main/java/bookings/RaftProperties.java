@@ -4,14 +4,20 @@ import io.rafty.vertx.RaftOptions;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.math.BigDecimal;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.bind.PropertySourcesPlaceholdersResolver;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
 import org.springframework.boot.context.properties.source.IterableConfigurationPropertySource;
-import org.springframework.core.env.Environment;
+import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.PropertySource;
+import org.springframework.core.env.SystemEnvironmentPropertySource;
 
 /**
  * Reads the properties below {@code rafty} with the library's own parser. Binding them to the setters of
@@ -20,6 +26,9 @@ import org.springframework.core.env.Environment;
 final class RaftProperties {
 
   private static final ConfigurationPropertyName PREFIX = ConfigurationPropertyName.of("rafty");
+  /** The variables that Kubernetes sets for each Service, such as {@code RAFTY_PORT} for a Service named rafty. */
+  private static final Pattern SERVICE_LINK =
+    Pattern.compile("\\w*_(SERVICE_(HOST|PORT\\w*)=.*|PORT_\\d+_\\w+=.*|PORT=(tcp|udp|sctp)://.*)");
 
   private final Binder binder;
 
@@ -28,17 +37,29 @@ final class RaftProperties {
   }
 
   /** Throws an exception if a property is unknown, or has an invalid value. */
-  static RaftOptions read(Environment environment) {
-    RaftProperties properties = new RaftProperties(Binder.get(environment));
+  static RaftOptions read(ConfigurableEnvironment environment) {
+    Iterable<ConfigurationPropertySource> sources = ConfigurationPropertySources.from(
+      environment.getPropertySources().stream().<PropertySource<?>>map(RaftProperties::withoutServiceLinks).toList());
+    RaftProperties properties =
+      new RaftProperties(new Binder(sources, new PropertySourcesPlaceholdersResolver(environment)));
     // the defaults give the name and type of each option. The memory budget has no default
     JsonObject defaults = new RaftOptions().toJson().put("memoryBudget", 0);
     JsonObject given = new JsonObject();
-    for (ConfigurationPropertySource source : ConfigurationPropertySources.get(environment)) {
+    for (ConfigurationPropertySource source : sources) {
       if (source instanceof IterableConfigurationPropertySource names) {
         names.stream().filter(PREFIX::isAncestorOf).forEach(name -> properties.copy(name, 1, defaults, given));
       }
     }
     return new RaftOptions(given).validate();
+  }
+
+  private static PropertySource<?> withoutServiceLinks(PropertySource<?> source) {
+    if (!(source instanceof SystemEnvironmentPropertySource variables)) {
+      return source;
+    }
+    Map<String, Object> others = new HashMap<>(variables.getSource());
+    others.entrySet().removeIf(each -> SERVICE_LINK.matcher(each.getKey() + "=" + each.getValue()).matches());
+    return new SystemEnvironmentPropertySource(source.getName(), others);
   }
 
   /** Copies a property into the options that the element at {@code depth} of its name belongs to. */
@@ -70,7 +91,8 @@ final class RaftProperties {
   }
 
   private static IllegalArgumentException unknown(ConfigurationPropertyName name, JsonObject defaults) {
-    return new IllegalArgumentException("unknown property '" + name + "': correct or remove it, also if it is an"
-      + " environment variable. Known at that level: " + String.join(", ", defaults.fieldNames()));
+    return new IllegalArgumentException("unknown property '" + name + "': correct or remove it. An environment"
+      + " variable has no underscore within a name, as in RAFTY_NODEID. Known at that level: "
+      + String.join(", ", defaults.fieldNames()));
   }
 }

@@ -31,12 +31,31 @@ class RaftPropertiesTest {
     assertThat(options.getPeers()).containsExactly("localhost:9001", "localhost:9002");
   }
 
+  private RaftOptions readWith(Map<String, Object> variables) {
+    environment.getPropertySources().addFirst(new SystemEnvironmentPropertySource("systemEnvironment", variables));
+    return RaftProperties.read(environment);
+  }
+
+  @Test
+  void theServiceLinksOfKubernetesAreIgnored() {
+    environment.withProperty("rafty.port", "9001");
+
+    RaftOptions options = readWith(Map.of("RAFTY_PORT", "tcp://10.0.0.1:80", "RAFTY_SERVICE_HOST", "10.0.0.1",
+      "RAFTY_SERVICE_PORT_HTTP", "80", "RAFTY_PORT_80_TCP_ADDR", "10.0.0.1", "RAFTY_WEB_PORT", "tcp://10.0.0.2:80"));
+
+    assertThat(options.getPort()).isEqualTo(9001);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"RAFTY_ID", "RAFTY_NODE_ID", "RAFTY_OPTIONS", "RAFTY_SECRETS_FOLDER"})
+  void aVariableThatWouldHaveNoEffectIsRejected(String name) {
+    assertThatThrownBy(() -> readWith(Map.of(name, "a"))).hasMessageContaining("unknown property");
+  }
+
   @Test
   void environmentVariablesTakePrecedence() {
-    environment.getPropertySources().addFirst(new SystemEnvironmentPropertySource("systemEnvironment",
-      Map.of("RAFTY_NODEID", "b", "RAFTY_PEERS", "a:1,b:1", "RAFTY_SECURITY_SECRETPATH", "secret")));
-
-    RaftOptions options = RaftProperties.read(environment);
+    RaftOptions options =
+      readWith(Map.of("RAFTY_NODEID", "b", "RAFTY_PEERS", "a:1,b:1", "RAFTY_SECURITY_SECRETPATH", "secret"));
 
     assertThat(options.getNodeId()).isEqualTo("b");
     assertThat(options.getPeers()).containsExactly("a:1", "b:1");
