@@ -1,7 +1,5 @@
 package io.rafty.vertx.sim;
 
-import io.rafty.vertx.Alarm;
-import io.rafty.vertx.ChunkSource;
 import io.rafty.vertx.StateMachine;
 import io.rafty.vertx.shared.SharedStateMachine;
 import io.rafty.vertx.shared.format.Command;
@@ -10,7 +8,6 @@ import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 
 /** The claims of periodic jobs that have succeeded in a simulated cluster, with their cluster time. */
@@ -46,44 +43,21 @@ final class ClaimLog {
     return new Recorder();
   }
 
-  private final class Recorder implements StateMachine {
+  private final class Recorder extends WatchedSharedMachine {
 
-    private final StateMachine machine = SharedStateMachine.create();
-
-    @Override
-    public Future<Buffer> apply(long index, Buffer command) {
-      throw new Violation("the time of a command", "entry " + index + " was applied without one");
+    private Recorder() {
+      super(SharedStateMachine.create());
     }
 
     @Override
     public Future<Buffer> apply(long index, long clusterMillis, Buffer bytes) {
       Command command = withoutLimits(bytes);
-      return machine.apply(index, clusterMillis, bytes).onSuccess(answer -> {
+      return super.apply(index, clusterMillis, bytes).onSuccess(answer -> {
         SharedReply reply = SharedReply.decode(answer);
         if (command instanceof Command.Put put && isClaim(put) && reply.status() == SharedReply.Status.OK) {
           claims.put(index, new Claim(put.map(), clusterMillis, token(put)));
         }
       });
-    }
-
-    @Override
-    public Optional<Alarm> nextAlarm() {
-      return machine.nextAlarm();
-    }
-
-    @Override
-    public Future<Buffer> query(Buffer query) {
-      return machine.query(query);
-    }
-
-    @Override
-    public Future<Optional<ChunkSource>> snapshot() {
-      return machine.snapshot();
-    }
-
-    @Override
-    public Future<Void> restore(long index, ChunkSource chunks) {
-      return machine.restore(index, chunks);
     }
   }
 }

@@ -1,6 +1,5 @@
 package io.rafty.vertx.sim;
 
-import io.rafty.vertx.Alarm;
 import io.rafty.vertx.ChunkSource;
 import io.rafty.vertx.SnapshotOptions;
 import io.rafty.vertx.StateMachine;
@@ -132,23 +131,16 @@ public final class SharedRun {
   }
 
   /** Passes each command and its result to the reference. */
-  private final class Observed implements StateMachine {
-
-    private final StateMachine machine;
+  private final class Observed extends WatchedSharedMachine {
 
     private Observed(StateMachine machine) {
-      this.machine = machine;
-    }
-
-    @Override
-    public Future<Buffer> apply(long index, Buffer command) {
-      throw new Violation("the time of a command", "entry " + index + " was applied without one");
+      super(machine);
     }
 
     @Override
     public Future<Buffer> apply(long index, long clusterMillis, Buffer command) {
       observe(() -> reference.apply(index, clusterMillis, command.copy()));
-      Future<Buffer> reply = machine.apply(index, clusterMillis, command);
+      Future<Buffer> reply = super.apply(index, clusterMillis, command);
       observe(() -> reference.answered(index, reply.result()));
       return reply;
     }
@@ -157,26 +149,6 @@ public final class SharedRun {
       if (compared) {
         cluster.judges().observe(cluster.servers().iterator().next(), observation);
       }
-    }
-
-    @Override
-    public Optional<Alarm> nextAlarm() {
-      return machine.nextAlarm();
-    }
-
-    @Override
-    public Future<Buffer> query(Buffer query) {
-      return machine.query(query);
-    }
-
-    @Override
-    public Future<Optional<ChunkSource>> snapshot() {
-      return machine.snapshot();
-    }
-
-    @Override
-    public Future<Void> restore(long index, ChunkSource chunks) {
-      return machine.restore(index, chunks);
     }
   }
 }
