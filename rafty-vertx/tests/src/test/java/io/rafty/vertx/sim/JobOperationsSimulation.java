@@ -1,7 +1,6 @@
 package io.rafty.vertx.sim;
 
 import io.rafty.vertx.RaftNode;
-import io.rafty.vertx.SnapshotOptions;
 import io.rafty.vertx.node.Env;
 import io.rafty.vertx.shared.Job;
 import io.rafty.vertx.shared.JobControl;
@@ -9,13 +8,10 @@ import io.rafty.vertx.shared.JobRun;
 import io.rafty.vertx.shared.JobSchedule;
 import io.rafty.vertx.shared.JobStarter;
 import io.rafty.vertx.shared.RaftSharedData;
-import io.rafty.vertx.shared.SharedDataOptions;
 import io.rafty.vertx.shared.format.Command;
 import io.rafty.vertx.shared.jobs.JobDefinition;
 import io.rafty.vertx.shared.jobs.JobThreads;
 import io.rafty.vertx.sim.ClaimLog.Claim;
-import io.rafty.vertx.sim.fault.Selection;
-import io.rafty.vertx.sim.invariant.Observer;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
@@ -51,7 +47,6 @@ final class JobOperationsSimulation {
   /** No run of this job is requested, so its claims must always be a period apart. */
   private static final String UNTOUCHED = "untouched";
   private static final List<String> JOBS = List.of(SCHEDULED, PERIODIC, UNTOUCHED);
-  private static final List<String> FIVE = List.of("1", "2", "3", "4", "5");
   private static final long EVENTFUL_MILLIS = 90_000;
   private static final long EPOCH_MILLIS = Instant.parse("2030-01-01T00:00:00Z").toEpochMilli();
   private static final long YEAR_MILLIS = Duration.ofDays(365).toMillis();
@@ -79,7 +74,7 @@ final class JobOperationsSimulation {
 
   private final SimCluster cluster;
   private final RandomGenerator random;
-  private final Mix mix;
+  private final JobCluster servers;
   private final boolean calm;
   private final UnaryOperator<Command> bug;
   private final ClaimLog claims = new ClaimLog();
@@ -95,35 +90,21 @@ final class JobOperationsSimulation {
   JobOperationsSimulation(long seed, boolean calm, UnaryOperator<Command> bug) {
     this.cluster = SimCluster.of(seed).machines(claims::newMachine);
     this.random = cluster.world().split("operations");
-    this.mix = Mix.draw(random);
+    this.servers = new JobCluster(cluster, random);
     this.calm = calm;
     this.bug = bug;
-    cluster.watch(new Observer() {
-      @Override
-      public void starting(SimServer server) {
-        if (!server.witness()) {
-          deploy(server);
-        }
-      }
-    });
-    cluster.limits(options -> options.setSessionTimeout(mix.sessionMillis()).setMaxClockDrift(mix.clockBound())
-      .setSnapshots(new SnapshotOptions().setLogBytes(mix.snapshotBytes())));
-    FIVE.forEach(id -> cluster.add(id, FIVE, Operators.clockRate(random, mix)).start());
+    servers.start(this::deploy);
   }
 
   /** Runs the simulation, and throws the first {@link Violation}, if any. */
   Coverage run() {
-    Optional<Chaos> chaos = calm ? Optional.empty()
-      : Optional.of(new Chaos(cluster, mix, Rarities.NONE, Selection.ALL));
-    chaos.ifPresent(Chaos::begin);
-    while (cluster.world().millis() < EVENTFUL_MILLIS) {
+    servers.repeatUntil(EVENTFUL_MILLIS, calm, () -> {
       deployAWhile();
       if (random.nextInt(3) == 0) {
         operate(random.nextBoolean() ? SCHEDULED : PERIODIC);
       }
-    }
+    });
     throwFirstViolation();
-    chaos.ifPresent(Chaos::end);
     settle();
     throwFirstViolation();
     checkClaims();
@@ -138,7 +119,7 @@ final class JobOperationsSimulation {
 
   private void deployAWhile() {
     cluster.run(random.nextInt(1, 5_000));
-    redeploy(cluster.server(FIVE.get(random.nextInt(FIVE.size()))));
+    redeploy(servers.anyVoter());
   }
 
   /** A command with an unknown outcome may still be applied, but not after a later command has changed the job. */
@@ -163,9 +144,10 @@ final class JobOperationsSimulation {
     control(job, JobControl::resume);
   }
 
-  /** Calls any server, and returns true if the call has succeeded. */
+  /** Calls any voter, and returns true if the call has succeeded. */
   private boolean control(String job, Function<JobControl, Future<Void>> call) {
-    Deployment deployment = deployments.get(FIVE.get(random.nextInt(FIVE.size())));
+    SimServer server = servers.anyVoter();
+    Deployment deployment = deployments.get(server.id());
     Promise<Void> done = Promise.promise();
     deployment.env().run(() -> call.apply(deployment.shared().job(job)).onComplete(done));
     for (int waited = 0; waited < 30 && !done.future().isComplete(); waited++) {
@@ -174,6 +156,7 @@ final class JobOperationsSimulation {
     if (!done.future().isComplete()) {
       // A paused server must not send the command much later, as if another operator had.
       deployment.env().run(deployment.shared()::close);
+      redeploy(server);
     }
     return done.future().succeeded();
   }
@@ -223,8 +206,7 @@ final class JobOperationsSimulation {
   private void deploy(SimServer server) {
     SimEnv process = server.env();
     Env env = withWallClock(process, settled ? 0 : clockError());
-    RaftSharedData shared = RaftSharedData.create(env, wrapped(server.node()),
-      new SharedDataOptions().setLeaseMillis(SimJobs.LEASE_MILLIS).setMaxClockDrift(mix.clockBound()));
+    RaftSharedData shared = RaftSharedData.create(env, wrapped(server.node()), servers.sharedDataOptions());
     deployments.put(server.id(), new Deployment(process, shared));
     BooleanSupplier alive = () -> server.running() && process.equals(server.env());
     long seconds = settled ? FINAL_SCHEDULE_SECONDS : random.nextInt(3, 6);

@@ -1,16 +1,12 @@
 package io.rafty.vertx.sim;
 
 import io.rafty.vertx.RaftNode;
-import io.rafty.vertx.SnapshotOptions;
 import io.rafty.vertx.shared.JobStarter;
 import io.rafty.vertx.shared.RaftSharedData;
-import io.rafty.vertx.shared.SharedDataOptions;
 import io.rafty.vertx.shared.format.ClaimId;
 import io.rafty.vertx.shared.format.Command;
 import io.rafty.vertx.shared.format.SharedReply;
 import io.rafty.vertx.sim.ClaimLog.Claim;
-import io.rafty.vertx.sim.fault.Selection;
-import io.rafty.vertx.sim.invariant.Observer;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.lang.reflect.Proxy;
@@ -18,7 +14,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
@@ -36,7 +31,6 @@ final class JobSimulation {
 
   private static final long STALL_MILLIS = SimJobs.LEASE_MILLIS + 100;
   private static final long EVENTFUL_MILLIS = 60_000;
-  private static final List<String> FIVE = List.of("1", "2", "3", "4", "5");
 
   /** What a process has deployed. */
   private record Deployment(SimEnv env, RaftSharedData shared, List<SimJobs.Participant> jobs) {
@@ -45,7 +39,7 @@ final class JobSimulation {
   private final SimCluster cluster;
   private final RandomGenerator random;
   private final RandomGenerator stalls;
-  private final Mix mix;
+  private final JobCluster servers;
   private final boolean calm;
   /** Only some seeds stall responses, because runs with stalls reach fewer overlaps. */
   private final boolean stalling;
@@ -62,35 +56,21 @@ final class JobSimulation {
     this.cluster = SimCluster.of(seed).machines(claims::newMachine);
     this.random = cluster.world().split("deployments");
     this.stalls = cluster.world().split("stalled responses");
-    this.mix = Mix.draw(random);
+    this.servers = new JobCluster(cluster, random);
     this.calm = calm;
     this.stalling = !calm && seed % 4 == 1;
     this.bug = bug;
     this.jobs = new SimJobs(cluster.world(), cluster.coverage(), calm, violations::add);
-    cluster.watch(new Observer() {
-      @Override
-      public void starting(SimServer server) {
-        if (!server.witness()) {
-          deploy(server);
-        }
-      }
-    });
-    cluster.limits(options -> options.setSessionTimeout(mix.sessionMillis()).setMaxClockDrift(mix.clockBound())
-      .setSnapshots(new SnapshotOptions().setLogBytes(mix.snapshotBytes())));
-    FIVE.forEach(id -> cluster.add(id, FIVE, Operators.clockRate(random, mix)).start());
+    servers.start(this::deploy);
   }
 
   /** Runs the simulation, and throws the first {@link Violation}, if any. */
   Coverage run() {
-    Optional<Chaos> chaos = calm ? Optional.empty()
-      : Optional.of(new Chaos(cluster, mix, Rarities.NONE, Selection.ALL));
-    chaos.ifPresent(Chaos::begin);
-    while (cluster.world().millis() < EVENTFUL_MILLIS) {
+    servers.repeatUntil(EVENTFUL_MILLIS, calm, () -> {
       cluster.run(random.nextInt(1, 4_000));
-      redeploy(cluster.server(FIVE.get(random.nextInt(FIVE.size()))));
+      redeploy(servers.anyVoter());
       check();
-    }
-    chaos.ifPresent(Chaos::end);
+    });
     long end = cluster.world().millis();
     for (int seconds = 0; !jobs.allRanTwiceSince(end); seconds++) {
       if (seconds > 120) {
@@ -106,7 +86,7 @@ final class JobSimulation {
   private void deploy(SimServer server) {
     SimEnv env = server.env();
     RaftSharedData shared = RaftSharedData.create(env, observed(server.node(), new Responses(env)),
-      new SharedDataOptions().setLeaseMillis(SimJobs.LEASE_MILLIS).setMaxClockDrift(mix.clockBound()));
+      servers.sharedDataOptions());
     BooleanSupplier alive = () -> server.running() && env.equals(server.env());
     deployments.put(server.id(),
       new Deployment(env, shared, jobs.start(env, alive, job -> JobStarter.start(shared, job))));
