@@ -12,8 +12,10 @@ import io.rafty.vertx.shared.JobStatus.Outcome;
 import io.rafty.vertx.shared.JobStatus.Result;
 import io.rafty.vertx.shared.JobStatus.Run;
 import io.rafty.vertx.shared.format.Command;
+import io.rafty.vertx.shared.jobs.JobRecordFormat;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -181,6 +183,24 @@ class JobControlTest {
     servers.pass(65_000);
 
     assertEquals(2, servers.runs.size());
+  }
+
+  @Test
+  void aRecordInAnUnknownFormatStopsTheJobAndIsLeftAlone() {
+    worker.every(MINUTE, QUICK);
+    servers.pass(5_000);
+    servers.put(JobRecordFormat.MAP, JobServers.JOB, Buffer.buffer().appendByte((byte) 2));
+    servers.commands.clear();
+    servers.pass(200_000);
+
+    assertEquals(1, servers.runs.size());
+    assertEquals(1, servers.logged.size(), servers.logged::toString);
+    assertTrue(servers.logged.get(0).contains("upgrade this server"), servers.logged::toString);
+    for (Future<?> call : List.of(operator.job().status(), operator.job().pause())) {
+      assertTrue(assertThrows(IllegalStateException.class, () -> servers.await(call)).getMessage()
+        .contains("has format 2"));
+    }
+    assertEquals(List.of(), servers.commands.stream().filter(Command::grows).toList());
   }
 
   @Test

@@ -5,10 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.rafty.vertx.Configuration;
 import io.rafty.vertx.NodeState;
 import io.rafty.vertx.RaftNode;
+import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.Role;
 import io.rafty.vertx.node.Env;
 import io.rafty.vertx.node.PassingTime;
 import io.rafty.vertx.shared.format.Command;
+import io.rafty.vertx.shared.format.Condition;
 import io.rafty.vertx.shared.jobs.JobDefinition;
 import io.rafty.vertx.shared.jobs.JobThreads;
 import io.vertx.core.Future;
@@ -83,6 +85,11 @@ final class JobServers {
       .map(instant -> Duration.between(START.minusSeconds(30), instant).toMinutes()).toList();
   }
 
+  /** Writes an entry of a map directly, as a server of another release might. */
+  void put(String map, String key, Buffer value) {
+    apply(new Command.Put(map, key, Condition.ANY, 0, 0, value).encode());
+  }
+
   /** Applies a command, and then applies the alarms of the state machine as a leader would. */
   Future<Buffer> apply(Buffer command) {
     Future<Buffer> reply = machine.apply(0, clock.now(), command);
@@ -107,6 +114,8 @@ final class JobServers {
     };
     Duration clockError;
     int interrupts;
+    /** While this is true, the server gets no answers from the shared data. */
+    boolean cutOff;
     private final String name;
     private boolean dead;
 
@@ -130,8 +139,12 @@ final class JobServers {
     }
 
     private Future<Buffer> soon(Supplier<Future<Buffer>> answer) {
-      return Future.future(promise -> execute(() -> answer.get()
-        .onComplete(result -> execute(() -> promise.handle(result)))));
+      return nextTurn().compose(sent -> answer.get()).compose(reply -> nextTurn().map(reply));
+    }
+
+    private Future<Void> nextTurn() {
+      return Future.future(turn -> execute(() -> turn.handle(!cutOff ? Future.succeededFuture()
+        : Future.failedFuture(new RejectedException(RejectedException.Reason.NO_LEADER, "cut off")))));
     }
 
     PeriodicJob every(Duration period, Job job) {
