@@ -6,7 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.shared.JobServers.Server;
+import io.rafty.vertx.shared.format.Limits;
 import io.vertx.core.Promise;
+import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -205,6 +207,37 @@ class ScheduledJobTest {
     servers.pass(MINUTE);
 
     assertEquals(List.of(1L, 4L), servers.runMinutes());
+  }
+
+  @Test
+  void aServerThatHasMissedAWholePauseDoesNotMakeUpItsInstants() {
+    Server server = start(EACH_MINUTE);
+    JobControl operator = servers.start("operator").job();
+    servers.pass(MINUTE);
+    server.cutOff = true;
+    servers.await(operator.pause());
+    servers.pass(2 * MINUTE);
+    servers.await(operator.resume());
+    // These writes push the pause out of the history from which a watch catches up.
+    for (int write = 0; write <= Limits.CHANGES; write++) {
+      servers.put("other", "key", Buffer.buffer());
+    }
+    server.cutOff = false;
+    servers.pass(MINUTE);
+
+    assertEquals(List.of(1L, 4L), servers.runMinutes());
+  }
+
+  @Test
+  void aServerThatWasCutOffMakesUpTheLatestInstant() {
+    Server server = start(EACH_MINUTE);
+    servers.pass(MINUTE);
+    server.cutOff = true;
+    servers.pass(2 * MINUTE);
+    server.cutOff = false;
+    servers.pass(MINUTE);
+
+    assertEquals(List.of(1L, 3L, 4L), servers.runMinutes());
   }
 
   @Test

@@ -23,7 +23,7 @@ final class CalendarTrigger implements JobTrigger {
   /** The earliest instant that this server may still have to run. */
   private long pending;
   private boolean hasSeenRecord;
-  private boolean wasPaused;
+  private long seenResumes;
   /**
    * True once the record has had this server's next instant. A server corrects the stored instant only until then, so
    * that servers with different schedules or clocks do not fight over it.
@@ -65,10 +65,12 @@ final class CalendarTrigger implements JobTrigger {
       && calendar.includes(record.next())) {
       pending = Math.min(pending, record.next());
     }
+    // This server may have been cut off during a whole pause, so it compares the number of pauses that have ended.
+    boolean resumed = hasSeenRecord && record.resumes() != seenResumes;
     // The upcoming instant is earlier than the pending instant if the clock has been set back.
-    pending = record.status().paused() || wasPaused ? upcoming : Math.min(pending, upcoming);
+    pending = record.status().paused() || resumed ? upcoming : Math.min(pending, upcoming);
     hasSeenRecord = true;
-    wasPaused = record.status().paused();
+    seenResumes = record.resumes();
     hasAgreedOnNext |= record.next() == upcoming;
     if (pending <= now) {
       long latest = calendar.latest(pending, now);

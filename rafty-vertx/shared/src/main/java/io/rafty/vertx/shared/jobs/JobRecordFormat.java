@@ -50,7 +50,8 @@ public final class JobRecordFormat {
       write(out, result.failureClass(), name -> Bytes.text(out, name));
     });
     writeTime(out, status.lastSuccess());
-    out.appendLong(record.claimedAt()).appendLong(record.next()).appendInt(record.instants().size());
+    out.appendLong(record.claimedAt()).appendLong(record.next()).appendLong(record.resumes())
+      .appendInt(record.instants().size());
     record.instants().forEach(out::appendLong);
     return out;
   }
@@ -85,11 +86,12 @@ public final class JobRecordFormat {
       readTime(in));
     long claimedAt = in.number();
     long next = in.number();
+    long resumes = in.number();
     List<Long> instants = new ArrayList<>();
     for (int left = in.count(); left > 0; left--) {
       instants.add(in.number());
     }
-    return new JobRecord(status, claimedAt, next, List.copyOf(instants));
+    return new JobRecord(status, claimedAt, next, resumes, List.copyOf(instants));
   }
 
   private static Run readRun(Bytes.In in) {

@@ -21,13 +21,13 @@ class JobRecordFormatTest {
   private static final JobRecord RECORD = new JobRecord(new JobStatus(true, false,
     Optional.of(new Run("b", 2, Instant.ofEpochMilli(3), time(4))),
     Optional.of(new Result(new Run("a", 1, Instant.ofEpochMilli(5), Optional.empty()), Outcome.FAILED, time(6),
-      Optional.of("E"))), time(7)), 8, 9, List.of(11L, 10L));
+      Optional.of("E"))), time(7)), 8, 9, 12, List.of(11L, 10L));
 
   private static final String STORED = "01" + "01" + "00"
     + "01" + "0000000162" + "0000000000000002" + "0000000000000003" + "010000000000000004"
     + "01" + "0000000161" + "0000000000000001" + "0000000000000005" + "00"
     + "000000064641494c4544" + "010000000000000006" + "010000000145"
-    + "010000000000000007" + "0000000000000008" + "0000000000000009"
+    + "010000000000000007" + "0000000000000008" + "0000000000000009" + "000000000000000c"
     + "00000002" + "000000000000000b" + "000000000000000a";
 
   private static Optional<Instant> time(long millis) {
