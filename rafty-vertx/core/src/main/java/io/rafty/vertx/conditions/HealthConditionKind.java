@@ -68,9 +68,9 @@ public enum HealthConditionKind {
   FOLLOWER_BEHIND(Impact.NONE, Note.NONE, Log.WARNING),
   FOLLOWER_SET_BACK(Impact.NONE, Note.NONE, Log.ADVICE),
   ERASURE_DELAYED(Impact.NONE, Note.NONE, Log.ADVICE),
-  JOB_OVERDUE(Impact.NONE, Note.NONE, Log.ADVICE),
   MIGRATING(Impact.NONE, Note.HEADLINE, Log.NONE),
   TIMERS_POSTPONED(Impact.NONE, Note.HEADLINE, Log.NONE),
+  JOB_OVERDUE(Impact.NONE, Note.HEADLINE, Log.ADVICE),
   REPAIRED(Impact.NONE, Note.NONE, Log.NONE),
   // the following kinds are derived from the reports of the members, so only a Diagnosis has them
   NO_REPORT(Impact.ATTENTION, Note.NONE, Log.NONE),

@@ -128,6 +128,7 @@ class JobMetersTest {
     start("1", Duration.ofSeconds(1), run -> work.future());
     cluster.run(60_000);
     assertEquals(List.of("job-overdue"), conditions());
+    assertEquals(cluster.server("1").node().conditions().get(0).detail(), cluster.server("1").state().note());
     assertEquals(1, gauge("overdue", "1"));
     assertFalse(needsAttention());
 
