@@ -50,8 +50,12 @@ record OperatorAdviceSelector(Survey survey) {
   }
 
   private OperatorAdvice whileCatchingUp(String id) {
-    return LongPhase.stall(survey, id).isPresent() ? OperatorAdvice.SEE_FINDING
-      : survey.isPreparing(id) ? OperatorAdvice.AWAIT_PHASE : OperatorAdvice.AWAIT_CATCH_UP;
+    if (LongPhase.stall(survey, id).isPresent()) {
+      return OperatorAdvice.SEE_FINDING;
+    }
+    // a full quota stops the build of an index
+    return LongPhase.of(survey, id).map(phase -> phase == LongPhase.INDEXING ? forFindings(id)
+      : OperatorAdvice.AWAIT_PHASE).orElse(OperatorAdvice.AWAIT_CATCH_UP);
   }
 
   private OperatorAdvice ifMembersCanChange(OperatorAdvice withQuorum, OperatorAdvice withoutQuorum) {

@@ -18,7 +18,7 @@ record ServerStatusText(Survey survey, String id) {
     boolean repaired = survey.reported(id, HealthConditionKind.REPAIRED).isPresent();
     boolean replica = survey.isReadReplica(id);
     if (survey.starting(id) || new OperatorAdviceSelector(survey).advise(id) == OperatorAdvice.AWAIT_PHASE) {
-      return id + " " + phase().summary + (survey.isPreparing(id) ? "" : ", but makes no progress");
+      return id + " " + phase().summary + (survey.isPreparing(id) ? "" : ", but reports no progress");
     }
     return id + (survey.showsDamage(id) ? " has damaged files" : switch (condition) {
       case WELL -> survey.certificateExpired(id) ? " has a certificate that has expired"

@@ -211,13 +211,12 @@ final class Verdict {
       return advising(ClusterHealthAssessment.TOO_FEW_CAN_STORE, lacking);
     }
     return new Outcome(ClusterHealthAssessment.NO_QUORUM, lacking,
-      where(id -> survey.condition(id) == Condition.DISK_FULL || survey.empty(id)
-        || (survey.starting(id) && !survey.isPreparing(id))).stream().findFirst());
+      where(id -> survey.condition(id) == Condition.DISK_FULL || survey.empty(id)).stream().findFirst());
   }
 
   /** True if the vote of that server will count as soon as the server has started, or has caught up. */
   private boolean willCount(String id) {
-    return advice(id) == OperatorAdvice.AWAIT_PHASE && !survey.isReadReplica(id);
+    return (survey.starting(id) || advice(id) == OperatorAdvice.AWAIT_PHASE) && !survey.isReadReplica(id);
   }
 
   /** True if the cluster would work with that server. With witnesses or two sets of voters, not any would do. */

@@ -80,6 +80,17 @@ class ClusterStatusTest {
   }
 
   @Test
+  void anIndexBuildThatTheQuotaStopsIsNotWaitedForEvenOnAServerThatIsBehind() {
+    cluster("abc");
+    report("b").put("caughtUp", false).put("conditions", JsonArray.of(
+      JsonObject.of("kind", "quota-full", "detail", "the state has reached its quota"),
+      JsonObject.of("kind", "index-building", "detail", "building the indexes [name] has stopped")));
+    ServerStatus stopped = ClusterStatus.of(state("a"), answers).servers().get(1);
+    assertEquals(Condition.BEHIND, stopped.condition());
+    assertEquals("On b, the state has reached its quota.", stopped.next());
+  }
+
+  @Test
   void aJointConfigurationNeedsBothMajorities() {
     cluster(new Configuration("c", members("abc")).jointWith(members("ade")));
     assertEquals(Condition.LEAVING, says("Works; can lose 1 more").servers().get(1).condition());

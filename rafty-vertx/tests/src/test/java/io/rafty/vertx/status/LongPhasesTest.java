@@ -33,13 +33,13 @@ class LongPhasesTest {
   private static final Pattern FALSE_ALARM = Pattern.compile("is down|not running|[Ss]tart [abc]|replace|repair"
     + "|was removed|Stop |does not (answer|respond)|check that its peers|looking for a leader|a response from a");
 
-  private final SimCluster cluster = SimCluster.of(5).unwrapped().machines(LargeState::new).limits(options ->
-    options.setSnapshots(options.getSnapshots().setChunkBytes(CHUNK_BYTES).setMaxBytesPerSecond(CHUNK_BYTES)));
+  private final SimCluster cluster = SimCluster.of(5).repairing().unwrapped().machines(LargeState::new).limits(
+    options -> options.setSnapshots(options.getSnapshots().setChunkBytes(CHUNK_BYTES).setMaxBytesPerSecond(CHUNK_BYTES)));
   private final List<JsonObject> seen = new ArrayList<>();
   private boolean restoreHangs;
   private long applyMicros;
 
-  private final class LargeState implements StateMachine {
+  private class LargeState implements StateMachine {
 
     @Override
     public Future<Buffer> apply(long index, Buffer command) {
@@ -57,7 +57,7 @@ class LongPhasesTest {
         chunk.isEmpty() ? Future.succeededFuture() : after(1_000_000).compose(due -> restore(index, chunks)));
     }
 
-    private Future<Void> after(long micros) {
+    Future<Void> after(long micros) {
       return Future.future(later -> cluster.world().after(micros, later::complete));
     }
   }
@@ -158,12 +158,33 @@ class LongPhasesTest {
     restart("c");
     cluster.run(3_000);
     assertEquals("wait", statusAt("a").getString("action"));
-    cluster.run(20_000);
+    cluster.run(9_000);
     for (String id : List.of("a", "c")) {
       assertEquals("see-findings", statusAt(id).getString("action"));
       seen.add(statusAt(id));
     }
-    assertSeen("c is starting, but makes no progress", "On c, the Future of restore");
+    assertSeen("c is starting, but reports no progress", "On c, the Future of restore");
+  }
+
+  @Test
+  void aMajorityThatHangsAtItsStartIsNotCalledDown() {
+    restoreHangs = true;
+    restart("b", "c");
+    cluster.run(25_000);
+    seen.add(statusAt("a"));
+    assertSeen("Stopped: 1 of 3 voters answers; waiting for b and c / On ., the Future of restore");
+    assertEquals("see-findings", seen.get(0).getString("action"));
+  }
+
+  @Test
+  void aReadReplicaThatIsStartingIsWaitedFor() {
+    SimServer replica = cluster.add("d", List.of(cluster.server("a").address()));
+    replica.options(options -> options.setReadReplica(true));
+    replica.start();
+    cluster.run(5_000);
+    cluster.await(replica.node().snapshot()).close();
+    restart("d");
+    assertOnlyWaitsUntilSettled("would survive the loss of 1 server / Wait for d, which is loading its snapshot");
   }
 
   @Test
@@ -186,8 +207,12 @@ class LongPhasesTest {
 
   /** Starts the server c with an empty folder, after its removal and a snapshot that the log does not reach back to. */
   private void replaceServer() {
-    SimServer replaced = cluster.server("c");
-    replaced.kill();
+    removeServer();
+    startEmptyServer();
+  }
+
+  private void removeServer() {
+    cluster.server("c").kill();
     cluster.await(cluster.server("a").node().changeMembers(MembershipChange.NONE.removing("c")));
     Stream.of("a", "b").forEach(id -> cluster.server(id).options(options -> options.setSnapshots(
       options.getSnapshots().setLogBytes(100))));
@@ -198,8 +223,11 @@ class LongPhasesTest {
       write(500);
       cluster.await(cluster.server("a").node().snapshot()).close();
     }
-    replaced.wipe();
-    replaced.start();
+  }
+
+  private void startEmptyServer() {
+    cluster.server("c").wipe();
+    cluster.server("c").start();
     cluster.run(2_000);
   }
 
@@ -209,6 +237,25 @@ class LongPhasesTest {
     assertOnlyWaitsUntilSettled("Wait for c, which is receiving the leader's snapshot: 1\\d+ bytes of 3\\d+ bytes",
       "Unknown: c is catching up with a.*receiving the leader's snapshot: 1\\d+ bytes so far",
       "Wait for c, which is restoring the leader's snapshot: 5\\d %");
+  }
+
+  @Test
+  void aTransferThatANewLeaderBeginsAgainIsWaitedFor() {
+    replaceServer();
+    cluster.run(8_000);
+    cluster.await(cluster.server("a").node().transferLeadership("b"));
+    assertOnlyWaitsUntilSettled("c is catching up with b.*receiving the leader's snapshot: 2\\d+ bytes so far");
+  }
+
+  @Test
+  void aRepairShowsTheProgressOfItsTransfer() {
+    cluster.await(cluster.server("a").node().repair("c"));
+    cluster.run(15_000);
+    for (String id : List.of("a", "c")) {
+      String status = text(statusAt(id));
+      assertTrue(status.contains("Wait for c, which is receiving the leader's snapshot: 1"), status);
+      assertFalse(status.contains("choose another leader"), status);
+    }
   }
 
   @Test

@@ -105,7 +105,7 @@ final class NodeStartup {
   }
 
   private void reportIfOverdue(Future<?> steps) {
-    Env.Timer timer = context.after(context.callTimeout(), () -> {
+    Env.Timer timer = context.after(context.options().getMaxElectionTimeout(), () -> {
       conditions.set(HealthConditionKind.CALL_OVERDUE, context.overdue(context.now()));
       reportIfOverdue(steps);
     });

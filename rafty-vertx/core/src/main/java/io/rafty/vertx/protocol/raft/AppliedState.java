@@ -336,11 +336,12 @@ public final class AppliedState {
       conditions.forget(HealthConditionKind.STATE_MACHINE_FAILED, other -> !other.equals(entries));
       conditions.set(HealthConditionKind.STATE_MACHINE_FAILED, entries, trouble);
     }
+    boolean awaitsTransfer =
+      awaitsState && !replica.leaderId().isEmpty() && !conditions.has(HealthConditionKind.RECEIVING_SNAPSHOT);
     conditions.set(HealthConditionKind.RESTORING_SNAPSHOT, restoresSlowly() && failedAt == 0
       ? "restoring the leader's snapshot" + (restoreProgress.isEmpty() ? "" : ": " + restoreProgress)
-      : awaitsState && !replica.leaderId().isEmpty() ? "waiting for the leader's snapshot, to replace the state that"
-        + " this server has quarantined. A leader of an earlier release may not send a snapshot: in that case, choose"
-        + " another leader with rafty lead"
+      : awaitsTransfer ? "waiting for the leader's snapshot, to replace the state that this server has quarantined. A"
+        + " leader of an earlier release may not send a snapshot: in that case, choose another leader with rafty lead"
       : "");
   }
 
