@@ -3,6 +3,7 @@ package io.rafty.vertx.conditions;
 import io.rafty.vertx.NodeCondition;
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -14,6 +15,9 @@ import java.util.function.Predicate;
  * {@link #all()}.
  */
 public final class HealthConditions {
+
+  /** The minimum time between two reports of progress, because each new detail is logged. */
+  public static final long PROGRESS_INTERVAL_MILLIS = 2000;
 
   /**
    * The maximum number of subjects, such as failing connections, that {@link #note} lists for one kind of condition.
@@ -29,6 +33,8 @@ public final class HealthConditions {
 
   /** The details by kind and subject. A kind without active conditions has no map. */
   private final Map<HealthConditionKind, Map<String, String>> details = new EnumMap<>(HealthConditionKind.class);
+  /** When {@link #setProgress} last changed each active condition, by kind and subject. */
+  private final Map<Map.Entry<HealthConditionKind, String>, Long> progressAt = new HashMap<>();
   private final Listener listener;
   private volatile List<NodeCondition> all = List.of();
 
@@ -54,6 +60,23 @@ public final class HealthConditions {
     }
   }
 
+  /**
+   * Sets or clears a condition whose detail shows the progress of long work. The condition begins and ends at once, but
+   * its detail changes at most once per {@link #PROGRESS_INTERVAL_MILLIS}.
+   *
+   * @return true if the condition has changed
+   */
+  public boolean setProgress(HealthConditionKind kind, String subject, String detail, long now) {
+    Long changedAt = progressAt.get(Map.entry(kind, subject));
+    boolean isDue = detail.isEmpty() || changedAt == null || now - changedAt >= PROGRESS_INTERVAL_MILLIS;
+    if (!isDue || detail(kind, subject).equals(detail)) {
+      return false;
+    }
+    progressAt.put(Map.entry(kind, subject), now);
+    set(kind, subject, detail);
+    return true;
+  }
+
   public void clear(HealthConditionKind kind, String subject) {
     set(kind, subject, "", 0);
   }
@@ -74,7 +97,9 @@ public final class HealthConditions {
   private void store(HealthConditionKind kind, String subject, String detail) {
     Map<String, String> bySubject = details.computeIfAbsent(kind, first -> new TreeMap<>());
     bySubject.put(subject, detail);
-    bySubject.remove(subject, "");
+    if (bySubject.remove(subject, "")) {
+      progressAt.remove(Map.entry(kind, subject));
+    }
     details.values().removeIf(Map::isEmpty);
     List<NodeCondition> now = new ArrayList<>();
     details.forEach((each, texts) ->

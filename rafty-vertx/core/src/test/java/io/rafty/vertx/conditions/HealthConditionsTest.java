@@ -27,6 +27,17 @@ class HealthConditionsTest {
   }
 
   @Test
+  void progressBeginsAndEndsAtOnceButChangesOnlyAtIntervals() {
+    conditions.setProgress(HealthConditionKind.INDEX_BUILDING, "a", "1", 0);
+    conditions.setProgress(HealthConditionKind.INDEX_BUILDING, "b", "2", 1);
+    conditions.setProgress(HealthConditionKind.INDEX_BUILDING, "a", "3", 1999);
+    conditions.setProgress(HealthConditionKind.INDEX_BUILDING, "a", "4", 2000);
+    conditions.setProgress(HealthConditionKind.INDEX_BUILDING, "a", "", 2001);
+    conditions.setProgress(HealthConditionKind.INDEX_BUILDING, "a", "5", 2002);
+    assertEquals(Stream.of("a 1", "b 2", "a 4", "a ", "a 5").map("index-building "::concat).toList(), told);
+  }
+
+  @Test
   void whatIsForgottenHasNoEnd() {
     conditions.set(HealthConditionKind.FOLLOWER_LOST, "b", "silent");
     conditions.set(HealthConditionKind.FOLLOWER_LOST, "c", "silent");

@@ -3,7 +3,6 @@ package io.rafty.vertx.node.events;
 import io.rafty.vertx.NodeState;
 import io.rafty.vertx.conditions.HealthConditionKind;
 import io.rafty.vertx.conditions.HealthConditions;
-import io.rafty.vertx.conditions.ProgressCondition;
 import io.rafty.vertx.options.StateQuotaSizes;
 import io.rafty.vertx.protocol.raft.AppliedState;
 
@@ -12,8 +11,6 @@ final class CatchUpReporter {
 
   private final HealthConditions conditions;
   private final CatchUpTracker tracker;
-  private final ProgressCondition receiving;
-  private final ProgressCondition replaying;
   private final long stalledMillis;
   private boolean hasCaughtUp;
   private long lastIndex;
@@ -24,8 +21,6 @@ final class CatchUpReporter {
   CatchUpReporter(HealthConditions conditions, CatchUpTracker tracker, long now, long stalledMillis) {
     this.conditions = conditions;
     this.tracker = tracker;
-    this.receiving = new ProgressCondition(conditions, HealthConditionKind.RECEIVING_SNAPSHOT);
-    this.replaying = new ProgressCondition(conditions, HealthConditionKind.REPLAYING_LOG);
     this.stalledMillis = stalledMillis;
     this.progressAt = now;
   }
@@ -34,12 +29,8 @@ final class CatchUpReporter {
   void received(long now, long bytes) {
     progressAt = now;
     hasCaughtUp = false;
-    receiving.update(now, () -> "receiving the leader's snapshot: " + StateQuotaSizes.mebibytes(bytes) + " so far");
-  }
-
-  /** Called when the leader's snapshot is complete, or was given up. */
-  void stoppedReceiving() {
-    receiving.end();
+    conditions.setProgress(HealthConditionKind.RECEIVING_SNAPSHOT, "",
+      "receiving the leader's snapshot: " + StateQuotaSizes.mebibytes(bytes) + " so far", now);
   }
 
   /** Called at each tick, after the tracker has seen the state. */
@@ -50,9 +41,10 @@ final class CatchUpReporter {
     hasCaughtUp |= tracker.caughtUp() && !isReceiving && !isRestoring;
     // a node that has caught up once and is late again is merely slow, which its lag shows
     if (hasCaughtUp || applied.failedAt() > 0 || isReceiving || isRestoring || state.lastApplied() >= goal) {
-      replaying.end();
+      conditions.clear(HealthConditionKind.REPLAYING_LOG, "");
     } else if (tracker.isLate() && state.lastApplied() < state.commitIndex()) {
-      replaying.update(now, () -> "replaying the log: " + state.lastApplied() + " of " + goal + " entries applied");
+      conditions.setProgress(HealthConditionKind.REPLAYING_LOG, "",
+        "replaying the log: " + state.lastApplied() + " of " + goal + " entries applied", now);
     }
     // a node that is still applying entries, or whose disk has stalled, is itself the cause of the delay
     boolean needsData = applied.awaitsState() ? !isRestoring

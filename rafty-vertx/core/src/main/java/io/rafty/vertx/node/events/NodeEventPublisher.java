@@ -127,7 +127,7 @@ public final class NodeEventPublisher implements NodeLoopParticipant {
 
   /** Called when the leader's snapshot is complete, or was given up. */
   public void stoppedReceivingSnapshot() {
-    catchUpProgress.stoppedReceiving();
+    conditions.clear(HealthConditionKind.RECEIVING_SNAPSHOT, "");
   }
 
   /** Called when a snapshot has become durable. */

@@ -3,7 +3,7 @@ package io.rafty.vertx.node.snapshots;
 import io.rafty.vertx.ChunkSource;
 import io.rafty.vertx.CorruptLogException;
 import io.rafty.vertx.NodeFailedException;
-import io.rafty.vertx.conditions.ProgressCondition;
+import io.rafty.vertx.conditions.HealthConditions;
 import io.rafty.vertx.node.NodeContext;
 import io.rafty.vertx.options.StateQuotaSizes;
 import io.rafty.vertx.safecalls.ExceptionSafeCalls;
@@ -41,7 +41,7 @@ public final class Restore implements ChunkSource {
   /**
    * Restores the snapshot.
    *
-   * @param progress told how much has been read, once per {@link ProgressCondition#INTERVAL_MILLIS}
+   * @param progress told how much has been read, once per {@link HealthConditions#PROGRESS_INTERVAL_MILLIS}
    * @param success  called with the last index that the restored state contains
    */
   public static void run(NodeContext context, Consumer<String> progress, Consumer<Long> success,
@@ -84,7 +84,7 @@ public final class Restore implements ChunkSource {
   private void recordProgress() {
     long now = context.now();
     lastReadAt = now;
-    if (now - reportedAt >= ProgressCondition.INTERVAL_MILLIS) {
+    if (now - reportedAt >= HealthConditions.PROGRESS_INTERVAL_MILLIS) {
       reportedAt = now;
       String read = 100 * offset / reader.size() + " % of " + StateQuotaSizes.mebibytes(reader.size()) + " read";
       context.later(() -> progress.accept(read));

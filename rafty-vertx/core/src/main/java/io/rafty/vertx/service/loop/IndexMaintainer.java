@@ -2,7 +2,6 @@ package io.rafty.vertx.service.loop;
 
 import io.rafty.vertx.conditions.HealthConditionKind;
 import io.rafty.vertx.conditions.HealthConditions;
-import io.rafty.vertx.conditions.ProgressCondition;
 import io.rafty.vertx.node.BulkWork;
 import io.rafty.vertx.node.NodeContext;
 import io.rafty.vertx.node.limits.StateQuota;
@@ -32,9 +31,6 @@ final class IndexMaintainer {
   private final BulkWork work;
   private final BooleanSupplier mayBuild = this::mayBuild;
   private IndexStatus reported = IndexStatus.READY;
-  /** The progress in the condition's detail, and when it was last updated. */
-  private int percent;
-  private long percentAt;
   private boolean mayBegin;
   private boolean inSlice;
   /**
@@ -69,18 +65,19 @@ final class IndexMaintainer {
     if (status.equals(IndexStatus.READY) && reported.equals(IndexStatus.READY)) {
       return;
     }
-    if (reported.building().isEmpty() || context.now() - percentAt >= ProgressCondition.INTERVAL_MILLIS) {
-      percent = status.percent();
-      percentAt = context.now();
-    }
     reported = status;
     boolean stuck = !status.building().isEmpty() && !quota.hasRoomInReserve();
     String building = status.building().isEmpty() ? "" : "building the indexes " + status.building()
       + (stuck ? " has stopped, because the state has used up its quota and the reserve: restart this server with "
-        + quota.howToEnlarge() : (waits ? " once the log is replayed" : ": " + percent + " % done")
+        + quota.howToEnlarge() : (waits ? " once the log is replayed" : ": " + status.percent() + " % done")
         + ". Requests that need them are rejected until then");
-    report(HealthConditionKind.INDEX_BUILDING, building);
-    if (report(HealthConditionKind.INDEX_FAILED, status.problem().map(Throwable::getMessage).orElse(""))) {
+    if (conditions.setProgress(HealthConditionKind.INDEX_BUILDING, name, building, context.now())) {
+      context.wake();
+    }
+    String failure = status.problem().map(Throwable::getMessage).orElse("");
+    if (!conditions.detail(HealthConditionKind.INDEX_FAILED, name).equals(failure)) {
+      conditions.set(HealthConditionKind.INDEX_FAILED, name, failure);
+      context.wake();
       status.problem().filter(problem -> problem.getCause() != null)
         .ifPresent(problem -> context.lines().trouble(String.valueOf(problem.getMessage()), problem));
     }
@@ -121,14 +118,5 @@ final class IndexMaintainer {
     }
     inSlice = true;
     return work.begin(context.now());
-  }
-
-  private boolean report(HealthConditionKind kind, String detail) {
-    boolean changed = !conditions.detail(kind, name).equals(detail);
-    if (changed) {
-      conditions.set(kind, name, detail);
-      context.wake();
-    }
-    return changed;
   }
 }
