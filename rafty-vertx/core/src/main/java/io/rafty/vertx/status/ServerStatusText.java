@@ -65,7 +65,7 @@ record ServerStatusText(Survey survey, String id) {
     String detail = new OperatorAdviceSelector(survey).mostUrgent(id).map(ServerHealthFinding::detail).orElse("");
     return switch (advice) {
       case SEE_FINDING -> "On " + id + ", " + detail + (detail.endsWith(".") ? "" : ".");
-      case AWAIT_PHASE -> "Wait for " + id + ", which is " + phase().progress(survey, id) + ".";
+      case AWAIT_PHASE -> "Wait for " + id + ", which is " + phase().progress(survey, id).orElseThrow() + ".";
       case FIX_KEYS -> "Fix the key and secret files of " + id + " (" + detail + "). Until then, do not restart any"
         + " server: it may be unable to rejoin.";
       case FIND_CAUSE_OF_REPAIRS -> "Do not restart any more servers: " + id + " and another server have needed a"

@@ -76,7 +76,8 @@ final class Survey {
   private List<ServerHealthFinding> find(String id) {
     // every server reports who has diverged
     List<ServerHealthFinding> all = new ArrayList<>(report(id).stream().flatMap(Report::conditions)
-      .filter(each -> !each.is(HealthConditionKind.DIVERGED) || each.subject().equals(id)).toList());
+      .filter(each -> !each.is(HealthConditionKind.DIVERGED) || each.subject().equals(id))
+      .filter(each -> !each.is(HealthConditionKind.CATCH_UP_STALLED) || awaitedSnapshot(id).isEmpty()).toList());
     Map<HealthConditionKind, Boolean> derived = new EnumMap<>(HealthConditionKind.class);
     derived.put(HealthConditionKind.STOPPED, down(id));
     derived.put(HealthConditionKind.DISK_FULL, down(id) && outOfSpace(id));
@@ -211,6 +212,14 @@ final class Survey {
   /** True if the server is in a {@link LongPhase}, and makes progress. */
   boolean isPreparing(String id) {
     return LongPhase.of(this, id).isPresent() && LongPhase.stall(this, id).isEmpty();
+  }
+
+  /** The progress of the snapshot that the leader is taking for a running server; empty if that work hangs. */
+  Optional<String> awaitedSnapshot(String id) {
+    return leader.filter(report -> running(id).isPresent()
+        && reported(report.id(), HealthConditionKind.CALL_OVERDUE).isEmpty()).stream().flatMap(Report::conditions)
+      .filter(each -> each.is(HealthConditionKind.TAKING_SNAPSHOT) && each.subject().equals(id))
+      .map(ServerHealthFinding::detail).findFirst();
   }
 
   boolean isWitness(String id) {

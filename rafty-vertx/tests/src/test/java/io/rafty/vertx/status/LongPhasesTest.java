@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.ChunkSource;
+import io.rafty.vertx.CommandBatch;
+import io.rafty.vertx.DiskStateMachine;
 import io.rafty.vertx.MembershipChange;
 import io.rafty.vertx.Simulated;
 import io.rafty.vertx.StateMachine;
@@ -15,6 +17,7 @@ import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
@@ -33,11 +36,13 @@ class LongPhasesTest {
   private static final Pattern FALSE_ALARM = Pattern.compile("is down|not running|[Ss]tart [abc]|replace|repair"
     + "|was removed|Stop |does not (answer|respond)|check that its peers|looking for a leader|a response from a");
 
-  private final SimCluster cluster = SimCluster.of(5).repairing().unwrapped().machines(LargeState::new).limits(
+  private final SimCluster cluster = SimCluster.of(5).repairing().unwrapped().machines(this::newMachine).limits(
     options -> options.setSnapshots(options.getSnapshots().setChunkBytes(CHUNK_BYTES).setMaxBytesPerSecond(CHUNK_BYTES)));
   private final List<JsonObject> seen = new ArrayList<>();
   private boolean restoreHangs;
   private long applyMicros;
+  private boolean onDisk;
+  private long copyMicrosPerChunk;
 
   private class LargeState implements StateMachine {
 
@@ -60,6 +65,45 @@ class LongPhasesTest {
     Future<Void> after(long micros) {
       return Future.future(later -> cluster.world().after(micros, later::complete));
     }
+  }
+
+  /** A leader must copy such a state before it can send it. */
+  private final class LargeDatabase extends LargeState implements DiskStateMachine {
+
+    private long applied;
+
+    @Override
+    public Future<Long> open() {
+      return Future.succeededFuture(0L);
+    }
+
+    @Override
+    public Future<Void> apply(CommandBatch batch) {
+      batch.forEach(command -> command.succeed(Buffer.buffer()));
+      applied = batch.lastIndex();
+      return Future.succeededFuture();
+    }
+
+    @Override
+    public Future<Long> sync() {
+      return Future.succeededFuture(applied);
+    }
+
+    @Override
+    public Future<Void> close() {
+      return Future.succeededFuture();
+    }
+
+    @Override
+    public Future<Optional<ChunkSource>> snapshot() {
+      Iterator<Buffer> chunks = Stream.generate(() -> Buffer.buffer(new byte[CHUNK_BYTES])).limit(CHUNKS).iterator();
+      return Future.succeededFuture(Optional.of(() -> after(copyMicrosPerChunk)
+        .map(due -> chunks.hasNext() ? Optional.of(chunks.next()) : Optional.empty())));
+    }
+  }
+
+  private StateMachine newMachine() {
+    return onDisk ? new LargeDatabase() : new LargeState();
   }
 
   @BeforeEach
@@ -256,6 +300,33 @@ class LongPhasesTest {
       assertTrue(status.contains("Wait for c, which is receiving the leader's snapshot: 1"), status);
       assertFalse(status.contains("choose another leader"), status);
     }
+  }
+
+  private void replaceServerOfADatabase() {
+    onDisk = true;
+    removeServer();
+    write(500);
+    cluster.run(1_000);
+    copyMicrosPerChunk = 1_000_000;
+    startEmptyServer();
+  }
+
+  @Test
+  void aServerWaitsWhileTheLeaderTakesASnapshotForIt() {
+    replaceServerOfADatabase();
+    poll(List.of("a", "b"), () -> cluster.server("c").state().lastIndex() > 0);
+    seen.forEach(status -> assertEquals("wait", status.getString("action"), () -> text(status)));
+    assertSeen("Wait for c, which is waiting while the leader is taking a snapshot for c: 2\\d+ bytes so far");
+  }
+
+  @Test
+  void aSnapshotThatTheLeaderNeverFinishesIsNoLongerWaitedFor() {
+    replaceServerOfADatabase();
+    cluster.run(5_000);
+    copyMicrosPerChunk = 1_000_000_000;
+    cluster.run(15_000);
+    assertEquals(List.of("see-findings", "", "see-findings"),
+      servers(statusAt("b")).map(each -> each.getString("action")).toList());
   }
 
   @Test

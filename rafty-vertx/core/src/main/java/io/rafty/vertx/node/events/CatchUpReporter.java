@@ -55,6 +55,7 @@ final class CatchUpReporter {
     lastIndex = state.lastIndex();
     conditions.set(HealthConditionKind.CATCH_UP_STALLED, now - progressAt < stalledMillis ? ""
       : "this server is behind, but has received no entries and no part of a snapshot for more than " + stalledMillis
-        + " ms: read the leader's status message, and check the network between the two servers");
+        + " ms: read the leader's status message. Unless the leader is still taking a snapshot, check the network"
+        + " between the two servers");
   }
 }

@@ -36,6 +36,7 @@ public final class SnapshotCoordinator implements NodeLoopParticipant {
   private final RaftCore core;
   private final PendingReplies replies;
   private final NodeEventPublisher events;
+  private final HealthConditions conditions;
   private final Compaction compaction;
   private final SnapshotTaker taker;
   private final SnapshotSender sender;
@@ -56,6 +57,7 @@ public final class SnapshotCoordinator implements NodeLoopParticipant {
     this.core = core;
     this.replies = replies;
     this.events = events;
+    this.conditions = conditions;
     SnapshotStoreLock writers = new SnapshotStoreLock();
     this.taker = new SnapshotTaker(context, core, writers, this);
     this.sender = new SnapshotSender(context, core, peers, taker, this);
@@ -297,6 +299,7 @@ public final class SnapshotCoordinator implements NodeLoopParticipant {
   @Override
   public void tick(long now) {
     receiver.giveUpAfter(now, MAX_SILENCE_TIMEOUTS * context.options().getMaxElectionTimeout());
+    sender.describe(conditions);
   }
 
   /** Called when the leader's snapshot has durably replaced the log. */

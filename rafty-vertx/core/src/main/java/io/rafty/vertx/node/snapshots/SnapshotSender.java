@@ -3,8 +3,11 @@ package io.rafty.vertx.node.snapshots;
 import io.rafty.vertx.NodeVitals.SnapshotTransfer;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.ServerId;
+import io.rafty.vertx.conditions.HealthConditionKind;
+import io.rafty.vertx.conditions.HealthConditions;
 import io.rafty.vertx.node.NodeContext;
 import io.rafty.vertx.node.peers.Peers;
+import io.rafty.vertx.options.StateQuotaSizes;
 import io.rafty.vertx.protocol.RaftCore;
 import io.rafty.vertx.protocol.raft.Ready;
 import io.rafty.vertx.spi.SnapshotStore;
@@ -15,6 +18,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
@@ -37,6 +41,8 @@ final class SnapshotSender {
   private final List<OutgoingSnapshotTransfer> deliveries = new ArrayList<>();
   private final List<OutgoingSnapshotTransfer> copies = new ArrayList<>();
   private final Map<ServerId, Copy> copiedAt = new HashMap<>();
+  /** The snapshots that were requested for followers, by the id of the follower. */
+  private final Map<String, Future<?>> awaited = new TreeMap<>();
 
   SnapshotSender(NodeContext context, RaftCore core, Peers peers, SnapshotTaker taker, SnapshotCoordinator owner) {
     this.context = context;
@@ -113,11 +119,21 @@ final class SnapshotSender {
       return;
     }
     Future<SnapshotStore.Reader> taken = taker.request();
+    awaited.put(install.to().name(), taken);
     context.back(taken, reader -> deliver(deliveries, install, reader, () -> { }), failed ->
       context.after(OutgoingSnapshotTransfer.MAX_STALL_TIMEOUTS * options.getMaxElectionTimeout(), () -> {
         core.snapshots().undelivered(context.now(), install);
         context.wake();
       }));
+  }
+
+  /** Reports the followers that get nothing yet, because taking a snapshot for them takes a while. */
+  void describe(HealthConditions conditions) {
+    awaited.forEach((follower, taken) -> conditions.setProgress(HealthConditionKind.TAKING_SNAPSHOT, follower,
+      taker.writtenIfSlow(HealthConditions.PROGRESS_INTERVAL_MILLIS).filter(any -> !taken.isComplete())
+        .map(bytes -> "taking a snapshot for " + follower + ": " + StateQuotaSizes.mebibytes(bytes) + " so far")
+        .orElse(""), context.now()));
+    awaited.values().removeIf(Future::isComplete);
   }
 
   private void deliver(List<OutgoingSnapshotTransfer> list, Ready.Install install, SnapshotStore.Reader reader,
