@@ -6,18 +6,24 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.Configuration;
+import io.rafty.vertx.InProcessPeers;
 import io.rafty.vertx.Member;
 import io.rafty.vertx.MemberRole;
+import io.rafty.vertx.NodeState;
 import io.rafty.vertx.RaftEvent;
 import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RaftVerticle;
+import io.rafty.vertx.Role;
+import io.rafty.vertx.StateMachine;
 import io.rafty.vertx.divergence.CommandOutcomeChecksum;
 import io.rafty.vertx.log.InMemoryLog;
 import io.rafty.vertx.log.InMemorySnapshots;
 import io.rafty.vertx.service.Cell;
 import io.rafty.vertx.service.Command;
 import io.rafty.vertx.service.Service;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;
@@ -204,12 +210,18 @@ class ClusterPageBrowserTest {
   }
 
   private void serve(RaftNode node) {
+    show(node);
+    browser.until("document.querySelector('.feed li')");
+  }
+
+  /** Opens the page of a node that need not have any events. */
+  private void show(RaftNode node) {
     Router router = Router.router(VERTX);
     ClusterPage.create(VERTX, node).mount(router, "/raft/cluster");
     int port = await(VERTX.createHttpServer().requestHandler(router).listen(0, "127.0.0.1"))
       .actualPort();
     browser.open("http://127.0.0.1:" + port + "/raft/cluster");
-    browser.until("document.querySelectorAll('.server').length > 0 && document.querySelector('.feed li')");
+    browser.until("document.querySelectorAll('.server').length > 0");
     assertEquals("/raft/cluster/", browser.evaluate("location.pathname"));
   }
 
@@ -268,6 +280,56 @@ class ClusterPageBrowserTest {
     assertEquals("3", browser.text("#handlers .failing"));
     browser.pictures("handlers", "light", "phone");
     assertEquals(List.of(), browser.errors());
+  }
+
+  @Test
+  void aServerThatIsStartingShowsItsProgressOnceAndIsNotCalledDown() throws Exception {
+    NodeState notStarted = new NodeState("3", Role.FOLLOWER, 0, Optional.empty(), Optional.empty(), 0, 0, 0, 0,
+      new Configuration("", List.of()), false, "not started");
+    FakeNode node = new FakeNode(FakeNode.voter("1"), FakeNode.voter("2"), FakeNode.voter("3"))
+      .reports("1", 9, JsonObject.of("events", list(lost("1", "3", 1, 5)),
+        "followers", list(JsonObject.of("id", "2", "matchIndex", 9, "alive", true))))
+      .reports("2", 9, new JsonObject())
+      .reports("3", 0, JsonObject.of("state", notStarted.toJson(), "conditions",
+        list(JsonObject.of("kind", "starting", "detail", "loading its snapshot: 45 % of 150 MiB read"))));
+    serve(node);
+
+    assertEquals("starting", browser.text(card("3") + " .badge"));
+    assertEquals("Server 3 is starting|Wait for 3, which is loading its snapshot: 45 % of 150 MiB read.|",
+      browser.evaluate("[...document.querySelector('" + card("3") + " .note').children]"
+        + ".map(line => line.textContent).join('|')"));
+    browser.pictures("starting", "light", "phone");
+    node.reports("3", 9, new JsonObject());
+    browser.until("document.querySelector('" + card("3") + " .badge').textContent !== 'starting'");
+    assertEquals(List.of(), browser.errors());
+  }
+
+  @Test
+  void thePageOfAServerThatIsStartingSaysToWait() {
+    Promise<Long> opened = Promise.promise();
+    RaftNode node = RaftNode.create(VERTX, new RaftOptions().setNodeId("1").setAddress("1"), InMemoryLog.create(),
+      InMemorySnapshots.create(), new StateMachine() {
+        @Override
+        public Future<Long> lastApplied() {
+          return opened.future();
+        }
+
+        @Override
+        public Future<Buffer> apply(long index, Buffer command) {
+          return Future.succeededFuture(command);
+        }
+      }, InProcessPeers.create());
+    Future<Void> start = node.start();
+    try {
+      show(node);
+      assertEquals("starting", browser.text(card("1") + " .badge"));
+      String verdict = browser.text(".verdict");
+      assertTrue(verdict.contains("1 is starting") && verdict.contains("Wait for 1"), verdict);
+      assertEquals(List.of(), browser.errors());
+    } finally {
+      opened.complete(0L);
+      await(start.eventually(node::stop));
+    }
   }
 
   record Counter(Cell<Integer> value) {
