@@ -2,6 +2,7 @@ package io.rafty.vertx;
 
 import io.rafty.vertx.input.Settings;
 import io.rafty.vertx.input.WrittenJson;
+import io.rafty.vertx.input.WrittenText;
 import io.rafty.vertx.options.Addresses;
 import io.vertx.core.json.JsonObject;
 import java.io.File;
@@ -121,7 +122,8 @@ public final class RaftEnvironment {
     Map<String, String> values = new HashMap<>(overrides);
     for (String name : NAMES) {
       if (!overrides.containsKey(name)) {
-        read(settings, name).ifPresent(value -> values.put(name, value));
+        Optional<String> given = name.equals(OPTIONS) ? readOptions(variables) : read(settings, name);
+        given.ifPresent(value -> values.put(name, value));
       }
     }
     Stream<String> empty = NAMES.stream()
@@ -156,12 +158,21 @@ public final class RaftEnvironment {
     return warnings;
   }
 
+  /**
+   * A similar name is an error only if its value looks like a JSON object, because an application may have had a
+   * variable such as RAFTY_OPTION before this variable existed.
+   */
+  private static Optional<String> readOptions(Map<String, String> variables) {
+    Map<String, String> candidates = new HashMap<>(variables);
+    candidates.entrySet().removeIf(each ->
+      !WrittenText.visible(each.getKey()).equals(OPTIONS) && !each.getValue().matches("(?s)\\W*\\{.*"));
+    Settings settings = Settings.of(candidates);
+    settings.refuseMisspelt(OPTIONS, List.of());
+    // Settings.text would quote the value in its errors
+    return settings.exact(OPTIONS);
+  }
+
   private static Optional<String> read(Settings settings, String name) {
-    if (name.equals(OPTIONS)) {
-      // Settings.text would quote the value in its errors. A similar name only causes a warning, because applications
-      // had variables such as RAFTY_OPTION before this variable existed.
-      return settings.exact(name);
-    }
     settings.refuseMisspelt(name, MISTAKES.getOrDefault(name, List.of()));
     // The id or folder of an existing server may contain a space or quotes, so the server decides if that is a mistake.
     return name.equals(ID) || name.equals(DATA) ? settings.exact(name) : settings.text(name);

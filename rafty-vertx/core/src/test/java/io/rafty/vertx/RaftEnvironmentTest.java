@@ -216,8 +216,19 @@ class RaftEnvironmentTest {
     }
   }
 
+  @ParameterizedTest
+  @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+    RAFTY_OPTION  | {`eraseWithin`: `1d`}
+    RAFTY_OPITONS | '{`eraseWithin`: `1d`}'
+    rafty_options | " {}"
+    """)
+  void optionsUnderAMisspelledNameAreAnError(String name, String json) {
+    assertEquals("unknown variable " + name + ": did you mean RAFTY_OPTIONS?",
+      refusal(() -> with(name, json.replace('`', '"'))));
+  }
+
   @Test
-  void aNameThatResemblesTheOptionsOnlyCausesAWarning() {
+  void aSimilarNameWithoutAJsonObjectOnlyCausesAWarning() {
     assertEquals(List.of("unknown variable RAFTY_OPTION is ignored: did you mean RAFTY_OPTIONS?"),
       with("RAFTY_OPTION", "1").warnings());
   }
