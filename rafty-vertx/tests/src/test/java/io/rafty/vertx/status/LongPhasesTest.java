@@ -36,8 +36,9 @@ class LongPhasesTest {
   private static final Pattern FALSE_ALARM = Pattern.compile("is down|not running|[Ss]tart [abc]|replace|repair"
     + "|was removed|Stop |does not (answer|respond)|check that its peers|looking for a leader|a response from a");
 
-  private final SimCluster cluster = SimCluster.of(5).repairing().unwrapped().machines(this::newMachine).limits(
-    options -> options.setSnapshots(options.getSnapshots().setChunkBytes(CHUNK_BYTES).setMaxBytesPerSecond(CHUNK_BYTES)));
+  private final SimCluster cluster = SimCluster.of(5).repairing().unwrapped().machines(this::newMachine)
+    .limits(options ->
+      options.setSnapshots(options.getSnapshots().setChunkBytes(CHUNK_BYTES).setMaxBytesPerSecond(CHUNK_BYTES)));
   private final List<JsonObject> seen = new ArrayList<>();
   private boolean restoreHangs;
   private long applyMicros;
