@@ -51,6 +51,8 @@ enum NodeStates {
     ((RequestLimits) get(node.loop, "limits")).open() >= node.server.options().getMaxPendingRequests()),
   COMMANDS_PROPOSED(node -> node.has("commands.proposals.waiting") || node.has("commands.proposals.displaced"));
 
+  static final Set<NodeStates> OF_LEADERS = EnumSet.range(LEADING, TRANSACTIONS_UNCOMMITTED);
+  static final Set<NodeStates> OF_OTHER_SERVERS = EnumSet.range(NO_LEADER, RESULTS_HELD);
   static final StatePairs<Set<NodeStates>> PAIRS = declarePairs();
 
   /** A running node, with its {@code NodeLoop}. */
@@ -88,9 +90,9 @@ enum NodeStates {
     Stream.of(values()).forEach(state -> pairs.state(state.name(), holding -> holding.contains(state)));
     return pairs
       .impossible("the first state is a leader's, and the second is that of any other server",
-        names(LEADING, NEW_LEADER, HANDING_OVER, FOLLOWER_DOWN, SENDING_SNAPSHOT, COMMANDS_QUEUED,
-          TRANSACTIONS_UNCOMMITTED),
-        names(NO_LEADER, RECEIVING_SNAPSHOT, COMMANDS_FORWARDED, COMMANDS_HELD, RESULTS_HELD))
+        OF_LEADERS.stream().map(NodeStates::name).toList(), OF_OTHER_SERVERS.stream().map(NodeStates::name).toList())
+      .impossible("a leader's snapshot aborts the server's own snapshot, and no other begins before the restore ends",
+        names(RESTORING), names(TAKING_SNAPSHOT))
       .impossible("a failure ends all reads and proposals, and the state machine gets no further call",
         names(MACHINE_FAILED), names(APPLYING, APPLYING_PAUSED, RESTORING, READS_UNCONFIRMED, READS_WAITING,
           READS_PAUSED, COMMANDS_PROPOSED))

@@ -72,6 +72,10 @@ final class Pressure {
       // the log is compacted early, and a transfer takes some time
       options.getSnapshots().setLogBytes(2_000).setMaxBytesPerSecond(200_000);
     }
+    if (aim.includes(NodeStates.RESULTS_HELD)) {
+      // a follower recognizes the results of its forwarded commands by their session
+      options.setSessionTimeout(options.getEraseWithin() > 0 ? options.getEraseWithin() / 2 : 600_000);
+    }
     // the snapshots contain the ledgers and large results, so tiny chunks would dominate the time of a run
     options.getSnapshots().setChunkBytes(Math.max(4_000, options.getSnapshots().getChunkBytes()));
     return limitsOf(options.getNodeId()).applyTo(options);
@@ -126,8 +130,6 @@ final class Pressure {
   private void provoke(Provocations provocations, NodeStates state, SimServer server) {
     unluckyServer = server.id();
     provocations.provoke(state, server);
-    // some states last only until the server's next task, such as the stop of a follower
-    cluster.world().after(1, () -> NodeStates.observe(server));
   }
 
   private void observe(Provocations provocations, SimServer server) {

@@ -18,6 +18,8 @@ final class Provocations {
   /** A burst of such results makes that follower pause. */
   private static final int HUGE_RESULT_BYTES = 100_000;
   private static final long MAX_FAULT_MILLIS = 3_000;
+  /** Enough for a leadership transfer on calm links. */
+  private static final long ROLE_CHANGE_MICROS = 30_000;
 
   private final SimCluster cluster;
   private final Chaos chaos;
@@ -36,15 +38,28 @@ final class Provocations {
   }
 
   void provoke(NodeStates state, SimServer server) {
+    boolean leads = server.state().isLeader();
+    if (leads ? NodeStates.OF_OTHER_SERVERS.contains(state) : NodeStates.OF_LEADERS.contains(state)) {
+      // the server first needs the other role
+      (leads ? other(server) : Optional.of(server)).ifPresent(this::makeLeader);
+      chaos.unlessOver(ROLE_CHANGE_MICROS, () -> act(state, server));
+    } else {
+      act(state, server);
+    }
+  }
+
+  private void act(NodeStates state, SimServer server) {
     if (server.running() && server.state().running()) {
       cluster.world().tell("provokes " + state + " on " + server.id());
       actionFor(state, server).run();
+      // some states last only until the server's next task, such as the stop of a follower
+      cluster.world().after(1, () -> NodeStates.observe(server));
     }
   }
 
   private Runnable actionFor(NodeStates state, SimServer server) {
     return switch (state) {
-      case LEADING, NEW_LEADER -> () -> cluster.leader().ifPresent(leader -> replaceLeader(leader, server));
+      case LEADING, NEW_LEADER -> () -> makeLeader(server);
       case HANDING_OVER -> () -> other(server).ifPresent(successor -> handOverSlowly(server, successor));
       case FOLLOWER_DOWN -> () -> other(server).ifPresent(this::isolate);
       case SENDING_SNAPSHOT -> () -> other(server).ifPresent(this::letFallBehind);
@@ -62,7 +77,9 @@ final class Provocations {
       case COMMANDS_HELD, REQUESTS_AT_LIMIT -> () -> sendWithLateResponses(server, LARGE_BURST, 0);
       case RESULTS_HELD -> () -> sendWithLateResponses(server, random.nextInt(1, 30),
         random.nextInt(5) == 0 ? HUGE_RESULT_BYTES : LARGE_RESULT_BYTES);
-      case APPLYING_PAUSED, INBOX_PAUSED -> () -> sendBurst(server, 0);
+      case APPLYING_PAUSED ->
+        () -> send(server, histories.get(0), random.nextBoolean() ? LARGE_BURST : burstSize(), 0);
+      case INBOX_PAUSED -> () -> sendBurst(server, 0);
       case READS_UNCONFIRMED, READS_WAITING, READS_PAUSED -> () -> sendBurst(server, 1);
     };
   }
@@ -106,12 +123,14 @@ final class Provocations {
     return Faults.randomServer(cluster, random).filter(other -> other != server);
   }
 
-  private void replaceLeader(SimServer leader, SimServer successor) {
-    if (random.nextInt(3) > 0) {
-      leader.node().transferLeadership(successor.name());
-    } else {
-      leader.kill();
-    }
+  private void makeLeader(SimServer successor) {
+    cluster.leader().ifPresent(leader -> {
+      if (random.nextInt(8) > 0) {
+        leader.node().transferLeadership(successor.name());
+      } else {
+        leader.kill();
+      }
+    });
   }
 
   private void handOverSlowly(SimServer leader, SimServer successor) {
