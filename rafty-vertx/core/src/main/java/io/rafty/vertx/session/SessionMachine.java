@@ -101,6 +101,12 @@ public final class SessionMachine implements StateMachine {
     return table;
   }
 
+  /** Lets tests reach the limits of the table with few commands. Called before the first command. */
+  SessionMachine limitedTo(SessionTable.Limits limits) {
+    table = new SessionTable(limits);
+    return this;
+  }
+
   /** The cluster's time, as of the last entry applied here. */
   public long time() {
     return Math.max(table.time(), restoredTime);
@@ -452,7 +458,7 @@ public final class SessionMachine implements StateMachine {
   public void forget() {
     unsettled = Optional.empty();
     unrecorded = Optional.empty();
-    table = new SessionTable(SessionTable.Limits.STANDARD);
+    table = new SessionTable(table.limits());
     restoredTime = 0;
     restoredWhole = true;
     restoredNotes = new SnapshotAttributes(0);
@@ -517,7 +523,7 @@ public final class SessionMachine implements StateMachine {
   @Override
   public Future<Void> restore(long index, ChunkSource chunks) {
     settle();
-    return TableSnapshot.read(index, chunks).compose(found -> {
+    return TableSnapshot.read(index, chunks, table.limits()).compose(found -> {
       SessionTable restored = found.sessions();
       return machines.restore(found.notes(), found.state(), !running).map(done -> {
         unsettled = Optional.of(() -> table = restored);

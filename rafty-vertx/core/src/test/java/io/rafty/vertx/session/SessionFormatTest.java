@@ -51,8 +51,10 @@ class SessionFormatTest {
       assertFalse(SessionMachine.canRestore(Buffer.buffer("anything else"), false));
       assertTrue(SessionMachine.canRestore(Buffer.buffer(), false), "the rest may follow");
       assertFalse(SessionMachine.canRestore(Buffer.buffer(), true));
-      assertEquals(table, written(TableSnapshot.read(1, ChunkSource.of(table)).result().sessions()));
-      Future<TableSnapshot.Parts> newer = TableSnapshot.read(1, ChunkSource.of(table.copy().setByte(0, (byte) 3)));
+      SessionTable.Limits limits = SessionTable.Limits.STANDARD;
+      assertEquals(table, written(TableSnapshot.read(1, ChunkSource.of(table), limits).result().sessions()));
+      Future<TableSnapshot.Parts> newer = TableSnapshot.read(1, ChunkSource.of(table.copy().setByte(0, (byte) 3)),
+        limits);
       assertTrue(newer.cause().getMessage().contains("format 3, but this version knows only 1 and 2"),
         () -> newer.cause().getMessage());
     }

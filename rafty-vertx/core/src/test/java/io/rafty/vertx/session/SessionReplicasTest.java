@@ -7,6 +7,7 @@ import io.rafty.vertx.ChunkSource;
 import io.rafty.vertx.Depth;
 import io.rafty.vertx.StateMachine;
 import io.rafty.vertx.StateMachines;
+import io.rafty.vertx.StatePairs;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
@@ -93,6 +94,14 @@ class SessionReplicasTest {
     for (int index = from + 1; index <= to; index++) {
       assertTrue(machine.apply(index, log.get(index - 1).copy()).succeeded());
     }
+  }
+
+  /** Replay one seed with {@code -Drafty.search.from=SEED -Drafty.session.seeds=1}. */
+  @Test
+  void everyAnswerAndStateMatchesTheModel() {
+    StatePairs<SessionStates.Step> pairs = SessionStates.create();
+    Depth.seeds(Depth.of("rafty.session.seeds", 200, 3_000)).forEach(seed -> SessionReplica.runCluster(seed, pairs));
+    pairs.check(10_000, seed -> SessionReplica.runCluster(seed, pairs));
   }
 
   @Test
