@@ -226,6 +226,14 @@ class FileLogReuseTest {
   }
 
   @Test
+  void aTruncationAfterAnErasureAddsNoEntriesToAnOlderFile() throws IOException {
+    append(1, 12);
+    now(log.eraseOnCompaction());
+    append(5, 6);
+    assertEquals(List.of(1L, 5L), segments(), "later entries would keep the first file from being removed");
+  }
+
+  @Test
   void theFilesOfAQuietGroupDoNotGrowWithEachErasure() throws IOException {
     now(log.close());
     log = FileLog.ofMany(FolderDisk.of(folder), 64 << 20);
