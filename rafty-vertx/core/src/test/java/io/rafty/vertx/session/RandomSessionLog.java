@@ -90,12 +90,13 @@ final class RandomSessionLog {
   }
 
   private void addEntry() {
-    time += oneIn(entriesPerPause) ? 2L * shortTimeout : random.nextInt(4);
+    boolean isAfterPause = oneIn(entriesPerPause);
+    time += isAfterPause ? 2L * shortTimeout : random.nextInt(4);
     // a new leader may stamp an earlier time
     long stamp = Math.max(0, time - random.nextInt(4));
     if (oneIn(50)) {
       addTerm();
-    } else if (oneIn(100)) {
+    } else if (oneIn(isAfterPause ? 3 : 100)) {
       log.addOnlyTime(stamp);
     } else if (oneIn(200)) {
       log.addMalformed();
@@ -116,8 +117,10 @@ final class RandomSessionLog {
     }
     ExpectedLog.Machine target = log.machine(command.machine());
     if (log.kinds.get(command.machine()) == HashMachine.Kind.TRANSACTIONS) {
-      int seen = oneIn(5) ? log.at(Math.max(0, log.lastIndex() - random.nextInt(10))).machines()
-        .get(command.machine()).lastTransaction() : target.lastTransaction();
+      // the handler may have missed a transaction, or seen one that has had no effect
+      int recent = Math.max(0, log.lastIndex() - random.nextInt(10));
+      int wrong = oneIn(2) ? recent : log.at(recent).machines().get(command.machine()).lastTransaction();
+      int seen = oneIn(5) ? wrong : target.lastTransaction();
       log.addTransaction(command, stamp, oneIn(5) ? Optional.empty() : Optional.of(seen));
     } else if (target.isChecked() && command.text().equals(HashMachine.GARBAGE)) {
       // this leader keeps garbage out of the log

@@ -176,9 +176,12 @@ final class SessionReplica {
     stored = Optional.of(later.get(random.nextInt(later.size())));
     if (oneIn(4)) {
       start(false);
-    } else {
-      restore(stored.get());
+      return;
     }
+    restore(stored.get());
+    // the leader's checksum vouches only for the leader's state, so even a state without later changes is replaced
+    machines.forEach((name, each) -> assertEquals(Math.max(applied, startedWith.get(name)),
+      each.storage.newest().index(), () -> "the index of the state of '" + name + "'"));
   }
 
   private void restore(Snapshot snapshot) {
