@@ -3,6 +3,7 @@ package io.rafty.vertx.log;
 import io.rafty.vertx.CorruptLogException;
 import io.rafty.vertx.LogUnavailableException;
 import io.rafty.vertx.ServerId;
+import io.rafty.vertx.log.LogModel.Image;
 import io.rafty.vertx.log.segments.HardStateFile;
 import io.rafty.vertx.log.segments.StateRecord;
 import io.rafty.vertx.sim.SimDisk;
@@ -11,7 +12,6 @@ import io.rafty.vertx.spi.EntryType;
 import io.rafty.vertx.spi.HardState;
 import io.rafty.vertx.spi.LogEntry;
 import io.rafty.vertx.spi.RecoveredLog;
-import io.rafty.vertx.spi.TermRun;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
@@ -42,9 +42,7 @@ final class CrashHistory {
   private final StringBuilder story = new StringBuilder();
   private SimDisk disk;
   private FileLog log;
-  private Image durable = new Image(HardState.EMPTY, 0, 0, List.of());
-  /** The changes requested since then: after a crash, the log is the durable image or one of these. */
-  private final List<Step> outstanding = new ArrayList<>();
+  private final LogModel model = new LogModel();
   private long term = 1;
   /** True if the log has not been opened since the last damage: it need not survive two at a time. */
   private boolean damaged = true;
@@ -59,36 +57,6 @@ final class CrashHistory {
 
   /** So large that the header and the end of an entry are usually in different sectors. */
   private static final int ALIKE = 300;
-
-  /** A possible state during a change, and the event to report if the log is found in it. */
-  private record Step(String name, Image image) {
-  }
-
-  /** The contents of a log; the entries are those after the base. */
-  private record Image(HardState state, long base, long baseTerm, List<LogEntry> entries) {
-
-    long last() {
-      return base + entries.size();
-    }
-
-    Image appended(HardState next, long first, List<LogEntry> more) {
-      List<LogEntry> result = new ArrayList<>(entries.subList(0, (int) (first - base - 1)));
-      result.addAll(more);
-      return new Image(next, base, baseTerm, result);
-    }
-
-    boolean holds(long index, long term) {
-      return index > base && index <= last() && entries.get((int) (index - base - 1)).term() == term;
-    }
-
-    Image compacted(long index, long term) {
-      if (index <= base) {
-        return this;
-      }
-      List<LogEntry> kept = holds(index, term) ? entries.subList((int) (index - base), entries.size()) : List.of();
-      return new Image(state, index, term, List.copyOf(kept));
-    }
-  }
 
   CrashHistory(long seed, UnaryOperator<Disk> bug, Map<String, Integer> counts) {
     random = new SplittableRandom(seed);
@@ -188,17 +156,6 @@ final class CrashHistory {
       return;
     }
     run(done);
-    becomesDurable();
-  }
-
-  private void becomesDurable() {
-    durable = outstanding.isEmpty() ? durable : expected();
-    outstanding.clear();
-  }
-
-  /** The contents of the log once all requested changes are done. */
-  private Image expected() {
-    return outstanding.isEmpty() ? durable : outstanding.get(outstanding.size() - 1).image;
   }
 
   private Future<Void> startChange() {
@@ -215,14 +172,14 @@ final class CrashHistory {
   }
 
   private Future<Void> startCompaction() {
-    Image before = expected();
-    long index = Math.max(1, before.base + random.nextInt(-1, before.entries.size() + 4));
-    boolean other = random.nextInt(4) == 0 || index <= before.base || index > before.last();
-    long at = other ? ++term : before.entries.get((int) (index - before.base - 1)).term();
-    String kind = index <= before.base ? "vain compaction" : before.holds(index, at) ? "compaction" : "reset";
-    report(kind + " at " + index + " of a log from " + before.base + " to " + before.last());
-    outstanding.add(new Step(kind + " was kept", before.compacted(index, at)));
-    return log.compact(index, at);
+    Image before = model.expected();
+    long index = Math.max(1, before.base() + random.nextInt(-1, before.entries().size() + 4));
+    boolean other = random.nextInt(4) == 0 || index <= before.base() || index > before.last();
+    long at = other ? ++term : before.entry(index).term();
+    String kind = index <= before.base() ? "vain compaction" : before.holds(index, at) ? "compaction" : "reset";
+    report(kind + " at " + index + " of a log from " + before.base() + " to " + before.last());
+    Image after = model.compact(kind, index, at);
+    return log.compact(index, at).onSuccess(done -> model.acknowledge(after));
   }
 
   private void changeWithFault() {
@@ -239,11 +196,10 @@ final class CrashHistory {
       continue;
     }
     if (failed.succeeded()) {
-      becomesDurable();
       return;
     }
     report(full ? "disk full" : "sync failed");
-    Future<Void> again = log.append(durable.state, List.of());
+    Future<Void> again = log.append(model.durable().state(), List.of());
     if (again.cause() != failed.cause()) {
       throw new AssertionError("a log accepts changes after a failure: " + again);
     }
@@ -256,12 +212,13 @@ final class CrashHistory {
   }
 
   private Future<Void> startAppend() {
-    int size = durable.entries.size();
+    Image durable = model.durable();
+    int size = durable.entries().size();
     boolean replace = size > 0 && random.nextInt(4) == 0;
     long first = durable.last() + 1;
     if (replace) {
-      first = random.nextBoolean() ? Math.max(durable.base + 1, first - 1 - random.nextInt(5))
-        : durable.base + 1 + random.nextInt(size);
+      first = random.nextBoolean() ? Math.max(durable.base() + 1, first - 1 - random.nextInt(5))
+        : durable.base() + 1 + random.nextInt(size);
       term++;
     }
     List<LogEntry> entries = new ArrayList<>();
@@ -272,15 +229,11 @@ final class CrashHistory {
     }
     boolean newTerm = payloads == Payloads.ALL_ALIKE || random.nextInt(3) == 0;
     HardState next = newTerm
-      ? new HardState(new ServerId("node", 1), "cluster", term++, new ServerId("v" + term, 1)) : durable.state;
+      ? new HardState(new ServerId("node", 1), "cluster", term++, new ServerId("v" + term, 1)) : durable.state();
     report("append of " + entries.size() + " at " + first + " after " + durable.last()
-      + (next.equals(durable.state) ? "" : " with hard state"));
-    outstanding.add(new Step("append was lost", durable.appended(next, durable.last() + 1, List.of())));
-    for (int i = 0; i <= entries.size() && !entries.isEmpty(); i++) {
-      outstanding.add(new Step(i == 0 ? "only the cut was kept" : "append was kept",
-        durable.appended(next, first, entries.subList(0, i))));
-    }
-    return log.append(next, entries);
+      + (next.equals(durable.state()) ? "" : " with hard state"));
+    Image after = model.append(next, entries);
+    return log.append(next, entries).onSuccess(done -> model.acknowledge(after));
   }
 
   private Disk watched() {
@@ -334,41 +287,8 @@ final class CrashHistory {
   }
 
   private void check(RecoveredLog found) {
-    List<LogEntry> entries = readAll(found.baseIndex(), found.lastIndex());
-    Image image = new Image(found.hardState(), found.baseIndex(), found.baseTerm(), entries);
-    List<Step> steps = outstanding.stream().filter(step -> step.image.equals(image)).toList();
-    if (steps.isEmpty() && !image.equals(durable)) {
-      throw new AssertionError("found " + text(image) + ", but durable was " + text(durable) + ", outstanding "
-        + outstanding.stream().map(step -> text(step.image)).toList());
-    }
-    checkSummary(found, entries);
-    if (!outstanding.isEmpty()) {
-      report(image.equals(durable) ? outstanding.get(0).name.replace("kept", "lost") : steps.get(0).name);
-    }
-    durable = image;
+    model.recovered(found, readAll(found.baseIndex(), found.lastIndex())).ifPresent(this::report);
     damaged = false;
-    outstanding.clear();
-  }
-
-  private static String text(Image image) {
-    return image.entries.size() + " entries after " + image.base + " of term " + image.baseTerm + " and " + image.state;
-  }
-
-  private static void checkSummary(RecoveredLog found, List<LogEntry> entries) {
-    List<TermRun> runs = new ArrayList<>();
-    List<LogEntry> configurations = new ArrayList<>();
-    for (LogEntry entry : entries) {
-      if (runs.isEmpty() || runs.get(runs.size() - 1).term() != entry.term()) {
-        runs.add(new TermRun(entry.index(), entry.term()));
-      }
-      if (entry.type() == EntryType.CONFIGURATION) {
-        configurations.add(entry);
-      }
-    }
-    List<LogEntry> lastTwo = configurations.subList(Math.max(0, configurations.size() - 2), configurations.size());
-    if (!found.termRuns().equals(runs) || !found.configurations().equals(lastTwo)) {
-      throw new AssertionError("wrong summary: " + found);
-    }
   }
 
   private List<LogEntry> readAll(long baseIndex, long lastIndex) {

@@ -5,9 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.Depth;
 import io.rafty.vertx.Simulated;
+import io.rafty.vertx.StatePairs;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
@@ -39,6 +41,15 @@ class FileLogCrashTest {
         assertTrue(counts.getOrDefault(event, 0) > 0, "never happened: " + event + " in " + counts);
       }
     }
+  }
+
+  /** Replay one seed with {@code -Drafty.search.from=SEED -Drafty.log.varied=1}. */
+  @Test
+  @Tag("full")
+  void theLogKeepsItsPromisesInEachPairOfStates() {
+    StatePairs<Set<LogStates.State>> pairs = LogStates.create();
+    Depth.seeds(Depth.of("rafty.log.varied", 300, 5_000)).forEach(seed -> VariedLogHistory.run(seed, pairs));
+    pairs.check(20_000, seed -> VariedLogHistory.run(seed, pairs));
   }
 
   @Test

@@ -7,6 +7,7 @@ import io.rafty.vertx.Configuration;
 import io.rafty.vertx.CorruptLogException;
 import io.rafty.vertx.Depth;
 import io.rafty.vertx.Simulated;
+import io.rafty.vertx.StatePairs;
 import io.rafty.vertx.sim.SimDisk;
 import io.rafty.vertx.sim.VirtualTime;
 import io.rafty.vertx.spi.SnapshotMeta;
@@ -16,6 +17,7 @@ import io.vertx.core.buffer.Buffer;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
@@ -43,8 +45,10 @@ class FileSnapshotsCrashTest {
   void afterEveryCrashThereIsTheNewestDurableSnapshotOrTheOneBeingCommitted() {
     Map<String, Integer> counts = new TreeMap<>();
     LongStream seeds = ONE_SEED.map(LongStream::of).orElseGet(() -> Depth.seeds(SEEDS).asLongStream());
-    seeds.forEach(seed -> run(seed, UnaryOperator.identity(), counts));
+    StatePairs<Set<SnapshotStates.State>> pairs = SnapshotStates.create();
+    seeds.forEach(seed -> run(seed, UnaryOperator.identity(), counts, pairs));
     if (ONE_SEED.isEmpty()) {
+      pairs.check(20_000, seed -> run(seed, UnaryOperator.identity(), counts, pairs));
       for (String event : List.of("power cut", "killed", "closed", "disk full", "sync failed", "rename failed",
         "sync of folder failed", "committed", "commit was lost", "commit was kept")) {
         assertTrue(counts.getOrDefault(event, 0) > 0, "never happened: " + event + " in " + counts);
@@ -58,7 +62,7 @@ class FileSnapshotsCrashTest {
   void aBugInTheStoreIsCaught(SnapshotBug bug) {
     for (long seed = 0; seed < 300; seed++) {
       try {
-        run(seed, bug::plant, new TreeMap<>());
+        run(seed, bug::plant, new TreeMap<>(), SnapshotStates.create());
       } catch (AssertionError caught) {
         return;
       }
@@ -66,10 +70,11 @@ class FileSnapshotsCrashTest {
     throw new AssertionError("not caught: " + bug);
   }
 
-  private static void run(long seed, UnaryOperator<Disk> bug, Map<String, Integer> counts) {
+  private static void run(long seed, UnaryOperator<Disk> bug, Map<String, Integer> counts,
+                          StatePairs<Set<SnapshotStates.State>> pairs) {
     SnapshotHistory history = new SnapshotHistory(seed, bug, counts);
     try {
-      history.run(STEPS);
+      history.run(STEPS, pairs);
     } catch (AssertionError | RuntimeException e) {
       throw new AssertionError("seed " + seed + ", replay with -Dtest=FileSnapshotsCrashTest -Drafty.snapshots.seed="
         + seed + ": " + e.getMessage() + "\n" + history.story(), e);

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.rafty.vertx.Depth;
 import io.rafty.vertx.Simulated;
+import io.rafty.vertx.StatePairs;
 import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Tag;
@@ -23,6 +24,15 @@ class JournalCrashTest {
     }
     assertEquals(Set.of("a group failed", "a group was made anew", "entries were parked", "the journal failed",
       "the journal was full", "a segment was ended early"), events);
+  }
+
+  /** Replay one seed with {@code -Drafty.search.from=SEED -Drafty.journal.varied=1}. */
+  @Test
+  @Tag("full")
+  void eachLogKeepsItsPromisesInEachPairOfStates() {
+    StatePairs<JournalStates.Moment> pairs = JournalStates.create();
+    Depth.seeds(Depth.of("rafty.journal.varied", 150, 2_000)).forEach(seed -> VariedJournalHistory.run(seed, pairs));
+    pairs.check(20_000, seed -> VariedJournalHistory.run(seed, pairs));
   }
 
   @Test
