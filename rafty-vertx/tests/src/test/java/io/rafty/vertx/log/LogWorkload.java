@@ -178,13 +178,16 @@ final class LogWorkload {
     return new LogEntry(index, term, oneIn(12) ? EntryType.CONFIGURATION : EntryType.COMMAND, Buffer.buffer(data));
   }
 
-  /** The built-in logs run a read after the operations that were requested before it. */
   private Future<?> read(Log log) {
     Image now = model.expected();
     long from = Math.max(1, oneIn(2) ? now.last() + 1 - random.nextInt(12)
       : now.base() + random.nextInt(now.entries().size() + 2));
-    int maxEntries = 1 + random.nextInt(oneIn(2) ? 3 : 200);
-    long maxBytes = oneIn(2) ? Long.MAX_VALUE : random.nextInt(1000);
+    return read(log, from, 1 + random.nextInt(oneIn(2) ? 3 : 200), oneIn(2) ? Long.MAX_VALUE : random.nextInt(1000));
+  }
+
+  /** The built-in logs run a read after the operations that were requested before it. */
+  Future<?> read(Log log, long from, int maxEntries, long maxBytes) {
+    Image now = model.expected();
     List<LogEntry> expected = new ArrayList<>();
     long bytes = 0;
     for (long index = from; index > now.base() && index <= now.last() && expected.size() < maxEntries; index++) {
@@ -223,7 +226,7 @@ final class LogWorkload {
     if (isCovered || erasure.isPresent() && operations.contains(Operation.TRUNCATION)) {
       Set<Long> erased = erasure.get().entries;
       for (SimDisk disk : disks) {
-        for (String file : disk.list()) {
+        for (String file : disk.list().stream().filter(each -> disk.durableLength(each) > 0).toList()) {
           Set<Long> found = entriesIn(ByteBuffer.wrap(disk.durable(file)));
           assertTrue(Collections.disjoint(erased, found) || !isCovered && erased.containsAll(found),
             () -> name + ": the file " + file + " keeps entries from before the erasure");

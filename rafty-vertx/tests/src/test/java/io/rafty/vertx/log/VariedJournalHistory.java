@@ -25,7 +25,9 @@ import java.util.stream.Stream;
  */
 final class VariedJournalHistory {
 
-  private static final int LIVES = 4;
+  private static final int LIVES = 6;
+  /** Every second life ends during its recovery, or soon after it. */
+  private static final int SHORT_LIFE_STEPS = 40;
 
   private final SplittableRandom random;
   private final StatePairs<JournalStates.Moment> pairs;
@@ -71,7 +73,8 @@ final class VariedJournalHistory {
       Optional<DurableFrames.Place> damage = isPowerCut && oneIn(4) ? DurableFrames.any(shared, random)
         : Optional.empty();
       damage.ifPresent(place -> story.add("flipped " + shared.flipBit(place.file(), place.offset(), 0)));
-      live(random.nextInt(oneIn(3) ? 30 : 500), groups.stream().filter(group -> !oneIn(8)).toList(), !oneIn(4));
+      int steps = random.nextInt(life % 2 == 0 ? 500 : 1 + random.nextInt(SHORT_LIFE_STEPS));
+      live(steps, groups.stream().filter(group -> !oneIn(8)).toList(), !oneIn(4));
       isPowerCut = !oneIn(3);
       crash(isPowerCut);
       // a damaged journal is left as it is, so nothing is lost if the operator can repair it
@@ -84,11 +87,13 @@ final class VariedJournalHistory {
   private void live(int steps, List<Group> deployed, boolean hasFaults) throws IOException {
     sharedFaults = new CountdownDisk(shared);
     journal = new Journal(sharedFaults, 1024 << random.nextInt(7), random.nextLong());
-    if (hasFaults && oneIn(6)) {
-      sharedFaults.arm(random, 20);
+    if (hasFaults && oneIn(steps < SHORT_LIFE_STEPS ? 2 : 8)) {
+      sharedFaults.arm(random, 25);
     }
+    int lastCalmStep = steps - random.nextInt(40);
     for (int step = 0; step < steps; step++) {
-      isCalm = step == 0 ? !oneIn(4) : isCalm ^ oneIn(isCalm ? 30 * groups.size() : 30);
+      // the crash follows an eventful phase, before later writes can hide a missing one
+      isCalm = step < lastCalmStep && (step == 0 || isCalm ^ oneIn(isCalm ? 30 * groups.size() : 30));
       if (hasFaults && oneIn(isCalm ? 100 : 8)) {
         disturb(groups.get(random.nextInt(groups.size())));
       }
@@ -185,6 +190,9 @@ final class VariedJournalHistory {
         return;
       }
       checkOutcome();
+      if (log.isPresent() && !isClosing && operation.succeeded()) {
+        checkFiles();
+      }
       isOpening = log.isEmpty() || isClosing;
       if (isOpening) {
         isClosing = false;
@@ -203,6 +211,14 @@ final class VariedJournalHistory {
         }
       }
       observe(false);
+    }
+
+    private void checkFiles() throws IOException {
+      workload.checkErasure(List.of(disk));
+      if (workload.operations.contains(LogWorkload.Operation.NEW_TERM)) {
+        assertEquals(workload.model.durable().state(), HardStateFile.find(disk).hardState(),
+          "term and vote are always in the files of the group");
+      }
     }
 
     private void close(Future<?> before) {

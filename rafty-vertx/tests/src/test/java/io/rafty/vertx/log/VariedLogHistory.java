@@ -29,7 +29,7 @@ import java.util.SplittableRandom;
  */
 final class VariedLogHistory {
 
-  private static final int ROUNDS = 40;
+  private static final int ROUNDS = 30;
   /** From this size on, the hard state records each new file. */
   private static final int SEALED_BYTES = 1 << 20;
 
@@ -51,12 +51,14 @@ final class VariedLogHistory {
     this.pairs = pairs;
     random = new SplittableRandom(seed);
     disk = new SimDisk(random, time);
-    segmentBytes = oneIn(25) ? SEALED_BYTES : anyOf(512, 1024, 2048, 6144, 6144);
+    segmentBytes = oneIn(40) ? SEALED_BYTES : anyOf(512, 1024, 2048, 6144, 6144);
     firstSegmentBytes = oneIn(3) ? Math.max(FileLog.MIN_SEGMENT_BYTES, segmentBytes / anyOf(2, 4)) : segmentBytes;
     roundsPerFault = anyOf(2, 4, 12);
     boolean isDense = segmentBytes > 2048;
-    LogWorkload.Shape shape = new LogWorkload.Shape(anyOf(3, 6), isDense ? 100 : 20, anyOf(16, isDense ? 16 : 120, 300),
-      segmentBytes == SEALED_BYTES ? segmentBytes / 3 : segmentBytes - 50, 15);
+    boolean isSealed = segmentBytes == SEALED_BYTES;
+    LogWorkload.Shape shape = new LogWorkload.Shape(anyOf(3, 6), isDense ? 100 : 20,
+      isDense ? anyOf(16, 40) : anyOf(16, 120, 300), isSealed ? segmentBytes * 2 / 3 : segmentBytes - 50,
+      isSealed ? 5 : 15);
     workload = new LogWorkload("log", random, shape, story::add);
   }
 
@@ -91,11 +93,26 @@ final class VariedLogHistory {
           case 0, 1 -> damageEntry();
           case 2 -> damageHardState();
           case 3 -> closeAndOpen();
+          case 4, 5, 6, 7 -> prepareReuse();
           default -> { }
         }
       }
       round();
       pairs.observe(states);
+    }
+  }
+
+  /** Fills files and frees them. Few rounds would otherwise find a spare file, because each start deletes them. */
+  private void prepareReuse() {
+    int renamings = faults.renamings();
+    for (int i = 0; i < 25 && segmentBytes < SEALED_BYTES && faults.renamings() == renamings; i++) {
+      await(workload.beginPlainAppend(log));
+      if (durable().entries().size() > 1 && oneIn(3)) {
+        await(workload.compact(log, durable().last() - 1, false));
+      }
+    }
+    for (int i = random.nextInt(4); i > 0; i--) {
+      await(workload.beginPlainAppend(log));
     }
   }
 
@@ -131,8 +148,24 @@ final class VariedLogHistory {
       await(log.close());
       assertEquals(0, faults.changesAfterFault(), "changes to the files by the close after a failure");
       recover();
-    } else if (firstSegmentBytes == SEALED_BYTES && oneIn(8)) {
+    } else if (firstSegmentBytes == SEALED_BYTES && states.contains(State.NEW_FILE)) {
       checkThatTheNewestFileWouldBeMissed();
+    } else if ((states.contains(State.TRUNCATION) || states.contains(State.RESET)) && oneIn(2)) {
+      useRemovedIndexesAgain();
+    }
+  }
+
+  /** What the log still knows of removed entries does harm only when other entries have taken their indexes. */
+  private void useRemovedIndexesAgain() {
+    long first = durable().last() + 1;
+    for (int i = random.nextInt(8); i > 0; i--) {
+      await(workload.beginPlainAppend(log));
+    }
+    for (long index = first; index <= durable().last(); index++) {
+      await(workload.read(log, index, 1, Long.MAX_VALUE));
+    }
+    if (first <= durable().last() && oneIn(2)) {
+      await(workload.compact(log, random.nextLong(first, durable().last() + 1), false));
     }
   }
 
@@ -187,8 +220,9 @@ final class VariedLogHistory {
     story.add("closed");
     await(log.close());
     List<String> files = SegmentHeader.names(disk);
+    // a truncation down to the base leaves one covered file until the next compaction or start
     assertTrue(durable().entries().isEmpty() ? files.isEmpty()
-      : files.size() == 1 || SegmentHeader.first(files.get(1)) > durable().base() + 1,
+      : files.size() == 1 || SegmentHeader.first(files.get(1)) > durable().base(),
       () -> "the log begins after entry " + durable().base() + ", but keeps " + files);
     checkThatTheNewestFileWouldBeMissed();
     recover();
