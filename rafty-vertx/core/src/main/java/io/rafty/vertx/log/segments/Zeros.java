@@ -20,6 +20,20 @@ final class Zeros {
     }
   }
 
+  /** The offset of the first byte from {@code from} on that is not zero; the end of the file if there is none. */
+  static long startOfContent(Disk.DiskFile file, long from) throws IOException {
+    long size = file.size();
+    ByteBuffer chunk = ByteBuffer.allocate((int) Math.max(0, Math.min(CHUNK, size - from)));
+    for (long at = from; at < size; at += CHUNK) {
+      file.read(at, chunk.clear());
+      int offset = chunk.flip().mismatch(ZEROS.duplicate().limit(chunk.limit()));
+      if (offset >= 0) {
+        return at + offset;
+      }
+    }
+    return Math.max(from, size);
+  }
+
   /** The end of the last byte from {@code from} on that is not zero; {@code from} if there is none. */
   static long endOfContent(Disk.DiskFile file, long from) throws IOException {
     long size = file.size();
