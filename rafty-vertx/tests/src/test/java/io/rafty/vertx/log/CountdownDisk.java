@@ -1,5 +1,6 @@
 package io.rafty.vertx.log;
 
+import io.rafty.vertx.conditions.DiskFullException;
 import io.rafty.vertx.sim.SimDisk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -10,16 +11,22 @@ import java.util.random.RandomGenerator;
 final class CountdownDisk extends ForwardingDisk {
 
   enum Fault {
-    /** A write stores only a part of its bytes. */
+    /**
+     * A write stops at the end of a sector, as on a real disk. If it could lack only its last byte, the old byte of a
+     * reused file would often differ in one bit, which the log must take for damage.
+     */
     FULL,
     /** A sync, a deletion or a renaming fails. */
     IO_ERROR
   }
 
+  private static final int SECTOR_BYTES = 512;
+
   private final SimDisk disk;
   private Optional<Fault> armed = Optional.empty();
   private Optional<Fault> occurred = Optional.empty();
   private int callsLeft;
+  private long percentWritten;
   private int changesAfterFault;
   private int renamings;
 
@@ -32,6 +39,7 @@ final class CountdownDisk extends ForwardingDisk {
   void arm(RandomGenerator random, int mostCalls) {
     armed = Optional.of(Fault.values()[random.nextInt(2)]);
     callsLeft = random.nextInt(1 + random.nextInt(mostCalls));
+    percentWritten = random.nextInt(101);
   }
 
   void disarm() {
@@ -96,16 +104,12 @@ final class CountdownDisk extends ForwardingDisk {
     return new ForwardingFile(disk.open(name)) {
       @Override
       public void write(long position, ByteBuffer from) throws IOException {
-        if (!strikes(Fault.FULL)) {
-          super.write(position, from);
-          return;
+        if (strikes(Fault.FULL)) {
+          long end = (position + from.remaining() * percentWritten / 100) / SECTOR_BYTES * SECTOR_BYTES;
+          super.write(position, from.limit(from.position() + (int) Math.max(0, end - position)));
+          throw new DiskFullException("No space left on device (simulated)", null);
         }
-        disk.failWrites(true);
-        try {
-          super.write(position, from);
-        } finally {
-          disk.failWrites(false);
-        }
+        super.write(position, from);
       }
 
       @Override

@@ -234,9 +234,12 @@ final class VariedJournalHistory {
       }
       Throwable cause = operation.cause();
       story.add(name + ": " + cause);
+      // a compaction removes files in the background, and reports a failure there only after a waiting close
+      boolean isFault = CountdownDisk.isInjected(cause)
+        || isClosing && faults.occurred().isPresent() && String.valueOf(cause.getMessage()).endsWith("is closed");
       boolean isExpected = cause instanceof CorruptLogException
         ? isOpening && journal.damage().isComplete() && HardStateFile.find(disk).ticket() != StateRecord.NO_TICKET
-        : CountdownDisk.isInjected(cause) && (faults.occurred().isPresent() || sharedFaults.occurred().isPresent());
+        : isFault && (faults.occurred().isPresent() || sharedFaults.occurred().isPresent());
       if (!isExpected) {
         throw new AssertionError(name + " has failed without a fault: " + cause, cause);
       }

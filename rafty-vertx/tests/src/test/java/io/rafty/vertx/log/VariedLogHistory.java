@@ -70,7 +70,8 @@ final class VariedLogHistory {
       history.run();
     } catch (AssertionError | RuntimeException | IOException e) {
       throw new AssertionError("seed " + seed + ", with files of " + history.firstSegmentBytes + " to "
-        + history.segmentBytes + " bytes: " + e + "\n" + String.join("\n", history.story), e);
+        + history.segmentBytes + " bytes, in a round with " + history.states + ": " + e + "\n"
+        + String.join("\n", history.story), e);
     }
   }
 
