@@ -12,6 +12,7 @@ import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.RejectedException.Reason;
 import io.rafty.vertx.http.exchange.ErrorBodyOverride;
+import io.rafty.vertx.http.exchange.RouteCommands;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerResponse;
 import io.vertx.core.json.JsonObject;
@@ -143,7 +144,11 @@ public final class Statuses {
     }
   }
 
-  /** Answers with the status of a failure. If the response has begun, it is aborted instead. */
+  /**
+   * Answers with the status of a failure. If the response has begun, it is aborted instead. The status is 504 in place
+   * of 503 if a command that the route has sent with {@code ServiceNode.request(context, command)} may have taken
+   * effect.
+   */
   public static void fail(RoutingContext context, Throwable failure) {
     fail(context, failure, Optional.empty());
   }
@@ -163,6 +168,10 @@ public final class Statuses {
       return;
     }
     Answer answer = Answer.to(failure);
+    if (answer.status == 503 && RouteCommands.mayHaveTakenEffect(context)) {
+      fail(context, RouteCommands.unknownOutcome(), state);
+      return;
+    }
     if (answer.status == 503) {
       response.putHeader(HttpHeaderNames.RETRY_AFTER, RETRY_AFTER);
     }

@@ -2,6 +2,7 @@ package io.rafty.vertx.http.exchange;
 
 import io.rafty.vertx.CommandFailedException;
 import io.rafty.vertx.RejectedException;
+import io.rafty.vertx.UnknownOutcomeException;
 import io.vertx.core.Future;
 import io.vertx.ext.web.RoutingContext;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -28,6 +29,12 @@ public final class RouteCommands {
         count.decrementAndGet();
       }
     });
+  }
+
+  /** The failure for the caller of a route whose command may have taken effect. It reveals nothing of the cause. */
+  public static UnknownOutcomeException unknownOutcome() {
+    return new UnknownOutcomeException("the request may have taken effect. It is safe to retry only with the same"
+      + " Idempotency-Key");
   }
 
   public static boolean mayHaveTakenEffect(RoutingContext context) {
