@@ -53,8 +53,8 @@ public final class MemoryLimit {
   private static final int SMALL_PER_SHARE = 256;
 
   private final String what;
-  private final long most;
-  private final long mostWithServers;
+  private volatile long most;
+  private volatile long mostWithServers;
   private final Optional<HeapUsage> heap;
   private final AtomicLong ofClients = new AtomicLong();
   private final AtomicLong ofServers = new AtomicLong();
@@ -93,6 +93,14 @@ public final class MemoryLimit {
   /** Registers answers to a client, which count for its connection too. Their share can only add and remove. */
   public Share open(Context context, ConnectionLoad connection) {
     return new Share(context, false, Optional.of(connection), () -> { });
+  }
+
+  /** Changes the bytes for clients, so that a test can reach the limit with small messages. Returns the old value. */
+  synchronized long resize(long forClients) {
+    long before = most;
+    mostWithServers += forClients - before;
+    most = forClients;
+    return before;
   }
 
   public long held() {
