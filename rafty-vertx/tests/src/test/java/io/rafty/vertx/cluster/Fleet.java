@@ -31,6 +31,7 @@ import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -55,8 +56,11 @@ final class Fleet {
   final Operator operator = new Operator(this);
   final LinkErrors errors = new LinkErrors(this);
   final Platform platform = new Platform(this);
+  final Relapses relapses;
   /** Called in the middle of a node's task, whenever the task reads the clock. */
   Consumer<SimNode> beforeClockRead = node -> { };
+  /** Called after each task of a node. It must change nothing. */
+  Consumer<SimNode> afterTask = node -> { };
   /** The requests of the shared data's Raft group that are lost, while the directory's group works. */
   Predicate<PeerRequestType<?, ?>> lostDataRequests = kind -> false;
   /** The machine that a caller reaches at an address. */
@@ -110,6 +114,7 @@ final class Fleet {
     random = world.split();
     network = new Network(world, world.split());
     network.weather(CLEAR);
+    relapses = new Relapses(this);
   }
 
   long now() {
@@ -134,6 +139,11 @@ final class Fleet {
     return nodes.values().stream().filter(node -> !node.leaving()).toList();
   }
 
+  /** The addresses at which a node has run, and none runs now. */
+  List<String> vacated() {
+    return used.stream().filter(address -> !nodes.containsKey(address)).sorted().toList();
+  }
+
   Optional<SimNode> at(String address) {
     return Optional.ofNullable(nodes.get(address));
   }
@@ -149,7 +159,8 @@ final class Fleet {
 
   List<SimNode> some(int count) {
     List<SimNode> rest = new ArrayList<>(staying());
-    return Stream.generate(() -> rest.remove(random.nextInt(rest.size()))).limit(Math.min(count, rest.size())).toList();
+    IntSupplier next = () -> relapses.indexOfVictim(rest).orElseGet(() -> random.nextInt(rest.size()));
+    return Stream.generate(() -> rest.remove(next.getAsInt())).limit(Math.min(count, rest.size())).toList();
   }
 
   /** Starts nodes at the same moment, at new addresses. */

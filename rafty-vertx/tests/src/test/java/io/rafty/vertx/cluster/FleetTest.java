@@ -21,6 +21,7 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -31,13 +32,35 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Simulated
 class FleetTest {
 
+  private static final int MAX_ADDITIONAL_SEEDS = 500;
+  /** A run of a single story must not search for the pairs of states. */
+  private static volatile boolean hasPlayedAllWorkloads;
+
   private final Fleet fleet = new Fleet(1);
 
+  @AfterAll
+  static void allPairsOfStatesHaveOccurred() {
+    if (hasPlayedAllWorkloads) {
+      FleetStates.PAIRS.check(MAX_ADDITIONAL_SEEDS,
+        seed -> FleetSeeds.run((seed % 5 == 0 ? Ordeal.FORK_AFTER_RELAPSES : Ordeal.AMBUSHES).name(), seed, 1));
+    }
+  }
+
   @ParameterizedTest
-  @EnumSource(names = {"CROWD", "PEER_ERRORS", "LOCAL_ERRORS"}, mode = EnumSource.Mode.EXCLUDE)
+  @EnumSource(names = {"CROWD", "PEER_ERRORS", "LOCAL_ERRORS", "AFTER_RELAPSES", "FORK_AFTER_RELAPSES", "AMBUSHES",
+    "STORM_WITH_FOLDERS"}, mode = EnumSource.Mode.EXCLUDE)
   @Tag("full")
   void theGuaranteesHoldUnderRandomFaults(Ordeal ordeal) {
     FleetSeeds.run(ordeal.name(), Depth.firstSeed() + 1, Depth.of(1, 1, 20));
+    hasPlayedAllWorkloads = true;
+  }
+
+  /** These workloads have several variants, so CI plays several seeds. */
+  @ParameterizedTest
+  @CsvSource({"AFTER_RELAPSES, 2, 18", "FORK_AFTER_RELAPSES, 4, 20", "AMBUSHES, 4, 20"})
+  @Tag("full")
+  void theGuaranteesHoldWhenFaultsRepeatAndOverlap(Ordeal ordeal, int seedsInCi, int seedsInLongSearch) {
+    FleetSeeds.run(ordeal.name(), Depth.firstSeed(), Depth.of(1, seedsInCi, seedsInLongSearch));
   }
 
   /** Each seed plays another error. */

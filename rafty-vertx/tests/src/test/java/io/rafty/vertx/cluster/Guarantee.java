@@ -20,6 +20,10 @@ enum Guarantee {
   ONE_CLUSTER,
   /** Of connected nodes with one folder, or the sides of a fork, one serves. The others keep their writes. */
   ONE_FOLDER,
+  /** When a voter with a data folder has been silent for a node timeout, the other nodes save a new marker. */
+  SILENCE_IS_MARKED,
+  /** A node is not removed before it has been silent for most of a node timeout, whatever has happened to it before. */
+  FULL_TIMEOUT,
   /** Three to five voters, and no loss of the majority, while deaths are a node timeout apart. */
   MAJORITY,
   /** In a rolling update, a node that is ready stays so until its own turn. */

@@ -19,7 +19,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Uses one counter, one map and one lock on all nodes, and judges the results.
+ * Uses one counter, one map and locks on all nodes, and judges the results.
  *
  * <p>One allowance: clusters that were founded apart, or anew under {@code CONTINUE}, each have their own data.
  * When they merge, that of any one may stay in service; {@link MergeTest} checks which. The rest must be kept. And
@@ -36,7 +36,8 @@ final class LocksAndCounters {
 
   private static final class Ledger {
     private final NavigableSet<Long> counts = new TreeSet<>(Set.of(0L));
-    private NavigableMap<Long, Holder> holders = new TreeMap<>();
+    /** By the name of the lock, and by token. */
+    private Map<String, NavigableMap<Long, Holder>> holders = new HashMap<>();
     /** Those whose write was acknowledged. */
     private final Set<String> keys = new TreeSet<>();
     /** What each node has had, and so outlives any gap. */
@@ -210,17 +211,21 @@ final class LocksAndCounters {
   }
 
   Future<FencedLock> lock(SimNode node, long timeout) {
+    return lock(node, "lock", timeout);
+  }
+
+  Future<FencedLock> lock(SimNode node, String name, long timeout) {
     return node.manager.sharedData().compose(data -> {
-      Ledger ledger = ledger(node);
-      long before = ledger.holders.isEmpty() ? 0 : ledger.holders.lastKey();
+      NavigableMap<Long, Holder> holders = ledger(node).holders.computeIfAbsent(name, first -> new TreeMap<>());
+      long before = holders.isEmpty() ? 0 : holders.lastKey();
       Optional<Long> gap = clusterOf(node).gap().map(gapTimes::get);
-      return node.manager.lock("lock", timeout).onSuccess(lock -> {
+      return node.manager.lock(name, timeout).onSuccess(lock -> {
         fleet.coverage.count("locked");
         gap.ifPresent(time -> fleet.check(fleet.now() - time >= trustedLease(), Guarantee.LOCKS_AND_COUNTERS,
           () -> node + " gets the lock " + (fleet.now() - time) + " ms after a gap"));
-        fleet.check(lock.token() > before && ledger.holders.put(lock.token(), new Holder(node, lock)) == null,
+        fleet.check(lock.token() > before && holders.put(lock.token(), new Holder(node, lock)) == null,
           Guarantee.LOCKS_AND_COUNTERS, () -> node + " gets token " + lock.token() + " after " + before);
-        ledger.holders.headMap(ledger.holders.lastKey()).values().forEach(earlier ->
+        holders.headMap(holders.lastKey()).values().forEach(earlier ->
           fleet.check(!earlier.node.alive() || !earlier.lock.isHeld(), Guarantee.LOCKS_AND_COUNTERS,
             () -> earlier.node + " still holds the lock that " + node + " gets"));
       });

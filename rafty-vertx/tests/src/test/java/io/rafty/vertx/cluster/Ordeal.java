@@ -460,6 +460,52 @@ enum Ordeal {
     void inflict(Fleet fleet) {
       ElectionOnSlowDisks.play(fleet);
     }
+  },
+
+  /** One node fails several times. Then another workload begins, which prefers that node as its victim. */
+  AFTER_RELAPSES {
+    @Override
+    void inflict(Fleet fleet) {
+      fleet.relapses.precedeTheWorkload();
+      ofSeed(fleet, FOLDERS, SPLIT, MASSACRE_WITH_FOLDERS, MASSACRE, CLONES, HAVOC, STANDSTILL, ROLLING, PAIR)
+        .inflict(fleet);
+    }
+  },
+
+  /** The same for {@link #RESTORED_VOLUME}: the copy joins a node that has failed before. */
+  FORK_AFTER_RELAPSES {
+    @Override
+    void inflict(Fleet fleet) {
+      RestoredVolume.playAfterRelapses(fleet);
+    }
+  },
+
+  /** While locks are held for long, a node that is in a rare state pauses, leaves, or gets calls. */
+  AMBUSHES {
+    @Override
+    void inflict(Fleet fleet) {
+      Ambushes ambushes = new Ambushes(fleet);
+      ambushes.begin();
+      if (fleet.world.seed() % 4 == 0) {
+        TroubledMerger.play(fleet, ambushes);
+      } else {
+        ofSeed(fleet, MERGER, HAVOC, STORM_WITH_FOLDERS).inflict(fleet);
+      }
+    }
+  },
+
+  /** The faults of {@link #STORM}, with data folders. A folder stays a member, so all nodes return in the end. */
+  STORM_WITH_FOLDERS {
+    @Override
+    void inflict(Fleet fleet) {
+      fleet.options.setDataFolder("data");
+      begin(fleet, fleet.random.nextInt(3, 7));
+      new Storm(fleet, fleet.voters::canSpare).rage(10);
+      fleet.heal();
+      fleet.await(Guarantee.IN_TIME, 4 * NODE_TIMEOUT,
+        () -> fleet.nodes().stream().filter(SimNode::leaving).findAny().map(node -> node + " has not left"));
+      fleet.vacated().forEach(fleet::startAt);
+    }
   };
 
   abstract void inflict(Fleet fleet);
@@ -483,7 +529,13 @@ enum Ordeal {
   static void begin(Fleet fleet, int nodes) {
     fleet.start(nodes);
     fleet.settle();
+    fleet.relapses.playIfDue();
     fleet.work();
+  }
+
+  /** Consecutive seeds play the workloads in turn. */
+  private static Ordeal ofSeed(Fleet fleet, Ordeal... workloads) {
+    return workloads[Math.floorMod(fleet.world.seed(), workloads.length)];
   }
 
   private static void staysReady(Fleet fleet, long millis) {

@@ -4,10 +4,13 @@ import static io.rafty.vertx.cluster.Fleet.NODE_TIMEOUT;
 
 import io.rafty.vertx.NodeState;
 import io.rafty.vertx.cluster.internal.shared.DataGroup;
+import io.rafty.vertx.shared.FencedLock;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -34,6 +37,7 @@ final class RestoredVolume {
   final SimNode copy;
 
   private final Fleet fleet;
+  private final Map<SimNode, FencedLock> locks = new LinkedHashMap<>();
   private Optional<JobAcrossFork> job = Optional.empty();
   private int writes;
 
@@ -87,7 +91,32 @@ final class RestoredVolume {
 
   /** Either side may be idle or busy, a job may run, and nodes may restart or die before the network is back. */
   static void play(Fleet fleet) {
-    RestoredVolume volume = new RestoredVolume(fleet, fleet.any(List.of(1, 3, 3, 3, 5)));
+    play(fleet, new RestoredVolume(fleet, fleet.any(List.of(1, 3, 3, 3, 5))));
+  }
+
+  /** The same, after one of the nodes that are cut off has already failed several times. All nodes hold locks. */
+  static void playAfterRelapses(Fleet fleet) {
+    int size = fleet.any(List.of(3, 3, 3, 5));
+    RestoredVolume volume = new RestoredVolume(fleet, size, () -> {
+      fleet.relapses.play();
+      return fleet.some(size / 2);
+    });
+    fleet.nodes().forEach(volume::takeOwnLock);
+    play(fleet, volume);
+  }
+
+  /** A call of a node without a quorum may still be waiting when that node gives way. */
+  private void askUntilLocked(SimNode holder) {
+    holder.host.env().schedule(NODE_TIMEOUT / 10, () -> holder.manager.lock("lock of " + holder.id, NODE_TIMEOUT)
+      .onComplete(lock -> locks.put(holder, lock), failure -> askUntilLocked(holder)));
+  }
+
+  private void takeOwnLock(SimNode holder) {
+    holder.await(node -> node.manager.lock("lock of " + node.id, NODE_TIMEOUT))
+      .onSuccess(lock -> locks.put(holder, lock));
+  }
+
+  private static void play(Fleet fleet, RestoredVolume volume) {
     if (fleet.random.nextBoolean()) {
       volume.startJob();
     }
@@ -149,6 +178,9 @@ final class RestoredVolume {
     SimNode next = fleet.startAt(node.address);
     side.set(side.indexOf(node), next);
     job.ifPresent(running -> running.startOn(next));
+    if (locks.containsKey(node)) {
+      askUntilLocked(next);
+    }
     return next;
   }
 
@@ -202,6 +234,8 @@ final class RestoredVolume {
     long leaders = Voters.states(DataGroup.NAME, fleet.nodes()).stream().filter(NodeState::isLeader).count();
     fleet.check(leaders == 1, Guarantee.ONE_FOLDER, () -> "the shared data has " + leaders + " leaders");
     checkKept(loser);
+    locks.forEach((holder, lock) -> fleet.check(!holder.alive() || holder.refusal().isEmpty() || !lock.isHeld(),
+      Guarantee.ONE_FOLDER, () -> holder + " has given way, but still holds its lock"));
     // If all nodes of the other side have exited, the tokens are raised only when the next node starts.
     job.filter(running -> loser.nodes.stream().anyMatch(SimNode::alive)).ifPresent(JobAcrossFork::checkNextRuns);
     fleet.run(0);

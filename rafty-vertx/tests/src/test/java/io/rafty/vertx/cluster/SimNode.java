@@ -200,6 +200,7 @@ final class SimNode implements View.Observer {
   }
 
   private void afterTask() {
+    fleet.afterTask.accept(this);
     if (host.state(Directory.GROUP).filter(state -> !state.configuration().equals(lastConfirmed)).isPresent()) {
       manager.replicas().filter(own -> own.machine() instanceof Directory && own.counts() && !own.inDoubt())
         .forEach(own -> lastConfirmed = own.configuration());

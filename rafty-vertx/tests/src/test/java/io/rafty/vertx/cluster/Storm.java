@@ -11,7 +11,7 @@ import java.util.function.Predicate;
 /** Random faults that overlap, for up to nine nodes. */
 final class Storm {
 
-  private static final int MOST_NODES = 9;
+  static final int MOST_NODES = 9;
 
   private final Fleet fleet;
   private final Predicate<SimNode> mayEnd;
