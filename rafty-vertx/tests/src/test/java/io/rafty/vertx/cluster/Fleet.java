@@ -59,8 +59,8 @@ final class Fleet {
   final Relapses relapses;
   /** Called in the middle of a node's task, whenever the task reads the clock. */
   Consumer<SimNode> beforeClockRead = node -> { };
-  /** Called after each task of a node. It must change nothing. */
-  Consumer<SimNode> afterTask = node -> { };
+  /** Called after each task of a node, and just before the node leaves. It must change nothing. */
+  Consumer<SimNode> observer = node -> { };
   /** The requests of the shared data's Raft group that are lost, while the directory's group works. */
   Predicate<PeerRequestType<?, ?>> lostDataRequests = kind -> false;
   /** The machine that a caller reaches at an address. */

@@ -28,7 +28,7 @@ public final class FleetSeeds {
       : Stream.of(ordeals.split(",")).map(Ordeal::valueOf).toList()) {
       coverage = coverage.plus(LongStream.range(from, from + seeds).parallel().mapToObj(seed -> {
         Fleet fleet = new Fleet(seed);
-        fleet.afterTask = new FleetStates()::afterTask;
+        fleet.observer = new FleetStates()::observe;
         if (seeds == 1) {
           fleet.world.tellEverything();
         }

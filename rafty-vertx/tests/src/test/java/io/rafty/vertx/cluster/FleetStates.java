@@ -60,13 +60,13 @@ final class FleetStates {
     .state(HOLDS_LOCK, isSet("locks.held"))
     .state(REGISTERING, isSet("enrollment.unconfirmed"))
     .state(LATE, at -> at.node.host.env().now() < Internals.number(at.node.manager, "busyUntil"))
-    .state(LEAVING, isSet("leaving"));
+    .state(LEAVING, at -> at.node.leaving());
 
   private final Map<SimNode, Moment> lastMoments = new HashMap<>();
   private int tasks;
 
   /** Records the states of a node after some of its tasks. */
-  void afterTask(SimNode node) {
+  void observe(SimNode node) {
     // these three states overlap with others for only a few tasks
     if (++tasks % TASKS_PER_OBSERVATION == 0 || node.leaving() || isCopying(node) || isSetAside(node)) {
       Moment last = lastMoments.getOrDefault(node, new Moment(node, Set.of(), new HashSet<>()));

@@ -116,7 +116,7 @@ final class SimNode implements View.Observer {
     BooleanSupplier led = fleet.voters.staysLed();
     long begin = fleet.now();
     boolean dataElects = fleet.data.inUse() && fleet.leader(DataGroup.NAME).isEmpty();
-    run(() -> inTime("leaving", fleet.options.getLeaveTimeout(), manager.leave()).onComplete(left -> {
+    run(() -> inTime("leaving", fleet.options.getLeaveTimeout(), beginToLeave()).onComplete(left -> {
       fleet.world.tell(id + " has left");
       fleet.check(!joined || !fleet.gentle() || !led.getAsBoolean() || fleet.rosters.removals(this) > 0,
         Guarantee.NO_STALE_CONSUMER, () -> id + " has left, and is still listed");
@@ -125,6 +125,11 @@ final class SimNode implements View.Observer {
         () -> "leaving has taken " + id + " " + (fleet.now() - begin) + " ms without an election");
       fleet.end(this);
     }));
+  }
+
+  private Future<Void> beginToLeave() {
+    fleet.observer.accept(this);
+    return manager.leave();
   }
 
   <T> Future<T> inTime(String what, long millis, Future<T> work) {
@@ -200,7 +205,7 @@ final class SimNode implements View.Observer {
   }
 
   private void afterTask() {
-    fleet.afterTask.accept(this);
+    fleet.observer.accept(this);
     if (host.state(Directory.GROUP).filter(state -> !state.configuration().equals(lastConfirmed)).isPresent()) {
       manager.replicas().filter(own -> own.machine() instanceof Directory && own.counts() && !own.inDoubt())
         .forEach(own -> lastConfirmed = own.configuration());
