@@ -62,14 +62,15 @@ final class RouteStates {
       .state(FOLLOWER, at -> at.state.running() && !at.state.isLeader() && at.state.leaderId().isPresent())
       .state(NO_LEADER, at -> at.state.running() && at.state.leaderId().isEmpty())
       .state(STOPPED, at -> !at.state.running())
-      .state(OVERLOADED, at -> ((RequestLimits) Internals.get(at.node, "inbox.limits")).refusalBeforeEncoding(0)
-        .isPresent())
+      .state(OVERLOADED, at -> at.state.running()
+        && ((RequestLimits) Internals.get(at.node, "inbox.limits")).refusalBeforeEncoding(0).isPresent())
       .exclusive("a request has one method", "GET", "HEAD", "POST", "PUT", "PATCH", "DELETE")
       .exclusive("a request has one route", SERVICE_ROUTE, KV_ROUTE, CLIENT_ROUTE)
       .exclusive("a node has one role", LEADER, FOLLOWER, NO_LEADER, STOPPED)
       .impossible("the client routes for commands and queries are mounted for POST only", List.of(CLIENT_ROUTE),
         List.of("GET", "HEAD", "PUT", "PATCH", "DELETE"))
       .impossible("the key-value routes are not mounted for this method", List.of(KV_ROUTE), List.of("POST", "PATCH"))
+      .exclusive("a node fails all its open requests when it stops", STOPPED, OVERLOADED)
       .impossible("only the routes of a service track their commands", List.of(AFTER_COMMAND),
         List.of(KV_ROUTE, CLIENT_ROUTE));
   }
