@@ -7,8 +7,10 @@ import io.rafty.vertx.Depth;
 import io.rafty.vertx.service.RandomHandler.Tree;
 import io.rafty.vertx.transaction.CommandHandlerOutcome;
 import io.vertx.core.buffer.Buffer;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Deque;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
@@ -27,6 +29,9 @@ class RandomTransactionsTest {
   }
 
   record Pad(int count) implements Command<Void> {
+  }
+
+  private record Entry(CommandHandlerOutcome outcome, Tree after) {
   }
 
   private static final long MAX_WRITE_BYTES = 32 << 10;
@@ -52,6 +57,8 @@ class RandomTransactionsTest {
   private final Replica<State> follower = new Replica<>(SERVICE);
   private Tree model = RandomHandler.emptyModel();
   private RandomGenerator random;
+  /** Draws when entries are committed. It is separate, so that a seed keeps its commands. */
+  private RandomGenerator pipeline;
 
   /** Writes the cell many times, and ends with its original value, so the model need not do the same. */
   private static void overwrite(Cell<Long> cell, int times) {
@@ -69,6 +76,7 @@ class RandomTransactionsTest {
   @MethodSource("seeds")
   void allServersEqualTheModel(int seed) {
     random = new SplittableRandom(seed);
+    pipeline = new SplittableRandom(~seed);
     for (int round = 0; round < 15; round++) {
       TestLimits.of(leader).maxWriteBytes = MAX_WRITE_BYTES;
       // vary the padding, so that the first chunk ends at different places in the tree
@@ -87,33 +95,49 @@ class RandomTransactionsTest {
     }
   }
 
-  /** Returns the committed entries. Some batches are lost, as after an election. */
+  /**
+   * Returns the committed entries. The oldest entries of a batch may be committed while it is evaluated. The rest may
+   * be undone before their commit, or be lost, as after an election.
+   */
   private List<CommandHandlerOutcome> batch() {
-    List<CommandHandlerOutcome> entries = new ArrayList<>();
-    Tree next = model;
+    List<CommandHandlerOutcome> committed = new ArrayList<>();
+    Deque<Entry> uncommitted = new ArrayDeque<>();
     for (int commands = 1 + random.nextInt(4); commands > 0; commands--) {
-      long seed = random.nextLong();
-      CommandHandlerOutcome outcome = leader.evaluate(new Change(seed));
-      entries.add(outcome);
-      try {
-        next = RandomHandler.after(next, seed);
-        outcome.bug().ifPresent(bug -> {
-          throw new AssertionError("only the service has failed", bug.cause());
-        });
-      } catch (RandomHandler.Abort planned) {
-        assertInstanceOf(RandomHandler.Abort.class, outcome.bug().orElseThrow().cause());
+      if (uncommitted.size() > 1 && pipeline.nextBoolean()) {
+        committed.add(commit(uncommitted.remove()));
       }
+      uncommitted.add(evaluate(random.nextLong(), uncommitted.isEmpty() ? model : uncommitted.getLast().after));
     }
-    leader.machine.discardUncommitted();
-    assertEqualsModel(leader);
-    if (random.nextInt(8) == 0) {
-      return List.of();
+    boolean isLost = random.nextInt(8) == 0;
+    if (isLost || pipeline.nextInt(3) > 0) {
+      leader.machine.discardUncommitted();
+      assertEqualsModel(leader);
     }
-    model = next;
-    entries.forEach(entry -> follower.apply(leader.apply(entry)));
-    assertEqualsModel(leader);
+    if (!isLost) {
+      uncommitted.forEach(entry -> committed.add(commit(entry)));
+      assertEqualsModel(leader);
+    }
     assertEqualsModel(follower);
-    return entries;
+    return committed;
+  }
+
+  private Entry evaluate(long seed, Tree before) {
+    CommandHandlerOutcome outcome = leader.evaluate(new Change(seed));
+    try {
+      Tree after = RandomHandler.after(before, seed);
+      outcome.bug().ifPresent(bug -> {
+        throw new AssertionError("only the service has failed", bug.cause());
+      });
+      return new Entry(outcome, after);
+    } catch (RandomHandler.Abort planned) {
+      assertInstanceOf(RandomHandler.Abort.class, outcome.bug().orElseThrow().cause());
+      return new Entry(outcome, before);
+    }
+  }
+
+  private CommandHandlerOutcome commit(Entry entry) {
+    model = entry.after;
+    return follower.apply(leader.apply(entry.outcome));
   }
 
   private void assertEqualsModel(Replica<State> server) {
