@@ -1,0 +1,57 @@
+package io.rafty.vertx.service;
+
+import io.rafty.vertx.service.Depot.Duty;
+import io.rafty.vertx.service.Depot.Source;
+import io.rafty.vertx.service.Depot.Task;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
+
+/**
+ * One release of the {@link Depot}.
+ *
+ * @param tasks its migrations and backfills, in the order of their versions
+ */
+record DepotRelease(int version, List<Task> tasks, List<String> consumers) {
+
+  static final DepotRelease FIRST = new DepotRelease(0, List.of(), List.of("mail"));
+
+  /**
+   * Draws the next release. It may delete finished tasks. It may also add a backfill under a number that the cluster
+   * has passed, which then ends after tasks with higher numbers.
+   */
+  DepotRelease next(RandomGenerator random, Set<Integer> finished) {
+    List<Task> next = new ArrayList<>(tasks);
+    next.removeIf(task -> finished.contains(task.version()) && random.nextInt(3) == 0);
+    int[] unused = IntStream.rangeClosed(1, version)
+      .filter(each -> !finished.contains(each) && tasks.stream().noneMatch(task -> task.version() == each)).toArray();
+    boolean addsLateBackfill = unused.length > 0 && random.nextBoolean();
+    if (addsLateBackfill) {
+      next.add(task(random, unused[random.nextInt(unused.length)], true));
+    }
+    int raised = version;
+    if (!addsLateBackfill || random.nextInt(4) > 0) {
+      for (int added = random.nextInt(3); added > 0; added--) {
+        raised += random.nextInt(1, 3);
+        next.add(task(random, raised, random.nextBoolean()));
+      }
+      raised += raised == version ? 1 : random.nextInt(2);
+    }
+    next.sort(Comparator.comparing(Task::version));
+    return new DepotRelease(raised, next, random.nextInt(3) == 0 ? List.of("audit", "mail") : consumers);
+  }
+
+  private static Task task(RandomGenerator random, int version, boolean isBackfill) {
+    Source source = Source.values()[random.nextInt(isBackfill ? Source.TAGS.ordinal() : Source.values().length)];
+    Set<Duty> duties = EnumSet.allOf(Duty.class);
+    duties.removeIf(duty -> duty == Duty.REWRITE ? random.nextInt(4) == 0 : random.nextInt(3) > 0);
+    if (source == Source.TAGS || source == Source.NOTES) {
+      duties.removeAll(Set.of(Duty.REWRITE, Duty.ADD_NOTE));
+    }
+    return new Task(version, isBackfill, source, duties);
+  }
+}

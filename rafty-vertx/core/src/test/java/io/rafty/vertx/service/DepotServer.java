@@ -1,0 +1,135 @@
+package io.rafty.vertx.service;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.rafty.vertx.Alarm;
+import io.rafty.vertx.ChangePage;
+import io.rafty.vertx.OverloadCause;
+import io.rafty.vertx.RejectedException;
+import io.rafty.vertx.service.Depot.Area;
+import io.rafty.vertx.service.Depot.Look;
+import io.rafty.vertx.service.Depot.State;
+import io.rafty.vertx.service.Depot.Task;
+import io.rafty.vertx.service.DepotModel.Timer;
+import io.rafty.vertx.service.loop.PendingBackgroundWork;
+import io.rafty.vertx.service.loop.PendingBackgroundWork.ConsumerState;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** One start of a server of the {@link Depot}. It models what the server knows besides the replicated data. */
+final class DepotServer {
+
+  /** The areas that a timer would use and change. */
+  record Footprint(Set<Area> used, Set<Area> changed) {
+  }
+
+  final DepotRelease code;
+  final Service<State, String> service;
+  final Replica<State> replica;
+  final TransactionalServiceStateMachine<State, ?> machine;
+  /** The timers that this server has found waiting for a limit, and those that wait for a migration. */
+  final Map<Timer, Footprint> limited = new HashMap<>();
+  final Set<Timer> postponed = new HashSet<>();
+  /** The last event that each consumer has handled on this server. */
+  final Map<String, Integer> handled = new HashMap<>();
+  /** Until this time, the server may pause after a failed step. */
+  long mayPauseUntil;
+  boolean erases;
+  /** The number of events at the latest round of erasure. */
+  private int eventsOfRound;
+
+  DepotServer(DepotServices services, DepotRelease code, DepotLimits limits) {
+    this.code = code;
+    this.service = services.of(code);
+    this.replica = new Replica<>(service);
+    this.machine = replica.machine;
+    machine.useLimits(limits);
+  }
+
+  void restore(Buffer snapshot) {
+    replica.restore(snapshot);
+    limited.clear();
+    postponed.clear();
+    eventsOfRound = 0;
+  }
+
+  /** Forgets the waiting timers that have run, or were replaced or cancelled. */
+  void retainTimersOf(DepotModel model) {
+    limited.keySet().retainAll(model.timers.values());
+    postponed.retainAll(model.timers.values());
+  }
+
+  /** Checks what can be read without undoing the uncommitted writes. */
+  void checkStatus(DepotModel committed) {
+    ChangePage page = Replica.done(machine.changesAfter(committed.handledByAll()));
+    assertEquals(committed.events.size(), page.last(), "the number of events");
+    assertEquals(committed.handledByAll() + 1, page.first(), "the first event that a consumer needs");
+    checkEvents(page, committed);
+    PendingBackgroundWork work = replica.work();
+    assertEquals(committed.positions, work.consumers().stream()
+      .collect(Collectors.toMap(ConsumerState::name, each -> committed.events.size() - (int) each.lag())));
+    assertEquals(committed.current(code).map(Task::version),
+      work.migration().map(PendingBackgroundWork.MigrationState::version), "the current migration");
+    Optional<Long> alarm = machine.nextAlarm().map(Alarm::clusterMillis);
+    if (limited.isEmpty() && postponed.isEmpty()) {
+      assertEquals(committed.timers.values().stream().min(Timer.ORDER).map(Timer::due), alarm, "the alarm");
+    } else {
+      assertTrue(alarm.isPresent(), "no alarm would wake the waiting timers");
+    }
+  }
+
+  private void checkEvents(ChangePage page, DepotModel committed) {
+    int first = (int) page.first() - 1;
+    assertEquals(committed.events.subList(first, first + page.events().size()),
+      page.events().stream().map(service.events()::decode).toList());
+  }
+
+  void checkEverything(DepotModel committed) {
+    checkStatus(committed);
+    checkEvents(Replica.done(machine.changesAfter(0)), committed);
+    for (Area area : Area.values()) {
+      assertEquals(committed.state.content(area), replica.state().content(area), area::toString);
+    }
+    assertEquals(Optional.empty(), machine.incompatibility());
+  }
+
+  void checkQuery(Look look, DepotModel committed) {
+    Future<Buffer> answer = machine.query(service.queries().encode(look));
+    if (Collections.disjoint(look.work().areas(), committed.locked(code, true))) {
+      assertEquals(Depot.act(committed.state, look.work(), committed.context(code, 0, false)),
+        service.answerTo(look).decode(Replica.done(answer)), look::toString);
+    } else {
+      assertEquals(OverloadCause.MIGRATION, assertInstanceOf(RejectedException.class, answer.cause()).overloadCause());
+    }
+  }
+
+  /** Begins a round of erasure. The handled events of the previous round must then be gone. */
+  void erase(DepotModel committed) {
+    machine.eraseHistory();
+    erases = true;
+    assertTrue(firstEvent() > Math.min(eventsOfRound, committed.handledByAll()), "an old event was not erased");
+    assertTrue(eventsOfRound <= committed.handledByAll() || machine.whyHistoryRemains().isPresent(),
+      "the delay of the erasure is not reported");
+    eventsOfRound = committed.events.size();
+  }
+
+  long firstEvent() {
+    return Replica.done(machine.changesAfter(0)).first();
+  }
+
+  /** Finishes all upkeep, and returns the figures that must not depend on the history of a server. */
+  List<Object> settledFigures() {
+    assertEquals(Optional.empty(), machine.maintainIndexes(() -> true).problem());
+    return List.of(replica.settledHeapBytes(), machine.backlogBytes(), Replica.done(machine.stateDigest()));
+  }
+}
