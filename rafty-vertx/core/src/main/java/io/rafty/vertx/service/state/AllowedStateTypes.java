@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The types that a state may have: records, and the collections that can record their writes. */
@@ -74,15 +75,21 @@ record AllowedStateTypes(StateStore store) implements TypeSerializers.Extension 
    * field is a collection, a cell, or a record of such fields.
    */
   static JsonObject initialJson(String name, TypeSerializer state) {
+    return initialJson(name, state, List.of());
+  }
+
+  /** {@code outer} has the records around this record. A record that contains itself has no empty value. */
+  private static JsonObject initialJson(String name, TypeSerializer state, List<TypeSerializer> outer) {
     if (!(state instanceof ObjectSerializer fields) || fields.parts().isEmpty()) {
       throw new IllegalArgumentException("the state type " + name + " has no field that commands can change: use a"
         + " record of collections and cells");
     }
     JsonObject records = new JsonObject();
+    List<TypeSerializer> path = Stream.concat(outer.stream(), Stream.of(state)).toList();
     for (ObjectSerializer.Part field : fields.parts()) {
-      if (field.serializer() instanceof ObjectSerializer nested
-        && nested.parts().stream().anyMatch(part -> part.serializer() instanceof StateCollectionSerializer)) {
-        records.put(field.storedName(), initialJson(field.label(), nested));
+      if (field.serializer() instanceof ObjectSerializer nested && !path.contains(nested)
+        && nested.contains(StateCollectionSerializer.class::isInstance)) {
+        records.put(field.storedName(), initialJson(field.label(), nested, path));
       } else if (!(field.serializer() instanceof StateCollectionSerializer)) {
         throw new IllegalArgumentException("commands cannot change the state field " + field.label() + ", because its"
           + " value cannot be replaced: declare it as a Cell, such as Cell<Long>");
