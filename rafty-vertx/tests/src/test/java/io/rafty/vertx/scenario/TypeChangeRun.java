@@ -28,7 +28,10 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** One cell of {@link TypeChangeTableTest}: a server stores values with one version, and restarts with another. */
+/**
+ * One run of {@link TypeChangeTableTest}: a server stores values in one or more places with one version, and restarts
+ * with another.
+ */
 @SuppressWarnings("unchecked") // the types are compiled while the test runs
 final class TypeChangeRun {
 
@@ -37,7 +40,11 @@ final class TypeChangeRun {
    * after the place.
    */
   enum Place {
-    STATE_RECORD, VALUE_RECORD, NESTED_COLLECTION, MAP_KEY, SET_ELEMENT, SEALED_INTERFACE, CELL, EVENT, TIMER
+    STATE_RECORD, VALUE_RECORD, NESTED_COLLECTION, MAP_KEY, SET_ELEMENT, SEALED_INTERFACE, CELL, EVENT, TIMER;
+
+    boolean isInState() {
+      return this != EVENT && this != TIMER;
+    }
   }
 
   record Store(int index) implements Command<Void> {
@@ -55,7 +62,7 @@ final class TypeChangeRun {
 
   private static final int TIMER_MILLIS = 1_000;
 
-  private final Place place;
+  private final List<Place> places;
   private final boolean inSnapshot;
   private final SimCluster cluster = SimCluster.of(1).unwrapped().withUnfitCode();
   private final SimServer server = cluster.add("a", List.of("a"));
@@ -64,21 +71,31 @@ final class TypeChangeRun {
   private boolean consumerIsUp;
   private Service<Object, Object> service;
 
-  TypeChangeRun(Place place, boolean inSnapshot) {
-    this.place = place;
+  TypeChangeRun(List<Place> places, boolean inSnapshot) {
+    this.places = places;
     this.inSnapshot = inSnapshot;
+  }
+
+  /** The name of the state record for these places. For several places, it has a field with the name of each. */
+  static String stateName(List<Place> places) {
+    return String.join("_AND_", places.stream().filter(Place::isInState).map(Place::name).toList());
   }
 
   /** Returns false if the new version has refused to run on the old data. Fails if a value is lost or changed. */
   boolean keepsValues(Class<?> before, Class<?> after) {
-    String where = place + (inSnapshot ? " in a snapshot" : " in the log");
+    String where = places + (inSnapshot ? " in a snapshot" : " in the log");
     Service<Object, Object> previous = service(before);
     deploy(previous);
     List<?> values = (List<?>) field(before, "VALUES", before);
     IntStream.range(0, values.size()).forEach(i -> cluster.await(service.on(server.node()).request(new Store(i))));
     cluster.await(service.on(server.node()).request(new Touch()));
-    String expected = !isPending() ? observe().orElseThrow()
-      : values.stream().map(value -> text(holder(before, value))).sorted().toList().toString();
+    if (isAlsoResult()) {
+      values.forEach(value -> assertEquals(text(value), text(cluster.await(service.on(server.node())
+        .request((Command<?>) wrap(before, "Echo", value)))), where + ", as a result"));
+    }
+    String expected = cluster.await(service.on(server.node()).read(new Show())) + places.stream()
+      .filter(place -> !place.isInState()).flatMap(place -> values.stream())
+      .map(value -> text(holder(before, value))).sorted().toList();
     if (inSnapshot) {
       cluster.await(server.node().snapshot()).close();
     }
@@ -104,8 +121,13 @@ final class TypeChangeRun {
     return !refused;
   }
 
+  /** Among several places, a type that a command can carry is also returned as the result of a command. */
+  private boolean isAlsoResult() {
+    return places.size() > 1 && places.contains(Place.TIMER);
+  }
+
   private boolean isPending() {
-    return place == Place.EVENT || place == Place.TIMER;
+    return !places.stream().allMatch(Place::isInState);
   }
 
   private List<String> conditions() {
@@ -127,35 +149,50 @@ final class TypeChangeRun {
     cluster.run(isPending() ? 2 * TIMER_MILLIS : 0);
     Future<String> state = service.on(server.node()).read(new Show());
     cluster.runUntil("a response", 30_000, () -> state.isComplete() || !server.running());
-    return Optional.ofNullable(state.result())
-      .map(text -> isPending() ? delivered.stream().sorted().toList().toString() : text);
+    return Optional.ofNullable(state.result()).map(text -> text + delivered.stream().sorted().toList());
   }
 
   private Service<Object, Object> service(Class<?> version) {
-    Class<Object> state = (Class<Object>) (isPending() ? Unused.class : nested(version, place.name()));
+    String stateName = stateName(places);
+    Class<Object> state = (Class<Object>) (stateName.isEmpty() ? Unused.class : nested(version, stateName));
     Class<?> holder = nested(version, "Holder");
     Service<Object, Object> common = Service
-      .create("table", state, (Class<Object>) (place == Place.EVENT ? holder : String.class))
+      .create("table", state, (Class<Object>) (places.contains(Place.EVENT) ? holder : String.class))
       .query(Show.class, (own, show, now) -> text(own))
       .command(Store.class, (own, store, step) -> {
-        store(version, field(state, "all", own), store.index, step);
+        places.forEach(place -> store(version, place, contentOf(place, own), store.index, step));
         return null;
       })
       .command(Touch.class, (own, touch, step) -> {
-        touch(field(state, "all", own));
+        places.stream().filter(place -> place.isInState() && place != Place.MAP_KEY && place != Place.SET_ELEMENT)
+          .forEach(place -> touch(contentOf(place, own)));
         return null;
       });
-    if (place == Place.TIMER) {
-      return common.command((Class<Command<Void>>) holder, (own, command, step) -> {
+    if (isAlsoResult()) {
+      common = common.command((Class<Command<Object>>) nested(version, "Echo"),
+        (own, echo, step) -> field(echo.getClass(), "value", echo));
+    }
+    if (places.contains(Place.TIMER)) {
+      common = common.command((Class<Command<Void>>) holder, (own, command, step) -> {
         delivered.add(text(command));
         return null;
       });
     }
-    return place != Place.EVENT ? common : common.consumer("observer",
+    return !places.contains(Place.EVENT) ? common : common.consumer("observer",
       (event, key) -> consumerIsUp ? Future.succeededFuture(delivered.add(text(event))) : Future.failedFuture("down"));
   }
 
-  private void store(Class<?> version, Object all, int index, Step<Object> step) {
+  /** Returns the field of the state that holds the values of a place; null for events and timers. */
+  private static Object contentOf(Place place, Object state) {
+    if (!place.isInState()) {
+      return null;
+    }
+    Object owner = state.getClass().getSimpleName().equals(place.name()) ? state
+      : field(state.getClass(), place.name(), state);
+    return field(owner.getClass(), "all", owner);
+  }
+
+  private static void store(Class<?> version, Place place, Object all, int index, Step<Object> step) {
     Object value = ((List<?>) field(version, "VALUES", version)).get(index);
     switch (place) {
       case STATE_RECORD -> fill(all, value);
@@ -181,9 +218,6 @@ final class TypeChangeRun {
   }
 
   private void touch(Object value) {
-    if (place == Place.MAP_KEY || place == Place.SET_ELEMENT) {
-      return;
-    }
     if (value instanceof Record) {
       fields(value).values().forEach(part -> part.ifPresent(this::touch));
     } else if (value instanceof Cell<?> cell) {
@@ -237,7 +271,11 @@ final class TypeChangeRun {
   }
 
   private static Object holder(Class<?> version, Object value) {
-    Constructor<?> constructor = nested(version, "Holder").getDeclaredConstructors()[0];
+    return wrap(version, "Holder", value);
+  }
+
+  private static Object wrap(Class<?> version, String record, Object value) {
+    Constructor<?> constructor = nested(version, record).getDeclaredConstructors()[0];
     try {
       return accessible(constructor).newInstance(value);
     } catch (ReflectiveOperationException e) {

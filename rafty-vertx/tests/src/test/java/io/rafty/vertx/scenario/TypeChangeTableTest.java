@@ -15,7 +15,10 @@ import java.net.URLClassLoader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Random;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
@@ -29,7 +32,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * Deploys each kind of change to each {@link Place} of a type, with the data in a snapshot and only in the log. Either
  * every value is kept, or the server refuses the change and the old code can start again. The types are compiled from
- * the table.
+ * the table. Each change is also deployed to generated schemas that use its type in several places at once.
  */
 @Simulated
 @Tag("full")
@@ -43,6 +46,10 @@ class TypeChangeTableTest {
    * @param values   expressions of the old type
    */
   record Change(String name, String outcomes, String before, String after, String values) {
+
+    List<Place> placesWith(char outcome) {
+      return Stream.of(Place.values()).filter(place -> outcomes.charAt(place.ordinal()) == outcome).toList();
+    }
 
     @Override
     public String toString() {
@@ -156,8 +163,10 @@ class TypeChangeTableTest {
       new StringBuilder("import io.rafty.vertx.service.*; import java.math.*; import java.util.*;");
     for (Change change : changes()) {
       int i = CHANGES.indexOf(change);
-      source.append(version("Before" + i, change.before, change.values))
-        .append(version("After" + i, change.after, ""));
+      String states = mixes(change).stream().map(TypeChangeTableTest::stateRecord).distinct()
+        .collect(Collectors.joining());
+      source.append(version("Before" + i, change.before + ";" + states, change.values))
+        .append(version("After" + i, change.after + ";" + states, ""));
     }
     Path file = Files.writeString(folder.resolve("Versions.java"), source);
     Path library = Path.of(Service.class.getProtectionDomain().getCodeSource().getLocation().toURI());
@@ -173,6 +182,30 @@ class TypeChangeTableTest {
     compiled.close();
   }
 
+  /**
+   * Draws lists of places, in the order of their fields. One list has all places that keep the change. Each other list
+   * adds one place that refuses it, so that no other place can hide a missed refusal.
+   */
+  private static List<List<Place>> mixes(Change change) {
+    Random random = new Random(31L * Depth.firstSeed() + change.name.hashCode());
+    List<Place> keeping = change.placesWith('K');
+    List<Place> refusing = change.placesWith('R');
+    Stream<List<Place>> mixes = keeping.isEmpty() ? Stream.of(refusing) : Stream.concat(Stream.of(keeping),
+      refusing.stream().map(place -> Stream.concat(keeping.stream(), Stream.of(place)).toList()));
+    return mixes.<List<Place>>map(places -> {
+      List<Place> shuffled = new ArrayList<>(places);
+      Collections.shuffle(shuffled, random);
+      return shuffled;
+    }).toList();
+  }
+
+  /** Declares the state for several places. Each single place has its record already. */
+  private static String stateRecord(List<Place> places) {
+    List<String> fields = places.stream().filter(Place::isInState).map(place -> place + " " + place).toList();
+    return fields.size() < 2 ? ""
+      : "record %s(%s) {}".formatted(TypeChangeRun.stateName(places), String.join(", ", fields));
+  }
+
   private static String version(String name, String version, String values) {
     String[] parts = (version + ";").split(";", 2);
     return """
@@ -180,6 +213,7 @@ class TypeChangeTableTest {
         %s
         static final List<TYPE> VALUES = List.of(%s);
         record Holder(TYPE value) implements Sealed, Command<Void> {}
+        record Echo(TYPE value) implements Command<TYPE> {}
         sealed interface Sealed {}
         record STATE_RECORD(TYPE all) {}
         record VALUE_RECORD(Map<Integer, Holder> all) {}
@@ -199,8 +233,22 @@ class TypeChangeTableTest {
     Class<?> after = compiled.loadClass("After" + CHANGES.indexOf(change));
     List<String> outcomes = Stream.of(true, false).map(inSnapshot -> Stream.of(Place.values())
       .map(place -> change.outcomes.charAt(place.ordinal()) == '-' ? "-"
-        : new TypeChangeRun(place, inSnapshot).keepsValues(before, after) ? "K" : "R")
+        : new TypeChangeRun(List.of(place), inSnapshot).keepsValues(before, after) ? "K" : "R")
       .collect(Collectors.joining())).toList();
     assertEquals(List.of(change.outcomes, change.outcomes), outcomes, change + ", in a snapshot and in the log");
+  }
+
+  @ParameterizedTest
+  @MethodSource("changes")
+  void aTypeInSeveralPlacesIsRefusedIfAnyPlaceRefusesIt(Change change) throws ClassNotFoundException {
+    Class<?> before = compiled.loadClass("Before" + CHANGES.indexOf(change));
+    Class<?> after = compiled.loadClass("After" + CHANGES.indexOf(change));
+    for (List<Place> places : mixes(change)) {
+      // the order is random, so this draws where the data is
+      boolean inSnapshot = places.get(0).ordinal() < places.get(1).ordinal();
+      assertEquals(change.placesWith('K').containsAll(places),
+        new TypeChangeRun(places, inSnapshot).keepsValues(before, after),
+        change + " in " + places + (inSnapshot ? ", in a snapshot" : ", in the log"));
+    }
   }
 }
