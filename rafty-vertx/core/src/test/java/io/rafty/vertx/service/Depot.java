@@ -28,18 +28,19 @@ final class Depot {
 
   /** The padding moves the end of a snapshot's first chunk. The bulk takes several entries to release. */
   record State(Cell<String> padding, NavigableMap<Integer, Item> items, Tree tree, NavigableMap<Integer, Integer> stock,
-               List<String> notes, Cell<Integer> counter, Cell<List<Optional<List<Integer>>>> bulk) {
+               List<String> notes, Cell<Integer> counter, Cell<List<Optional<List<Integer>>>> bulk,
+               @Since(ARCHIVE_VERSION) List<Integer> archive) {
 
     static State empty() {
       return new State(Cell.of(""), new TreeMap<>(), RandomHandler.emptyModel(), new TreeMap<>(), new ArrayList<>(),
-        Cell.of(0), Cell.of(List.of()));
+        Cell.of(0), Cell.of(List.of()), new ArrayList<>());
     }
 
     State copy() {
       NavigableMap<Integer, Item> copied = new TreeMap<>(items);
       copied.replaceAll((key, item) -> new Item(item.code, item.stamp, new ArrayList<>(item.tags)));
       return new State(Cell.of(padding.get()), copied, RandomHandler.copy(tree), new TreeMap<>(stock),
-        new ArrayList<>(notes), Cell.of(counter.get()), Cell.of(bulk.get()));
+        new ArrayList<>(notes), Cell.of(counter.get()), Cell.of(bulk.get()), new ArrayList<>(archive));
     }
 
     /** Returns the content of an area, in a form that has {@code equals} and {@code hashCode}. */
@@ -52,12 +53,13 @@ final class Depot {
         case NOTES -> notes;
         case COUNTER -> counter.get();
         case BULK -> bulk.get();
+        case ARCHIVE -> archive;
       };
     }
   }
 
   /** The fields of the state, which are the units of locks. */
-  enum Area { PADDING, ITEMS, TREE, STOCK, NOTES, COUNTER, BULK }
+  enum Area { PADDING, ITEMS, TREE, STOCK, NOTES, COUNTER, BULK, ARCHIVE }
 
   /** What an action does to the size of the state. */
   enum Growth { NONE, GROWS, NEVER_GROWS, UNKNOWN }
@@ -65,6 +67,8 @@ final class Depot {
   enum Action {
     READ_ITEMS(Growth.NONE, Area.ITEMS), LOOK_UP(Growth.NONE, Area.ITEMS), READ_STOCK(Growth.NONE, Area.STOCK),
     READ_NOTES(Growth.NONE, Area.NOTES), READ_TREE(Growth.NONE, Area.TREE), ASK_BACKFILLS(Growth.NONE, Area.PADDING),
+    READ_ARCHIVE(Growth.NONE, Area.ARCHIVE),
+    // a query can use only the actions above
     NEW_ID(Growth.NONE), EMIT(Growth.NONE), SCHEDULE(Growth.UNKNOWN), CANCEL(Growth.NEVER_GROWS),
     PUT_ITEMS(Growth.UNKNOWN, Area.ITEMS), CHANGE_ITEM(Growth.UNKNOWN, Area.ITEMS),
     REMOVE_ITEMS(Growth.NEVER_GROWS, Area.ITEMS), OVERWRITE_ITEMS(Growth.UNKNOWN, Area.ITEMS),
@@ -72,6 +76,7 @@ final class Depot {
     OVERWRITE_STOCK(Growth.UNKNOWN, Area.STOCK), ADD_NOTE(Growth.GROWS, Area.NOTES),
     REMOVE_NOTES(Growth.NEVER_GROWS, Area.NOTES), OVERWRITE_COUNTER(Growth.UNKNOWN, Area.COUNTER),
     CHANGE_TREE(Growth.UNKNOWN, Area.TREE), WORK_SLOWLY(Growth.NONE, Area.COUNTER),
+    ARCHIVE(Growth.UNKNOWN, Area.ARCHIVE),
     // only the first writes of a handler are exempt from the limit of its memory, so these two actions run alone
     PAD(Growth.UNKNOWN, Area.PADDING), SWAP_BULK(Growth.UNKNOWN, Area.BULK);
 
@@ -120,7 +125,7 @@ final class Depot {
   }
 
   /** What a migration does for some of its elements. */
-  enum Duty { REWRITE, EMIT, SCHEDULE, ADD_NOTE, COUNT, OVERWRITE }
+  enum Duty { REWRITE, EMIT, SCHEDULE, ADD_NOTE, COUNT, OVERWRITE, ARCHIVE }
 
   /** A migration or a backfill. */
   record Task(int version, boolean isBackfill, Source source, Set<Duty> duties) {
@@ -147,6 +152,7 @@ final class Depot {
     void spend(double share);
   }
 
+  static final int ARCHIVE_VERSION = 2;
   static final String REFUSED = "REFUSED";
   static final int MAX_WRITE_BYTES = 64 << 10;
   /** The undo records of this many writes exceed {@link #MAX_WRITE_BYTES}. */
@@ -209,7 +215,7 @@ final class Depot {
   private Object act(Action action) {
     int key = random.nextInt(KEYS);
     return switch (action) {
-      case READ_ITEMS, READ_STOCK, READ_NOTES, READ_TREE -> state.content(action.area).hashCode();
+      case READ_ITEMS, READ_STOCK, READ_NOTES, READ_TREE, READ_ARCHIVE -> state.content(action.area).hashCode();
       case LOOK_UP -> context.withTag(key % TAGS);
       case ASK_BACKFILLS -> state.padding.get().length() + " " + context.endedBackfills();
       case NEW_ID -> context.newId();
@@ -237,6 +243,7 @@ final class Depot {
       case OVERWRITE_COUNTER -> overwriteCounter();
       case CHANGE_TREE -> changeTree();
       case WORK_SLOWLY -> spend(0.8);
+      case ARCHIVE -> state.archive.add(key);
       case PAD -> state.padding.set("x".repeat(random.nextInt(34_000)));
       case SWAP_BULK -> state.bulk.set(state.bulk.get().isEmpty() ? bulk(key) : List.of());
       default -> throw new IllegalArgumentException(action + " changes nothing");
@@ -320,11 +327,13 @@ final class Depot {
       case ADD_NOTE -> state.notes.add("of " + key);
       case COUNT -> state.counter.update(count -> 31 * count + key);
       case OVERWRITE -> overwriteCounter();
+      case ARCHIVE -> state.archive.add(key);
     }
     return switch (duty) {
       case REWRITE -> Optional.of(task.source.area);
       case ADD_NOTE -> Optional.of(Area.NOTES);
       case COUNT, OVERWRITE -> Optional.of(Area.COUNTER);
+      case ARCHIVE -> Optional.of(Area.ARCHIVE);
       case EMIT, SCHEDULE -> Optional.empty();
     };
   }

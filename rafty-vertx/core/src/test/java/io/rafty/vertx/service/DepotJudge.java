@@ -60,9 +60,17 @@ record DepotJudge(DepotServices services, DepotLimits limits, DepotServer leader
     DepotModel next = head.copy();
     next.timers.remove(work.timer());
     String seen = Depot.act(next.state, work, next.context(leader.code, now, timer.isPresent()));
-    Footprint footprint = new Footprint(work.areas(), work.areas().stream()
+    Set<Area> used = work.areas();
+    if (!head.hasArchive()) {
+      next.state.archive().clear();
+      used.remove(Area.ARCHIVE);
+    }
+    Footprint footprint = new Footprint(used, used.stream()
       .filter(area -> !head.state.content(area).equals(next.state.content(area))).collect(Collectors.toSet()));
     Set<String> reasons = reasonsToReject(work, timer, footprint, next.events.size() > head.events.size());
+    if (movesDataEarly(work, next)) {
+      reasons.add(OverloadCause.UPGRADE);
+    }
     if (outcome.rejection().isPresent()) {
       String cause = outcome.rejection().get().overloadCause();
       assertTrue(reasons.contains(cause) || mayReject(work, cause), () -> work + ": " + outcome.rejection().get());
@@ -95,7 +103,7 @@ record DepotJudge(DepotServices services, DepotLimits limits, DepotServer leader
   private void postpone(Timer timer, String cause, Footprint footprint) {
     leader.limited.remove(timer);
     leader.postponed.remove(timer);
-    if (cause.equals(OverloadCause.MIGRATION)) {
+    if (cause.equals(OverloadCause.MIGRATION) || cause.equals(OverloadCause.UPGRADE)) {
       leader.postponed.add(timer);
     } else {
       leader.limited.put(timer, footprint);
@@ -105,9 +113,7 @@ record DepotJudge(DepotServices services, DepotLimits limits, DepotServer leader
   private Set<String> reasonsToReject(Work work, Optional<Timer> timer, Footprint footprint, boolean emits) {
     Set<String> reasons = new TreeSet<>();
     boolean returns = work.ending() == Depot.Ending.RETURN;
-    if (!Collections.disjoint(work.areas(), head.locked(leader.code, false))) {
-      reasons.add(OverloadCause.MIGRATION);
-    }
+    head.whyBlocked(leader.code, work, false).ifPresent(reasons::add);
     if (returns && emits && limits.isBacklogFull(backlog, timer.isPresent())) {
       reasons.add(OverloadCause.CONSUMER);
     }
@@ -128,10 +134,25 @@ record DepotJudge(DepotServices services, DepotLimits limits, DepotServer leader
     return reasons;
   }
 
+  private boolean writesArchiveEarly(Work work) {
+    return !head.hasArchive() && work.actions().contains(Depot.Action.ARCHIVE) && work.ending() == Depot.Ending.RETURN;
+  }
+
+  /** True if a handler removes entries, and writes to the archive although that write would be discarded. */
+  private boolean movesDataEarly(Work work, DepotModel next) {
+    return writesArchiveEarly(work) && (next.state.items().size() < head.state.items().size()
+      || next.state.stock().size() < head.state.stock().size());
+  }
+
   /** The model knows neither the exact sizes of values, nor which earlier timers have waited for the same limit. */
   private boolean mayReject(Work work, String cause) {
-    return cause.equals(OverloadCause.TIMERS) ? !leader.limited.isEmpty() : cause.equals(OverloadCause.QUOTA)
-      && limits.headroom(!work.timer().isEmpty()) <= 0 && (has(work, Growth.GROWS) || has(work, Growth.UNKNOWN));
+    return switch (cause) {
+      case OverloadCause.TIMERS -> !leader.limited.isEmpty();
+      case OverloadCause.QUOTA -> limits.headroom(!work.timer().isEmpty()) <= 0
+        && (has(work, Growth.GROWS) || has(work, Growth.UNKNOWN));
+      case OverloadCause.UPGRADE -> writesArchiveEarly(work) && work.areas().size() > 1;
+      default -> false;
+    };
   }
 
   private static boolean has(Work work, Growth growth) {
@@ -151,7 +172,7 @@ record DepotJudge(DepotServices services, DepotLimits limits, DepotServer leader
   DepotModel judgeBackground(CommandHandlerOutcome outcome) {
     assertEquals(Optional.empty(), outcome.rejection());
     DepotModel next = head.copy();
-    leader.handled.forEach((consumer, event) -> next.positions.merge(consumer, event, Math::max));
+    next.positions.replaceAll((consumer, event) -> Math.max(event, leader.handled.getOrDefault(consumer, 0)));
     String writes = ScriptedService.text(outcome);
     boolean hasEnded = writes.contains("\"migrated\"");
     if (hasEnded || writes.contains("\"migrating\"") || writes.contains("\"backfilling\"")) {

@@ -3,6 +3,7 @@ package io.rafty.vertx.service;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.rafty.vertx.OverloadCause;
 import io.rafty.vertx.service.Depot.Area;
 import io.rafty.vertx.service.Depot.Source;
 import io.rafty.vertx.service.Depot.State;
@@ -158,14 +159,34 @@ final class DepotModel {
   }
 
   /** The areas that a command or a query must not use. */
-  Set<Area> locked(DepotRelease code, boolean isQuery) {
+  private Set<Area> locked(DepotRelease code, boolean isQuery) {
     Set<Area> locked = EnumSet.noneOf(Area.class);
     running.filter(begun -> !begun.task.isBackfill()).ifPresent(begun -> locked.addAll(begun.changed));
-    if (!isQuery && (running.isPresent() || runnable(code).isEmpty()
-      || unfinished(code).anyMatch(task -> hasElements(task.source().area)))) {
-      unfinished(code).filter(task -> !task.isBackfill()).forEach(task -> locked.add(task.source().area));
+    if (running.isPresent() || runnable(code).isEmpty()
+      || unfinished(code).anyMatch(task -> hasElements(task.source().area))) {
+      unfinished(code).filter(task -> !task.isBackfill() && !isQuery).forEach(task -> locked.add(task.source().area));
+      unfinished(code).filter(DepotModel::fillsArchive).forEach(task -> locked.add(Area.ARCHIVE));
     }
     return locked;
+  }
+
+  private static boolean fillsArchive(Task task) {
+    return !task.isBackfill() && task.version() == Depot.ARCHIVE_VERSION;
+  }
+
+  /** False until the archive's version is reached. Until then, what a handler writes to the archive is discarded. */
+  boolean hasArchive() {
+    return version >= Depot.ARCHIVE_VERSION;
+  }
+
+  /** Returns the cause for which a migration makes a command, timer or query wait; empty if it need not wait. */
+  Optional<String> whyBlocked(DepotRelease code, Work work, boolean isQuery) {
+    if (!hasArchive() && work.actions().contains(Depot.Action.READ_ARCHIVE)
+      && code.tasks().stream().anyMatch(DepotModel::fillsArchive)) {
+      return Optional.of(OverloadCause.UPGRADE);
+    }
+    return Optional.of(OverloadCause.MIGRATION)
+      .filter(any -> !Collections.disjoint(work.areas(), locked(code, isQuery)));
   }
 
   private boolean hasElements(Area area) {

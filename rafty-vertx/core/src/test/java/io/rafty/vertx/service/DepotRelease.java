@@ -18,7 +18,16 @@ import java.util.stream.IntStream;
  */
 record DepotRelease(int version, List<Task> tasks, List<String> consumers) {
 
-  static final DepotRelease FIRST = new DepotRelease(0, List.of(), List.of("mail"));
+  /** Draws the release with which a run begins. The cluster has not reached its version yet. */
+  static DepotRelease first(RandomGenerator random) {
+    List<Task> tasks = IntStream.rangeClosed(1, Depot.ARCHIVE_VERSION).filter(any -> random.nextInt(3) > 0)
+      .mapToObj(version -> task(random, version, random.nextInt(3) == 0)).toList();
+    return new DepotRelease(Depot.ARCHIVE_VERSION, tasks, consumers(random));
+  }
+
+  private static List<String> consumers(RandomGenerator random) {
+    return random.nextBoolean() ? List.of("audit", "mail") : List.of("mail");
+  }
 
   /**
    * Draws the next release. It may delete finished tasks. It may also add a backfill under a number that the cluster
@@ -42,7 +51,7 @@ record DepotRelease(int version, List<Task> tasks, List<String> consumers) {
       raised += raised == version ? 1 : random.nextInt(2);
     }
     next.sort(Comparator.comparing(Task::version));
-    return new DepotRelease(raised, next, random.nextInt(3) == 0 ? List.of("audit", "mail") : consumers);
+    return new DepotRelease(raised, next, random.nextInt(3) == 0 ? consumers(random) : consumers);
   }
 
   private static Task task(RandomGenerator random, int version, boolean isBackfill) {
@@ -51,6 +60,9 @@ record DepotRelease(int version, List<Task> tasks, List<String> consumers) {
     duties.removeIf(duty -> duty == Duty.REWRITE ? random.nextInt(4) == 0 : random.nextInt(3) > 0);
     if (source == Source.TAGS || source == Source.NOTES) {
       duties.removeAll(Set.of(Duty.REWRITE, Duty.ADD_NOTE));
+    }
+    if (version < Depot.ARCHIVE_VERSION) {
+      duties.remove(Duty.ARCHIVE);
     }
     return new Task(version, isBackfill, source, duties);
   }

@@ -41,7 +41,7 @@ final class DepotRun {
   /** What may happen next, with its average weight. Each phase of a run draws its own weights. */
   private enum Event {
     REQUEST(36), BACKGROUND(10), COMMIT(26), WAIT(8), QUERY(4), CONSUME(4), UPKEEP(2), SNAPSHOT(5), ERASE(1), ELECT(1),
-    RESTART(1), RESTORE(1), DEPLOY(3);
+    RESTART(1), RESTORE(1), DEPLOY(3), OPERATE(2);
 
     private final int weight;
 
@@ -51,6 +51,7 @@ final class DepotRun {
   }
 
   private static final int PHASES = 16;
+  private static final int PHASES_BEFORE_FIRST_VERSION = 2;
   private static final int EVENTS_PER_PHASE = 50;
   private static final int MAX_OWN_WORK = 100;
   private static final int MAX_FINAL_ROUNDS = 2000;
@@ -65,9 +66,9 @@ final class DepotRun {
   /** The servers that only check snapshots. They are reused, because creating a state machine is slow. */
   private final Map<DepotRelease, DepotServer> spares = new HashMap<>();
   private DepotModel committed = new DepotModel();
-  /** The release whose schema is recorded, and the release that is being deployed, if that differs. */
-  private DepotRelease recorded = DepotRelease.FIRST;
-  private DepotRelease deploying = recorded;
+  /** The release to which a server can be rolled back, and the release that is being deployed, if that differs. */
+  private DepotRelease recorded;
+  private DepotRelease deploying;
   private DepotServer leader;
   private DepotServer follower;
   private Snapshot stored;
@@ -79,15 +80,21 @@ final class DepotRun {
     this.limits = new DepotLimits(random);
     this.services = new DepotServices(limits, random.nextBoolean(),
       (activity, fails) -> pairs.observe(new Observation(leader.machine, activity, fails)));
+    this.recorded = DepotRelease.first(random);
+    this.deploying = recorded;
     this.leader = new DepotServer(services, recorded, limits);
     this.follower = new DepotServer(services, recorded, limits);
     this.stored = new Snapshot(null, leader.replica.snapshot(), 0, committed, false);
   }
 
   void play() {
-    recordSchema();
     for (int phase = 0; phase < PHASES; phase++) {
       List<Event> events = beginPhase();
+      if (phase < PHASES_BEFORE_FIRST_VERSION) {
+        events.removeIf(Event.DEPLOY::equals);
+      } else if (phase == PHASES_BEFORE_FIRST_VERSION) {
+        recordSchema();
+      }
       for (int i = 0; i < EVENTS_PER_PHASE; i++) {
         play(any(events));
       }
@@ -128,6 +135,7 @@ final class DepotRun {
       case RESTART -> restart(server, random.nextInt(4) == 0 ? recorded : server.code);
       case RESTORE -> restore(server);
       case DEPLOY -> deploy(server);
+      case OPERATE -> operate();
     }
     leader.retainTimersOf(head());
     follower.retainTimersOf(committed);
@@ -152,10 +160,41 @@ final class DepotRun {
     return new DepotJudge(services, limits, leader, head(), head().bytesAfter(committed.handledByAll()), now);
   }
 
-  private void evaluateBatch(Event first) {
+  /** No batch may follow transactions whose writes were withdrawn. */
+  private void awaitWithdrawn() {
     if (!leader.machine.hasUncommittedWrites()) {
       commit(pipeline.size());
     }
+  }
+
+  /** Evaluates a command of an operator, which raises the ids, skips an event, or removes a former consumer. */
+  private void operate() {
+    awaitWithdrawn();
+    evaluateOwnWork();
+    DepotModel next = head().copy();
+    String consumer = random.nextBoolean() ? "audit" : "mail";
+    int event = leader.nextEvent(consumer, committed);
+    BuiltInCommand command;
+    if (!leader.code.consumers().contains(consumer)) {
+      command = new BuiltInCommand.RemoveConsumer(consumer);
+      next.positions.remove(consumer);
+    } else if (random.nextBoolean() && event <= committed.events.size()) {
+      command = new BuiltInCommand.SkipEvent(consumer, event);
+      next.positions.computeIfPresent(consumer, (name, handled) -> Math.max(handled, event));
+    } else {
+      int floor = random.nextInt((int) next.lastId + 20);
+      command = new BuiltInCommand.RaiseIds(floor);
+      next.lastId = Math.max(next.lastId, floor);
+    }
+    CommandHandlerOutcome outcome =
+      leader.machine.evaluate(now, Optional.of(command.encode()), Replica.MAX_BYTES, () -> true);
+    assertEquals(Optional.empty(), outcome.refusal(), command::toString);
+    pipeline.add(new Entry(now, outcome.writes(), next));
+    leader.machine.endBatch();
+  }
+
+  private void evaluateBatch(Event first) {
+    awaitWithdrawn();
     for (Event event = first; event != null; ) {
       evaluateOwnWork();
       evaluate(Optional.of(event == Event.BACKGROUND ? AbstractServiceStateMachine.NOTHING
@@ -243,8 +282,7 @@ final class DepotRun {
         return;
       }
       ConsumerState consumer = any(ready);
-      int event = 1 + Math.max(committed.positions.get(consumer.name()),
-        leader.handled.getOrDefault(consumer.name(), 0));
+      int event = leader.nextEvent(consumer.name(), committed);
       services.delivered.clear();
       Replica.done(leader.machine.consume(consumer.name(), consumer.next(), "key"));
       assertEquals(List.of(committed.events.get(event - 1)), services.delivered, consumer::toString);
@@ -377,6 +415,9 @@ final class DepotRun {
       || !pipeline.isEmpty(); round++) {
       assertTrue(round < MAX_FINAL_ROUNDS, "the background work does not end");
       now += DepotJudge.MAX_PAUSE_MILLIS;
+      if (!recorded.consumers().containsAll(committed.positions.keySet())) {
+        operate();
+      }
       commit(pipeline.size());
       consume(Integer.MAX_VALUE);
       evaluateOwnWork();

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.Alarm;
 import io.rafty.vertx.ChangePage;
-import io.rafty.vertx.OverloadCause;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.service.Depot.Area;
 import io.rafty.vertx.service.Depot.Look;
@@ -17,7 +16,6 @@ import io.rafty.vertx.service.loop.PendingBackgroundWork;
 import io.rafty.vertx.service.loop.PendingBackgroundWork.ConsumerState;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -69,6 +67,12 @@ final class DepotServer {
     postponed.retainAll(model.timers.values());
   }
 
+  /** The number of the event that a consumer gets next on this server. */
+  int nextEvent(String consumer, DepotModel committed) {
+    return 1 + Math.max(committed.positions.getOrDefault(consumer, committed.events.size()),
+      handled.getOrDefault(consumer, 0));
+  }
+
   /** Checks what can be read without undoing the uncommitted writes. */
   void checkStatus(DepotModel committed) {
     ChangePage page = Replica.done(machine.changesAfter(committed.handledByAll()));
@@ -105,11 +109,12 @@ final class DepotServer {
 
   void checkQuery(Look look, DepotModel committed) {
     Future<Buffer> answer = machine.query(service.queries().encode(look));
-    if (Collections.disjoint(look.work().areas(), committed.locked(code, true))) {
+    Optional<String> cause = committed.whyBlocked(code, look.work(), true);
+    if (cause.isEmpty()) {
       assertEquals(Depot.act(committed.state, look.work(), committed.context(code, 0, false)),
         service.answerTo(look).decode(Replica.done(answer)), look::toString);
     } else {
-      assertEquals(OverloadCause.MIGRATION, assertInstanceOf(RejectedException.class, answer.cause()).overloadCause());
+      assertEquals(cause.get(), assertInstanceOf(RejectedException.class, answer.cause()).overloadCause());
     }
   }
 
