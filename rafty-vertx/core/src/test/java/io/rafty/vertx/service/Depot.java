@@ -77,8 +77,8 @@ final class Depot {
     REMOVE_NOTES(Growth.NEVER_GROWS, Area.NOTES), OVERWRITE_COUNTER(Growth.UNKNOWN, Area.COUNTER),
     CHANGE_TREE(Growth.UNKNOWN, Area.TREE), WORK_SLOWLY(Growth.NONE, Area.COUNTER),
     ARCHIVE(Growth.UNKNOWN, Area.ARCHIVE),
-    // only the first writes of a handler are exempt from the limit of its memory, so these two actions run alone
-    PAD(Growth.UNKNOWN, Area.PADDING), SWAP_BULK(Growth.UNKNOWN, Area.BULK);
+    // only the first writes of a handler are exempt from the limit of its memory, so these actions run alone
+    PAD(Growth.UNKNOWN, Area.PADDING), PAD_TIMERS(Growth.UNKNOWN), SWAP_BULK(Growth.UNKNOWN, Area.BULK);
 
     final Growth growth;
     private final Area area;
@@ -164,6 +164,8 @@ final class Depot {
   /** A note is larger than a timer, so a timer that adds a note makes the state grow. */
   private static final int NOTE_CHARS = 700;
   private static final int BULK_ELEMENTS = 5000;
+  /** This timer fills the first chunk of a snapshot, so that all other data is written after further commands. */
+  private static final String LARGE_TIMER = "a".repeat(17_000);
   private static final List<Action> FREQUENT =
     List.of(Action.EMIT, Action.EMIT, Action.SCHEDULE, Action.SCHEDULE, Action.ADD_NOTE, Action.PUT_ITEMS);
 
@@ -179,8 +181,8 @@ final class Depot {
 
   /** Draws a command, or the command of a timer. */
   static Work draw(RandomGenerator random, String timer) {
-    if (random.nextInt(15) == 0) {
-      Action large = random.nextInt(4) == 0 ? Action.PAD : Action.SWAP_BULK;
+    if (random.nextInt(12) == 0) {
+      Action large = Action.values()[random.nextInt(Action.PAD.ordinal(), Action.values().length)];
       return new Work(timer, random.nextLong(), List.of(large), Ending.RETURN);
     }
     List<Action> actions = Stream.generate(() -> random.nextInt(3) == 0 ? FREQUENT.get(random.nextInt(FREQUENT.size()))
@@ -245,6 +247,7 @@ final class Depot {
       case WORK_SLOWLY -> spend(0.8);
       case ARCHIVE -> state.archive.add(key);
       case PAD -> state.padding.set("x".repeat(random.nextInt(34_000)));
+      case PAD_TIMERS -> padTimers();
       case SWAP_BULK -> state.bulk.set(state.bulk.get().isEmpty() ? bulk(key) : List.of());
       default -> throw new IllegalArgumentException(action + " changes nothing");
     }
@@ -252,6 +255,14 @@ final class Depot {
 
   private void schedule() {
     context.schedule(random.nextInt(3) == 0 ? 0 : random.nextInt(1500), draw(random, "t" + random.nextInt(TIMERS)));
+  }
+
+  private void padTimers() {
+    if (random.nextInt(3) == 0) {
+      context.cancel(LARGE_TIMER);
+    } else {
+      context.schedule(Integer.MAX_VALUE, new Work(LARGE_TIMER, 0, List.of(), Ending.RETURN));
+    }
   }
 
   private Item item(int code) {
@@ -269,7 +280,7 @@ final class Depot {
   }
 
   private void remove(NavigableMap<Integer, ?> map, int key) {
-    (random.nextInt(12) == 0 ? map : map.subMap(key, key + RANGE)).clear();
+    (random.nextInt(6) == 0 ? map : map.subMap(key, key + RANGE)).clear();
   }
 
   /** Writes a few keys so often that their undo records get merged, and removes them now and then. */

@@ -38,12 +38,12 @@ record DepotRelease(int version, List<Task> tasks, List<String> consumers) {
     next.removeIf(task -> finished.contains(task.version()) && random.nextInt(3) == 0);
     int[] unused = IntStream.rangeClosed(1, version)
       .filter(each -> !finished.contains(each) && tasks.stream().noneMatch(task -> task.version() == each)).toArray();
-    boolean addsLateBackfill = unused.length > 0 && random.nextBoolean();
+    boolean addsLateBackfill = unused.length > 0 && random.nextInt(3) > 0;
     if (addsLateBackfill) {
       next.add(task(random, unused[random.nextInt(unused.length)], true));
     }
     int raised = version;
-    if (!addsLateBackfill || random.nextInt(4) > 0) {
+    if (!addsLateBackfill || random.nextBoolean()) {
       for (int added = random.nextInt(3); added > 0; added--) {
         raised += random.nextInt(1, 3);
         next.add(task(random, raised, random.nextBoolean()));
