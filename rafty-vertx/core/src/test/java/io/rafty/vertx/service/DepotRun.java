@@ -23,6 +23,7 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
+import java.util.regex.Pattern;
 
 /**
  * One seed of {@link RandomFeatureMixTest}. It drives the state machines of a leader and a follower as their nodes
@@ -55,6 +56,7 @@ final class DepotRun {
   private static final int EVENTS_PER_PHASE = 50;
   private static final int MAX_OWN_WORK = 100;
   private static final int MAX_FINAL_ROUNDS = 2000;
+  private static final Pattern STORED_TIMER = Pattern.compile(",\"(t\\d)\",(\\d+),");
 
   private final RandomGenerator random;
   private final StatePairs<Observation> pairs;
@@ -310,11 +312,27 @@ final class DepotRun {
       closeSnapshot(server);
       DepotServer restored = restoreSpare(server.code, snapshot.bytes);
       restored.checkEverything(snapshot.model);
+      checkTimers(snapshot);
       assertTrue(!snapshot.isErased || restored.firstEvent() > snapshot.model.handledByAll(),
         "the snapshot has an event that must be erased");
       replay(restored, snapshot);
       assertEquals(digest(follower.code.equals(server.code) ? follower : server), digest(restored));
       stored = snapshot;
+    }
+  }
+
+  /** A server does not show its timers, so they are read in the snapshot's text. */
+  private static void checkTimers(Snapshot snapshot) {
+    assertEquals(snapshot.model.timers.entrySet().stream().filter(timer -> timer.getKey().startsWith("t"))
+      .map(timer -> timer.getKey() + " " + timer.getValue().due()).toList(),
+      STORED_TIMER.matcher(snapshot.bytes.toString()).results().map(timer -> timer.group(1) + " " + timer.group(2))
+        .toList(), "the timers of a snapshot");
+  }
+
+  /** Finishes a snapshot in progress, because only a complete snapshot can be checked. */
+  private void finishSnapshot(DepotServer server) {
+    while (snapshotsInProgress.containsKey(server)) {
+      continueSnapshot(server);
     }
   }
 
@@ -340,6 +358,9 @@ final class DepotRun {
 
   /** Installs a snapshot in a running server, which may still have uncommitted transactions of its last term. */
   private void restore(DepotServer server) {
+    if (random.nextBoolean()) {
+      finishSnapshot(server);
+    }
     observe(server, Activity.RESTORE);
     server.restore(stored.bytes);
     closeSnapshot(server);
@@ -356,7 +377,7 @@ final class DepotRun {
     if (random.nextInt(3) == 0) {
       checkAgainstRestored(server);
     }
-    closeSnapshot(server);
+    finishSnapshot(server);
     DepotServer started = new DepotServer(services, code, limits);
     started.restore(stored.bytes);
     replay(started, stored);
@@ -366,7 +387,7 @@ final class DepotRun {
 
   /** Checks that no estimate of a server has drifted. This ends its snapshot and its upkeep. */
   private void checkAgainstRestored(DepotServer server) {
-    closeSnapshot(server);
+    finishSnapshot(server);
     server.checkEverything(committed);
     DepotServer restored = restoreSpare(server.code, server.replica.snapshot());
     assertEquals(restored.settledFigures(), server.settledFigures(), "the heap, the backlog and the digest");
