@@ -252,9 +252,9 @@ final class DepotRun {
   private void endTerm() {
     commit(random.nextInt(pipeline.size() + 1) / 2);
     leader.machine.discardUncommitted();
-    leader.checkEverything(committed);
     // a discard forgets why the timers of the undone transactions were waiting
     leader.retainTimersOf(committed);
+    leader.checkEverything(committed);
     commit(random.nextInt(pipeline.size() + 1));
     pipeline.clear();
   }
