@@ -177,7 +177,9 @@ record DepotJudge(DepotServices services, DepotLimits limits, DepotServer leader
     boolean hasEnded = writes.contains("\"migrated\"");
     if (hasEnded || writes.contains("\"migrating\"") || writes.contains("\"backfilling\"")) {
       Task task = head.runnable(leader.code).orElseThrow(() -> new AssertionError("no step may run: " + writes));
-      next.step(task, List.copyOf(services.visitedKeys), hasEnded, next.context(leader.code, now, true));
+      // after a failed attempt, the smaller step may pass only items without tags, and never call the function
+      List<Integer> visitedKeys = services.hasFailedVisit ? List.of() : List.copyOf(services.visitedKeys);
+      next.step(task, visitedKeys, hasEnded, next.context(leader.code, now, true));
       checkLimitsOfStep(task, next);
     } else if (!services.visitedKeys.isEmpty()) {
       assertTrue(mayFail(head.runnable(leader.code).orElseThrow()), () -> "a step has failed: " + outcome.bug());

@@ -28,6 +28,8 @@ final class DepotServices {
   final List<String> delivered = new ArrayList<>();
   /** The latest command or timer whose handler was called. */
   Work lastWork;
+  /** True if the latest call of a task's function has thrown. */
+  boolean hasFailedVisit;
   /** True if the statement limit has stopped the latest step. */
   boolean hasStoppedStep;
   /** While this flag is set, each task throws for some of its elements, after its writes. */
@@ -113,6 +115,7 @@ final class DepotServices {
       hasStoppedStep = true;
       throw stopped;
     } finally {
+      hasFailedVisit = fails;
       observer.accept(Activity.STEP, fails);
     }
   }
