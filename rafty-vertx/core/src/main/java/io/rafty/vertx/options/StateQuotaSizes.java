@@ -29,11 +29,8 @@ public final class StateQuotaSizes {
     return heap == Long.MAX_VALUE ? HeapShare.AMPLE_BYTES : Math.max(SMALL_HEAP_MARGIN, heap / 8);
   }
 
-  /**
-   * By how many bytes timers may exceed the limit of a service's backlog. The commands of consumers may exceed it by
-   * the same amount again.
-   */
-  public static long extraBacklog(long heap) {
+  /** The largest step by which some kinds of work may exceed the limit of a service's backlog. */
+  public static long backlogStep(long heap) {
     return heap / 16;
   }
 

@@ -4,17 +4,19 @@ import io.rafty.vertx.OverloadCause;
 import io.rafty.vertx.service.TimerQueue.Due;
 import io.rafty.vertx.service.loop.BacklogLimit;
 import io.rafty.vertx.service.loop.HandlerLimits;
+import io.rafty.vertx.service.loop.WorkKind;
 import io.rafty.vertx.service.state.StateStore;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether a transaction whose handler has returned fits into the backlog of events and into the quota. Timers,
- * migrations and the commands of consumers have higher limits than other commands, because they eventually free memory.
+ * Decides whether a transaction whose handler has returned fits into the backlog of events and into the quota.
+ * {@link WorkKind} says how far each kind of work may exceed those limits.
  */
 final class TransactionAdmission {
 
@@ -66,31 +68,41 @@ final class TransactionAdmission {
     return consumers.exist(metadata) && effects.stream().anyMatch(ServiceMetadataChange.Emit.class::isInstance);
   }
 
-  private boolean isBacklogFull(int extraBacklogs) {
-    return isOwnLimitReached(extraBacklogs) || isShareFull(extraBacklogs);
+  /** Returns the kind of work that a command or timer is. */
+  WorkKind kindOf(Transaction transaction, Command<?> command) {
+    if (transaction.timer != null) {
+      return WorkKind.TIMER;
+    } else if (!isNeeded(command)) {
+      return WorkKind.COMMAND;
+    }
+    return metadata.timerQueue().hasLimited() ? WorkKind.CONSUMER_COMMAND_BEHIND_TIMERS : WorkKind.CONSUMER_COMMAND;
   }
 
-  private boolean isOwnLimitReached(int extraBacklogs) {
-    return consumers.isFull(metadata.backlogBytes() + uncommitted.eventBytes(), extraBacklogs,
-      handlers.limits().maxExtraBacklogBytes());
+  private boolean mustTimersWaitForBacklog() {
+    return isOwnLimitReached(WorkKind.TIMER) || isShareFull(WorkKind.TIMER);
+  }
+
+  private boolean isOwnLimitReached(WorkKind kind) {
+    long limit = consumers.maxBacklogBytes();
+    return backlogBytes() - kind.backlogSteps() * Math.min(limit, handlers.limits().maxBacklogStepBytes()) >= limit;
   }
 
   /**
    * True if the backlogs of all services fill their share of a voter's heap, and this service has used its guaranteed
    * minimum.
    */
-  private boolean isShareFull(int extraBacklogs) {
+  private boolean isShareFull(WorkKind kind) {
     BacklogLimit limit = handlers.limits().backlog();
-    return limit.headroom(extraBacklogs) <= uncommitted.eventBytes()
-      && backlogHeapBytes() >= (1L + extraBacklogs) * limit.minimum();
+    return limit.headroom(kind) <= uncommitted.eventBytes()
+      && backlogHeapBytes() >= (1L + kind.shareSteps()) * limit.minimum();
   }
 
   /**
    * Like {@link #isShareFull}, for a command that a consumer needs. Other services may have used up all extra room, so
    * this service may always add its guaranteed minimum to the backlog that it had when the room ran out.
    */
-  private boolean isShareFullForConsumer() {
-    backlogAtFullShare = isShareFull(2) ? Math.min(backlogAtFullShare, backlogHeapBytes()) : Long.MAX_VALUE;
+  private boolean isShareFullForConsumer(WorkKind kind) {
+    backlogAtFullShare = isShareFull(kind) ? Math.min(backlogAtFullShare, backlogHeapBytes()) : Long.MAX_VALUE;
     return backlogHeapBytes() - backlogAtFullShare >= handlers.limits().backlog().minimum();
   }
 
@@ -99,19 +111,23 @@ final class TransactionAdmission {
     return consumers.needs(command) || handlers.limits().backlog().isNeededElsewhere(command.getClass().getName());
   }
 
+  private long backlogBytes() {
+    return metadata.backlogBytes() + uncommitted.eventBytes();
+  }
+
   private long backlogHeapBytes() {
     return metadata.backlogHeapBytes() + uncommitted.eventBytes();
   }
 
   private boolean isReserveUsedUp() {
-    return handlers.limits().headroom(true) <= 0;
+    return handlers.limits().quotaHeadroom(WorkKind.TIMER) <= 0;
   }
 
   /** Lets the timers that wait for the backlog or the quota run first, if there is room for them again. */
   void resumeTimers() {
     TimerQueue queue = metadata.timerQueue();
     if (queue.hasLimited()
-      && !(queue.limitCause().equals(OverloadCause.QUOTA) ? isReserveUsedUp() : isBacklogFull(1))) {
+      && !(queue.limitCause().equals(OverloadCause.QUOTA) ? isReserveUsedUp() : mustTimersWaitForBacklog())) {
       queue.retryLimited();
     }
   }
@@ -123,7 +139,7 @@ final class TransactionAdmission {
   <T> T watch(Transaction transaction, Command<?> command, Supplier<T> handler) {
     measureIndexes();
     if (!metadata.timerQueue().hasLimited()
-      && !(transaction.timer != null && (isBacklogFull(1) || isReserveUsedUp()))) {
+      && !(transaction.timer != null && (mustTimersWaitForBacklog() || isReserveUsedUp()))) {
       return handler.get();
     }
     try {
@@ -139,7 +155,7 @@ final class TransactionAdmission {
 
   /** Called before the first write of a handler, so that {@link #checkQuota} can count the growth of the indexes. */
   void measureIndexes() {
-    if (!store.indexes().isEmpty() && handlers.limits().headroom(false) <= 0) {
+    if (!store.indexes().isEmpty() && handlers.limits().quotaHeadroom(WorkKind.COMMAND) <= 0) {
       store.indexes().measure();
     }
   }
@@ -178,63 +194,61 @@ final class TransactionAdmission {
       + " and they wait because " + metadata.timerQueue().whyLimited());
   }
 
-  /** Throws if the events of a command or timer do not fit into the backlog. */
-  void checkBacklog(Transaction transaction, Command<?> command) {
+  /** Throws if the transaction's events do not fit into the backlog. */
+  void checkBacklog(Transaction transaction, WorkKind kind) {
     if (!keepsEvents(transaction.effects)) {
       return;
     }
-    boolean byTimer = transaction.timer != null;
-    boolean forConsumer = !byTimer && isNeeded(command);
-    // waiting timers may have filled the first extra backlog, so a consumer's command then gets a second extra backlog
-    int extraBacklogs = byTimer ? 1 : !forConsumer ? 0 : metadata.timerQueue().hasLimited() ? 2 : 1;
-    if (isOwnLimitReached(extraBacklogs)) {
-      throw atLimit(transaction, OverloadCause.CONSUMER, BACKLOG_FULL + ". The leader's condition consumer-behind shows"
-        + " which consumer is behind");
-    } else if (forConsumer ? isShareFullForConsumer() : isShareFull(extraBacklogs)) {
-      throw atLimit(transaction, OverloadCause.CONSUMER, handlers.limits().backlog().whyFull());
+    Optional<String> obstacle = switch (kind) {
+      case COMMAND, TIMER -> whyFull(kind, isShareFull(kind));
+      case CONSUMER_COMMAND, CONSUMER_COMMAND_BEHIND_TIMERS -> whyFull(kind, isShareFullForConsumer(kind));
+      case MIGRATION, BACKFILL_BEFORE_LOCKS -> !isHeapFullOfEvents(kind) ? Optional.empty() : Optional.of(BACKLOG_FULL
+        + ", and the heap has no room for more: fix the consumer, or restart the servers with a larger heap");
+      case BACKFILL -> !isBacklogTooFullForBackfill(0) ? Optional.empty()
+        : Optional.of("the consumers must first handle more of the earlier events");
+    };
+    if (obstacle.isPresent()) {
+      throw atLimit(transaction, OverloadCause.CONSUMER, obstacle.get());
     }
+  }
+
+  private Optional<String> whyFull(WorkKind kind, boolean isShareFull) {
+    if (isOwnLimitReached(kind)) {
+      return Optional.of(BACKLOG_FULL + ". The leader's condition consumer-behind shows which consumer is behind");
+    }
+    return isShareFull ? Optional.of(handlers.limits().backlog().whyFull()) : Optional.empty();
   }
 
   /**
-   * Throws if the events of a migration step do not fit into the heap. The backlog's own limit is not enough to pause a
-   * migration, because a consumer may be waiting for the collections that the migration locks.
+   * The rule for work that holds locks. The backlog's limits alone must not pause such work, because a consumer may be
+   * waiting for those locks. Beyond the limits of timers, its events may therefore take the room that the quota has
+   * left. Without a quota, the heap share decides.
    */
-  void checkBacklogOfMigration(Transaction step) {
-    long bytes = metadata.backlogBytes() + uncommitted.eventBytes();
-    long headroom = handlers.limits().headroom(true);
-    boolean hasQuota = headroom != Long.MAX_VALUE;
-    if (keepsEvents(step.effects) && (hasQuota ? isBacklogFull(1) && bytes >= headroom : isShareFull(2))) {
-      throw atLimit(step, OverloadCause.CONSUMER, BACKLOG_FULL + ", and the heap has no room for more: fix the"
-        + " consumer, or restart the servers with a larger heap");
-    }
+  private boolean isHeapFullOfEvents(WorkKind kind) {
+    long headroom = handlers.limits().quotaHeadroom(kind);
+    return headroom == Long.MAX_VALUE ? isShareFull(kind)
+      : (isOwnLimitReached(kind) || isShareFull(WorkKind.TIMER)) && backlogBytes() >= headroom;
   }
 
   /** True if a step of a backfill may continue after it has emitted events with a total weight of {@code stepBytes}. */
-  boolean hasBacklogForBackfill(long stepBytes) {
-    return stepBytes == 0 || !consumers.exist(metadata) || !isBacklogTooFullForBackfill(stepBytes);
-  }
-
-  /** Throws if the step of a backfill has emitted events, but must leave the rest of the backlog to commands. */
-  void checkBacklogOfBackfill(Transaction step) {
-    if (keepsEvents(step.effects) && isBacklogTooFullForBackfill(0)) {
-      throw atLimit(step, OverloadCause.CONSUMER, "the consumers must first handle more of the earlier events");
-    }
+  boolean mayBackfillContinue(WorkKind kind, long stepBytes) {
+    return kind != WorkKind.BACKFILL || stepBytes == 0 || !consumers.exist(metadata)
+      || !isBacklogTooFullForBackfill(stepBytes);
   }
 
   private boolean isBacklogTooFullForBackfill(long stepBytes) {
-    long added = uncommitted.eventBytes() + stepBytes;
-    long heapBytes = BACKFILL_BACKLOG_DIVISOR * (metadata.backlogHeapBytes() + added);
+    long heapBytes = BACKFILL_BACKLOG_DIVISOR * (backlogHeapBytes() + stepBytes);
     BacklogLimit share = handlers.limits().backlog();
     // this service may always use its minimum. Beyond the minimum, it may use only a part of the heap share that the
     // other services leave free
-    return consumers.isFull(BACKFILL_BACKLOG_DIVISOR * (metadata.backlogBytes() + added), 0, 0)
-      || (heapBytes >= share.minimum() && heapBytes - metadata.backlogHeapBytes() >= share.headroom(0));
+    return BACKFILL_BACKLOG_DIVISOR * (backlogBytes() + stepBytes) >= consumers.maxBacklogBytes()
+      || (heapBytes >= share.minimum() && heapBytes - metadata.backlogHeapBytes() >= share.headroom(WorkKind.BACKFILL));
   }
 
   /** Throws if a voter is full, and the entry that is being evaluated makes the state larger. */
-  void checkQuota(Transaction transaction, boolean hasReserve) {
+  void checkQuota(Transaction transaction, WorkKind kind) {
     HandlerLimits limits = handlers.limits();
-    if (limits.headroom(hasReserve) > 0) {
+    if (limits.quotaHeadroom(kind) > 0) {
       return;
     }
     // while the reserve lasts, new timers do not count as growth, so a command may schedule the deletion of its data

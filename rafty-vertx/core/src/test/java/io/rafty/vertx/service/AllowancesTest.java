@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.service.loop.BacklogLimit;
 import io.rafty.vertx.service.loop.HandlerLimits;
+import io.rafty.vertx.service.loop.WorkKind;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.time.Duration;
@@ -110,7 +111,7 @@ class AllowancesTest {
     TIMER                  | 2       | 2                  | 1.5   | 1.5
     CONSUMER               | 2       | 2                  | 2.25  | 1.5
     CONSUMER_BEHIND_TIMERS | 3       | 3                  | 2.25  | 1.5
-    OTHER_CONSUMER         | 2       | 2                  | 2.25  | 1
+    OTHER_CONSUMER         | 2       | 2                  | 2.25  | 1.5
     MIGRATION              | 5       | 3                  | 2     | 1.5
     BACKFILL               | 0.25    | 0.25               | 0.25  | 1
     BACKFILL_BEFORE_LOCKS  | 5       | 3                  | 2     | 1.5
@@ -176,11 +177,11 @@ class AllowancesTest {
     }
 
     @Override
-    public long headroom(boolean withReserve) {
+    public long quotaHeadroom(WorkKind kind) {
       return switch (limit) {
         case BACKLOG, SHARE -> Long.MAX_VALUE;
         case BACKLOG_WITH_QUOTA -> 3 * BACKLOG_BYTES;
-        case QUOTA -> UNITS_PER_LIMIT + (withReserve ? UNITS_PER_LIMIT / 2 : 0) - committedItems;
+        case QUOTA -> UNITS_PER_LIMIT + (kind.usesQuotaReserve() ? UNITS_PER_LIMIT / 2 : 0) - committedItems;
       };
     }
 
@@ -190,9 +191,9 @@ class AllowancesTest {
     }
 
     @Override
-    public long headroom(int extraBacklogs) {
+    public long headroom(WorkKind kind) {
       return limit != Limit.SHARE ? Long.MAX_VALUE
-        : BACKLOG_BYTES + extraBacklogs * BACKLOG_BYTES / 2 - replica.machine.backlogBytes();
+        : BACKLOG_BYTES + kind.shareSteps() * BACKLOG_BYTES / 2 - replica.machine.backlogBytes();
     }
 
     @Override

@@ -10,6 +10,7 @@ import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.service.loop.BacklogLimit;
 import io.rafty.vertx.service.loop.HandlerLimits;
 import io.rafty.vertx.service.loop.PendingBackgroundWork.MigrationState;
+import io.rafty.vertx.service.loop.WorkKind;
 import io.rafty.vertx.transaction.CommandHandlerOutcome;
 import io.vertx.core.Future;
 import java.time.Duration;
@@ -320,7 +321,7 @@ class BackfillTest {
   private record Share(Replica<?> replica, long bytes) implements BacklogLimit {
 
     @Override
-    public long headroom(int extraBacklogs) {
+    public long headroom(WorkKind kind) {
       return bytes - replica.machine.backlogBytes();
     }
 

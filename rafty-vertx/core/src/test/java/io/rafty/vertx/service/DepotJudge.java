@@ -117,7 +117,7 @@ record DepotJudge(DepotServices services, DepotLimits limits, DepotServer leader
     if (returns && emits && limits.isBacklogFull(backlog, timer.isPresent())) {
       reasons.add(OverloadCause.CONSUMER);
     }
-    if (returns && limits.headroom(timer.isPresent()) <= 0 && has(work, Growth.GROWS)
+    if (returns && limits.isQuotaFull(timer.isPresent()) && has(work, Growth.GROWS)
       && !has(work, Growth.UNKNOWN) && !has(work, Growth.NEVER_GROWS)) {
       reasons.add(OverloadCause.QUOTA);
     }
@@ -148,7 +148,7 @@ record DepotJudge(DepotServices services, DepotLimits limits, DepotServer leader
   private boolean mayReject(Work work, String cause) {
     return switch (cause) {
       case OverloadCause.TIMERS -> !leader.limited.isEmpty();
-      case OverloadCause.QUOTA -> limits.headroom(!work.timer().isEmpty()) <= 0
+      case OverloadCause.QUOTA -> limits.isQuotaFull(!work.timer().isEmpty())
         && (has(work, Growth.GROWS) || has(work, Growth.UNKNOWN));
       case OverloadCause.UPGRADE -> writesArchiveEarly(work) && work.areas().size() > 1;
       default -> false;
@@ -201,7 +201,7 @@ record DepotJudge(DepotServices services, DepotLimits limits, DepotServer leader
   }
 
   private boolean mustNotGrow(Task task) {
-    return limits.headroom(!hasLowPriority(task)) <= 0;
+    return limits.isQuotaFull(!hasLowPriority(task));
   }
 
   private void checkLimitsOfStep(Task task, DepotModel next) {

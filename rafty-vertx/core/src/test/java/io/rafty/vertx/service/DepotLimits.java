@@ -2,6 +2,7 @@ package io.rafty.vertx.service;
 
 import io.rafty.vertx.service.loop.BacklogLimit;
 import io.rafty.vertx.service.loop.HandlerLimits;
+import io.rafty.vertx.service.loop.WorkKind;
 import java.util.random.RandomGenerator;
 
 /** The limits of the {@link Depot}. A seed draws their sizes, and changes during its run how full the voters are. */
@@ -18,7 +19,7 @@ final class DepotLimits implements HandlerLimits, BacklogLimit {
   /** True if the service sets its statement limit, and false if the node does. */
   final boolean hasOwnStatementLimit;
   private final long maxWriteBytes;
-  private final long maxExtraBacklogBytes;
+  private final long maxBacklogStepBytes;
   Quota quota = Quota.FREE;
   /** How many parts of the backlogs' heap share are full: those of commands, of timers, and of consumers. */
   int fullShares;
@@ -29,13 +30,13 @@ final class DepotLimits implements HandlerLimits, BacklogLimit {
     statementMillis = random.nextInt(100, 5000);
     hasOwnStatementLimit = random.nextBoolean();
     maxWriteBytes = random.nextInt(Depot.MAX_WRITE_BYTES / 2, Depot.MAX_WRITE_BYTES);
-    maxExtraBacklogBytes = 1L << random.nextInt(7, 13);
+    maxBacklogStepBytes = 1L << random.nextInt(7, 13);
   }
 
   /** True if a command or a timer must not emit events. */
   boolean isBacklogFull(long bytes, boolean forTimer) {
     long limit = BACKLOG_PER_KEPT_BYTE * keptBytes;
-    return fullShares > (forTimer ? 1 : 0) || bytes >= limit + (forTimer ? Math.min(limit, maxExtraBacklogBytes) : 0);
+    return fullShares > (forTimer ? 1 : 0) || bytes >= limit + (forTimer ? Math.min(limit, maxBacklogStepBytes) : 0);
   }
 
   @Override
@@ -54,8 +55,8 @@ final class DepotLimits implements HandlerLimits, BacklogLimit {
   }
 
   @Override
-  public long maxExtraBacklogBytes() {
-    return maxExtraBacklogBytes;
+  public long maxBacklogStepBytes() {
+    return maxBacklogStepBytes;
   }
 
   @Override
@@ -64,13 +65,17 @@ final class DepotLimits implements HandlerLimits, BacklogLimit {
   }
 
   @Override
-  public long headroom(boolean withReserve) {
-    return quota == Quota.EXHAUSTED || (quota == Quota.ONLY_RESERVE && !withReserve) ? 0 : 1 << 30;
+  public long quotaHeadroom(WorkKind kind) {
+    return isQuotaFull(kind.usesQuotaReserve()) ? 0 : 1 << 30;
+  }
+
+  boolean isQuotaFull(boolean withReserve) {
+    return quota == Quota.EXHAUSTED || (quota == Quota.ONLY_RESERVE && !withReserve);
   }
 
   @Override
-  public long headroom(int extraBacklogs) {
-    return extraBacklogs < fullShares ? 0 : 1 << 30;
+  public long headroom(WorkKind kind) {
+    return kind.shareSteps() < fullShares ? 0 : 1 << 30;
   }
 
   @Override

@@ -3,6 +3,7 @@ package io.rafty.vertx.service;
 import io.rafty.vertx.Internals;
 import io.rafty.vertx.StatePairs;
 import io.rafty.vertx.service.loop.HandlerLimits;
+import io.rafty.vertx.service.loop.WorkKind;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Predicate;
@@ -23,8 +24,8 @@ final class ServiceStates {
       return Internals.number(machine, path);
     }
 
-    private long headroom(boolean withReserve) {
-      return ((HandlerLimits) Internals.get(machine, "handlers.limits")).headroom(withReserve);
+    private long headroom(WorkKind kind) {
+      return ((HandlerLimits) Internals.get(machine, "handlers.limits")).quotaHeadroom(kind);
     }
 
     private StateMigrationRunner<?, ?> migrations() {
@@ -83,8 +84,8 @@ final class ServiceStates {
       .state("timers postponed", seen -> seen.has("metadata.queue.postponed"))
       .state("backlog full", seen -> seen.number("metadata.backlogBytes") + seen.number("uncommitted.eventBytes")
         >= seen.number("consumers.maxBacklogBytes"))
-      .state("quota full", seen -> seen.headroom(false) <= 0)
-      .state("reserve used up", seen -> seen.headroom(true) <= 0)
+      .state("quota full", seen -> seen.headroom(WorkKind.COMMAND) <= 0)
+      .state("reserve used up", seen -> seen.headroom(WorkKind.TIMER) <= 0)
       .state("index building", seen -> seen.hasIndex(index -> !Internals.isSet(index, "content.built")))
       .state("index behind", seen -> seen.hasIndex(index -> Internals.isSet(index, "content.marked")))
       .state("migration locks", seen -> seen.migrations().firstLocking(seen.machine.metadata) > 0)

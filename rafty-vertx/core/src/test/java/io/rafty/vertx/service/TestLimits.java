@@ -1,6 +1,7 @@
 package io.rafty.vertx.service;
 
 import io.rafty.vertx.service.loop.HandlerLimits;
+import io.rafty.vertx.service.loop.WorkKind;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -35,7 +36,7 @@ final class TestLimits implements HandlerLimits {
   }
 
   @Override
-  public long headroom(boolean withReserve) {
-    return withReserve ? headroomWithReserve : headroom;
+  public long quotaHeadroom(WorkKind kind) {
+    return kind.usesQuotaReserve() ? headroomWithReserve : headroom;
   }
 }

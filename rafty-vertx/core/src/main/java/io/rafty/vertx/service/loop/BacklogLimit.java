@@ -6,7 +6,7 @@ public interface BacklogLimit {
   /** The limit of a state machine without a node. */
   BacklogLimit NONE = new BacklogLimit() {
     @Override
-    public long headroom(int extraBacklogs) {
+    public long headroom(WorkKind kind) {
       return Long.MAX_VALUE;
     }
 
@@ -27,12 +27,10 @@ public interface BacklogLimit {
   };
 
   /**
-   * Returns by how many bytes the committed backlog may grow before it fills its share of the heap on any voter. The
-   * result is 0 or less if a share is already full.
-   *
-   * @param extraBacklogs 0 for commands, 1 for timers, and 2 for the commands of consumers, which may exceed the share
+   * Returns by how many bytes the committed backlog may grow before this kind of work has used up its allowance on any
+   * voter. The result is 0 or less if that has already happened.
    */
-  long headroom(int extraBacklogs);
+  long headroom(WorkKind kind);
 
   /** The backlog size in bytes that each service is always allowed, even if the backlogs' share of the heap is full. */
   long minimum();

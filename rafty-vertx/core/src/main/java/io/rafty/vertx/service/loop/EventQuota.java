@@ -63,10 +63,7 @@ final class EventQuota implements BacklogLimit {
     }
   }
 
-  /**
-   * Returns the backlog's usage and limit on this server. The reserve, by which timers may exceed the limit, is half of
-   * the events' share of the heap.
-   */
+  /** Returns the backlog's usage and limit on this server. The reserve is one of the {@link WorkKind#shareSteps}. */
   QuotaUsage usage() {
     long all = memory.backlogBytes();
     return new QuotaUsage(backlog, all, memory.limit(all - backlog), memory.share() / 2,
@@ -84,8 +81,8 @@ final class EventQuota implements BacklogLimit {
   }
 
   @Override
-  public long headroom(int extraBacklogs) {
-    return voters.headroom(extraBacklogs);
+  public long headroom(WorkKind kind) {
+    return voters.headroom(kind.shareSteps());
   }
 
   @Override

@@ -38,11 +38,8 @@ public interface HandlerLimits {
     return HeapShare.AMPLE_BYTES;
   }
 
-  /**
-   * By how many bytes timers may exceed the limit of the backlog. The commands of consumers may exceed it by the same
-   * amount again.
-   */
-  default long maxExtraBacklogBytes() {
+  /** The largest size of one of the {@link WorkKind#backlogSteps}. */
+  default long maxBacklogStepBytes() {
     return HeapShare.AMPLE_BYTES;
   }
 
@@ -67,12 +64,8 @@ public interface HandlerLimits {
   default void upkeepEnded(long millis) {
   }
 
-  /**
-   * By how many bytes the state may grow before a voter is full; 0 or less if a voter is full.
-   *
-   * @param withReserve true for timers, migrations and the commands of consumers
-   */
-  default long headroom(boolean withReserve) {
+  /** By how many bytes this kind of work may let the state grow; 0 or less if a voter is too full for it. */
+  default long quotaHeadroom(WorkKind kind) {
     return Long.MAX_VALUE;
   }
 

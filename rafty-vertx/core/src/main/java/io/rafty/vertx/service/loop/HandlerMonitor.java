@@ -113,8 +113,8 @@ final class HandlerMonitor implements HandlerLimits {
   }
 
   @Override
-  public long maxExtraBacklogBytes() {
-    return StateQuotaSizes.extraBacklog(heap);
+  public long maxBacklogStepBytes() {
+    return StateQuotaSizes.backlogStep(heap);
   }
 
   @Override
@@ -123,8 +123,8 @@ final class HandlerMonitor implements HandlerLimits {
   }
 
   @Override
-  public long headroom(boolean withReserve) {
-    return quota.headroom(withReserve);
+  public long quotaHeadroom(WorkKind kind) {
+    return quota.headroom(kind.usesQuotaReserve());
   }
 
   @Override
