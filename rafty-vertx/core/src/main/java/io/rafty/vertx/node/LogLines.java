@@ -108,7 +108,7 @@ public final class LogLines {
     env.log(Level.WARNING, line("Trouble", new JsonObject().put("what", what)), Optional.of(cause));
   }
 
-  /** Tells what a node is doing while it starts, and therefore has no note in its state yet. */
+  /** Tells what a node is doing, if neither its state nor an event shows that. */
   public void inform(String what) {
     write(unlessQuiet(Level.INFO), "Note", new JsonObject().put("note", what));
   }

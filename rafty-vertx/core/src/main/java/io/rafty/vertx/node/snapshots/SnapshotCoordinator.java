@@ -13,6 +13,9 @@ import io.rafty.vertx.node.PendingReplies;
 import io.rafty.vertx.node.commands.CommandRouter;
 import io.rafty.vertx.node.events.NodeEventPublisher;
 import io.rafty.vertx.node.peers.Peers;
+import io.rafty.vertx.node.snapshots.SnapshotPolicy.Decision;
+import io.rafty.vertx.node.snapshots.SnapshotPolicy.Reason;
+import io.rafty.vertx.node.snapshots.SnapshotPolicy.Veto;
 import io.rafty.vertx.protocol.RaftCore;
 import io.rafty.vertx.protocol.raft.AppliedState;
 import io.rafty.vertx.protocol.raft.Ready;
@@ -20,8 +23,10 @@ import io.rafty.vertx.safecalls.ExceptionSafeCalls;
 import io.rafty.vertx.spi.SnapshotMeta;
 import io.rafty.vertx.spi.SnapshotStore;
 import io.vertx.core.Future;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
@@ -215,23 +220,51 @@ public final class SnapshotCoordinator implements NodeLoopParticipant {
   }
 
   /**
-   * Called between two commands, with the number of bytes applied so far.
+   * Asks the {@link SnapshotPolicy}. Called between two commands, with the number of bytes applied so far.
    *
    * @return completes when the next command may be applied
    */
-  public Future<?> takeIfDue(long bytes) {
+  public Future<?> takeIfDue(long bytes, Set<Veto> ofStateMachines) {
     appliedBytes = bytes;
-    erasure.eraseHistoryIfDue();
-    boolean possible = core.snapshots().possible() || (taker.isNoteDue() && core.snapshots().possibleHere());
-    if (possible && core.lastApplied() > compaction.newest()) {
-      taker.consider(appliedBytes, false);
-    } else if (possible && core.lastApplied() == compaction.newest()
-      && (taker.isNoteDue() || (requested() && !isWhole(compaction.newest())))) {
-      taker.consider(appliedBytes, true);
-    } else if (core.lastApplied() <= compaction.newest() && isWhole(compaction.newest())) {
-      taker.giveNewest();
+    if (ofStateMachines.isEmpty()) {
+      erasure.eraseHistoryIfDue();
+    }
+    Set<Reason> reasons = taker.reasons(bytes);
+    if (!reasons.isEmpty() || !taker.isAble()) {
+      followPolicy(reasons, ofStateMachines);
     }
     return taker.captured();
+  }
+
+  private void followPolicy(Set<Reason> reasons, Set<Veto> ofStateMachines) {
+    Set<Veto> vetoes = withOwnVetoes(ofStateMachines);
+    Optional<Decision> decision = SnapshotPolicy.decide(reasons, vetoes, taker.prefersWhole(appliedBytes));
+    if (taker.isAble() && decision.isPresent()) {
+      erasure.eraseHistoryIfDue();
+      taker.begin(decision.get(), appliedBytes, core.lastApplied() == compaction.newest());
+    } else if (!taker.isAble() && SnapshotPolicy.passes(Reason.REQUEST, vetoes)) {
+      taker.refuse(appliedBytes);
+    } else if (core.lastApplied() <= compaction.newest() && isWhole(compaction.newest())
+      && SnapshotPolicy.passes(Reason.REQUEST, ofStateMachines)) {
+      taker.giveNewest();
+    }
+  }
+
+  private Set<Veto> withOwnVetoes(Set<Veto> ofStateMachines) {
+    Set<Veto> vetoes = EnumSet.noneOf(Veto.class);
+    vetoes.addAll(ofStateMachines);
+    if (taker.isStoreBusy()) {
+      vetoes.add(Veto.STORE_BUSY);
+    }
+    if (!core.snapshots().possibleHere() || core.lastApplied() < compaction.newest()) {
+      vetoes.add(Veto.STATE_UNUSABLE);
+    } else if (!core.snapshots().possible()) {
+      vetoes.add(Veto.SKIP_UNLISTED);
+    }
+    if (core.lastApplied() == compaction.newest()) {
+      vetoes.add(isWhole(compaction.newest()) ? Veto.NEWEST_IS_CURRENT : Veto.NO_NEW_ENTRIES);
+    }
+    return vetoes;
   }
 
   /**
@@ -241,28 +274,14 @@ public final class SnapshotCoordinator implements NodeLoopParticipant {
     return taker.request();
   }
 
-  private boolean requested() {
-    return taker.requested();
-  }
-
   /** True if {@link #takeIfDue} must be called even when there is no command to apply. */
   public boolean isDue() {
-    return isNeeded() || erasure.isHistoryDue() || taker.isIntervalOver(appliedBytes);
-  }
-
-  /** True if a caller or a skipped entry waits for a snapshot. */
-  public boolean isNeeded() {
-    return requested() || isNeededForSkip();
-  }
-
-  /** True if a skipped entry waits for a snapshot. */
-  public boolean isNeededForSkip() {
-    return taker.isNoteDue();
+    return erasure.isHistoryDue() || taker.hasReasonWhileIdle(appliedBytes);
   }
 
   /** Fails the waiting requests for a snapshot. Their callers may retry later. */
   public void refuseRequests(String why) {
-    if (requested()) {
+    if (taker.requested()) {
       taker.failRequests(RejectedException.overloaded(OverloadCause.UPGRADE, why));
     }
   }

@@ -23,7 +23,7 @@ final class FoundMutations {
         "ahead = index > core.applicable() ? index : 0;", "ahead = 0;", "fail stop")
         .by(LateSnapshots::inARow),
       edit("A snapshot is taken that is no newer than the one there is", FOUND, "node/snapshots/SnapshotCoordinator",
-        " && core.lastApplied() > compaction.newest()", "", "durability", "fail stop").by(LateSnapshots::known),
+        " || core.lastApplied() < compaction.newest()", "", "durability", "fail stop").by(LateSnapshots::known),
       edit("A leader that is always busy looks after nothing", FOUND, "protocol/raft/Leadership", "nextAfter(lastTick)",
         "nextAfter(replica.now())", "liveness").by(Troubles::crowds),
       edit("A node that has stopped says that it runs", FOUND, "node/events/Announcer", "if (over) {",

@@ -24,8 +24,8 @@ final class SnapshotMutations {
         "context.machine().restore(index, chunks)", "io.vertx.core.Future.<Void>succeededFuture()",
         "state machine safety", "equal replicas", "linearizability", "exactly once"),
       edit("A snapshot is said to contain what came after it", "Section 7", "node/snapshots/SnapshotTaker",
-        "SnapshotMeta meta = core.snapshots().next();\n      source = capture();\n"
-          + "      context.back(source, chunks -> {",
+        "SnapshotMeta meta = core.snapshots().next();\n    source = capture();\n"
+          + "    context.back(source, chunks -> {",
         "source = capture();\n      context.back(source, chunks -> {\n"
           + "      SnapshotMeta before = core.snapshots().next();\n"
           + "      SnapshotMeta meta ="
