@@ -10,9 +10,11 @@ import io.rafty.vertx.RaftGroups;
 import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.Waiting;
+import io.rafty.vertx.conditions.HealthConditionKind;
 import io.rafty.vertx.http.PeerAddress;
 import io.rafty.vertx.kv.KeyValueStateMachine;
 import io.rafty.vertx.kv.KvCommand;
+import io.rafty.vertx.node.loop.LocalNode;
 import io.rafty.vertx.tool.terminal.ExitCode;
 import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
@@ -74,6 +76,33 @@ class AllGroupsTest {
       Program refused = servers.rafty("a", "remove", "a").ends(ExitCode.REFUSED).prints(".* Failed in 2: .*");
       assertEquals(2, refused.err().lines().filter(line -> line.matches("rafty: group .*last voter.*")).count());
     }
+  }
+
+  @Test
+  @Tag("full")
+  void aServerThatBuildsIndexesGetsNoLeadership() throws IOException {
+    try (Servers servers = new Servers(temp, "a", "b")) {
+      RaftGroups first = start(servers, "a", false);
+      RaftGroups second = start(servers, "b", false, servers.address("a"));
+      succeeds(servers, "a", "add", "b=" + servers.address("b"));
+      succeeds(servers, "a", "lead", "a");
+      servers.rafty("a", "status", "--wait").ends(ExitCode.OK);
+
+      reportIndexBuild(second, "building the indexes [email]");
+      // on a busy machine, an election may move a leader too
+      until("no leader is moved", () -> servers.rafty("a", "lead", "a").code() == 0
+        && servers.rafty("a", "lead").out().contains("Nothing to do in 2") && led(first) == 2);
+
+      reportIndexBuild(second, "");
+      until("the leaders are spread", () -> servers.rafty("a", "lead").code() == 0 && led(first) == 1);
+    }
+  }
+
+  private static void reportIndexBuild(RaftGroups host, String detail) {
+    host.nodes().values().forEach(node -> {
+      ((LocalNode) node).tell(HealthConditionKind.INDEX_BUILDING, "users", detail);
+      await(node.vitals());
+    });
   }
 
   @Test

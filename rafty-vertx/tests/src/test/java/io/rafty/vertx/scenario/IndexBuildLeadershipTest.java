@@ -66,6 +66,18 @@ class IndexBuildLeadershipTest {
     assertEquals(List.of("b", "a"), leadersWithin(3_000));
   }
 
+  /** Both voters could take over. Without the common ranking, 'b' would be asked first, and would pass it on. */
+  @Test
+  void aLeaderWithAChangedSchemaHandsOverToTheBestSuccessor() {
+    c.options(options -> options.setPriority(1));
+    cluster.start(c, Code.INDEXED, 0);
+    a.options(options -> options.setPriority(0));
+    cluster.start(a, Code.CHANGED_SCHEMA, 0);
+    sim.run(10_000);
+    sim.await(cluster.leader().node().transferLeadership("a"));
+    assertEquals(List.of("a", "c"), leadersWithin(5_000));
+  }
+
   @Test
   void balancingMovesNoLeadershipToABuildingServer() {
     restartThePreferredServer();

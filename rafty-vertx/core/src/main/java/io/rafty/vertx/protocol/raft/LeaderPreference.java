@@ -83,6 +83,11 @@ public final class LeaderPreference {
     return voters().filter(voter -> health.isAlive(voter.id())).max(rank()).map(Member::id);
   }
 
+  /** Returns all voters that may lead, the best successor first. */
+  public List<String> successors() {
+    return voters().sorted(rank().reversed()).map(Member::id).toList();
+  }
+
   /**
    * Returns the best voter that has the whole log, for a leader that cannot wait for a voter to catch up. A voter that
    * lacks entries could not win the election.

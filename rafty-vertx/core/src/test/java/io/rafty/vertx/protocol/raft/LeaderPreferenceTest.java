@@ -67,6 +67,13 @@ class LeaderPreferenceTest {
   }
 
   @Test
+  void successorsAreOrderedByHealthAndThenByPriority() {
+    leads(voter("b", 0), voter("c", 9), voter("d", 1), CoreBench.member("e", MemberRole.WITNESS, 0));
+    leader.leads(2 * TIMEOUT, "b", "d", "e");
+    assertEquals(List.of("d", "b", "c"), leader.core().successors());
+  }
+
+  @Test
   void ofSeveralVotersTheOneOfTheHighestPriorityTakesOver() {
     leads(voter("b", 2), voter("c", 4), voter("d", 3));
     assertEquals("c after 1100", successor(5 * TIMEOUT, "b", "c", "d"));

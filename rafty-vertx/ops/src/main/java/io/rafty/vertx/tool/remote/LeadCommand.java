@@ -3,12 +3,15 @@ package io.rafty.vertx.tool.remote;
 import io.rafty.vertx.Configuration;
 import io.rafty.vertx.Member;
 import io.rafty.vertx.MemberRole;
+import io.rafty.vertx.conditions.HealthConditionKind;
+import io.rafty.vertx.status.ServerStatus;
 import io.rafty.vertx.tool.terminal.ExitCode;
 import io.rafty.vertx.tool.terminal.Format;
 import io.rafty.vertx.tool.terminal.ToolContext;
 import io.vertx.core.json.JsonObject;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -68,13 +71,32 @@ public final class LeadCommand implements Callable<Integer> {
     }
   }
 
-  /** A voter of the leader's priority that is known to run, and leads at least two groups fewer. */
+  /**
+   * Chooses among the fit voters of the leader's priority that lead at least two groups fewer. If several lead equally
+   * few groups, the leader's order of successors decides. Leaders of released versions report no such order.
+   */
   private static Optional<String> lessBusy(Cluster cluster, Configuration members, Map<String, Integer> counts) {
-    return members.member(cluster.contact().leader()).flatMap(leader -> members.members().stream()
-      .filter(member -> member.role() == MemberRole.VOTER && member.priority() == leader.priority()).map(Member::id)
-      .filter(other -> cluster.hasAnswered(other) || counts.getOrDefault(other, 0) > 0)
-      .min(Comparator.comparing(other -> counts.getOrDefault(other, 0)))
-      .filter(other -> counts.getOrDefault(other, 0) + 2 <= counts.getOrDefault(leader.id(), 0)));
+    String leader = cluster.contact().leader();
+    List<String> candidates = members.members().stream().filter(member -> member.role() == MemberRole.VOTER
+        && members.member(leader).filter(own -> own.priority() == member.priority()).isPresent()).map(Member::id)
+      .filter(other -> counts.getOrDefault(other, 0) + 2 <= counts.getOrDefault(leader, 0)).toList();
+    if (candidates.isEmpty()) {
+      return Optional.empty();
+    }
+    List<JsonObject> servers = cluster.read("/status/cluster", Overview::servers);
+    List<String> order = servers.stream().filter(server -> server.getBoolean("leads")).findFirst()
+      .flatMap(server -> Overview.report(server).features().protocol().successors()).orElse(List.of());
+    return servers.stream().filter(LeadCommand::isFit).map(server -> server.getString("id"))
+      .filter(candidates::contains)
+      .min(Comparator.comparing((String other) -> counts.getOrDefault(other, 0)).thenComparing(order::indexOf));
+  }
+
+  /** False if the server is not healthy, or would pass the leadership on because of its indexes or its schema. */
+  private static boolean isFit(JsonObject server) {
+    return Overview.is(server, ServerStatus.Condition.WELL)
+      && Overview.report(server).conditions().orElse(List.of()).stream().noneMatch(each ->
+        HealthConditionKind.INDEX_BUILDING.is(each.condition())
+          || HealthConditionKind.SCHEMA_CHANGED.is(each.condition()));
   }
 
   private int leadIn(Cluster cluster) {
