@@ -86,7 +86,7 @@ public record StateFingerprint(ChecksumHistory checksums, RefusedCommands refuse
   }
 
   /** Returns a copy of this fingerprint with the given identifier of the format of its digests. */
-  public StateFingerprint withDigestFormat(String ids) {
+  public StateFingerprint withSchemaIds(String ids) {
     return new StateFingerprint(checksums, refused, label, digests, versions, ids);
   }
 

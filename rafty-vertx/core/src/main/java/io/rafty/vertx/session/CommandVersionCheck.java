@@ -14,7 +14,7 @@ import java.util.function.Supplier;
  * Keeps undecodable commands out of the log. The first entry of each term lists the state machines whose commands its
  * leader validates. From that entry, every server knows whether a command that it cannot decode is garbage, or comes
  * from a newer version. Later entries of the same type record the versions that all members have reached, and the
- * upgrade records of the state machines.
+ * upgrade records of the state machines, such as their schemas.
  */
 public final class CommandVersionCheck {
 

@@ -53,7 +53,7 @@ final class ManagedStateMachine {
   /** The version that all members have reached. */
   private int reached;
   /**
-   * Why the state machine cannot work with the reached version or its upgrade record. If present, no more commands
+   * Why the state machine cannot work with the reached version or the recorded schema. If present, no more commands
    * must be applied.
    */
   private Optional<IllegalStateException> objection = Optional.empty();

@@ -56,7 +56,7 @@ final class StateMachineUpgradeDetector {
         return true;
       }
     }
-    return participant.surveyNeed() != SurveyNeed.NONE;
+    return participant.schemaSurveyNeed() != SurveyNeed.NONE;
   }
 
   /** True until the entry with the result of the last survey is applied. */
@@ -68,7 +68,7 @@ final class StateMachineUpgradeDetector {
    * True while commands should wait for a survey. The first commands of a cluster would otherwise run at version 0.
    */
   boolean isStarting() {
-    return isAhead() && core.appliedState().failedAt() == 0 && (participant.surveyNeed() == SurveyNeed.BEFORE_COMMANDS
+    return isAhead() && core.appliedState().failedAt() == 0 && (participant.schemaSurveyNeed() == SurveyNeed.BEFORE_COMMANDS
       || ((surveyedTerm != core.term() || awaitsRecord()) && !machines.haveChanged()));
   }
 
@@ -118,7 +118,7 @@ final class StateMachineUpgradeDetector {
       && ExceptionSafeCalls.run(core::admit).isEmpty()
       && !(ignoresSilent && reports.stream().anyMatch(Future::failed) && core.appliedState().hasCommandsToApply());
     Optional<UpgradeSurvey.Decision> decision = !isUsable ? Optional.empty()
-      : participant.review(new UpgradeSurvey(responses, ignoresSilent, newVersions(responses, ignoresSilent)));
+      : participant.reviewSchemas(new UpgradeSurvey(responses, ignoresSilent, newVersions(responses, ignoresSilent)));
     if (decision.isEmpty()) {
       // nothing was decided, so the first commands keep waiting, and the survey is repeated soon
       next = context.now() + context.options().getHeartbeatInterval();
