@@ -7,6 +7,8 @@ import java.util.Objects;
 /**
  * Responds with 401 to requests without a client secret, if client secrets are configured.
  *
+ * <p>Internal: applications should not use this type.
+ *
  * @deprecated use {@link SecretGate#clients}
  */
 @Deprecated

@@ -10,6 +10,8 @@ import io.vertx.ext.web.RoutingContext;
 /**
  * Rejects requests that are for another cluster: an address may lead to another server later, and after a recovery
  * there may be two clusters. Requests that name no cluster, such as those made with curl, pass.
+ *
+ * <p>Internal: applications should not use this type.
  */
 public final class ClusterGate implements Handler<RoutingContext> {
 

@@ -12,6 +12,8 @@ import java.util.regex.Pattern;
  * The header {@value #HEADER}, in which {@code RaftClient} numbers its commands: the session or key, then three
  * numbers, as in {@link ClientCommand}. With them, a cluster remembers only those answers that the client may still ask
  * for.
+ *
+ * <p>Internal: applications should not use this type.
  */
 public final class CommandNumber {
 

@@ -3,7 +3,11 @@ package io.rafty.vertx.http;
 import io.rafty.vertx.http.wire.Frames;
 import java.util.regex.Pattern;
 
-/** The names of groups, and their paths. */
+/**
+ * The names of groups, and their paths.
+ *
+ * <p>Internal: applications should not use this type.
+ */
 public final class GroupName {
 
   /** The path above all groups of a server. */

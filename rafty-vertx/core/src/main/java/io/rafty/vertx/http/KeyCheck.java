@@ -28,6 +28,8 @@ import javax.net.ssl.X509TrustManager;
 /**
  * Checks that keys and certificates are usable. Vert.x would accept others, and then fail at every connection. Files
  * that are being replaced one after the other also do not match for a moment.
+ *
+ * <p>Internal: applications should not use this type.
  */
 public final class KeyCheck {
 

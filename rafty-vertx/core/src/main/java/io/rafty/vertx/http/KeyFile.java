@@ -27,6 +27,8 @@ import java.util.stream.Stream;
  * return. On failure, an {@link IllegalArgumentException} names the file and the supported formats. Not for
  * applications.
  *
+ * <p>Internal: applications should not use this type.
+ *
  * @param name    the file name, whose extension distinguishes a key store from PEM
  * @param content its bytes
  */

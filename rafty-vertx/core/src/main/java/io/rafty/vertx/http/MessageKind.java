@@ -17,6 +17,8 @@ import java.util.List;
  * The type of a message between servers: its number in the second byte, and how its fields are written and read. There
  * are no other types, and no byte of a message ever selects a class.
  *
+ * <p>Internal: applications should not use this type.
+ *
  * @param <T> the record that such a message contains
  */
 public final class MessageKind<T> {

@@ -5,6 +5,8 @@ import io.vertx.core.buffer.Buffer;
 /**
  * An answer in a {@link RouteExchange}: status and body of the response that the request would have had on its own.
  *
+ * <p>Internal: applications should not use this type.
+ *
  * @param status  200, one of {@link Statuses}, or {@link #TOO_LARGE}
  * @param applied an index that the server has applied
  */

@@ -18,6 +18,8 @@ import io.vertx.core.http.RequestOptions;
  *
  * <p>It begins with a greeting in each direction, because a proxy may pass on the heads but hold back the bodies. All
  * state belongs to the context on which it was created.
+ *
+ * <p>Internal: applications should not use this type.
  */
 public final class RouteExchange {
 

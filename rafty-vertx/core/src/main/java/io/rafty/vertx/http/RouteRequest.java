@@ -6,6 +6,8 @@ import io.vertx.core.buffer.Buffer;
  * What differs between the requests of a {@link RouteExchange}. The numbers are those of {@link
  * io.rafty.vertx.message.ClientCommand}, and 0 for a query.
  *
+ * <p>Internal: applications should not use this type.
+ *
  * @param key  the idempotency key; empty for a command of the exchange's session, and for a query
  * @param body the command or query
  */

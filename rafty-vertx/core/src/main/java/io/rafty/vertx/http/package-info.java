@@ -7,9 +7,7 @@
  * io.rafty.vertx.http.IdempotencyKey} for requests that may be repeated. An application that mounts the routes on its
  * own server also needs {@link io.rafty.vertx.http.Security}.
  *
- * <p>These types are internal. They stay public for compatibility, but applications should not use them: {@code
- * ClientGate}, {@code ClusterGate}, {@code CommandNumber}, {@code GroupName}, {@code KeyCheck}, {@code KeyFile}, {@code
- * MachineName}, {@code MessageKind}, {@code RouteAnswer}, {@code RouteExchange} and {@code RouteRequest}.
+ * <p>The types that are marked as internal stay public for compatibility, but applications should not use them.
  *
  * <p>Between two servers there is one long-lived exchange in each direction: a POST whose request and response bodies
  * are both streams of frames. A frame is a length of 4 bytes, a correlation id of 8 bytes, and one message. Where a

@@ -9,7 +9,11 @@ import io.vertx.core.buffer.Buffer;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 
-/** A snapshot of any store as a backup, in the format of a snapshot file, a few blocks at a time. */
+/**
+ * A snapshot of any store as a backup, in the format of a snapshot file, a few blocks at a time.
+ *
+ * <p>Internal: applications should not use this type.
+ */
 public final class BackupStream implements Backup {
 
   private static final int BLOCKS_AT_ONCE = 4;

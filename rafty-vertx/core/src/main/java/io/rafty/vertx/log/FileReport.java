@@ -3,6 +3,8 @@ package io.rafty.vertx.log;
 /**
  * Describes one file of a data folder.
  *
+ * <p>Internal: applications should not use this type.
+ *
  * @param name       the name of the file in its folder
  * @param kind       what the file is, in words
  * @param bytes      the size of the file

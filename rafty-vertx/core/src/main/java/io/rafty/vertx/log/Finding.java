@@ -3,6 +3,8 @@ package io.rafty.vertx.log;
 /**
  * Something in a data folder that an operator should know.
  *
+ * <p>Internal: applications should not use this type.
+ *
  * @param severity how serious it is
  * @param file     the file in question
  * @param offset   the place in the file, in bytes

@@ -9,6 +9,8 @@ import java.util.Optional;
 /**
  * What a data folder contains, and what is wrong with it. For a damaged log, the report lists what can still be read.
  *
+ * <p>Internal: applications should not use this type.
+ *
  * @param hardState          the term and the vote, {@link HardState#EMPTY} if there is no readable hard state
  * @param baseIndex          the entry after which the log begins
  * @param lastIndex          the last entry of the log, or of the snapshot if that is newer

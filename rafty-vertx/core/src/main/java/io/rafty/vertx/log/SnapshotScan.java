@@ -11,6 +11,8 @@ import java.util.function.Consumer;
  * A scan of a snapshot file, or of a backup, which has the same format. It verifies every byte, and keeps only one
  * block in memory.
  *
+ * <p>Internal: applications should not use this type.
+ *
  * @param meta describes the snapshot
  * @param size the length of its data in bytes
  */

@@ -33,6 +33,8 @@ import java.util.Optional;
  *
  * <p>Memory use does not depend on the size of the files: it is a part of one file, and the positions where terms
  * begin.
+ *
+ * <p>Internal: applications should not use this type.
  */
 public final class Verifier {
 
