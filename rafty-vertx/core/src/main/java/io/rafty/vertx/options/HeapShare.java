@@ -1,10 +1,10 @@
 package io.rafty.vertx.options;
 
 /**
- * The memory budgets of the library under load, as fractions of the heap. No other class divides the heap, so that
- * {@code HeapShareTest} can add the budgets up. The remainder is for the state machine, its sessions and the garbage
- * collector. {@link HeapUsage} lets large answers and events borrow the part of the remainder that the state leaves
- * free.
+ * The memory budgets of the library's buffers under load, as fractions of the heap. {@code HeapShareTest} adds them up.
+ * {@link StateQuotaSizes} has the parts of the heap for the state. Together they can exceed a small heap, because the
+ * buffers are not expected to be full at the same time. {@link HeapUsage} lets large answers and events borrow the part
+ * of the quota that the state leaves free.
  */
 public enum HeapShare {
 

@@ -26,9 +26,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Checks that the compiled library follows the rules of {@link Layers}, {@link Effects} and {@link Circles}, and that
- * these rules reject sample classes that break them.
+ * these rules reject sample classes that break them. Compiling the samples is slow, so only CI checks them.
  */
-@Tag("full")
 class ArchitectureTest {
 
   private static final String IMPORTS = "import io.rafty.vertx.*; import java.io.*; import java.time.*;"
@@ -52,6 +51,7 @@ class ArchitectureTest {
   }
 
   @Test
+  @Tag("full")
   void classesOfOtherLayersAreFound() throws IOException {
     assertBroken(true, Layers.rules().toList(),
       in(".protocol", "io.vertx.core.Future<?> a;", "Callable<?> a;", "File a;", "io.rafty.vertx.spi.Log a;",
@@ -72,6 +72,7 @@ class ArchitectureTest {
   }
 
   @Test
+  @Tag("full")
   void constantsCastsAndLocalVariablesOfOtherLayersAreFound() throws IOException {
     assertBroken(true, Layers.rules().toList(), in(".node",
       "String a() { return io.rafty.vertx.http.CommandNumber.HEADER; }",
@@ -80,6 +81,7 @@ class ArchitectureTest {
   }
 
   @Test
+  @Tag("full")
   void classesOfARowAreAllowed() throws IOException {
     assertBroken(false, Layers.rules().toList(),
       in(".protocol", "io.rafty.vertx.spi.LogEntry a;", "java.util.random.RandomGenerator a;",
@@ -92,6 +94,7 @@ class ArchitectureTest {
   }
 
   @Test
+  @Tag("full")
   void everyEffectIsFound() throws IOException {
     assertFound(Effects.CLOCK, ".log", "System.nanoTime()", "System.currentTimeMillis()", "Instant.now()",
       "LocalDateTime.now()", "ZonedDateTime.now()", "Clock.systemUTC()", "(Callable<Long>) System::nanoTime");
@@ -112,6 +115,7 @@ class ArchitectureTest {
   }
 
   @Test
+  @Tag("full")
   void whatCanBeReplayedIsNoEffect() throws IOException {
     assertBroken(false, Effects.rules().toList(), in(".protocol", "Object a = new Random(1);",
       "Object a = Arrays.copyOf(new int[0], 1);", "void a(Random b) { Collections.shuffle(List.of(), b); }",
@@ -119,6 +123,7 @@ class ArchitectureTest {
   }
 
   @Test
+  @Tag("full")
   void aCircleIsFoundUnlessAStaticCreateClosesIt() throws IOException {
     for (String back : List.of("B b;", "int b() { return B.C; }", "Object create() { return new B(); }",
       "static Object make() { return new B(); }", "static B create() { return new B(); }")) {
