@@ -32,6 +32,7 @@ module io.rafty.vertx {
   exports io.rafty.vertx.node;
 
   exports io.rafty.vertx.backup to io.rafty.vertx.ops, io.rafty.vertx.testkit;
+  exports io.rafty.vertx.builtin to io.rafty.vertx.shared, io.rafty.vertx.cluster;
   exports io.rafty.vertx.conditions to io.rafty.vertx.shared, io.rafty.vertx.ops, io.rafty.vertx.testkit;
   exports io.rafty.vertx.safecalls to io.rafty.vertx.client, io.rafty.vertx.shared, io.rafty.vertx.cluster,
     io.rafty.vertx.ops;
@@ -40,6 +41,7 @@ module io.rafty.vertx {
   exports io.rafty.vertx.log.files to io.rafty.vertx.cluster;
   exports io.rafty.vertx.log.journal to io.rafty.vertx.ops;
   exports io.rafty.vertx.log.snapshots to io.rafty.vertx.ops;
+  exports io.rafty.vertx.memory to io.rafty.vertx.shared, io.rafty.vertx.cluster, io.rafty.vertx.testkit;
   exports io.rafty.vertx.node.loop to io.rafty.vertx.shared, io.rafty.vertx.cluster, io.rafty.vertx.testkit;
   exports io.rafty.vertx.node.repair to io.rafty.vertx.cluster;
   exports io.rafty.vertx.options to io.rafty.vertx.client, io.rafty.vertx.shared, io.rafty.vertx.cluster,

@@ -14,7 +14,7 @@ import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.Waiting;
 import io.rafty.vertx.log.InMemoryLog;
 import io.rafty.vertx.log.InMemorySnapshots;
-import io.rafty.vertx.options.HeapUsage;
+import io.rafty.vertx.memory.HeapUsage;
 import io.rafty.vertx.service.Command;
 import io.rafty.vertx.service.Query;
 import io.rafty.vertx.service.Service;

@@ -1,5 +1,6 @@
 package io.rafty.vertx.log;
 
+import io.rafty.vertx.builtin.BuiltInMarker;
 import io.rafty.vertx.entries.EncodedEntryList;
 import io.rafty.vertx.log.journal.Backlog;
 import io.rafty.vertx.log.journal.JournalRecord;
@@ -7,7 +8,6 @@ import io.rafty.vertx.log.segments.Damage;
 import io.rafty.vertx.log.segments.ReadLimit;
 import io.rafty.vertx.log.segments.StateRecord;
 import io.rafty.vertx.log.segments.Storage;
-import io.rafty.vertx.safecalls.BuiltInMarker;
 import io.rafty.vertx.spi.AppliedMark;
 import io.rafty.vertx.spi.DiskUsage;
 import io.rafty.vertx.spi.HardState;

@@ -3,7 +3,7 @@ package io.rafty.vertx.service;
 import io.rafty.vertx.CommandFailedException;
 import io.rafty.vertx.RaftException;
 import io.rafty.vertx.RejectedException;
-import io.rafty.vertx.options.HeapUsage;
+import io.rafty.vertx.memory.HeapUsage;
 import io.rafty.vertx.service.json.HttpJson;
 import io.rafty.vertx.service.json.Json;
 import io.rafty.vertx.service.json.TypeSerializer;

@@ -1,6 +1,6 @@
 package io.rafty.vertx.spi;
 
-import io.rafty.vertx.safecalls.BuiltInMarker;
+import io.rafty.vertx.builtin.BuiltInMarker;
 import io.vertx.core.Future;
 import java.util.Optional;
 

@@ -7,9 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.http.exchange.ConnectionLoad;
 import io.rafty.vertx.http.exchange.MemoryLimit;
-import io.rafty.vertx.options.HeapMeter;
-import io.rafty.vertx.options.HeapShare;
-import io.rafty.vertx.options.HeapUsage;
+import io.rafty.vertx.memory.HeapMeter;
+import io.rafty.vertx.memory.HeapShare;
+import io.rafty.vertx.memory.HeapUsage;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
 import java.util.List;

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.http.exchange.MemoryLimit;
 import io.rafty.vertx.http.exchange.RouteCommands;
-import io.rafty.vertx.options.HeapShare;
+import io.rafty.vertx.memory.HeapShare;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.buffer.Buffer;

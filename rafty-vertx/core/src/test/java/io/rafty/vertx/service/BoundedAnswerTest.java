@@ -7,8 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.CommandFailedException;
 import io.rafty.vertx.RejectedException;
-import io.rafty.vertx.options.HeapMeter;
-import io.rafty.vertx.options.HeapUsage;
+import io.rafty.vertx.memory.HeapMeter;
+import io.rafty.vertx.memory.HeapUsage;
 import io.rafty.vertx.service.json.Json;
 import io.rafty.vertx.service.json.TypeSerializer;
 import io.vertx.core.buffer.Buffer;

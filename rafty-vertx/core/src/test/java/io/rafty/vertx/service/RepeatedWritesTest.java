@@ -2,7 +2,7 @@ package io.rafty.vertx.service;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.rafty.vertx.options.StateQuotaSizes;
+import io.rafty.vertx.memory.StateQuotaSizes;
 import io.rafty.vertx.service.loop.HandlerLimits;
 import java.time.Duration;
 import java.util.Map;

@@ -8,7 +8,7 @@ import io.rafty.vertx.ChunkSource;
 import io.rafty.vertx.StateMachines;
 import io.rafty.vertx.StatePairs;
 import io.rafty.vertx.entries.EncodedEntryList;
-import io.rafty.vertx.options.HeapShare;
+import io.rafty.vertx.memory.HeapShare;
 import io.rafty.vertx.spi.EntryType;
 import io.rafty.vertx.spi.LogEntry;
 import io.vertx.core.Future;

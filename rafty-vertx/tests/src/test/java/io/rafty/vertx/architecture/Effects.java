@@ -40,7 +40,7 @@ final class Effects {
       + "|java.time.Clock.system.*"))
     .as("only the environment reads a clock");
 
-  static final ArchRule HEAP = noClasses().that(not(named(".options.HeapShare")))
+  static final ArchRule HEAP = noClasses().that(not(named(".memory.HeapShare")))
     .should().accessTargetWhere(member("java.lang.Runtime.maxMemory.*"))
     .as("the heap is divided in one place");
 

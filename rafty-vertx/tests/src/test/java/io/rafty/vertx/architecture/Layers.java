@@ -22,8 +22,7 @@ import java.util.stream.Stream;
 final class Layers {
 
   private static final String API = ".* .spi.* .message.* .status.* .input.. .quorum.* .entries.* .safecalls.* "
-    + ".conditions.* .options.(Addresses|EventMemory|FixedLimits|HeapMeter|HeapShare|HeapUsage|HostNames"
-    + "|ObjectSizes|StateQuotaSizes|ShellSyntaxDetector) ";
+    + ".conditions.* .memory.* .builtin.* .options.(Addresses|FixedLimits|HostNames|ShellSyntaxDetector) ";
   private static final String JDK = "java.. javax.. ";
   private static final String VERTX = "io.vertx.core.. ";
   private static final String BASE = API + JDK + VERTX + ".eventloop.* ";
@@ -61,6 +60,8 @@ final class Layers {
     new Row(".report.*", API + VERTX + "java.util.. .divergence.StateFingerprint .protocol.raft.AppliedState"),
     new Row(".input..", BASE + "com.fasterxml.jackson.core.."),
     new Row(".options.*", "java.(util|math|io|nio).. io.vertx.core.json.. io.vertx.core.(Vertx|VerticleBase)"),
+    new Row(".memory.*", "java.util.."),
+    new Row(".builtin.*", "java.util.Optional"),
     new Row(".entries.*", ".spi.(LogEntry|EntryType) java.util.* io.vertx.core.buffer.Buffer"),
     new Row(".conditions.*", ".(NodeCondition|RaftEvent) java.util.. java.io.IOException "
       + "io.vertx.core.json.JsonObject"),
@@ -81,9 +82,9 @@ final class Layers {
     new Row(".service.*", BASE + WEB + ".service.. .transaction.* .http.* .http.events.* .node.Env "
       + "com.fasterxml.jackson.core.*"),
     new Row(".service.loop.*", API + VERTX + "java.util.. .node.. .protocol.. .session.* .transaction.* .report.*"),
-    new Row(".service.state.*", JDK + VERTX + ".service.json.* .CommandFailedException .options.ObjectSizes "
+    new Row(".service.state.*", JDK + VERTX + ".service.json.* .CommandFailedException .memory.ObjectSizes "
       + "com.fasterxml.jackson.core.."),
-    new Row(".service.json.*", JDK + VERTX + ".Printable .options.ObjectSizes com.fasterxml.jackson.core.."),
+    new Row(".service.json.*", JDK + VERTX + ".Printable .memory.ObjectSizes com.fasterxml.jackson.core.."),
     new Row(".service.dump.*", JDK + ".Printable .service.json.(Schema|CommandJson|SnapshotLayout) "
       + "com.fasterxml.jackson.core.."),
     new Row(".groups.*", BASE + ".node.(Env|LogLines) .node.loop.LocalNode .log.* .http.GroupName "
@@ -135,7 +136,7 @@ final class Layers {
     // these classes check the order of transactions
     new Row(".service.UncommittedState .service.state.StorePhase", ".protocol.raft.Invariant"),
     // the only class that asks the JVM about its garbage collections
-    new Row(".options.JvmHeapMeter", "java.lang.management.*"),
+    new Row(".memory.JvmHeapMeter", "java.lang.management.*"),
     // these classes prepare the routers of a node
     new Row(".server.(Routers|EmbeddedNodeHost)", ".http.exchange.(PausedBody|MountedRouter)"),
     // the routes of a service may have their own error bodies

@@ -1,9 +1,9 @@
 package io.rafty.vertx.fuzz;
 
+import io.rafty.vertx.builtin.BuiltInMarker;
 import io.rafty.vertx.http.MalformedMessageException;
 import io.rafty.vertx.http.Messages;
 import io.rafty.vertx.http.WireCodec;
-import io.rafty.vertx.safecalls.BuiltInMarker;
 import io.rafty.vertx.sim.PeerRequestAdapter;
 import io.rafty.vertx.sim.PeerRequestType;
 import io.rafty.vertx.spi.Peer;

@@ -8,8 +8,8 @@ import io.rafty.vertx.http.RouteKind.Machine;
 import io.rafty.vertx.http.exchange.ConnectionLoad;
 import io.rafty.vertx.http.exchange.MemoryLimit;
 import io.rafty.vertx.http.exchange.RouteCommands;
+import io.rafty.vertx.memory.HeapUsage;
 import io.rafty.vertx.node.admission.RequestLimits;
-import io.rafty.vertx.options.HeapUsage;
 import io.vertx.ext.web.RoutingContext;
 import java.util.List;
 

@@ -40,7 +40,7 @@ final class ApiType {
   private static final Pattern INTERNAL = Pattern.compile(
     "io\\.rafty\\.vertx\\.(?!node\\.Env(?![\\w.]))"
       + "(protocol|node|conditions|session|divergence|entries|folders|guard|server|options|quorum|sim|groups"
-      + "|round|eventloop|safecalls|transaction|report|backup"
+      + "|round|eventloop|safecalls|transaction|report|backup|memory|builtin"
       + "|log\\.(files|segments|snapshots|journal)|shared\\.(format|state|access|maps|locks|services|jobs)"
       + "|http\\.(names|dns|wire|exchange|link|events)|tool\\.(terminal|remote|folder|backup|recovery|migration)"
       + "|service\\.(json|state|dump|loop)|cluster\\.provider|(\\w+\\.)*internal)\\.");

@@ -10,7 +10,7 @@ import io.rafty.vertx.NodeCondition;
 import io.rafty.vertx.OverloadCause;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.Simulated;
-import io.rafty.vertx.options.EventMemory;
+import io.rafty.vertx.memory.EventMemory;
 import io.rafty.vertx.service.Command;
 import io.rafty.vertx.service.Service;
 import io.rafty.vertx.service.ServiceNode;

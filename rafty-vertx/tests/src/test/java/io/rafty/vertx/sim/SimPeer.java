@@ -1,6 +1,7 @@
 package io.rafty.vertx.sim;
 
 import io.rafty.vertx.NodeState;
+import io.rafty.vertx.builtin.BuiltInMarker;
 import io.rafty.vertx.http.MalformedMessageException;
 import io.rafty.vertx.http.MessageKind;
 import io.rafty.vertx.http.Messages;
@@ -8,7 +9,6 @@ import io.rafty.vertx.http.Overtaking;
 import io.rafty.vertx.http.WireCodec;
 import io.rafty.vertx.message.JoinRequest;
 import io.rafty.vertx.message.JoinResponse;
-import io.rafty.vertx.safecalls.BuiltInMarker;
 import io.rafty.vertx.spi.Peer;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;

@@ -1,6 +1,6 @@
 package io.rafty.vertx.http.events;
 
-import io.rafty.vertx.options.HeapShare;
+import io.rafty.vertx.memory.HeapShare;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;

@@ -1,8 +1,8 @@
 package io.rafty.vertx.http.exchange;
 
+import io.rafty.vertx.memory.HeapShare;
+import io.rafty.vertx.memory.HeapUsage;
 import io.rafty.vertx.node.Env;
-import io.rafty.vertx.options.HeapShare;
-import io.rafty.vertx.options.HeapUsage;
 import io.vertx.core.Context;
 import java.util.Optional;
 import java.util.Set;

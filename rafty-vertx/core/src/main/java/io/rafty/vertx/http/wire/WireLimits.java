@@ -1,8 +1,8 @@
 package io.rafty.vertx.http.wire;
 
 import io.rafty.vertx.RaftOptions;
+import io.rafty.vertx.memory.HeapShare;
 import io.rafty.vertx.options.FixedLimits;
-import io.rafty.vertx.options.HeapShare;
 
 /**
  * The limits of one connection. Heartbeats and votes have reserved room next to the commands: a busy server must not

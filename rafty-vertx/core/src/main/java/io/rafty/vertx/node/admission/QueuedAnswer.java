@@ -1,7 +1,7 @@
 package io.rafty.vertx.node.admission;
 
 import io.rafty.vertx.RejectedException;
-import io.rafty.vertx.options.HeapUsage;
+import io.rafty.vertx.memory.HeapUsage;
 import io.vertx.core.Context;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;

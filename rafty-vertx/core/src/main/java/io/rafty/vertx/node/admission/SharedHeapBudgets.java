@@ -1,7 +1,7 @@
 package io.rafty.vertx.node.admission;
 
 import io.rafty.vertx.RejectedException;
-import io.rafty.vertx.options.HeapShare;
+import io.rafty.vertx.memory.HeapShare;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**

@@ -1,8 +1,8 @@
 package io.rafty.vertx.node.checks;
 
 import io.rafty.vertx.NodeFailedException;
+import io.rafty.vertx.builtin.BuiltInMarker;
 import io.rafty.vertx.node.NodeContext;
-import io.rafty.vertx.safecalls.BuiltInMarker;
 import io.rafty.vertx.safecalls.ExceptionSafeCalls;
 import io.rafty.vertx.spi.AppliedMark;
 import io.rafty.vertx.spi.DiskUsage;

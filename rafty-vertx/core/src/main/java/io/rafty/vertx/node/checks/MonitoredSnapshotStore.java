@@ -1,7 +1,7 @@
 package io.rafty.vertx.node.checks;
 
+import io.rafty.vertx.builtin.BuiltInMarker;
 import io.rafty.vertx.node.NodeContext;
-import io.rafty.vertx.safecalls.BuiltInMarker;
 import io.rafty.vertx.safecalls.ExceptionSafeCalls;
 import io.rafty.vertx.spi.DiskUsage;
 import io.rafty.vertx.spi.SnapshotMeta;

@@ -3,7 +3,7 @@ package io.rafty.vertx.node.events;
 import io.rafty.vertx.NodeState;
 import io.rafty.vertx.conditions.HealthConditionKind;
 import io.rafty.vertx.conditions.HealthConditions;
-import io.rafty.vertx.options.StateQuotaSizes;
+import io.rafty.vertx.memory.StateQuotaSizes;
 import io.rafty.vertx.protocol.raft.AppliedState;
 
 /** Reports how far a node has come in catching up with its cluster, and reports when it gets nothing any more. */

@@ -2,11 +2,11 @@ package io.rafty.vertx.node.limits;
 
 import io.rafty.vertx.conditions.HealthConditionKind;
 import io.rafty.vertx.conditions.HealthConditions;
+import io.rafty.vertx.memory.HeapUsage;
+import io.rafty.vertx.memory.StateQuotaSizes;
 import io.rafty.vertx.node.LogLines;
 import io.rafty.vertx.node.NodeContext;
 import io.rafty.vertx.node.NodeLoopParticipant;
-import io.rafty.vertx.options.HeapUsage;
-import io.rafty.vertx.options.StateQuotaSizes;
 import io.rafty.vertx.protocol.raft.Ready;
 
 /** Reports what {@link HeapUsage} knows about the real heap, which also holds data that no quota counts. */

@@ -1,7 +1,7 @@
 package io.rafty.vertx.node.loop;
 
 import io.rafty.vertx.RaftOptions;
-import io.rafty.vertx.options.HeapShare;
+import io.rafty.vertx.memory.HeapShare;
 
 /** Fits the memory limits to the heap: an option that has its default value is capped at its {@link HeapShare}. */
 public final class HeapLimits {

@@ -1,10 +1,10 @@
 package io.rafty.vertx.node.peers;
 
+import io.rafty.vertx.builtin.BuiltInMarker;
 import io.rafty.vertx.conditions.HealthConditionKind;
 import io.rafty.vertx.conditions.HealthConditions;
 import io.rafty.vertx.node.NodeContext;
 import io.rafty.vertx.protocol.raft.Beat;
-import io.rafty.vertx.safecalls.BuiltInMarker;
 import io.rafty.vertx.safecalls.ExceptionSafeCalls;
 import io.rafty.vertx.spi.PeersProvider;
 import java.util.List;

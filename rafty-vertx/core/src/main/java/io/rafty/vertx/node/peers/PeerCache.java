@@ -2,9 +2,9 @@ package io.rafty.vertx.node.peers;
 
 import io.rafty.vertx.Configuration;
 import io.rafty.vertx.RaftOptions;
+import io.rafty.vertx.builtin.BuiltInMarker;
 import io.rafty.vertx.conditions.HealthConditionKind;
 import io.rafty.vertx.node.NodeContext;
-import io.rafty.vertx.safecalls.BuiltInMarker;
 import io.rafty.vertx.safecalls.ExceptionSafeCalls;
 import io.rafty.vertx.spi.Peer;
 import io.rafty.vertx.spi.PeersProvider;

@@ -1,6 +1,6 @@
 package io.rafty.vertx.service.json;
 
-import io.rafty.vertx.options.ObjectSizes;
+import io.rafty.vertx.memory.ObjectSizes;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;

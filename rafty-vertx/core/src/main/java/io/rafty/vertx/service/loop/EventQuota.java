@@ -2,10 +2,10 @@ package io.rafty.vertx.service.loop;
 
 import io.rafty.vertx.conditions.HealthConditionKind;
 import io.rafty.vertx.conditions.HealthConditions;
+import io.rafty.vertx.memory.EventMemory;
 import io.rafty.vertx.node.NodeContext;
 import io.rafty.vertx.node.limits.VoterQuotas;
 import io.rafty.vertx.node.machine.NodeParts;
-import io.rafty.vertx.options.EventMemory;
 import io.rafty.vertx.protocol.RaftCore;
 import io.rafty.vertx.report.QuotaUsage;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.rafty.vertx.service.loop;
 
-import io.rafty.vertx.safecalls.ErasableHistory;
+import io.rafty.vertx.builtin.ErasableHistory;
 import java.util.Set;
 
 /** A state machine that keeps events on the heap. Called on the node's thread, and never during a command. */

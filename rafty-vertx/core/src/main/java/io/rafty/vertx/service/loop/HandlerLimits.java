@@ -1,7 +1,7 @@
 package io.rafty.vertx.service.loop;
 
 import io.rafty.vertx.RaftOptions;
-import io.rafty.vertx.options.HeapShare;
+import io.rafty.vertx.memory.HeapShare;
 
 /**
  * The limits that a node imposes on the handlers of its services. Unless a method says otherwise, it is called on the

@@ -2,13 +2,13 @@ package io.rafty.vertx.service.loop;
 
 import io.rafty.vertx.conditions.HealthConditionKind;
 import io.rafty.vertx.conditions.HealthConditions;
+import io.rafty.vertx.memory.HeapUsage;
+import io.rafty.vertx.memory.StateQuotaSizes;
 import io.rafty.vertx.node.Env;
 import io.rafty.vertx.node.NodeContext;
 import io.rafty.vertx.node.events.Instrumentation;
 import io.rafty.vertx.node.limits.StateQuota;
 import io.rafty.vertx.node.machine.NodeParts;
-import io.rafty.vertx.options.HeapUsage;
-import io.rafty.vertx.options.StateQuotaSizes;
 import io.rafty.vertx.protocol.RaftCore;
 import java.util.HashMap;
 import java.util.Map;

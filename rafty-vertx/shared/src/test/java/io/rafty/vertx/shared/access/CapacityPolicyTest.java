@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.ChunkSource;
 import io.rafty.vertx.Codec;
-import io.rafty.vertx.options.HeapShare;
+import io.rafty.vertx.memory.HeapShare;
 import io.rafty.vertx.shared.FencedLock;
 import io.rafty.vertx.shared.RaftMap;
 import io.rafty.vertx.shared.Shared;

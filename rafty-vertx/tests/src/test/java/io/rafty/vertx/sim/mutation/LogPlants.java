@@ -1,8 +1,8 @@
 package io.rafty.vertx.sim.mutation;
 
 import io.rafty.vertx.ServerId;
+import io.rafty.vertx.builtin.BuiltInMarker;
 import io.rafty.vertx.log.ForwardingLog;
-import io.rafty.vertx.safecalls.BuiltInMarker;
 import io.rafty.vertx.sim.Plant;
 import io.rafty.vertx.spi.HardState;
 import io.rafty.vertx.spi.Log;

@@ -1,4 +1,4 @@
-package io.rafty.vertx.safecalls;
+package io.rafty.vertx.builtin;
 
 /**
  * Marks a built-in state machine whose {@code isUrgent} reads no state, so that any thread may call it. A flood of

@@ -1,4 +1,4 @@
-package io.rafty.vertx.options;
+package io.rafty.vertx.memory;
 
 /** How much of the heap the states of all services and key-value stores in a process may take. */
 public final class StateQuotaSizes {

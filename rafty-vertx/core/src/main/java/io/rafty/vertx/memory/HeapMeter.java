@@ -1,4 +1,4 @@
-package io.rafty.vertx.options;
+package io.rafty.vertx.memory;
 
 /** Measures a heap. All sizes are in bytes. */
 public interface HeapMeter {

@@ -1,4 +1,4 @@
-package io.rafty.vertx.options;
+package io.rafty.vertx.memory;
 
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;

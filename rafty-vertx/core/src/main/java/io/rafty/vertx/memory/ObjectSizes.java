@@ -1,4 +1,4 @@
-package io.rafty.vertx.options;
+package io.rafty.vertx.memory;
 
 /** Estimates how many bytes of the heap objects take on a 64-bit JVM. */
 public final class ObjectSizes {

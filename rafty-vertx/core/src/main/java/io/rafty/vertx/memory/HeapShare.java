@@ -1,4 +1,4 @@
-package io.rafty.vertx.options;
+package io.rafty.vertx.memory;
 
 /**
  * The memory budgets of the library's buffers under load, as fractions of the heap. {@code HeapShareTest} adds them up.

@@ -1,4 +1,4 @@
-package io.rafty.vertx.options;
+package io.rafty.vertx.memory;
 
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;

@@ -1,4 +1,4 @@
-package io.rafty.vertx.safecalls;
+package io.rafty.vertx.builtin;
 
 /**
  * Marks a log, snapshot store, peer or provider of this library. A node calls these directly, and wraps all other

@@ -1,4 +1,4 @@
-package io.rafty.vertx.safecalls;
+package io.rafty.vertx.builtin;
 
 import java.util.Optional;
 
