@@ -23,7 +23,7 @@ final class LedgerMachine implements StateMachine {
   static final String NAME = "ledger";
   static final Ledger CLIENT = new Client();
 
-  private static final int MAX_APPLY_MILLIS = 30;
+  private static final int MAX_APPLY_MILLIS = 15;
   private static final int MAX_BULK_MILLIS = 1_500;
   private static final Buffer MARK_QUERY = Buffer.buffer("mark");
   private static final Buffer LIST_QUERY = Buffer.buffer("list");

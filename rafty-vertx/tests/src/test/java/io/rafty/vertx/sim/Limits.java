@@ -22,7 +22,7 @@ record Limits(int bytesPerPass, int passMillis, long heapBytes, long maxStateByt
   private static final int AMPLE_PENDING_REQUESTS = 16 * 1024;
 
   static Limits draw(RandomGenerator random) {
-    return new Limits(random.nextInt(4) == 0 ? BulkWork.BYTES_PER_PASS : random.nextInt(200, 8_000),
+    return new Limits(random.nextInt(5) == 0 ? BulkWork.BYTES_PER_PASS : 256 << random.nextInt(6),
       random.nextInt(1, 8), random.nextBoolean() ? Long.MAX_VALUE : random.nextLong(4 << 20, 64 << 20),
       random.nextInt(4) > 0 ? RaftOptions.DEFAULT_MAX_STATE_BYTES : random.nextLong(1 << 20, 2 << 20),
       random.nextBoolean() ? AMPLE_PENDING_REQUESTS : random.nextInt(30, Provocations.LARGE_BURST));

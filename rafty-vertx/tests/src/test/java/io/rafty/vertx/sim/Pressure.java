@@ -53,7 +53,7 @@ final class Pressure {
     this.cluster = cluster;
     this.random = cluster.world().split("pressure");
     this.aim = Aim.of(cluster.world().seed());
-    this.asyncShare = List.of(0.0, 0.02, 0.3).get(random.nextInt(3));
+    this.asyncShare = List.of(0.0, 0.05, 0.3, 0.6).get(random.nextInt(4));
     // on a Vert.x context, even a simulated one, a service parses its snapshot on a real thread
     this.hasService = random.nextInt(4) > 0 && cluster.http().isEmpty();
     histories.add(new LedgerHistory(cluster, LedgerMachine.NAME, LedgerMachine.CLIENT));
