@@ -68,8 +68,9 @@ final class StateMachineUpgradeDetector {
    * True while commands should wait for a survey. The first commands of a cluster would otherwise run at version 0.
    */
   boolean isStarting() {
-    return isAhead() && core.appliedState().failedAt() == 0 && (participant.schemaSurveyNeed() == SurveyNeed.BEFORE_COMMANDS
-      || ((surveyedTerm != core.term() || awaitsRecord()) && !machines.haveChanged()));
+    return isAhead() && core.appliedState().failedAt() == 0
+      && (participant.schemaSurveyNeed() == SurveyNeed.BEFORE_COMMANDS
+        || ((surveyedTerm != core.term() || awaitsRecord()) && !machines.haveChanged()));
   }
 
   /** Schedules a turn if the first survey of this term is due. Called after entries were applied. */

@@ -253,7 +253,8 @@ public final class SnapshotCoordinator implements NodeLoopParticipant {
   private Set<Veto> withOwnVetoes(Set<Veto> ofStateMachines) {
     Set<Veto> vetoes = EnumSet.noneOf(Veto.class);
     vetoes.addAll(ofStateMachines);
-    if (taker.isStoreBusy()) {
+    // a server that takes no snapshots refuses a request at once, instead of waiting for its store
+    if (taker.isStoreBusy() && taker.isAble()) {
       vetoes.add(Veto.STORE_BUSY);
     }
     if (!core.snapshots().possibleHere() || core.lastApplied() < compaction.newest()) {

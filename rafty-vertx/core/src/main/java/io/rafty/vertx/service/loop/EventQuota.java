@@ -92,9 +92,14 @@ final class EventQuota implements BacklogLimit {
 
   @Override
   public boolean isNeededElsewhere(String command) {
-    // the services of one node may wait for each other too
-    return voters.isNeeded(command) || (services.size() > 1 && services.stream()
-      .anyMatch(other -> other.machine.backlogBytes() > 0 && other.machine.neededCommands().contains(command)));
+    // The services of one node may wait for each other too. This runs for each command, so it uses no stream.
+    for (int i = 0; i < services.size() && services.size() > 1; i++) {
+      EventRetainingStateMachine other = services.get(i).machine;
+      if (other.backlogBytes() > 0 && other.neededCommands().contains(command)) {
+        return true;
+      }
+    }
+    return voters.isNeeded(command);
   }
 
   @Override

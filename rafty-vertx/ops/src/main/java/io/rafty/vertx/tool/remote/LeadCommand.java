@@ -79,6 +79,8 @@ public final class LeadCommand implements Callable<Integer> {
     String leader = cluster.contact().leader();
     List<String> candidates = members.members().stream().filter(member -> member.role() == MemberRole.VOTER
         && members.member(leader).filter(own -> own.priority() == member.priority()).isPresent()).map(Member::id)
+      // a silent server would delay the status of each group by an election timeout
+      .filter(other -> cluster.hasAnswered(other) || counts.getOrDefault(other, 0) > 0)
       .filter(other -> counts.getOrDefault(other, 0) + 2 <= counts.getOrDefault(leader, 0)).toList();
     if (candidates.isEmpty()) {
       return Optional.empty();
@@ -88,7 +90,8 @@ public final class LeadCommand implements Callable<Integer> {
       .flatMap(server -> Overview.report(server).features().protocol().successors()).orElse(List.of());
     return servers.stream().filter(LeadCommand::isFit).map(server -> server.getString("id"))
       .filter(candidates::contains)
-      .min(Comparator.comparing((String other) -> counts.getOrDefault(other, 0)).thenComparing(order::indexOf));
+      .min(Comparator.comparing((String other) -> counts.getOrDefault(other, 0))
+        .thenComparing(other -> order.contains(other) ? order.indexOf(other) : order.size()));
   }
 
   /** False if the server is not healthy, or would pass the leadership on because of its indexes or its schema. */
