@@ -31,7 +31,6 @@ final class SharedDataExample {
   }
   // end::map[]
 
-  // tag::watch[]
   /** A copy of the map on this server, which follows every change. */
   Future<TreeMap<String, String>> copy() {
     TreeMap<String, String> copy = new TreeMap<>();
@@ -40,9 +39,7 @@ final class SharedDataExample {
       copy.putAll(all.entries());
     }, change -> copy.compute(change.key(), (key, old) -> change.value().orElse(null)))).map(copy);
   }
-  // end::watch[]
 
-  // tag::services[]
   Future<Registration> offer(String id, String host, int port) {
     return shared.services().register("pdf", id, new JsonObject().put("host", host).put("port", port));
   }
@@ -50,5 +47,4 @@ final class SharedDataExample {
   void follow(Handler<List<ServiceInstance>> handler) {
     shared.services().watch("pdf", handler);
   }
-  // end::services[]
 }
