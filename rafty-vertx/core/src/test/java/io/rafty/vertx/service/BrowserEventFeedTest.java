@@ -25,6 +25,7 @@ import io.vertx.core.http.HttpVersion;
 import io.vertx.core.http.PoolOptions;
 import io.vertx.core.parsetools.RecordParser;
 import io.vertx.ext.web.Router;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -78,6 +79,7 @@ class BrowserEventFeedTest {
       return null;
     })
     .query(Last.class, (state, last, now) -> now.lastChange());
+  private final List<String> webServers = new ArrayList<>();
   private HttpClient http = client(HttpVersion.HTTP_1_1);
   private ServiceNode<Said> speaker;
   private int port;
@@ -97,12 +99,15 @@ class BrowserEventFeedTest {
     Router router = Router.router(vertx);
     router.get("/changes").handler(context -> service.on(raft.node()).serveChanges(context));
     router.get("/state").handler(context -> service.on(raft.node()).serve(context, new Last()));
-    await(vertx.deployVerticle(context -> vertx.createHttpServer().requestHandler(router).listen(0, HOST)
-      .onSuccess(server -> port = server.actualPort()), new DeploymentOptions().setThreadingModel(threads)));
+    webServers.add(await(vertx.deployVerticle(context -> vertx.createHttpServer().requestHandler(router).listen(0, HOST)
+      .onSuccess(server -> port = server.actualPort()), new DeploymentOptions().setThreadingModel(threads))));
   }
 
   @AfterEach
   void close() {
+    // A node that stops ends its streams. If a worker does that while the connection closes, an assertion of Vert.x
+    // fails, so the connections are closed first.
+    webServers.forEach(id -> await(vertx.undeploy(id)));
     await(vertx.close());
   }
 
