@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import java.util.SplittableRandom;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
@@ -187,7 +188,7 @@ class TypeChangeTableTest {
    * adds one place that refuses it, so that no other place can hide a missed refusal.
    */
   private static List<List<Place>> mixes(Change change) {
-    Random random = new Random(31L * Depth.firstSeed() + change.name.hashCode());
+    Random random = new Random(new SplittableRandom(Depth.firstSeed()).split().nextLong() ^ change.name.hashCode());
     List<Place> keeping = change.placesWith('K');
     List<Place> refusing = change.placesWith('R');
     Stream<List<Place>> mixes = keeping.isEmpty() ? Stream.of(refusing) : Stream.concat(Stream.of(keeping),

@@ -96,9 +96,10 @@ public final class MemoryLimit {
   }
 
   /** Changes the bytes for clients, so that a test can reach the limit with small messages. Returns the old value. */
-  synchronized long resize(long forClients) {
+  long resize(long forClients) {
     long before = most;
-    mostWithServers += forClients - before;
+    long forServers = mostWithServers - before;
+    mostWithServers = forClients + forServers;
     most = forClients;
     return before;
   }
