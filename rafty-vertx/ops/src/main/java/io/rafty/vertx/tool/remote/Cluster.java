@@ -252,11 +252,6 @@ public final class Cluster {
     return contact;
   }
 
-  /** True if that member is among the named servers, and has answered. */
-  boolean hasAnswered(String id) {
-    return answered.stream().anyMatch(other -> other.id.equals(id) && other.running);
-  }
-
   /** The named servers that have answered with a note, apart from the contact. */
   List<Contact> othersWithNotes() {
     return answered.stream().filter(other -> !other.note.isEmpty() && !other.server.equals(contact.server)).toList();

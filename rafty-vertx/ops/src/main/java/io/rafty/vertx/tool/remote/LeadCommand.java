@@ -11,9 +11,11 @@ import io.rafty.vertx.tool.terminal.ToolContext;
 import io.vertx.core.json.JsonObject;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -24,6 +26,8 @@ import picocli.CommandLine.Parameters;
 public final class LeadCommand implements Callable<Integer> {
 
   private final ToolContext context;
+  /** The servers that did not respond. Asking about them would cost an election timeout in each further group. */
+  private final Set<String> silent = new HashSet<>();
 
   @Parameters(arity = "0..1", paramLabel = "ID", description = "the new leader; default: the leader chooses; for all"
     + " groups, a server that leads fewer groups")
@@ -75,17 +79,18 @@ public final class LeadCommand implements Callable<Integer> {
    * Chooses among the fit voters of the leader's priority that lead at least two groups fewer. If several lead equally
    * few groups, the leader's order of successors decides. Leaders of released versions report no such order.
    */
-  private static Optional<String> lessBusy(Cluster cluster, Configuration members, Map<String, Integer> counts) {
+  private Optional<String> lessBusy(Cluster cluster, Configuration members, Map<String, Integer> counts) {
     String leader = cluster.contact().leader();
     List<String> candidates = members.members().stream().filter(member -> member.role() == MemberRole.VOTER
         && members.member(leader).filter(own -> own.priority() == member.priority()).isPresent()).map(Member::id)
-      // a silent server would delay the status of each group by an election timeout
-      .filter(other -> cluster.hasAnswered(other) || counts.getOrDefault(other, 0) > 0)
+      .filter(other -> !silent.contains(other))
       .filter(other -> counts.getOrDefault(other, 0) + 2 <= counts.getOrDefault(leader, 0)).toList();
     if (candidates.isEmpty()) {
       return Optional.empty();
     }
     List<JsonObject> servers = cluster.read("/status/cluster", Overview::servers);
+    servers.stream().filter(server -> Overview.is(server, ServerStatus.Condition.SILENT))
+      .forEach(server -> silent.add(server.getString("id")));
     List<String> order = servers.stream().filter(server -> server.getBoolean("leads")).findFirst()
       .flatMap(server -> Overview.report(server).features().protocol().successors()).orElse(List.of());
     return servers.stream().filter(LeadCommand::isFit).map(server -> server.getString("id"))
