@@ -42,7 +42,7 @@ final class Isolation {
       fields().that().haveRawType(STORE).and().areDeclaredInClassesThat().resideInAPackage(Uses.ROOT + ".service")
         .should().bePrivate().andShould().beDeclaredInClassesThat().haveNameMatching(
           SERVICE + "(UncommittedState|LeaderCommandExecutor|TransactionAdmission|StateMigrationRunner.*"
-            + "|MigrationCursor)")
+            + "|MigrationCursor|BackfillChecks)")
         .as("besides that method, only the transactions hold the state, and not queries, snapshots or digests"),
       methods().that(describe("observe a service", (JavaMethod method) -> OBSERVERS.contains(method.getName())
           && method.getOwner().getName().endsWith("ServiceStateMachine")))

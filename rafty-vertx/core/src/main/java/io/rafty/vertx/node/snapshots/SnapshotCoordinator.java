@@ -230,7 +230,7 @@ public final class SnapshotCoordinator implements NodeLoopParticipant {
       erasure.eraseHistoryIfDue();
     }
     Set<Reason> reasons = taker.reasons(bytes);
-    if (!reasons.isEmpty() || !taker.isAble()) {
+    if (taker.isAble() ? !reasons.isEmpty() : taker.requested() || taker.isWarningDue(bytes)) {
       followPolicy(reasons, ofStateMachines);
     }
     return taker.captured();
