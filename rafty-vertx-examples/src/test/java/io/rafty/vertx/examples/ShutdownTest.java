@@ -1,6 +1,7 @@
 package io.rafty.vertx.examples;
 
 import static io.rafty.vertx.Waiting.until;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -9,6 +10,7 @@ import io.rafty.vertx.FreePorts;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.InputStreamReader;
 import java.lang.ProcessBuilder.Redirect;
 import java.net.URI;
 import java.net.URL;
@@ -70,10 +72,10 @@ class ShutdownTest {
     }
   }
 
+  /** A server that has no leader yet ends a stream at once, without a position. */
   private static boolean isServed(URL url) {
-    try {
-      url.openStream().close();
-      return true;
+    try (BufferedReader stream = new BufferedReader(new InputStreamReader(url.openStream(), UTF_8))) {
+      return stream.lines().anyMatch(line -> line.startsWith("id:"));
     } catch (IOException notYet) {
       return false;
     }
