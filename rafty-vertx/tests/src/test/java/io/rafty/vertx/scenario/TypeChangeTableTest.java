@@ -7,6 +7,7 @@ import io.rafty.vertx.Depth;
 import io.rafty.vertx.Simulated;
 import io.rafty.vertx.scenario.TypeChangeRun.Place;
 import io.rafty.vertx.service.Service;
+import io.rafty.vertx.sim.World;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.URISyntaxException;
@@ -19,7 +20,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
-import java.util.SplittableRandom;
+import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
@@ -188,7 +189,8 @@ class TypeChangeTableTest {
    * adds one place that refuses it, so that no other place can hide a missed refusal.
    */
   private static List<List<Place>> mixes(Change change) {
-    Random random = new Random(new SplittableRandom(Depth.firstSeed()).split().nextLong() ^ change.name.hashCode());
+    RandomGenerator ofChange = new World(Depth.firstSeed()).split(change.name);
+    Random random = new Random(ofChange.nextLong());
     List<Place> keeping = change.placesWith('K');
     List<Place> refusing = change.placesWith('R');
     Stream<List<Place>> mixes = keeping.isEmpty() ? Stream.of(refusing) : Stream.concat(Stream.of(keeping),
