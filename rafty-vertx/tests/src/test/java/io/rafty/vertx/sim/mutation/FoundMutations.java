@@ -1,7 +1,9 @@
 package io.rafty.vertx.sim.mutation;
 
 import static io.rafty.vertx.sim.mutation.Mutation.edit;
+import static io.rafty.vertx.sim.mutation.Mutation.edits;
 
+import io.rafty.vertx.sim.mutation.MutatedSources.Edit;
 import java.util.List;
 
 /** Bugs of this library that the simulator has found. Planted again, they must be found again. */
@@ -22,8 +24,11 @@ final class FoundMutations {
       edit("Two snapshots in a row are restored as one and a half", FOUND, "node/machine/Applier",
         "ahead = index > core.applicable() ? index : 0;", "ahead = 0;", "fail stop")
         .by(LateSnapshots::inARow),
-      edit("A snapshot is taken that is no newer than the one there is", FOUND, "node/snapshots/SnapshotCoordinator",
-        " || core.lastApplied() < compaction.newest()", "", "durability", "fail stop").by(LateSnapshots::known),
+      edits("A snapshot is taken that is no newer than the one there is", FOUND, List.of(
+          new Edit("node/snapshots/SnapshotCoordinator", "if (core.lastApplied() == compaction.newest()) {",
+            "if (false) {"),
+          new Edit("node/snapshots/SnapshotTaker", "replaces = again;", "replaces = false;")),
+        "durability", "fail stop").by(LateSnapshots::known),
       edit("A leader that is always busy looks after nothing", FOUND, "protocol/raft/Leadership", "nextAfter(lastTick)",
         "nextAfter(replica.now())", "liveness").by(Troubles::crowds),
       edit("A node that has stopped says that it runs", FOUND, "node/events/Announcer", "if (over) {",
