@@ -21,7 +21,8 @@ interface Ledger {
   /** The guarantees that a read can ask for. */
   enum Consistency { LINEARIZABLE, STALE, LOCAL }
 
-  long STALE_MILLIS = 500;
+  /** The age that a stale read allows. It is below the delays of slow links, so that a wrong age has an effect. */
+  long STALE_MILLIS = 100;
 
   /** Appends a number. The result is padded with that many bytes. */
   Future<Mark> append(RaftNode node, Optional<String> key, int number, int paddingBytes);

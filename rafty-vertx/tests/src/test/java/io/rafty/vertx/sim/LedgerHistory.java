@@ -10,7 +10,9 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /**
  * Sends requests to a {@link Ledger}, and finally compares every response with the list that all replicas have agreed
@@ -38,6 +40,8 @@ final class LedgerHistory {
   private final String name;
   private final Ledger ledger;
   private final List<Call> calls = new ArrayList<>();
+  /** The longest list that any response had shown, by the time of each such response. */
+  private final NavigableMap<Long, Integer> longestSeenAt = new TreeMap<>(Map.of(-1L, 0));
   private int longestSeen;
 
   LedgerHistory(SimCluster cluster, String name, Ledger ledger) {
@@ -53,13 +57,21 @@ final class LedgerHistory {
   }
 
   void read(SimServer server, Consistency consistency) {
-    record(server, READ, consistency == Consistency.LINEARIZABLE ? longestSeen : 0,
-      ledger.read(server.node(), consistency));
+    int minLength = switch (consistency) {
+      case LINEARIZABLE -> longestSeen;
+      case STALE -> longestSeenAt.lowerEntry(Reading.oldestAllowedMicros(cluster, cluster.world().micros(),
+        Ledger.STALE_MILLIS)).getValue();
+      case LOCAL -> 0;
+    };
+    record(server, READ, minLength, ledger.read(server.node(), consistency));
   }
 
   private void record(SimServer server, int number, int minLength, Future<Mark> response) {
     calls.add(new Call(server, server.lives(), number, minLength, response));
-    response.onSuccess(mark -> longestSeen = Math.max(longestSeen, mark.length()));
+    response.onSuccess(mark -> {
+      longestSeen = Math.max(longestSeen, mark.length());
+      longestSeenAt.put(cluster.world().micros(), longestSeen);
+    });
   }
 
   /** True if no caller waits any more, except on processes that have ended. */

@@ -1,8 +1,14 @@
 package io.rafty.vertx.sim;
 
+import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.StateMachines;
-import io.rafty.vertx.node.Env;
+import io.rafty.vertx.node.admission.SharedHeapBudgets;
+import io.rafty.vertx.node.loop.HostSettings;
+import io.rafty.vertx.node.loop.LocalNode;
+import io.rafty.vertx.spi.Log;
+import io.rafty.vertx.spi.PeersProvider;
+import io.rafty.vertx.spi.SnapshotStore;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -14,12 +20,17 @@ import java.util.random.RandomGenerator;
  * A dimension of a {@link SimRun} that makes the states of a node overlap. Servers have low {@link Limits}, and run
  * two {@link Ledger}s beside their usual state machine. Bursts of requests arrive during the usual faults. Each seed
  * also aims at one pair of {@link NodeStates}: it provokes the first state again and again, and provokes the second
- * state whenever a server has entered the first.
+ * state whenever a server has entered the first. At the end, a server in the first state is cut off for longer than
+ * any timeout.
  */
 final class Pressure {
 
   /** A provocation may cause the first state again. Without this pause, the cluster would never recover. */
   private static final long MIN_AIMING_GAP_MILLIS = 700;
+  /** How long the faults may go on until a server is in the state in which it is cut off. */
+  private static final long MAX_SEARCH_MILLIS = 5_000;
+  /** The longest timeout of a node, for a silent snapshot transfer, is 10 times {@code maxElectionTimeout}. */
+  private static final int OUTAGE_ELECTION_TIMEOUTS = 12;
 
   /** The pair of states that a seed aims at. Consecutive seeds go through all ordered pairs. */
   record Aim(NodeStates first, NodeStates second) {
@@ -45,6 +56,7 @@ final class Pressure {
   private final List<LedgerHistory> histories = new ArrayList<>();
   /** The ledger of each server's current process. */
   private final Map<String, LedgerMachine> machines = new HashMap<>();
+  private final Leaks leaks;
   private long nextAimingAt;
   /** The server that was last provoked. It stays a preferred target, so that its faults repeat. */
   private String unluckyServer = "";
@@ -52,6 +64,7 @@ final class Pressure {
   Pressure(SimCluster cluster) {
     this.cluster = cluster;
     this.random = cluster.world().split("pressure");
+    this.leaks = new Leaks(cluster);
     this.aim = Aim.of(cluster.world().seed());
     this.asyncShare = List.of(0.0, 0.05, 0.3, 0.6).get(random.nextInt(4));
     // on a Vert.x context, even a simulated one, a service parses its snapshot on a real thread
@@ -81,13 +94,18 @@ final class Pressure {
     return limitsOf(options.getNodeId()).applyTo(options);
   }
 
-  /** Returns the environment for the node of a new process. */
-  Env limit(SimServer server) {
-    return limitsOf(server.name()).applyTo(server.env(), generator("passes", server));
+  /** Creates the node of a new process, with its limits and its ledgers. */
+  RaftNode newNode(SimServer server, Log log, SnapshotStore store, StateMachines usual, PeersProvider peers,
+                   HostSettings hosting) {
+    Limits limits = limitsOf(server.name());
+    SharedHeapBudgets budgets = new SharedHeapBudgets();
+    RaftNode node = LocalNode.create(limits.applyTo(server.env(), generator("passes", server)), server.options(), log,
+      store, addLedgers(server, usual), peers, hosting.withSharedMemory(budgets.join(limits.heapBytes())));
+    leaks.watch(server, node, budgets);
+    return node;
   }
 
-  /** Adds the state machines of a new process. */
-  StateMachines addLedgers(SimServer server, StateMachines usual) {
+  private StateMachines addLedgers(SimServer server, StateMachines usual) {
     machines.put(server.id(), new LedgerMachine(server.env(), generator("ledger", server), asyncShare));
     StateMachines all = usual.with(LedgerMachine.NAME, machines.get(server.id()));
     return hasService ? all.with(LedgerService.NAME, LedgerService.newMachine()) : all;
@@ -104,6 +122,9 @@ final class Pressure {
       () -> target().ifPresent(server -> provocations.sendBurst(server, random.nextInt(3) / 2.0)));
     repeat(chaos, random.nextLong(1_500, 4_000), () -> provokeTarget(provocations,
       NodeStates.values()[random.nextInt(NodeStates.values().length)]));
+    if (random.nextBoolean()) {
+      repeat(chaos, Ledger.STALE_MILLIS / 2, provocations::sendSteadyLoad);
+    }
     repeat(chaos, 1_500, () -> provokeTarget(provocations, aim.first));
     repeat(chaos, 1, () -> List.copyOf(cluster.servers()).forEach(server -> observe(provocations, server)));
   }
@@ -139,6 +160,25 @@ final class Pressure {
     }
   }
 
+  /** Ends all faults. One server then stays cut off, so that it must give up the work of the first state. */
+  void endWithLongOutage(Runnable endFaults) {
+    for (long waited = 0; waited < MAX_SEARCH_MILLIS && serverInFirstState().isEmpty(); waited++) {
+      cluster.run(1);
+    }
+    Optional<SimServer> victim = serverInFirstState();
+    endFaults.run();
+    victim.ifPresent(server -> {
+      cluster.coverage().count("outages that outlast all timeouts");
+      cluster.isolate(server.id());
+      cluster.run(OUTAGE_ELECTION_TIMEOUTS * server.options().getMaxElectionTimeout());
+      cluster.heal();
+    });
+  }
+
+  private Optional<SimServer> serverInFirstState() {
+    return cluster.servers().stream().filter(server -> NodeStates.observe(server).contains(aim.first)).findFirst();
+  }
+
   /** Waits for the open requests, which must all end within their timeout. */
   void awaitResponses() {
     cluster.run(20_000);
@@ -149,6 +189,7 @@ final class Pressure {
 
   void check(List<SimServer> replicas) {
     histories.forEach(history -> history.check(replicas));
+    leaks.check(replicas);
   }
 
   @Override

@@ -80,7 +80,8 @@ final class Provocations {
       case APPLYING_PAUSED ->
         () -> send(server, histories.get(0), random.nextBoolean() ? LARGE_BURST : burstSize(), 0);
       case INBOX_PAUSED -> () -> sendBurst(server, 0);
-      case READS_UNCONFIRMED, READS_WAITING, READS_PAUSED -> () -> sendBurst(server, 1);
+      case READS_UNCONFIRMED -> () -> readOverSlowLink(server);
+      case READS_WAITING, READS_PAUSED -> () -> sendBurst(server, 1);
     };
   }
 
@@ -94,6 +95,13 @@ final class Provocations {
         history.append(server, random.nextInt(8) == 0, 0);
       }
     }
+  }
+
+  /** Sends one command, and a stale read to each server. Only reads that follow each other can share a read index. */
+  void sendSteadyLoad() {
+    cluster.leader().ifPresent(leader -> send(leader, histories.get(0), 1, 0));
+    cluster.servers().stream().filter(SimServer::running)
+      .forEach(server -> histories.get(0).read(server, Consistency.STALE));
   }
 
   private int burstSize() {
@@ -119,6 +127,15 @@ final class Provocations {
     send(server, histories.get(0), commands, resultBytes);
   }
 
+  /** The entries and the read indexes reach a follower late, while the other servers keep committing. */
+  private void readOverSlowLink(SimServer server) {
+    cluster.leader().ifPresent(leader -> {
+      cluster.network().slow(leader.id(), server.id(), faultMicros() / 5);
+      later(() -> cluster.network().slow(leader.id(), server.id(), 0));
+    });
+    sendBurst(server, 1);
+  }
+
   private Optional<SimServer> other(SimServer server) {
     return Faults.randomServer(cluster, random).filter(other -> other != server);
   }
@@ -141,7 +158,7 @@ final class Provocations {
 
   private void isolate(SimServer server) {
     cluster.isolate(server.id());
-    later(cluster::heal);
+    chaos.unlessOver(faultMicros(), cluster::heal);
   }
 
   /** The leader compacts its log while the server gets no entries. */

@@ -96,12 +96,17 @@ final class Reading {
     };
   }
 
+  /** The earliest moment whose state a stale read may return, if its server's clock is slow or has stood still. */
+  static long oldestAllowedMicros(SimCluster cluster, long now, long maxAgeMillis) {
+    long stood = cluster.servers().stream().mapToLong(SimServer::suspendedMicros).max().orElse(0);
+    return Math.max(0, now - stood - (long) (maxAgeMillis * 1000 / SimRun.SLOWEST_CLOCK));
+  }
+
   private Way stale(long maxAgeMillis) {
     return new Way() {
       @Override
       public long begin(long now) {
-        long stood = cluster.servers().stream().mapToLong(SimServer::suspendedMicros).max().orElse(0);
-        return Math.max(0, now - stood - (long) (maxAgeMillis * 1000 / SimRun.SLOWEST_CLOCK));
+        return oldestAllowedMicros(cluster, now, maxAgeMillis);
       }
 
       @Override

@@ -263,9 +263,7 @@ public final class SimRun {
     chaos.begin();
     pressure.ifPresent(dimension -> dimension.begin(chaos));
     cluster.run(pressure.isPresent() ? PRESSURE_MILLIS : FAULTS_MILLIS);
-    clients.stop();
-    faultsOver = true;
-    chaos.end();
+    pressure.ifPresentOrElse(dimension -> dimension.endWithLongOutage(this::endFaults), this::endFaults);
     cluster.runUntil("all requests of clients have completed", 20_000, clients::idle);
     pressure.ifPresent(Pressure::awaitResponses);
     cluster.runUntil("there is a leader, and all members are up to date", 60_000, this::membersUpToDate);
@@ -282,6 +280,12 @@ public final class SimRun {
     });
     pressure.ifPresent(ledgers -> ledgers.check(replicas()));
     noAlarm.check();
+  }
+
+  private void endFaults() {
+    clients.stop();
+    faultsOver = true;
+    chaos.end();
   }
 
   /** Records every detail in the story. */

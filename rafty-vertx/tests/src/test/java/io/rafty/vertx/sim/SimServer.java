@@ -271,8 +271,8 @@ public final class SimServer {
         new SimFolder(disks, cluster.hasTwoFileSystems()), () -> newLog(cluster.plant()),
         RepairSpaceReservations.UNSHARED));
     StateMachines usual = StateMachines.of(applier);
-    return LocalNode.create(pressure.map(limits -> limits.limit(this)).orElse(env), options, log, store,
-      pressure.map(ledgers -> ledgers.addLedgers(this, usual)).orElse(usual), peers(), hosting);
+    return pressure.isPresent() ? pressure.get().newNode(this, log, store, usual, peers(), hosting)
+      : LocalNode.create(env, options, log, store, usual, peers(), hosting);
   }
 
   /** Sets the clusters that its registry of groups has. Only for a cluster that repairs. */
