@@ -35,6 +35,7 @@ final class RouteRun {
     Fault.NONE, Fault.NONE, Fault.NONE, Fault.SLOW_REPLICATION, Fault.SLOW_REPLICATION, Fault.LOST_RESPONSES,
     Fault.LOST_RESPONSES, Fault.TRANSFER, Fault.LOST_LEADER, Fault.LOST_LEADER, Fault.NO_QUORUM);
   private static final int ROUNDS_WITH_STOPPED_NODE = 3;
+  private static final int AMPLE_BYTES = 64 << 20;
 
   private final StatePairs<RouteStates.Moment> pairs;
   private final RandomGenerator random;
@@ -61,6 +62,7 @@ final class RouteRun {
          RouteCallers clients = new RouteCallers(servers)) {
       cluster = servers;
       callers = clients;
+      desert();
       List<Fault> faults = new ArrayList<>(FAULTS);
       while (!faults.isEmpty()) {
         round(faults.remove(random.nextInt(faults.size())));
@@ -75,6 +77,17 @@ final class RouteRun {
       releaseMemory();
     }
     return workload.attempts;
+  }
+
+  /** Clients disconnect without reading, first with the memory of this seed and then with ample memory. */
+  private void desert() {
+    Runnable clients = () -> Stream.of(true, false)
+      .forEach(usesStream -> new DesertingClient(cluster, cluster.awaitLeader()).desert(usesStream));
+    clients.run();
+    SmallShares ample = new SmallShares(AMPLE_BYTES, AMPLE_BYTES);
+    try (ample) {
+      clients.run();
+    }
   }
 
   private static long heldBytes() {
