@@ -41,6 +41,11 @@ record Hunt(String table, int seeds, List<Mutation> all) {
     known().assertComplete(all);
   }
 
+  /** Fails if a bug no longer compiles. Its edit may still apply after a method has got another parameter. */
+  void compileAll() {
+    all.parallelStream().forEach(bug -> bug.prepare().get());
+  }
+
   /** Plants every bug. With {@code -Drafty.sim.regenerate=true}, records the seeds that have caught them. */
   void runLong() throws IOException {
     MutationTable known = known();

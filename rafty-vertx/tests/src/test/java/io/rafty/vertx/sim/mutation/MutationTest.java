@@ -31,6 +31,12 @@ class MutationTest {
     HUNT.checkTable();
   }
 
+  @Test
+  @Tag("full")
+  void everyBugCompiles() {
+    HUNT.compileAll();
+  }
+
   /** Shows in CI that planting works. */
   @Test
   @Tag("full")

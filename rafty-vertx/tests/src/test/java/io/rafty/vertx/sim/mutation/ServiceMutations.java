@@ -53,8 +53,8 @@ final class ServiceMutations {
         "first(chained, arrivedAt)", "first(chained, now)", ExhaustionRun.COMMANDS).by(EXHAUSTION),
       edit("A timer that the code cannot read is deleted", "Timers", MACHINE,
         ".orElseGet(() -> evaluator.retryLater(timer,", ".or(() -> Optional.of(evaluator.command(() -> null,"
-          + " Buffer::buffer, timer, maxBytes))).orElseGet(() -> evaluator.retryLater(timer,", ExhaustionRun.TIMERS)
-        .by(EXHAUSTION),
+          + " Buffer::buffer, timer, maxBytes, handlerTimer))).orElseGet(() -> evaluator.retryLater(timer,",
+        ExhaustionRun.TIMERS).by(EXHAUSTION),
       edit("A command uses data whose timers are postponed", "Timers", "service/TimerQueue",
         "outdated.addAll(later.footprint().orElseThrow().written());", "", ExhaustionRun.EXPIRY)
         .by(EXHAUSTION));
