@@ -86,6 +86,20 @@ class FleetTest {
     FleetSeeds.run("CHURN", 454, 1);
   }
 
+  /** In this seed, a silent voter loses its vote to a learner before the leader has scheduled its marker. */
+  @Test
+  @Tag("full")
+  void aVoterThatIsReplacedAtOnceStillGetsItsMarker() {
+    FleetSeeds.run("AFTER_RELAPSES", 26_548_348, 1);
+  }
+
+  /** In this seed, a node that has restarted is removed and rejoins. Then it dies, and its data folder moves. */
+  @Test
+  @Tag("full")
+  void theFolderOfANodeThatHasRejoinedProvesItsDeath() {
+    FleetSeeds.run("AFTER_RELAPSES", 26_548_418, 1);
+  }
+
   /** In this seed, a frozen node is removed, and all remaining members close before it can rejoin. */
   @Test
   @Tag("full")

@@ -7,8 +7,8 @@ import io.rafty.vertx.cluster.internal.group.RollCallResponse;
 import io.rafty.vertx.cluster.internal.group.Self;
 import io.vertx.core.Future;
 import java.net.ConnectException;
-import java.util.HashSet;
-import java.util.Set;
+import java.util.HashMap;
+import java.util.Map;
 
 /**
  * Detects listed nodes whose process has exited, long before the leader removes them. It keeps a long poll open to each
@@ -23,7 +23,8 @@ public final class ProcessExitWatcher {
   private final Self self;
   private final Host host;
   private final View view;
-  private final Set<String> watched = new HashSet<>();
+  /** The epoch in which each watched node has last enrolled. */
+  private final Map<String, Long> watched = new HashMap<>();
 
   public ProcessExitWatcher(Self self, View view) {
     this.self = self;
@@ -33,9 +34,14 @@ public final class ProcessExitWatcher {
 
   public void tick() {
     for (Directory.Listing node : view.directory().nodes()) {
-      if (!node.id().equals(self.id()) && watched.add(node.id())) {
+      Long epoch = watched.get(node.id());
+      if (!node.id().equals(self.id()) && (epoch == null || epoch != node.enrolled().epoch())) {
+        watched.put(node.id(), node.enrolled().epoch());
+        // the folder of a removed node is forgotten, although its long poll may still be open when it rejoins
         learnFolder(node.id());
-        watch(node.id());
+        if (epoch == null) {
+          watch(node.id());
+        }
       }
     }
   }

@@ -18,6 +18,8 @@ final class MarkerWriter {
   private final Replica<?> own;
   /** While this replica leads: when a marker is due for each follower that is silent. */
   private final Map<String, Long> silences = new HashMap<>();
+  /** The voters at the previous check. A learner may get the vote of a silent follower before the next check. */
+  private List<String> earlierVoters = List.of();
   private long term;
   private long termBegin;
   private boolean leads;
@@ -72,7 +74,9 @@ final class MarkerWriter {
   void markSilences(List<NodeVitals.Follower> members) {
     // A follower that has not responded since the election needs no marker beyond the marker of that election.
     List<String> silent = members.stream().filter(follower -> !follower.alive() && follower.matchIndex() > 0)
-      .map(NodeVitals.Follower::id).filter(id -> silences.containsKey(id) || own.configuration().isVoter(id)).toList();
+      .map(NodeVitals.Follower::id)
+      .filter(id -> silences.containsKey(id) || own.configuration().isVoter(id) || earlierVoters.contains(id)).toList();
+    earlierVoters = members.stream().map(NodeVitals.Follower::id).filter(own.configuration()::isVoter).toList();
     silences.keySet().retainAll(silent);
     for (String id : silent) {
       if (now() >= silences.computeIfAbsent(id, first -> now() + self.timing().nodeTimeout()) && leads) {
