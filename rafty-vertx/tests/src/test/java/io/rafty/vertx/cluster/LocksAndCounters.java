@@ -72,8 +72,9 @@ final class LocksAndCounters {
   private final Map<String, Birth> births = new HashMap<>();
   /** The origin of the first used data, by that of the directory under which it began. */
   private final Map<String, String> origins = new HashMap<>();
-  /** The origins of the data that an operator has given up. */
+  /** The origins of the data that an operator has given up, or whose last copy has died. */
   private final Set<String> discarded = new HashSet<>();
+  private final Set<String> givenUpByOperator = new HashSet<>();
   /** By the history of the data: the time of its latest gap. */
   private final Map<String, Long> gaps = new HashMap<>();
   /** When each gap was, by its time on the clock of the node that continued. */
@@ -240,6 +241,7 @@ final class LocksAndCounters {
 
   void discard(SimNode holder) {
     origin(holder).ifPresent(discarded::add);
+    origin(holder).ifPresent(givenUpByOperator::add);
   }
 
   /** Unless availability is preferred, some node has each data to which a write was acknowledged. */
@@ -268,7 +270,15 @@ final class LocksAndCounters {
     }
     // In one history, data without a value may give way when the sides of a partition meet.
     births.computeIfAbsent(data.origin(), founded -> new Birth(directory(node),
-      withData.contains(directory(node)) && (!together || hasValues(founded))));
+      withData.contains(directory(node)) && (!together || hasValues(founded)) && !hasChosenOtherData(directory(node))));
+  }
+
+  /**
+   * True if an operator has given up the data of this directory for data that was set aside. That data may turn out to
+   * be empty, and then gives way to new data. {@link #checkKept} fails if it had values.
+   */
+  private boolean hasChosenOtherData(String directory) {
+    return givenUpByOperator.contains(origins.get(directory));
   }
 
   /** A gap may lose only what no survivor knows to be committed. The founder's last entry is a new one. */
@@ -296,7 +306,8 @@ final class LocksAndCounters {
       withData.add(directory(node));
       Birth birth = births.get(data.origin());
       // Data without a value gives way in a merger.
-      origins.merge(birth.directory, data.origin(), (first, now) -> hasValues(first) ? first : now);
+      origins.merge(birth.directory, data.origin(),
+        (first, now) -> hasValues(first) && !givenUpByOperator.contains(first) ? first : now);
       fleet.check(!birth.replaces && origins.get(birth.directory).equals(data.origin()) || allCopiesDied,
         Guarantee.LOCKS_AND_COUNTERS, () -> "the cluster of " + node + " has lost its data");
     }

@@ -33,6 +33,11 @@ class RandomIndexBuildsTest {
   private static final long SAMPLE_MILLIS = 20;
   /** A restarted voter needs a moment to catch up, and must then outrank the leader for an election timeout. */
   private static final long MAX_NEEDLESS_LEAD_MILLIS = 3_000;
+  /**
+   * A new leader hands over to no voter while a server has diverged and no comparison has found a majority yet. The
+   * comparisons repeat once per election timeout.
+   */
+  private static final long MAX_COMPARISON_MILLIS = 3_000;
 
   private SplittableRandom random;
   private IndexBuildCluster cluster;
@@ -96,6 +101,8 @@ class RandomIndexBuildsTest {
     List<String> leaders = new ArrayList<>();
     SimServer previous = cluster.leader();
     boolean discovered = false;
+    long comparisonMillis =
+      sim.servers().stream().anyMatch(server -> cluster.code(server) == Code.DIVERGED) ? MAX_COMPARISON_MILLIS : 0;
     long term = 0;
     long justifiedAt = sim.world().millis();
     for (long passed = 0; passed < ROUND_MILLIS; passed += SAMPLE_MILLIS) {
@@ -119,7 +126,7 @@ class RandomIndexBuildsTest {
       if (!isBuilding(leader) || sim.servers().stream().noneMatch(this::isFit)) {
         justifiedAt = sim.world().millis();
       }
-      assertTrue(sim.world().millis() - justifiedAt <= MAX_NEEDLESS_LEAD_MILLIS,
+      assertTrue(sim.world().millis() - justifiedAt <= MAX_NEEDLESS_LEAD_MILLIS + comparisonMillis,
         () -> "a building server leads, although a fit voter could" + story());
       if (passed % 500 == 0) {
         cluster.write();

@@ -55,9 +55,8 @@ public final class FloodRun {
 
   private static SimCluster onSlowCores(long seed) {
     World world = new World(seed);
-    Map<String, SimEventLoop> loops = new HashMap<>();
-    IDS.forEach(id -> loops.put(id, new SimEventLoop(world, WorkCosts.SLOW_CORE)));
-    return SimCluster.onEventLoops(world, server -> loops.get(server.id()));
+    // each process gets a new event loop, whose budget does not wait for a task of the process that was killed
+    return SimCluster.onEventLoops(world, server -> new SimEventLoop(world, WorkCosts.SLOW_CORE));
   }
 
   /** Returns the events that the run has covered. Throws a {@link Violation} if an invariant is broken. */
