@@ -149,6 +149,7 @@ public final class SimJobs {
     earlier.stream().filter(Run::isActive).forEach(other -> checkOverlap(other, run));
     if (!earlier.isEmpty()) {
       checkOrder(earlier.get(earlier.size() - 1), run);
+      checkDistance(earlier, run);
     }
     runs.add(run);
     owner.latest = Optional.of(run);
@@ -172,13 +173,21 @@ public final class SimJobs {
   }
 
   /**
-   * Checks that the next run has a larger token, and begins a period after the previous run. The check allows for the
-   * delay between a claim and its run, which is short unless there are faults.
+   * Checks that the next run begins a period after the previous claim. Without faults, that claim came just before the
+   * previous run. Under faults, lost requests can delay a run for any time while its lease is renewed, so the claim is
+   * only known to have followed the run before that.
    */
+  private void checkDistance(List<Run> earlier, Run next) {
+    int index = earlier.size() - (calm ? 1 : 2);
+    if (index >= 0) {
+      double least = next.owner.kind.periodMillis() * (1 - DRIFT) - (calm ? CALM_START_MILLIS : 0);
+      check(next.begunAt - earlier.get(index).begunAt >= least, ONE_PERIOD_APART,
+        next + " follows " + earlier.get(index));
+    }
+  }
+
   private void checkOrder(Run previous, Run next) {
     check(next.view.token() > previous.view.token(), GROWING_TOKENS, next + " follows " + previous);
-    double least = next.owner.kind.periodMillis() * (1 - DRIFT) - (calm ? CALM_START_MILLIS : 2 * LEASE_MILLIS);
-    check(next.begunAt - previous.begunAt >= least, ONE_PERIOD_APART, next + " follows " + previous);
     if (!previous.owner.equals(next.owner)) {
       coverage.count("job: moved");
     }
