@@ -18,8 +18,11 @@ final class MarkerWriter {
   private final Replica<?> own;
   /** While this replica leads: when a marker is due for each follower that is silent. */
   private final Map<String, Long> silences = new HashMap<>();
-  /** The voters at the previous check. A learner may get the vote of a silent follower before the next check. */
-  private List<String> earlierVoters = List.of();
+  /**
+   * When each follower last had a vote, for up to a node timeout. A learner may get that vote before the follower
+   * counts as silent, and the follower then still believes that it votes.
+   */
+  private final Map<String, Long> lastSeenVoting = new HashMap<>();
   private long term;
   private long termBegin;
   private boolean leads;
@@ -72,11 +75,12 @@ final class MarkerWriter {
    * leader that is cut off the time to step down first.
    */
   void markSilences(List<NodeVitals.Follower> members) {
+    members.stream().map(NodeVitals.Follower::id).filter(own.configuration()::isVoter)
+      .forEach(id -> lastSeenVoting.put(id, now()));
+    lastSeenVoting.values().removeIf(time -> now() - time > self.timing().nodeTimeout());
     // A follower that has not responded since the election needs no marker beyond the marker of that election.
     List<String> silent = members.stream().filter(follower -> !follower.alive() && follower.matchIndex() > 0)
-      .map(NodeVitals.Follower::id)
-      .filter(id -> silences.containsKey(id) || own.configuration().isVoter(id) || earlierVoters.contains(id)).toList();
-    earlierVoters = members.stream().map(NodeVitals.Follower::id).filter(own.configuration()::isVoter).toList();
+      .map(NodeVitals.Follower::id).filter(id -> silences.containsKey(id) || lastSeenVoting.containsKey(id)).toList();
     silences.keySet().retainAll(silent);
     for (String id : silent) {
       if (now() >= silences.computeIfAbsent(id, first -> now() + self.timing().nodeTimeout()) && leads) {
