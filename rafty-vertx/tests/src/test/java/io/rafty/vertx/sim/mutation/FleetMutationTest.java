@@ -19,6 +19,11 @@ class FleetMutationTest {
   }
 
   @Test
+  void everyBugCompiles() {
+    HUNT.compileAll();
+  }
+
+  @Test
   void theStoriesCauseNoViolation() {
     BriefMajority.play(0);
     InterruptedRollCall.play(0);

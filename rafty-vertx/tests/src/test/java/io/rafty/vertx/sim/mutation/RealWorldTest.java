@@ -35,4 +35,9 @@ class RealWorldTest {
   void theTableListsEveryBug() {
     RealMutations.HUNT.checkTable();
   }
+
+  @Test
+  void everyBugCompiles() {
+    RealMutations.HUNT.compileAll();
+  }
 }

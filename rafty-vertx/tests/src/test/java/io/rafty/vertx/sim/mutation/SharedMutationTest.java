@@ -20,6 +20,11 @@ class SharedMutationTest {
   }
 
   @Test
+  void everyBugCompiles() {
+    HUNT.compileAll();
+  }
+
+  @Test
   @Tag("trials")
   void correctCodeCausesNoViolation() {
     Nodes unchanged = MutantLoader.nodes(Map.of());
