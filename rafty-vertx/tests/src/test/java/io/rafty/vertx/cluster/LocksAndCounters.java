@@ -241,6 +241,10 @@ final class LocksAndCounters {
 
   void discard(SimNode holder) {
     origin(holder).ifPresent(discarded::add);
+  }
+
+  /** Records that an operator prefers data that was set aside to the data that this node serves. */
+  void giveUpDataInService(SimNode holder) {
     origin(holder).ifPresent(givenUpByOperator::add);
   }
 

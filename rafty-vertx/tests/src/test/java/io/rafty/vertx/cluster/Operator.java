@@ -19,6 +19,7 @@ final class Operator {
   private final Fleet fleet;
   private boolean onCall;
   private boolean onCallWithoutQuorum;
+  private List<String> declarable = List.of();
   private long nextCheck;
 
   Operator(Fleet fleet) {
@@ -38,6 +39,11 @@ final class Operator {
     onCallWithoutQuorum = true;
   }
 
+  /** Like {@link #mayBeNeeded}, but the operator declares no other addresses dead. */
+  void mayDeclareOnly(List<String> addresses) {
+    declarable = List.copyOf(addresses);
+  }
+
   void networkHealed() {
     nextCheck = fleet.now() + REACTION_MILLIS;
   }
@@ -45,6 +51,7 @@ final class Operator {
   void clusterHealed() {
     onCall = false;
     onCallWithoutQuorum = false;
+    declarable = List.of();
   }
 
   /**
@@ -52,7 +59,11 @@ final class Operator {
    * only new nodes are left, follows the advice in their message.
    */
   void helpIfNeeded() {
-    if (fleet.now() < nextCheck || !(onCall || (onCallWithoutQuorum && fleet.voters.lackConfirmedQuorum()))) {
+    if (fleet.now() < nextCheck) {
+      return;
+    }
+    boolean isNeeded = onCall || (onCallWithoutQuorum && fleet.voters.lackConfirmedQuorum());
+    if (!isNeeded && declarable.isEmpty()) {
       return;
     }
     nextCheck = fleet.now() + REACTION_MILLIS;
@@ -60,11 +71,11 @@ final class Operator {
       && (!node.manager.overview().ready() || (node.manager.cluster().isEmpty() && fleet.data.inUse()))).toList();
     if (!waiting.isEmpty()) {
       SimNode survivor = fleet.any(waiting);
-      Set<String> dead = new TreeSet<>(survivor.manager.self().fates().addresses());
+      Set<String> dead = new TreeSet<>(isNeeded ? survivor.manager.self().fates().addresses() : declarable);
       dead.removeIf(address -> fleet.at(address).isPresent() || fleet.isForeign(address));
       fleet.happens("declares nodes dead", "the operator, on " + survivor + ", " + dead);
       survivor.run(() -> survivor.manager.self().declareDead(dead));
-    } else if (fleet.nodes().stream().allMatch(node -> !advisedDeadNodes(node).isEmpty())) {
+    } else if (isNeeded && fleet.nodes().stream().allMatch(node -> !advisedDeadNodes(node).isEmpty())) {
       restartWithDeadNodes(fleet.any(fleet.nodes()));
     }
   }

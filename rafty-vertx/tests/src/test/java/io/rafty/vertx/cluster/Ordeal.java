@@ -8,6 +8,7 @@ import io.rafty.vertx.cluster.internal.group.Replica;
 import io.rafty.vertx.cluster.internal.shared.DataGroup;
 import io.rafty.vertx.sim.Network.Weather;
 import io.vertx.core.Future;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -273,12 +274,10 @@ enum Ordeal {
       fleet.options.setDataFolder("data");
       fleet.data.neverApart();
       begin(fleet, fleet.random.nextInt(2, 7));
-      boolean mayLackProof = false;
+      List<String> unproven = new ArrayList<>();
       for (int round = 0; round < 2; round++) {
         fleet.run(moment(fleet, 5000));
-        if (mayLackProof) {
-          fleet.operator.mayBeNeeded();
-        }
+        fleet.operator.mayDeclareOnly(unproven);
         List<SimNode> victims = fleet.some(fleet.random.nextInt(fleet.nodes().size() / 2, fleet.nodes().size()));
         List<SimNode> heirs = victims.stream().filter(victim -> victim.host.state(DataGroup.NAME)
           .filter(state -> !Replica.nodeId(state.id()).equals(victim.id)).isPresent()).toList();
@@ -286,8 +285,10 @@ enum Ordeal {
         for (SimNode victim : victims) {
           fleet.run(moment(fleet, 12_000));
           String address = fleet.random.nextBoolean() ? victim.address : "m" + victim.address;
-          // a folder names only its first node, so the nodes that start later cannot know who else has used it
-          mayLackProof |= heirs.contains(victim) && !address.equals(victim.address);
+          if (heirs.contains(victim) && !address.equals(victim.address)) {
+            // a folder names only its first node, so the nodes that start later cannot know who else has used it
+            unproven.add(victim.address);
+          }
           fleet.swapFolders(victim.address, address);
           fleet.startAt(address);
         }

@@ -67,6 +67,9 @@ final class Peace {
       boolean restart = fleet.random.nextBoolean();
       fleet.happens(restart ? "discards the data set aside" : "discards the data in service", "the operator");
       aside.get(restart).forEach(fleet.data::discard);
+      if (!restart) {
+        aside.get(false).forEach(fleet.data::giveUpDataInService);
+      }
       aside.get(restart).forEach(SimNode::leave);
       fleet.start(restart ? aside.get(true).size() : 0);
       calmSince = fleet.now();

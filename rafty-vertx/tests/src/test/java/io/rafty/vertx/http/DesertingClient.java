@@ -37,8 +37,12 @@ final class DesertingClient {
     this.port = server.port();
   }
 
-  /** Sends the queries in one stream, or as single requests. */
-  void desert(boolean usesStream) {
+  /**
+   * Sends the queries in one stream, or as single requests.
+   *
+   * @param hasAmpleMemory true if the server has no reason to drop a response
+   */
+  void desert(boolean usesStream, boolean hasAmpleMemory) {
     long heldBefore = MemoryLimit.UNREAD.held();
     HttpClientRequest first = await(newRequest());
     if (usesStream) {
@@ -54,7 +58,8 @@ final class DesertingClient {
       } else {
         newRequest().onSuccess(request -> request.end(QUERY));
       }
-      return number == MAX_QUERIES || MemoryLimit.UNREAD.held() - heldBefore >= ENOUGH_BYTES;
+      long held = MemoryLimit.UNREAD.held() - heldBefore;
+      return held >= ENOUGH_BYTES || (number >= MAX_QUERIES && (held > 0 || !hasAmpleMemory));
     });
     await(client.close());
   }

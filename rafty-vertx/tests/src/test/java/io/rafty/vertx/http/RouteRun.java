@@ -81,12 +81,18 @@ final class RouteRun {
 
   /** Clients disconnect without reading, first with the memory of this seed and then with ample memory. */
   private void desert() {
-    Runnable clients = () -> Stream.of(true, false)
-      .forEach(usesStream -> new DesertingClient(cluster, cluster.awaitLeader()).desert(usesStream));
-    clients.run();
+    desert(false);
     SmallShares ample = new SmallShares(AMPLE_BYTES, AMPLE_BYTES);
     try (ample) {
-      clients.run();
+      desert(true);
+    }
+  }
+
+  private void desert(boolean hasAmpleMemory) {
+    for (boolean usesStream : List.of(true, false)) {
+      long heldBefore = heldBytes();
+      new DesertingClient(cluster, cluster.awaitLeader()).desert(usesStream, hasAmpleMemory);
+      until("the responses of a client that has disconnected are released", () -> heldBytes() <= heldBefore);
     }
   }
 

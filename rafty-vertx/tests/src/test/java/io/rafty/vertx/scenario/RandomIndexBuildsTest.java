@@ -35,9 +35,9 @@ class RandomIndexBuildsTest {
   private static final long MAX_NEEDLESS_LEAD_MILLIS = 3_000;
   /**
    * A new leader hands over to no voter while a server has diverged and no comparison has found a majority yet. The
-   * comparisons repeat once per election timeout.
+   * comparisons repeat once per election timeout. This time covers three comparisons and the handover.
    */
-  private static final long MAX_COMPARISON_MILLIS = 3_000;
+  private static final long MAX_COMPARISON_MILLIS = 5_000;
 
   private SplittableRandom random;
   private IndexBuildCluster cluster;
@@ -101,8 +101,8 @@ class RandomIndexBuildsTest {
     List<String> leaders = new ArrayList<>();
     SimServer previous = cluster.leader();
     boolean discovered = false;
-    long comparisonMillis =
-      sim.servers().stream().anyMatch(server -> cluster.code(server) == Code.DIVERGED) ? MAX_COMPARISON_MILLIS : 0;
+    boolean hasDivergedServer = sim.servers().stream().anyMatch(server -> cluster.code(server) == Code.DIVERGED);
+    long comparedAt = 0;
     long term = 0;
     long justifiedAt = sim.world().millis();
     for (long passed = 0; passed < ROUND_MILLIS; passed += SAMPLE_MILLIS) {
@@ -118,6 +118,7 @@ class RandomIndexBuildsTest {
       }
       if (leader.state().term() != term) {
         term = leader.state().term();
+        comparedAt = hasDivergedServer ? sim.world().millis() + MAX_COMPARISON_MILLIS : 0;
         leaders.add(leader.id());
         assertTrue(Collections.frequency(leaders, leader.id()) == 1, () -> "a circle: " + leaders + story());
         assertFalse(passed > MAX_NEEDLESS_LEAD_MILLIS && isBuilding(leader) && isFit(previous),
@@ -126,7 +127,8 @@ class RandomIndexBuildsTest {
       if (!isBuilding(leader) || sim.servers().stream().noneMatch(this::isFit)) {
         justifiedAt = sim.world().millis();
       }
-      assertTrue(sim.world().millis() - justifiedAt <= MAX_NEEDLESS_LEAD_MILLIS + comparisonMillis,
+      assertTrue(sim.world().millis() - justifiedAt <= MAX_NEEDLESS_LEAD_MILLIS
+          || sim.world().millis() < comparedAt,
         () -> "a building server leads, although a fit voter could" + story());
       if (passed % 500 == 0) {
         cluster.write();

@@ -61,6 +61,9 @@ final class JobSimulation {
     this.stalling = !calm && seed % 4 == 1;
     this.bug = bug;
     this.jobs = new SimJobs(cluster.world(), cluster.coverage(), calm, violations::add);
+    if (!calm) {
+      jobs.allowLateStarts();
+    }
     servers.start(this::deploy);
   }
 

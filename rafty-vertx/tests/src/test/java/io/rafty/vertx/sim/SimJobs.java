@@ -121,6 +121,7 @@ public final class SimJobs {
   private final RandomGenerator random;
   private final Coverage coverage;
   private final boolean calm;
+  private long maxStartMillis;
   private final Consumer<Violation> report;
   private final List<Participant> participants = new ArrayList<>();
   private final List<Run> runs = new ArrayList<>();
@@ -132,6 +133,15 @@ public final class SimJobs {
     this.coverage = coverage;
     this.calm = calm;
     this.report = report;
+    this.maxStartMillis = calm ? CALM_START_MILLIS : 2 * LEASE_MILLIS;
+  }
+
+  /**
+   * Lets a run begin any time after its claim. That happens if single requests are lost, while the renewals of the
+   * lease get through. The caller must check the distance of the claims in the log instead.
+   */
+  void allowLateStarts() {
+    maxStartMillis = Integer.MAX_VALUE;
   }
 
   /** Starts all jobs in a process. */
@@ -149,7 +159,6 @@ public final class SimJobs {
     earlier.stream().filter(Run::isActive).forEach(other -> checkOverlap(other, run));
     if (!earlier.isEmpty()) {
       checkOrder(earlier.get(earlier.size() - 1), run);
-      checkDistance(earlier, run);
     }
     runs.add(run);
     owner.latest = Optional.of(run);
@@ -173,21 +182,13 @@ public final class SimJobs {
   }
 
   /**
-   * Checks that the next run begins a period after the previous claim. Without faults, that claim came just before the
-   * previous run. Under faults, lost requests can delay a run for any time while its lease is renewed, so the claim is
-   * only known to have followed the run before that.
+   * Checks that the next run has a larger token, and begins a period after the previous run. The check allows for the
+   * delay between a claim and its run.
    */
-  private void checkDistance(List<Run> earlier, Run next) {
-    int index = earlier.size() - (calm ? 1 : 2);
-    if (index >= 0) {
-      double least = next.owner.kind.periodMillis() * (1 - DRIFT) - (calm ? CALM_START_MILLIS : 0);
-      check(next.begunAt - earlier.get(index).begunAt >= least, ONE_PERIOD_APART,
-        next + " follows " + earlier.get(index));
-    }
-  }
-
   private void checkOrder(Run previous, Run next) {
     check(next.view.token() > previous.view.token(), GROWING_TOKENS, next + " follows " + previous);
+    double least = next.owner.kind.periodMillis() * (1 - DRIFT) - maxStartMillis;
+    check(next.begunAt - previous.begunAt >= least, ONE_PERIOD_APART, next + " follows " + previous);
     if (!previous.owner.equals(next.owner)) {
       coverage.count("job: moved");
     }
