@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reads private fields of the library for {@link StatePairs}, so that the library needs no accessor for each flag. A
  * path such as {@code "reads.work.waiting"} follows fields, and passes through an {@link Optional}. A field that has
- * been renamed fails the test. An oracle must never use this class, because it would share the library's mistakes.
+ * been renamed fails the test. An oracle must never take an expected result from this class, because it would
+ * share the library's mistakes. It may require that a flag is cleared in the end.
  */
 public final class Internals {
 

@@ -30,6 +30,8 @@ public final class StatePairs<T> {
   private final List<Predicate<T>> probes = new ArrayList<>();
   /** The reasons why pairs cannot occur, by the name of the pair. */
   private final Map<String, String> impossible = new TreeMap<>();
+  /** The reasons why no seed can provoke pairs that are not known to be impossible, by the name of the pair. */
+  private final Map<String, String> unprovoked = new TreeMap<>();
   /** For each state, the bit set of the states that have held together with it. */
   private final AtomicLongArray partners = new AtomicLongArray(Long.SIZE);
 
@@ -49,8 +51,17 @@ public final class StatePairs<T> {
 
   /** Declares that no state of the first list can hold together with a different state of the second list. */
   public StatePairs<T> impossible(String reason, List<String> states, List<String> others) {
+    return declare(impossible, reason, states, others);
+  }
+
+  /** Like {@link #impossible}, for pairs that a rare race may cause. They are reported as missing, but not required. */
+  public StatePairs<T> unprovoked(String reason, List<String> states, List<String> others) {
+    return declare(unprovoked, reason, states, others);
+  }
+
+  private StatePairs<T> declare(Map<String, String> reasons, String reason, List<String> states, List<String> others) {
     states.forEach(state -> others.stream().filter(other -> !other.equals(state))
-      .forEach(other -> impossible.put(pair(indexOf(state), indexOf(other)), reason)));
+      .forEach(other -> reasons.put(pair(indexOf(state), indexOf(other)), reason)));
     return this;
   }
 
@@ -105,9 +116,13 @@ public final class StatePairs<T> {
     return pairs((hasOccurred, isImpossible) -> !hasOccurred && !isImpossible);
   }
 
-  /** True if these two states are a possible pair that has not occurred. */
+  private List<String> required() {
+    return missing().stream().filter(pair -> !unprovoked.containsKey(pair)).toList();
+  }
+
+  /** True if these two states are a pair that must occur, and has not occurred yet. */
   public boolean isMissing(String state, String other) {
-    return missing().contains(pair(indexOf(state), indexOf(other)));
+    return required().contains(pair(indexOf(state), indexOf(other)));
   }
 
   /** The pairs that are declared impossible, but have occurred, each with the reason that was given. */
@@ -127,13 +142,13 @@ public final class StatePairs<T> {
       return;
     }
     // these seeds lie below the first seed, so that they repeat none of the judge's own seeds
-    for (int run = 1; IS_LONG_SEARCH && run <= maxAdditionalSeeds && !missing().isEmpty(); run++) {
+    for (int run = 1; IS_LONG_SEARCH && run <= maxAdditionalSeeds && !required().isEmpty(); run++) {
       judge.accept(Depth.firstSeed() - run);
     }
     System.out.println(this);
     assertEquals(List.of(), contradictions(), "impossible pairs of states have occurred in " + layer);
     if (IS_LONG_SEARCH) {
-      assertEquals(List.of(), missing(), "pairs of states never occurred in " + layer
+      assertEquals(List.of(), required(), "pairs of states never occurred in " + layer
         + ": extend the workload or the faults, or declare why a pair is impossible");
     }
   }
@@ -145,7 +160,8 @@ public final class StatePairs<T> {
     List<String> missing = missing();
     StringBuilder report = new StringBuilder("Pairs of states in " + layer + ": " + (possible - missing.size()) + " of "
       + possible + " reached (" + names.size() + " states, " + impossible.size() + " impossible pairs)");
-    missing.forEach(pair -> report.append("\n  missing: ").append(pair));
+    missing.forEach(pair -> report.append("\n  missing: ").append(pair)
+      .append(unprovoked.containsKey(pair) ? " (not required: " + unprovoked.get(pair) + ")" : ""));
     return report.toString();
   }
 }

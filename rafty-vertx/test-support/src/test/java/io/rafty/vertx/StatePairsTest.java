@@ -45,6 +45,15 @@ class StatePairsTest {
   }
 
   @Test
+  void aPairThatNoSeedCanProvokeIsReportedButNotSearchedFor() {
+    pairs.unprovoked("a failure is brief", List.of("failed"), List.of("paused"));
+
+    assertFalse(pairs.isMissing("paused", "failed"));
+    assertTrue(pairs.isMissing("paused", "busy"));
+    assertTrue(pairs.toString().endsWith("missing: paused + failed (not required: a failure is brief)"));
+  }
+
+  @Test
   void aProbeOfARenamedFieldFails() {
     Server server = new Server(Optional.of(new Work(false, List.of())), 0);
     assertFalse(Internals.isSet(server, "work.isPaused"));

@@ -144,7 +144,8 @@ class ProgressAtLimitsTest {
   @MethodSource("runs")
   void eachKindOfWorkEndsAtEachLimit(WorkKind kind, Limit limit, int seed) {
     start(limit, (seed * 100L + kind.ordinal()) * 10 + limit.ordinal());
-    int timers = kind == WorkKind.TIMER ? FEW_TIMERS : kind == WorkKind.CONSUMER_COMMAND_BEHIND_TIMERS ? MANY_TIMERS : 0;
+    int timers = kind == WorkKind.TIMER ? FEW_TIMERS
+      : kind == WorkKind.CONSUMER_COMMAND_BEHIND_TIMERS ? MANY_TIMERS : 0;
     assertTrue(ended(new Prepare(timers)).succeeded());
     fill(limit);
 
@@ -178,7 +179,8 @@ class ProgressAtLimitsTest {
   }
 
   private static Service<Shop, Event> withMigration(Service<Shop, Event> service, int version) {
-    return service.migration(version, shop -> shop.accounts.keySet(), (shop, key, step) -> work(shop.ofMigrations, step));
+    return service.migration(version, shop -> shop.accounts.keySet(),
+      (shop, key, step) -> work(shop.ofMigrations, step));
   }
 
   private static Service<Shop, Event> withBackfill(Service<Shop, Event> service) {

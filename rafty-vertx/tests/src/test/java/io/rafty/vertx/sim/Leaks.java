@@ -58,7 +58,8 @@ final class Leaks {
   private String leftovers(SimServer server) {
     Parts neighbour = neighbours.get(server.id());
     Set<NodeStates> states = NodeStates.observe(server);
-    states.removeAll(EnumSet.of(NodeStates.LEADING));
+    // delivered results are forgotten only with the next entry, and a failed snapshot only with the next snapshot
+    states.removeAll(EnumSet.of(NodeStates.LEADING, NodeStates.RESULTS_HELD, NodeStates.SNAPSHOTS_FAIL));
     return !states.isEmpty() ? "stays in the states " + states
       : isUsed(neighbour.inbox()) || isUsed(neighbour.requests()) ? "holds memory for requests" : "";
   }

@@ -3,6 +3,7 @@ package io.rafty.vertx.sim;
 import static io.rafty.vertx.Internals.get;
 import static io.rafty.vertx.Internals.isSet;
 
+import io.rafty.vertx.NodeCondition;
 import io.rafty.vertx.StatePairs;
 import io.rafty.vertx.node.admission.RequestLimits;
 import io.rafty.vertx.node.loop.LocalNode;
@@ -22,41 +23,44 @@ enum NodeStates {
   NEW_LEADER(node -> node.core.isNewLeader()),
   HANDING_OVER(node -> node.has("core.leadership.transfer")),
   FOLLOWER_DOWN(node -> node.core.followers().stream().anyMatch(follower -> !follower.alive())),
-  SENDING_SNAPSHOT(node -> node.leads() && node.has("snapshots.sender.deliveries")),
-  COMMANDS_QUEUED(node -> node.leads() && (node.has("commands.queue.queue") || node.has("commands.queue.voided"))),
-  TRANSACTIONS_UNCOMMITTED(node -> node.leads() && node.has("commands.transactions.queue")),
+  SENDING_SNAPSHOT(node -> node.has("snapshots.sender.deliveries")),
+  COMMANDS_QUEUED(node -> node.has("commands.queue.queue") || node.has("commands.queue.voided")),
+  TRANSACTIONS_UNCOMMITTED(node -> node.has("commands.transactions.queue")),
 
   NO_LEADER(node -> node.core.leaderId().isEmpty()),
-  RECEIVING_SNAPSHOT(node -> !node.leads() && node.isStoreLockIn("RECEIVING", "YIELDING")),
-  COMMANDS_FORWARDED(node -> !node.leads() && node.anyRequestTable(table -> isSet(table, "window.forwarded"))),
-  COMMANDS_HELD(node -> !node.leads() && node.anyRequestTable(table -> isSet(table, "window.heldBytes"))),
-  RESULTS_HELD(node -> !node.leads() && node.has("applier.localResults.held")),
+  RECEIVING_SNAPSHOT(node -> node.isStoreLockIn("RECEIVING", "YIELDING")),
+  COMMANDS_FORWARDED(node -> node.anyRequestTable(table -> isSet(table, "window.forwarded"))),
+  COMMANDS_HELD(node -> node.anyRequestTable(table -> isSet(table, "window.heldBytes"))),
+  RESULTS_HELD(node -> node.has("applier.localResults.held")),
 
   CHANGING_MEMBERS(node -> node.server.state().configuration().joint()
     || ((Membership) get(node.core, "replica.membership")).index() > node.server.state().commitIndex()),
-  DISK_STALLED(node -> node.server.node().conditions().stream().anyMatch(each -> each.kind().equals("disk-stalled"))),
+  DISK_STALLED(node -> node.conditions.contains("disk-stalled")),
   STOPPING(node -> isSet(node.server.node(), "stopped") || isSet(node.server.node(), "left")),
   MACHINE_FAILED(node -> !node.works()),
   /** A call of {@code apply} has not completed yet. A restore may be waiting for it. */
-  APPLYING(node -> node.works() && node.has("reads.applying")
+  APPLYING(node -> node.has("reads.applying")
     && (!node.core.appliedState().isRestoring() || node.has("applier.interruption"))),
-  APPLYING_PAUSED(node -> node.works() && node.has("applier.work.waiting")),
-  RESTORING(node -> node.works() && node.core.appliedState().isRestoring()),
+  APPLYING_PAUSED(node -> node.has("applier.work.waiting")),
+  RESTORING(node -> node.core.appliedState().isRestoring()),
   TAKING_SNAPSHOT(node -> node.isStoreLockIn("TAKING", "YIELDING")),
-  READS_UNCONFIRMED(node -> node.works() && node.has("reads.unconfirmed")),
-  READS_WAITING(node -> node.works() && node.has("reads.waiting")),
-  READS_PAUSED(node -> node.works() && node.has("reads.due")),
+  READS_UNCONFIRMED(node -> node.has("reads.unconfirmed")),
+  READS_WAITING(node -> node.has("reads.waiting")),
+  READS_PAUSED(node -> node.has("reads.due")),
   INBOX_PAUSED(node -> isSet(node.server.node(), "inbox.tasks.deferred")),
   REQUESTS_AT_LIMIT(node ->
     ((RequestLimits) get(node.loop, "limits")).open() >= node.server.options().getMaxPendingRequests()),
-  COMMANDS_PROPOSED(node -> node.has("commands.proposals.waiting") || node.has("commands.proposals.displaced"));
+  COMMANDS_PROPOSED(node -> node.has("commands.proposals.waiting") || node.has("commands.proposals.displaced")),
+  QUOTA_FULL(node -> node.conditions.contains("quota-full")),
+  SNAPSHOTS_FAIL(node -> node.conditions.contains("snapshots-failing"));
 
+  /** The role in which a state begins. The state may outlast that role, so no probe asks for the role. */
   static final Set<NodeStates> OF_LEADERS = EnumSet.range(LEADING, TRANSACTIONS_UNCOMMITTED);
   static final Set<NodeStates> OF_OTHER_SERVERS = EnumSet.range(NO_LEADER, RESULTS_HELD);
   static final StatePairs<Set<NodeStates>> PAIRS = declarePairs();
 
   /** A running node, with its {@code NodeLoop}. */
-  private record Node(SimServer server, Object loop, RaftCore core) {
+  private record Node(SimServer server, Object loop, RaftCore core, List<String> conditions) {
 
     boolean has(String path) {
       return isSet(loop, path);
@@ -89,16 +93,23 @@ enum NodeStates {
     StatePairs<Set<NodeStates>> pairs = new StatePairs<>("node");
     Stream.of(values()).forEach(state -> pairs.state(state.name(), holding -> holding.contains(state)));
     return pairs
-      .impossible("the first state is a leader's, and the second is that of any other server",
-        OF_LEADERS.stream().map(NodeStates::name).toList(), OF_OTHER_SERVERS.stream().map(NodeStates::name).toList())
+      .impossible("these states are parts of a leadership, and a leader knows its own id", names(NO_LEADER),
+        names(LEADING, NEW_LEADER, HANDING_OVER, FOLLOWER_DOWN))
       .impossible("a leader's snapshot aborts the server's own snapshot, and no other begins before the restore ends",
         names(RESTORING), names(TAKING_SNAPSHOT))
-      .impossible("a failure ends all reads and proposals, and the state machine gets no further call",
-        names(MACHINE_FAILED), names(APPLYING, APPLYING_PAUSED, RESTORING, READS_UNCONFIRMED, READS_WAITING,
-          READS_PAUSED, COMMANDS_PROPOSED))
       .impossible("the applier pauses only between two commands", names(APPLYING), names(APPLYING_PAUSED))
       .impossible("handlers run only after the leader has applied the first entry of its term",
-        names(TRANSACTIONS_UNCOMMITTED), names(NEW_LEADER, RESTORING));
+        names(TRANSACTIONS_UNCOMMITTED), names(NEW_LEADER, RESTORING))
+      .unprovoked("a new leader empties its window in its first turn", names(COMMANDS_FORWARDED),
+        names(HANDING_OVER, FOLLOWER_DOWN, COMMANDS_QUEUED, TRANSACTIONS_UNCOMMITTED))
+      .unprovoked("a former leader empties its queue at once", names(COMMANDS_QUEUED), names(NO_LEADER))
+      .unprovoked("a server must be elected in the middle of a transfer, and lead for some time",
+        names(RECEIVING_SNAPSHOT), names(FOLLOWER_DOWN, SENDING_SNAPSHOT, TRANSACTIONS_UNCOMMITTED))
+      .unprovoked("a leader that restores hands over at once", names(RESTORING), names(FOLLOWER_DOWN))
+      .unprovoked("storing a snapshot ends the condition, so a second snapshot must fail during the restore",
+        names(RESTORING), names(SNAPSHOTS_FAIL))
+      .unprovoked("a failure ends the proposals, and the state machine gets no further command", names(MACHINE_FAILED),
+        names(APPLYING_PAUSED, RESTORING, COMMANDS_PROPOSED));
   }
 
   private static List<String> names(NodeStates... states) {
@@ -114,7 +125,8 @@ enum NodeStates {
     Set<NodeStates> holding = EnumSet.noneOf(NodeStates.class);
     Object loop = server.running() && server.node() instanceof LocalNode local ? get(local, "loop") : null;
     if (loop != null) {
-      Node node = new Node(server, loop, (RaftCore) get(loop, "core"));
+      Node node = new Node(server, loop, (RaftCore) get(loop, "core"),
+        server.node().conditions().stream().map(NodeCondition::kind).toList());
       for (NodeStates state : values()) {
         if (state.probe.test(node)) {
           holding.add(state);

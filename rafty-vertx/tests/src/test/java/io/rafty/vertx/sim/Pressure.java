@@ -3,6 +3,8 @@ package io.rafty.vertx.sim;
 import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.StateMachines;
+import io.rafty.vertx.memory.HeapUsage;
+import io.rafty.vertx.node.Env;
 import io.rafty.vertx.node.admission.SharedHeapBudgets;
 import io.rafty.vertx.node.loop.HostSettings;
 import io.rafty.vertx.node.loop.LocalNode;
@@ -56,6 +58,7 @@ final class Pressure {
   private final List<LedgerHistory> histories = new ArrayList<>();
   /** The ledger of each server's current process. */
   private final Map<String, LedgerMachine> machines = new HashMap<>();
+  private final Map<String, HeapUsage> heaps = new HashMap<>();
   private final Leaks leaks;
   private long nextAimingAt;
   /** The server that was last provoked. It stays a preferred target, so that its faults repeat. */
@@ -89,9 +92,15 @@ final class Pressure {
       // a follower recognizes the results of its forwarded commands by their session
       options.setSessionTimeout(options.getEraseWithin() > 0 ? options.getEraseWithin() / 2 : 600_000);
     }
+    if (options.getSnapshots().getLogBytes() > 0) {
+      // each snapshot stops a ledger for a while, so more snapshots would keep a burst from being applied in time
+      options.getSnapshots().setLogBytes(Math.max(2_000, options.getSnapshots().getLogBytes()));
+    }
     // the snapshots contain the ledgers and large results, so tiny chunks would dominate the time of a run
     options.getSnapshots().setChunkBytes(Math.max(4_000, options.getSnapshots().getChunkBytes()));
-    return limitsOf(options.getNodeId()).applyTo(options);
+    limitsOf(options.getNodeId()).applyTo(options);
+    // the default quota of an unlimited heap cannot be reached
+    return aim.includes(NodeStates.QUOTA_FULL) ? options.setMaxStateBytes(2 << 20) : options;
   }
 
   /** Creates the node of a new process, with its limits and its ledgers. */
@@ -99,8 +108,10 @@ final class Pressure {
                    HostSettings hosting) {
     Limits limits = limitsOf(server.name());
     SharedHeapBudgets budgets = new SharedHeapBudgets();
-    RaftNode node = LocalNode.create(limits.applyTo(server.env(), generator("passes", server)), server.options(), log,
-      store, addLedgers(server, usual), peers, hosting.withSharedMemory(budgets.join(limits.heapBytes())));
+    Env env = limits.applyTo(server.env(), generator("passes", server));
+    heaps.put(server.id(), env.heapUsage());
+    RaftNode node = LocalNode.create(env, server.options(), log, store, addLedgers(server, usual), peers,
+      hosting.withSharedMemory(budgets.join(limits.heapBytes())));
     leaks.watch(server, node, budgets);
     return node;
   }
@@ -117,7 +128,8 @@ final class Pressure {
 
   /** Begins the requests and provocations. They end together with the other faults. */
   void begin(Chaos chaos) {
-    Provocations provocations = new Provocations(cluster, chaos, histories, server -> machines.get(server.id()));
+    Provocations provocations = new Provocations(cluster, chaos, histories, server -> machines.get(server.id()),
+      server -> heaps.get(server.id()));
     repeat(chaos, random.nextLong(200, 800),
       () -> target().ifPresent(server -> provocations.sendBurst(server, random.nextInt(3) / 2.0)));
     repeat(chaos, random.nextLong(1_500, 4_000), () -> provokeTarget(provocations,

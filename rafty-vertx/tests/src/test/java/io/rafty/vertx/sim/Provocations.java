@@ -1,5 +1,6 @@
 package io.rafty.vertx.sim;
 
+import io.rafty.vertx.memory.HeapUsage;
 import io.rafty.vertx.message.CommandRequest;
 import io.rafty.vertx.sim.Ledger.Consistency;
 import io.rafty.vertx.spi.SnapshotStore;
@@ -17,6 +18,7 @@ final class Provocations {
   private static final int LARGE_RESULT_BYTES = 5_000;
   /** A burst of such results makes that follower pause. */
   private static final int HUGE_RESULT_BYTES = 100_000;
+  private static final long OTHER_STATE_BYTES = 64 << 20;
   private static final long MAX_FAULT_MILLIS = 3_000;
   /** Enough for a leadership transfer on calm links. */
   private static final long ROLE_CHANGE_MICROS = 30_000;
@@ -27,14 +29,16 @@ final class Provocations {
   /** The history of the {@link LedgerMachine}, and then that of the {@link LedgerService} if there is one. */
   private final List<LedgerHistory> histories;
   private final Function<SimServer, LedgerMachine> machines;
+  private final Function<SimServer, HeapUsage> heaps;
 
   Provocations(SimCluster cluster, Chaos chaos, List<LedgerHistory> histories,
-               Function<SimServer, LedgerMachine> machines) {
+               Function<SimServer, LedgerMachine> machines, Function<SimServer, HeapUsage> heaps) {
     this.cluster = cluster;
     this.chaos = chaos;
     this.random = cluster.world().split("provocations");
     this.histories = histories;
     this.machines = machines;
+    this.heaps = heaps;
   }
 
   void provoke(NodeStates state, SimServer server) {
@@ -69,6 +73,8 @@ final class Provocations {
       case STOPPING -> server::stop;
       case TAKING_SNAPSHOT -> () -> server.node().snapshot().onSuccess(SnapshotStore.Reader::close);
       case DISK_STALLED -> () -> stallDisk(server);
+      case QUOTA_FULL -> () -> fillQuota(heaps.apply(server));
+      case SNAPSHOTS_FAIL -> () -> failSnapshots(server);
       case MACHINE_FAILED -> () -> failStateMachine(server);
       case APPLYING, COMMANDS_QUEUED -> () -> hangStateMachine(server);
       case TRANSACTIONS_UNCOMMITTED -> () -> send(server, histories.get(histories.size() - 1), burstSize(), 0);
@@ -179,6 +185,19 @@ final class Provocations {
     server.disk().stall(true);
     later(() -> server.disk().stall(false));
     sendToLeader();
+  }
+
+  /** The state of another group on the same server exceeds any quota for a while. */
+  private void fillQuota(HeapUsage heap) {
+    heap.addState(OTHER_STATE_BYTES);
+    later(() -> heap.addState(-OTHER_STATE_BYTES));
+  }
+
+  private void failSnapshots(SimServer server) {
+    server.snapshotDisk().failWrites(true);
+    later(() -> server.snapshotDisk().failWrites(false));
+    sendToLeader();
+    server.node().snapshot().onSuccess(SnapshotStore.Reader::close);
   }
 
   private void hangStateMachine(SimServer server) {
