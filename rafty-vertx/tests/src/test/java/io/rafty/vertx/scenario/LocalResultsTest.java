@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.Simulated;
 import io.rafty.vertx.StateMachine;
+import io.rafty.vertx.message.CommandRequest;
 import io.rafty.vertx.sim.SimCluster;
 import io.rafty.vertx.sim.SimServer;
 import io.vertx.core.Future;
@@ -51,6 +52,22 @@ class LocalResultsTest {
   void eachCallerOfABurstGetsItsOwnResult() {
     List<Future<Buffer>> burst = burst(startFollower());
     for (int number = 0; number < burst.size(); number++) {
+      Buffer result = cluster.await(burst.get(number));
+      assertEquals("c" + number, result.getString(RESULT_BYTES, result.length()));
+    }
+  }
+
+  @Test
+  @Tag("full")
+  void aFollowerDeliversItsOwnResultsIfTheResponsesOfTheLeaderAreLost() {
+    SimServer follower = startFollower();
+    cluster.delayResponses(request ->
+      request instanceof CommandRequest sent && sent.kind() == CommandRequest.Kind.COMMAND ? 60_000_000 : 0);
+
+    List<Future<Buffer>> burst = burst(follower);
+
+    // the last results are so few that the follower holds them without asking the leader
+    for (int number = 0; number < burst.size() - 5; number++) {
       Buffer result = cluster.await(burst.get(number));
       assertEquals("c" + number, result.getString(RESULT_BYTES, result.length()));
     }

@@ -244,7 +244,7 @@ public final class SimCluster {
   }
 
   /** Holds back the response to each request for some microseconds. Not for the production transport. */
-  void delayResponses(ToLongFunction<Object> microsOfRequest) {
+  public void delayResponses(ToLongFunction<Object> microsOfRequest) {
     responseDelay = microsOfRequest;
   }
 
