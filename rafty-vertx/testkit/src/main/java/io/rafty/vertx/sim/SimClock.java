@@ -11,13 +11,20 @@ public final class SimClock {
 
   private final World world;
   private final double rate;
+  private final long originMillis;
   private final List<Runnable> delayed = new ArrayList<>();
   private long stoppedMicros;
   private long stoppedAt;
   private boolean stopped;
 
   public SimClock(World world, double rate) {
+    this(world, rate, 0);
+  }
+
+  /** Creates a clock that shows {@code originMillis} when the world begins. */
+  public SimClock(World world, double rate, long originMillis) {
     this.world = world;
+    this.originMillis = originMillis;
     this.rate = rate;
   }
 
@@ -27,10 +34,14 @@ public final class SimClock {
   }
 
   long nanos() {
-    return (long) ((world.micros() - stoppedMicros()) * rate * 1000);
+    return originMillis * 1_000_000 + (long) ((world.micros() - stoppedMicros()) * rate * 1000);
   }
 
   long millis() {
+    return originMillis + elapsedMillis();
+  }
+
+  long elapsedMillis() {
     return (long) ((world.micros() - stoppedMicros()) * rate / 1000);
   }
 

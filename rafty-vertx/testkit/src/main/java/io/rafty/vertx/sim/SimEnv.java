@@ -37,6 +37,11 @@ public class SimEnv implements Env {
   }
 
   @Override
+  public long wallClock() {
+    return clock.elapsedMillis();
+  }
+
+  @Override
   public long nanos() {
     return clock.nanos();
   }

@@ -71,7 +71,7 @@ class ClusterTimeRateTest {
     private final long delayMicros;
 
     Run(long seed) {
-      cluster = SimCluster.of(seed).machines(Clock::new)
+      cluster = SimCluster.of(seed).withUnrelatedClocks().machines(Clock::new)
         .limits(options -> options.setSessionTimeout(RaftOptions.DEFAULT_SESSION_TIMEOUT));
       random = cluster.world().split();
       // over slow links, a new leader gets commands before it has committed the entries that it has inherited

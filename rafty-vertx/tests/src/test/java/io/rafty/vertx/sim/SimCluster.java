@@ -46,6 +46,7 @@ public final class SimCluster {
   private LongSupplier diskLatency = () -> 150;
   private Plant plant = Plant.NONE;
   private double late;
+  private boolean hasUnrelatedClocks;
   private boolean databases;
   private boolean journals;
   private boolean repairs;
@@ -223,9 +224,22 @@ public final class SimCluster {
     return repairs;
   }
 
+  /**
+   * Lets the clock of each server that is added from now on begin at another value, as {@link System#nanoTime} does.
+   * This is not the default, because it would change the runs of recorded seeds.
+   */
+  public SimCluster withUnrelatedClocks() {
+    hasUnrelatedClocks = true;
+    return this;
+  }
+
+  long clockOrigin(String server) {
+    return hasUnrelatedClocks ? world().split("clock of " + server).nextInt(Integer.MAX_VALUE) : 0;
+  }
+
   /** Puts the servers under pressure. Call it before any server is added. */
   Pressure putUnderPressure() {
-    pressure = Optional.of(new Pressure(this));
+    pressure = Optional.of(new Pressure(withUnrelatedClocks()));
     return pressure.get();
   }
 

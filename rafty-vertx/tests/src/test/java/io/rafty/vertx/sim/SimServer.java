@@ -60,7 +60,7 @@ public final class SimServer {
     this.id = id;
     this.options = options;
     this.seeds = seeds;
-    this.clock = new SimClock(cluster.world(), clockRate);
+    this.clock = new SimClock(cluster.world(), clockRate, cluster.clockOrigin(id));
     this.disks = new SimDisks(cluster, this, diskLatency);
     this.transport = cluster.http().<Transport>map(tuning -> new HttpTransport(cluster, this, tuning))
       .orElseGet(() -> new MessageTransport(cluster, this));
