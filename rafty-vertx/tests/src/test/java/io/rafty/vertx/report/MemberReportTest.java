@@ -38,6 +38,7 @@ class MemberReportTest {
     {"groups": {"led": 1, "all": 2}, "certificateExpiry": 1900000000, "witness": true,
      "backlog": {"nodeBytes": 1, "processBytes": 2, "limitBytes": 3, "reserveBytes": 4, "neededCommands": ["Pay"]},
      "handlers": {"millis": 1, "busiest": [{"name": "Pay", "calls": 2}]},
+     "successors": ["c", "b"], "justStarted": true,
      "cure": "UPGRADE", "failedAtTimer": true, "incompatibleCode": true, "failedAt": 6, "failedUpTo": 7,
      "lagging": ["b"], "setBack": ["c"], "otherClusters": [{"address": "d:1", "clusterId": "x", "led": true}],
      "disk": {"logBytes": 1, "freeBytes": 2, "totalBytes": 3, "lost": true, "snapshotBytes": 4},
@@ -64,7 +65,7 @@ class MemberReportTest {
   }
 
   private static JsonObject rewritten(JsonObject json) {
-    return new JsonObject(MemberReport.read(json).toJson().encode());
+    return new JsonObject(ReportAdditions.read(json).addTo(MemberReport.read(json)).encode());
   }
 
   /** Returns the status of the leader from the golden files, if that leader responds with the given report. */

@@ -26,6 +26,7 @@ import io.rafty.vertx.report.MemberReport.TailEntry;
 import io.rafty.vertx.report.MemberReport.Versions;
 import io.rafty.vertx.report.MemberReport.Vitals;
 import io.rafty.vertx.report.MemberState;
+import io.rafty.vertx.report.ReportAdditions;
 import io.rafty.vertx.safecalls.ExceptionSafeCalls;
 import io.rafty.vertx.spi.DiskUsage;
 import io.rafty.vertx.spi.LogEntry;
@@ -74,6 +75,7 @@ public final class Inspection {
   private final Traffic traffic;
   private final Announcer announcer;
   private Supplier<Features> features = MemberReport.NONE::features;
+  private Supplier<ReportAdditions> additions = () -> ReportAdditions.NONE;
   private Optional<Long> certificateExpiry = Optional.empty();
   private Optional<Supplier<GroupCounts>> groups = Optional.empty();
   private long told;
@@ -110,12 +112,12 @@ public final class Inspection {
 
   /** The report without the last entries of the log. */
   public JsonObject report(NodeVitals vitals) {
-    return describe(vitals, vitals.diskStalled(), machineVersions()).toJson();
+    return additions(vitals).addTo(describe(vitals, vitals.diskStalled(), machineVersions()));
   }
 
   /** The report of a stopped node that may restart with other versions of its state machines. */
   public JsonObject reportWithoutVersions(NodeVitals vitals) {
-    return describe(vitals, vitals.diskStalled(), Map.of()).toJson();
+    return additions(vitals).addTo(describe(vitals, vitals.diskStalled(), Map.of()));
   }
 
   private MemberReport describe(NodeVitals vitals, boolean diskStalled, Map<String, Integer> machineVersions) {
@@ -127,6 +129,10 @@ public final class Inspection {
       Vitals.of(vitals, diskStalled), Optional.of(announcer.latestConditions().stream().map(Condition::of).toList()),
       Optional.of(traffic.toJson(env.now())), Optional.of(past),
       new Storage(Optional.of(DiskSpace.UNKNOWN), Optional.of(List.of()), Optional.empty()));
+  }
+
+  private ReportAdditions additions(NodeVitals vitals) {
+    return vitals.state().running() ? additions.get() : ReportAdditions.NONE;
   }
 
   private Map<String, Integer> machineVersions() {
@@ -144,14 +150,15 @@ public final class Inspection {
     return versions.isEmpty() ? Optional.empty() : Optional.of(versions);
   }
 
-  /** Sets the source of the parts that only a running node reports. */
-  public void reportFeatures(Supplier<Features> source) {
-    features = source;
+  /** Sets the sources of the parts that only a running node reports. */
+  public void reportFeatures(Supplier<Features> features, Supplier<ReportAdditions> additions) {
+    this.features = features;
+    this.additions = additions;
   }
 
-  /** Drops that source when the node has stopped. */
+  /** Drops those sources when the node has stopped. */
   public void forget() {
-    features = MemberReport.NONE::features;
+    reportFeatures(MemberReport.NONE::features, () -> ReportAdditions.NONE);
   }
 
   /** The report of a running node; without log entries if the disk is stalled. Concurrent callers share one. */
@@ -165,7 +172,7 @@ public final class Inspection {
     } else if (underway.get().isComplete()) {
       // The disk still owes an answer. An idle node writes nothing, so only this shows that its disk has stalled.
       boolean stalled = env.now() - underwaySince > vitals.maxElectionTimeout();
-      return Future.succeededFuture(describe(vitals, stalled, machineVersions()).toJson());
+      return Future.succeededFuture(additions(vitals).addTo(describe(vitals, stalled, machineVersions())));
     }
     return underway.get();
   }
@@ -173,6 +180,7 @@ public final class Inspection {
   /** Adds what the disk tells in time: a slow disk must not make the server look dead. */
   private Future<JsonObject> askDisk(NodeVitals vitals) {
     MemberReport report = describe(vitals, vitals.diskStalled(), machineVersions());
+    ReportAdditions added = additions(vitals);
     Map<String, Sighting> lastSeen = lastSeen(vitals.state().configuration());
     Promise<JsonObject> promise = env.promise();
     boolean measuring = snapshots.isComplete();
@@ -184,8 +192,8 @@ public final class Inspection {
     Future<List<TailEntry>> tail = tail(vitals.state().durableIndex());
     Runnable answer = () -> {
       if (!promise.future().isComplete()) {
-        promise.complete(report.with(new Storage(Optional.of(disk(log)),
-          Optional.of(tail.succeeded() ? tail.result() : List.of()), Optional.of(lastSeen))).toJson());
+        promise.complete(added.addTo(report.with(new Storage(Optional.of(disk(log)),
+          Optional.of(tail.succeeded() ? tail.result() : List.of()), Optional.of(lastSeen)))));
       }
     };
     boolean unmeasured = log.failed() || (log.succeeded() && log.result().isEmpty());
