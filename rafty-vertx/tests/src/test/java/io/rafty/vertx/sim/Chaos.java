@@ -173,9 +173,27 @@ final class Chaos {
     for (SimServer server : cluster.servers()) {
       if (!server.running() && (over || startsNow(server))) {
         restart(server);
+      } else if (over && hasLeftItsFormerIdentityBehind(server)) {
+        replaceDisk(server);
       }
     }
     world.after(RESTART_MICROS, this::restartSome);
+  }
+
+  /**
+   * True for a server that had lost its disk, and has left before it was admitted again. It says that it was removed,
+   * and that its folder must be moved away, while its former identity is still a member.
+   */
+  private boolean hasLeftItsFormerIdentityBehind(SimServer server) {
+    return cluster.leader().map(leader -> leader.state().configuration())
+      .filter(members -> members.removed().contains(server.serverId()))
+      .flatMap(members -> members.member(server.name()))
+      .filter(member -> cluster.server(member) == server).isPresent();
+  }
+
+  private void replaceDisk(SimServer server) {
+    server.wipe();
+    server.seeds(cluster.servers().stream().map(SimServer::address).toList());
   }
 
   private boolean startsNow(SimServer server) {
@@ -186,8 +204,7 @@ final class Chaos {
   /** Restarts a server. If its node has found the disk damaged, an operator replaces the disk first. */
   private void restart(SimServer server) {
     if (server.disks().damageFound()) {
-      server.wipe();
-      server.seeds(cluster.servers().stream().map(SimServer::address).toList());
+      replaceDisk(server);
     } else {
       Fault fault = downBy.remove(server.id());
       if (fault != null) {
