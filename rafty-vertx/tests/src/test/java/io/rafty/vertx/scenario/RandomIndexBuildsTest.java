@@ -12,7 +12,9 @@ import io.rafty.vertx.sim.SimCluster;
 import io.rafty.vertx.sim.SimServer;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -39,6 +41,14 @@ class RandomIndexBuildsTest {
    */
   private static final long MAX_COMPARISON_MILLIS = 5_000;
 
+  /**
+   * A voter counts as alive for an election timeout after its end. An offer within that time fails, and is repeated
+   * after five election timeouts. This time covers both and the handover.
+   */
+  private static final long MAX_BACKOFF_MILLIS = 6_500;
+
+  /** By term: when a leader repeats its offer to a follower that has ended while that leader was building. */
+  private final Map<Long, Long> backoffEndsAt = new HashMap<>();
   private SplittableRandom random;
   private IndexBuildCluster cluster;
   private SimCluster sim;
@@ -74,6 +84,10 @@ class RandomIndexBuildsTest {
   }
 
   private void end(SimServer server, int round) {
+    if (isFit(server)) {
+      sim.leader().filter(IndexBuildCluster::isBuilding)
+        .ifPresent(leader -> backoffEndsAt.put(leader.state().term(), sim.world().millis() + MAX_BACKOFF_MILLIS));
+    }
     switch ((round + random.nextInt(2)) % 3) {
       case 0 -> sim.await(server.stop());
       case 1 -> server.crash();
@@ -128,7 +142,7 @@ class RandomIndexBuildsTest {
         justifiedAt = sim.world().millis();
       }
       assertTrue(sim.world().millis() - justifiedAt <= MAX_NEEDLESS_LEAD_MILLIS
-          || sim.world().millis() < comparedAt,
+          || sim.world().millis() < Math.max(comparedAt, backoffEndsAt.getOrDefault(term, 0L)),
         () -> "a building server leads, although a fit voter could" + story());
       if (passed % 500 == 0) {
         cluster.write();
