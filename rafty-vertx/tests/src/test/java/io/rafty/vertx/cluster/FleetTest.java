@@ -100,6 +100,13 @@ class FleetTest {
     FleetSeeds.run("AFTER_RELAPSES", 26_548_418, 1);
   }
 
+  /** In this seed, a partition ends while Raft is removing a node, and that node enrolls again first. */
+  @Test
+  @Tag("full")
+  void aNodeThatEnrollsDuringItsRemovalGetsANewTimeout() {
+    FleetSeeds.run("HAVOC", 70_083_081, 1);
+  }
+
   /** In this seed, a frozen node is removed, and all remaining members close before it can rejoin. */
   @Test
   @Tag("full")

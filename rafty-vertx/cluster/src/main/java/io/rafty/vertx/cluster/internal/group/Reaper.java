@@ -22,6 +22,7 @@ public final class Reaper {
   private final Timing timing;
   private final Function<List<String>, Future<?>> expel;
   private final Map<String, Long> missedSince = new TreeMap<>();
+  private Set<String> previouslyListed = Set.of();
   private long term;
   private Future<?> expulsion = Future.succeededFuture();
   private Future<?> removal = Future.succeededFuture();
@@ -74,6 +75,10 @@ public final class Reaper {
     }
     long now = host.env().now();
     missedSince.keySet().retainAll(missed);
+    // A node can enroll again while Raft is removing it, and then never counts as alive. It believes that it is back,
+    // so it needs the whole timeout again to notice its isolation.
+    listed.stream().filter(id -> !previouslyListed.contains(id)).forEach(missedSince::remove);
+    previouslyListed = Set.copyOf(listed);
     // Raft takes a follower for alive until it has been silent for an election timeout.
     missed.forEach(id -> missedSince.putIfAbsent(id, now - timing.answer()));
     return missedSince.keySet().stream().filter(id -> now - missedSince.get(id) >= timing.nodeTimeout()).toList();
