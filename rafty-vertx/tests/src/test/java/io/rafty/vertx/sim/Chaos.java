@@ -186,9 +186,9 @@ final class Chaos {
    */
   private boolean hasLeftItsFormerIdentityBehind(SimServer server) {
     return cluster.leader().map(leader -> leader.state().configuration())
-      .filter(members -> members.removed().contains(server.serverId()))
+      .filter(members -> !members.joint() && members.removed().contains(server.serverId()))
       .flatMap(members -> members.member(server.name()))
-      .filter(member -> cluster.server(member) == server).isPresent();
+      .filter(member -> !member.serverId().equals(server.serverId()) && cluster.server(member) == server).isPresent();
   }
 
   private void replaceDisk(SimServer server) {
