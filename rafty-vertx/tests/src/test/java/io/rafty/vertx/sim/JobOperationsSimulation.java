@@ -84,6 +84,8 @@ final class JobOperationsSimulation {
   /** For each job that is certainly paused, how many runs may still begin. */
   private final Map<String, Integer> allowedRuns = new HashMap<>();
   private final List<Violation> violations = new ArrayList<>();
+  /** Tells for each call that the operator has given up whether it may still send its command. */
+  private final List<BooleanSupplier> abandonedCalls = new ArrayList<>();
   private boolean settled;
 
   /** {@code bug} may replace the commands that the jobs send. */
@@ -128,7 +130,8 @@ final class JobOperationsSimulation {
       control(job, JobControl::runNow);
       return;
     }
-    if (control(job, JobControl::resume) && control(job, JobControl::pause)) {
+    boolean isOnlyOperator = abandonedCalls.stream().noneMatch(BooleanSupplier::getAsBoolean);
+    if (control(job, JobControl::resume) && control(job, JobControl::pause) && isOnlyOperator) {
       cluster.coverage().count("job: paused");
       // One run may have been claimed before the pause.
       allowedRuns.put(job, 1);
@@ -154,7 +157,9 @@ final class JobOperationsSimulation {
       cluster.run(100);
     }
     if (!done.future().isComplete()) {
-      // A paused server must not send the command much later, as if another operator had.
+      // A paused or isolated server can send the command much later, as if another operator had.
+      abandonedCalls.add(() -> !done.future().isComplete() && server.running()
+        && deployment.env().equals(server.env()));
       deployment.env().run(deployment.shared()::close);
       redeploy(server);
     }
