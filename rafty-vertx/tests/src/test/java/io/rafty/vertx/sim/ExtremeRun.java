@@ -3,10 +3,12 @@ package io.rafty.vertx.sim;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.RejectedException.Reason;
+import io.rafty.vertx.UnknownOutcomeException;
 import io.rafty.vertx.sim.invariant.NoAlarm;
 import io.rafty.vertx.sim.transport.Host;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.random.RandomGenerator;
@@ -41,6 +43,8 @@ public final class ExtremeRun {
   private final NoAlarm noAlarm = new NoAlarm();
   /** The longest time that an idle follower waits for its leader. */
   private final long idleTimeout;
+  /** The servers whose next command may meet a connection that a power failure has left half open. */
+  private final Set<SimServer> halfOpen = new HashSet<>();
 
   private ExtremeRun(long seed, Plant plant) {
     cluster = SimCluster.of(seed).plant(plant).machines(SizedMachine::new).watch(noAlarm);
@@ -161,7 +165,10 @@ public final class ExtremeRun {
       return outcome.result().length() == resultBytes;
     }
     return options.getRequestTimeout() < ENOUGH_MILLIS
-      || (options.getMaxHops() == 0 && !server.state().isLeader() && reason == Reason.NOT_LEADER);
+      || (options.getMaxHops() == 0 && !server.state().isLeader() && reason == Reason.NOT_LEADER)
+      // without sessions, a follower cannot retry a command that it has forwarded
+      || (options.getSessionTimeout() == 0 && outcome.cause() instanceof UnknownOutcomeException
+        && !server.state().isLeader() && halfOpen.remove(server));
   }
 
   /** One server fails for a few election timeouts, while requests of all sizes are open everywhere. */
@@ -174,7 +181,10 @@ public final class ExtremeRun {
     SimServer victim = random.nextBoolean() ? any : cluster.leader().orElse(any);
     switch (random.nextInt(5)) {
       case 0 -> victim.kill();
-      case 1 -> victim.crash();
+      case 1 -> {
+        victim.crash();
+        cluster.servers().stream().filter(other -> other != victim).forEach(halfOpen::add);
+      }
       case 2 -> victim.pause();
       case 3 -> cluster.isolate(victim.id());
       default -> cluster.servers().forEach(victim::disconnectedFrom);
