@@ -3,6 +3,7 @@ package io.rafty.vertx.sim;
 import io.rafty.vertx.ChunkSource;
 import io.rafty.vertx.SnapshotOptions;
 import io.rafty.vertx.StateMachine;
+import io.rafty.vertx.shared.format.Command;
 import io.rafty.vertx.shared.state.SharedReference;
 import io.rafty.vertx.sim.fault.Selection;
 import io.rafty.vertx.sim.invariant.NoAlarm;
@@ -19,6 +20,8 @@ public final class SharedRun {
 
   private static final long FAULTS_MILLIS = 30_000;
   private static final long SLICE_MILLIS = 5_000;
+  /** More than the longest time to live that the clients use. */
+  private static final long EXPIRY_MILLIS = 5_000;
   private static final String[] FIVE = {"1", "2", "3", "4", "5"};
 
   private final SimCluster cluster;
@@ -30,6 +33,7 @@ public final class SharedRun {
   private boolean faultsOver;
   private boolean compared = true;
   private long faultsMillis = FAULTS_MILLIS;
+  private long lastPutAt;
 
   /** A run of a seed with a planted bug. */
   public SharedRun(long seed, Plant plant) {
@@ -94,7 +98,9 @@ public final class SharedRun {
     faultsOver = true;
     chaos.end();
     cluster.runUntil("everything is released, and servers are up to date", 120_000, () -> clients.idle() && upToDate());
-    cluster.run(5_000);
+    cluster.run(EXPIRY_MILLIS);
+    // A write whose caller has given up can still arrive over a slow link, and its time to live begins only then.
+    cluster.runUntil("no more writes arrive", 120_000, () -> cluster.world().millis() - lastPutAt >= EXPIRY_MILLIS);
     checks.check();
     cluster.runUntil("all servers are up to date", 20_000, this::upToDate);
     if (compared) {
@@ -140,6 +146,9 @@ public final class SharedRun {
     @Override
     public Future<Buffer> apply(long index, long clusterMillis, Buffer command) {
       observe(() -> reference.apply(index, clusterMillis, command.copy()));
+      if (ClaimLog.withoutLimits(command) instanceof Command.Put) {
+        lastPutAt = cluster.world().millis();
+      }
       Future<Buffer> reply = super.apply(index, clusterMillis, command);
       observe(() -> reference.answered(index, reply.result()));
       return reply;
