@@ -23,10 +23,12 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -117,6 +119,28 @@ class RandomIndexesTest {
     playBuilds(3);
   }
 
+  /** The follower indexes the new owner of the key in one step, and the former owner in a later step. */
+  @Test
+  void anIndexThatIsBehindDoesNotTakeAMovedKeyForADuplicate() {
+    commit(state -> state.items.put(1_000, itemWithCode(7)));
+    maintain(follower, Integer.MAX_VALUE);
+    commit(state -> {
+      IntStream.range(0, 1_000).forEach(key -> state.items.put(key, itemWithCode(key)));
+      state.items.remove(1_000);
+    });
+
+    assertEquals(Optional.empty(), follower.machine.maintainIndexes(() -> false).problem());
+  }
+
+  private static Item itemWithCode(int code) {
+    return new Item(Optional.of(code), 0, List.of(), Map.of());
+  }
+
+  private void commit(Consumer<State> writes) {
+    service.script((state, step) -> writes.accept(state));
+    assertEquals(Optional.empty(), follower.apply(leader.commit(new ScriptedService.Run())).rejection());
+  }
+
   private void playBuilds(int builds) {
     for (int build = 0; build < builds; build++) {
       discard();
@@ -179,11 +203,10 @@ class RandomIndexesTest {
   private void fill() {
     for (int part = 0; part < KEYS; part++) {
       int first = part * stride;
-      service.script((state, step) -> IntStream.range(first + 1, first + stride).forEach(key -> {
+      commit(state -> IntStream.range(first + 1, first + stride).forEach(key -> {
         state.items.computeIfAbsent(key, absent -> new Item(Optional.of(CODES + key), key, List.of(key), Map.of()));
         state.plain.putIfAbsent(key, key);
       }));
-      assertEquals(Optional.empty(), follower.apply(leader.commit(new ScriptedService.Run())).rejection());
     }
   }
 

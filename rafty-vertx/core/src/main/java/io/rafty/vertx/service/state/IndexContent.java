@@ -15,6 +15,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -312,9 +313,24 @@ final class IndexContent {
       + " removed", last.error, true));
   }
 
+  /**
+   * Returns a suspension, a failure or a duplicate. Marked entries do not count, because the index is behind for them:
+   * they may have passed their key on to another entry, or no longer have the value for which the function failed.
+   */
+  Optional<IndexFailedException> problem() {
+    return suspension()
+      .or(() -> unmarked(failed.keySet()).findFirst().map(primary -> failure(primary, true)))
+      .or(() -> tree.duplicates().stream().filter(key -> unmarked(tree.entriesWith(key)).limit(2).count() == 2)
+        .findFirst().map(this::duplicate));
+  }
+
+  private Stream<Object> unmarked(Set<Object> primaries) {
+    return primaries.stream().filter(primary -> !marked.contains(primary));
+  }
+
   IndexFailedException duplicate(Object key) {
     return new IndexFailedException("the unique index '" + definition.name() + "' has the same key for the entries "
-      + tree.entriesWith(key).stream().limit(2).map(this::shown).collect(Collectors.joining(" and ")) + " of "
+      + unmarked(tree.entriesWith(key)).limit(2).map(this::shown).collect(Collectors.joining(" and ")) + " of "
       + map.serializer.field() + ", which were stored without that index. Change or remove all but one of them", null,
         true);
   }

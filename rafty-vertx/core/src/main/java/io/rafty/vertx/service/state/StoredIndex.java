@@ -374,8 +374,6 @@ final class StoredIndex {
 
   /** Returns a failure of the function or a duplicate key, which an operator must correct. */
   Optional<IndexFailedException> problem() {
-    IndexContent current = content;
-    return current.suspension().or(() -> current.firstFailed().map(primary -> current.failure(primary, true)))
-      .or(() -> current.tree.duplicates().stream().findFirst().map(current::duplicate));
+    return content.problem();
   }
 }
