@@ -79,8 +79,11 @@ public final class Reaper {
     // so it needs the whole timeout again to notice its isolation.
     listed.stream().filter(id -> !previouslyListed.contains(id)).forEach(missedSince::remove);
     previouslyListed = Set.copyOf(listed);
-    // Raft takes a follower for alive until it has been silent for an election timeout.
-    missed.forEach(id -> missedSince.putIfAbsent(id, now - timing.answer()));
+    // Raft takes a follower for alive until it has been silent for an election timeout. A node that is no follower
+    // may have been in contact until just now.
+    vitals.followers().stream().filter(follower -> !follower.alive())
+      .forEach(follower -> missedSince.putIfAbsent(follower.id(), now - timing.answer()));
+    missed.forEach(id -> missedSince.putIfAbsent(id, now));
     return missedSince.keySet().stream().filter(id -> now - missedSince.get(id) >= timing.nodeTimeout()).toList();
   }
 }
