@@ -1,6 +1,7 @@
 package io.rafty.vertx.service;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
@@ -9,6 +10,7 @@ import io.rafty.vertx.Depth;
 import io.rafty.vertx.OverloadCause;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.service.loop.IndexStatus;
+import io.rafty.vertx.service.state.IndexFailedException;
 import io.rafty.vertx.transaction.CommandHandlerOutcome;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayDeque;
@@ -130,6 +132,23 @@ class RandomIndexesTest {
     });
 
     assertEquals(Optional.empty(), follower.machine.maintainIndexes(() -> false).problem());
+  }
+
+  @Test
+  void anIndexThatIsBehindDoesNotReportAValueThatWasRolledBack() {
+    ScriptedService<State, Void> dividing = new ScriptedService<>(Service.create("items", State.class)
+      .index(Index.on("inverse", State::items, item -> 1_000 / item.code.orElseThrow())));
+    dividing.script((state, step) -> state.items.put(0, itemWithCode(1)));
+    dividing.leader.commit(new ScriptedService.Run());
+    dividing.script((state, step) -> IntStream.rangeClosed(0, 1_000)
+      .forEach(key -> state.items.put(key, itemWithCode(1_000 - key))));
+    assertInstanceOf(IndexFailedException.class,
+      dividing.leader.evaluate(new ScriptedService.Run()).bug().orElseThrow().cause());
+    dividing.leader.machine.endBatch();
+
+    IndexStatus status = dividing.leader.machine.maintainIndexes(() -> false);
+    assertTrue(status.behind());
+    assertEquals(Optional.empty(), status.problem());
   }
 
   private static Item itemWithCode(int code) {

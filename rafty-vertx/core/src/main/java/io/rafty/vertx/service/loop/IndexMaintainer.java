@@ -75,7 +75,9 @@ final class IndexMaintainer {
       context.wake();
     }
     String failure = status.problem().map(Throwable::getMessage).orElse("");
-    if (!conditions.detail(HealthConditionKind.INDEX_FAILED, name).equals(failure)) {
+    // an index that is behind cannot tell whether a problem has ended
+    boolean isKnown = status.problem().isPresent() || !status.behind();
+    if (isKnown && !conditions.detail(HealthConditionKind.INDEX_FAILED, name).equals(failure)) {
       conditions.set(HealthConditionKind.INDEX_FAILED, name, failure);
       context.wake();
       status.problem().filter(problem -> problem.getCause() != null)

@@ -372,8 +372,11 @@ final class StoredIndex {
     }
   }
 
-  /** Returns a failure of the function or a duplicate key, which an operator must correct. */
+  /**
+   * Returns a failure of the function or a duplicate key, which an operator must correct. The search must skip the
+   * marked entries, so it waits while there are very many.
+   */
   Optional<IndexFailedException> problem() {
-    return content.problem();
+    return content.markedEntries() > MAX_ENTRIES_PER_LOOKUP ? content.suspension() : content.problem();
   }
 }
