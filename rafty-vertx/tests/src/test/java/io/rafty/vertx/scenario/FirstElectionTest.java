@@ -61,7 +61,8 @@ class FirstElectionTest {
   @Test
   void newClustersCommitAtOnceAndSpreadTheirLeaders() {
     Set<String> leaders = new TreeSet<>();
-    for (int seed : Depth.seeds(SEEDS).toArray()) {
+    // with fewer seeds, some server would now and then never lead by chance
+    for (int seed : Depth.seeds(4 * SEEDS).toArray()) {
       leaders.add(founded(seed).leader().orElseThrow().id());
     }
     assertEquals(IDS, List.copyOf(leaders));
