@@ -102,7 +102,8 @@ enum NodeStates {
         names(TRANSACTIONS_UNCOMMITTED), names(NEW_LEADER, RESTORING))
       .unprovoked("a new leader empties its window in its first turn", names(COMMANDS_FORWARDED),
         names(HANDING_OVER, FOLLOWER_DOWN, COMMANDS_QUEUED, TRANSACTIONS_UNCOMMITTED))
-      .unprovoked("a former leader empties its queue at once", names(COMMANDS_QUEUED), names(NO_LEADER))
+      .unprovoked("a former leader empties its queue and discards its transactions in the turn in which it steps down",
+        names(COMMANDS_QUEUED, TRANSACTIONS_UNCOMMITTED), names(NO_LEADER))
       .unprovoked("a server must be elected in the middle of a transfer, and lead for some time",
         names(RECEIVING_SNAPSHOT), names(FOLLOWER_DOWN, SENDING_SNAPSHOT, TRANSACTIONS_UNCOMMITTED))
       .unprovoked("a leader that restores hands over at once", names(RESTORING), names(FOLLOWER_DOWN))
