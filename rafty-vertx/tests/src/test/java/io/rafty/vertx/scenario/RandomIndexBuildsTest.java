@@ -47,8 +47,11 @@ class RandomIndexBuildsTest {
    */
   private static final long MAX_BACKOFF_MILLIS = 6_500;
 
-  /** By term: when a leader repeats its offer to a follower that has ended while that leader was building. */
-  private final Map<Long, Long> backoffEndsAt = new HashMap<>();
+  private record Offer(long term, SimServer to) {
+  }
+
+  /** When a leader repeats its offer to a follower that has ended while that leader was building. */
+  private final Map<Offer, Long> backoffEndsAt = new HashMap<>();
   private SplittableRandom random;
   private IndexBuildCluster cluster;
   private SimCluster sim;
@@ -85,8 +88,8 @@ class RandomIndexBuildsTest {
 
   private void end(SimServer server, int round) {
     if (isFit(server)) {
-      sim.leader().filter(IndexBuildCluster::isBuilding)
-        .ifPresent(leader -> backoffEndsAt.put(leader.state().term(), sim.world().millis() + MAX_BACKOFF_MILLIS));
+      sim.leader().filter(IndexBuildCluster::isBuilding).ifPresent(leader ->
+        backoffEndsAt.put(new Offer(leader.state().term(), server), sim.world().millis() + MAX_BACKOFF_MILLIS));
     }
     switch ((round + random.nextInt(2)) % 3) {
       case 0 -> sim.await(server.stop());
@@ -99,6 +102,11 @@ class RandomIndexBuildsTest {
   private boolean isFit(SimServer server) {
     return List.of(Code.INDEXED, Code.WITHOUT_INDEX, Code.EARLIER_RELEASE).contains(cluster.code(server))
       && !isBuilding(server) && server.state().configuration().isVoter(server.id());
+  }
+
+  private boolean allFitVotersAreInBackoff(long term) {
+    return sim.servers().stream().filter(this::isFit)
+      .allMatch(voter -> sim.world().millis() < backoffEndsAt.getOrDefault(new Offer(term, voter), 0L));
   }
 
   private boolean knowsOfItsDivergence(SimServer server) {
@@ -142,7 +150,7 @@ class RandomIndexBuildsTest {
         justifiedAt = sim.world().millis();
       }
       assertTrue(sim.world().millis() - justifiedAt <= MAX_NEEDLESS_LEAD_MILLIS
-          || sim.world().millis() < Math.max(comparedAt, backoffEndsAt.getOrDefault(term, 0L)),
+          || sim.world().millis() < comparedAt || allFitVotersAreInBackoff(term),
         () -> "a building server leads, although a fit voter could" + story());
       if (passed % 500 == 0) {
         cluster.write();

@@ -8,9 +8,11 @@ import io.rafty.vertx.sim.story.StoryEvent.Who;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
@@ -37,6 +39,7 @@ final class Chaos {
   private final List<Fault> played = new ArrayList<>();
   private final Map<String, Fault> downBy = new HashMap<>();
   private final Map<String, Long> downUntil = new HashMap<>();
+  private final Set<SimServer> askedToLeave = new HashSet<>();
   private boolean over;
 
   /** A sequence of faults of several kinds. */
@@ -163,6 +166,11 @@ final class Chaos {
     downBy.put(server.id(), fault);
   }
 
+  /** Records that an operator has asked the server to leave. */
+  void askedToLeave(SimServer server) {
+    askedToLeave.add(server);
+  }
+
   /** Prevents a restart of the server for this time. */
   void keepDown(SimServer server, long micros) {
     downUntil.put(server.id(), world.micros() + micros);
@@ -185,7 +193,7 @@ final class Chaos {
    * and that its folder must be moved away, while its former identity is still a member.
    */
   private boolean hasLeftItsFormerIdentityBehind(SimServer server) {
-    return cluster.leader().map(leader -> leader.state().configuration())
+    return askedToLeave.contains(server) && cluster.leader().map(leader -> leader.state().configuration())
       .filter(members -> !members.joint() && members.removed().contains(server.serverId()))
       .flatMap(members -> members.member(server.name()))
       .filter(member -> !member.serverId().equals(server.serverId()) && cluster.server(member) == server).isPresent();

@@ -43,8 +43,8 @@ public final class ExtremeRun {
   private final NoAlarm noAlarm = new NoAlarm();
   /** The longest time that an idle follower waits for its leader. */
   private final long idleTimeout;
-  /** The servers whose next command may meet a connection that a power failure has left half open. */
-  private final Set<SimServer> halfOpen = new HashSet<>();
+  /** The connections for commands that a power failure may have left half open, as pairs of sender and receiver. */
+  private final Set<List<SimServer>> halfOpen = new HashSet<>();
 
   private ExtremeRun(long seed, Plant plant) {
     cluster = SimCluster.of(seed).plant(plant).machines(SizedMachine::new).watch(noAlarm);
@@ -146,7 +146,7 @@ public final class ExtremeRun {
         + Math.max(RaftOptions.DEFAULT_REQUEST_TIMEOUT, 2 * options.getHeartbeatInterval());
       cluster.runUntil("the request ends", Integer.MAX_VALUE,
         () -> outcome.isComplete() || cluster.world().millis() > deadline);
-      if (!outcome.isComplete() || !isAllowed(server, request, resultBytes, outcome)) {
+      if (!outcome.isComplete() || !isAllowed(server, reads, request, resultBytes, outcome)) {
         throw new Violation(SAME_OUTCOME, "a " + (reads ? "query" : "command") + " of " + request.length()
           + " bytes with a result of " + resultBytes + " ends at " + server.state().role() + " " + server.id()
           + " with " + (outcome.succeeded() ? outcome.result().length() + " bytes"
@@ -156,19 +156,19 @@ public final class ExtremeRun {
     }
   }
 
-  private boolean isAllowed(SimServer server, Buffer request, int resultBytes, Future<Buffer> outcome) {
+  private boolean isAllowed(SimServer server, boolean reads, Buffer request, int resultBytes, Future<Buffer> outcome) {
     Reason reason = outcome.cause() instanceof RejectedException rejected ? rejected.reason() : Reason.NONE;
     if (request.length() > options.getMaxCommandBytes()) {
       return reason == Reason.TOO_LARGE;
     }
+    boolean wasHalfOpen = !reads && cluster.leader().filter(to -> halfOpen.remove(List.of(server, to))).isPresent();
     if (outcome.succeeded()) {
       return outcome.result().length() == resultBytes;
     }
     return options.getRequestTimeout() < ENOUGH_MILLIS
       || (options.getMaxHops() == 0 && !server.state().isLeader() && reason == Reason.NOT_LEADER)
       // without sessions, a follower cannot retry a command that it has forwarded
-      || (options.getSessionTimeout() == 0 && outcome.cause() instanceof UnknownOutcomeException
-        && !server.state().isLeader() && halfOpen.remove(server));
+      || (options.getSessionTimeout() == 0 && wasHalfOpen && outcome.cause() instanceof UnknownOutcomeException);
   }
 
   /** One server fails for a few election timeouts, while requests of all sizes are open everywhere. */
@@ -183,7 +183,8 @@ public final class ExtremeRun {
       case 0 -> victim.kill();
       case 1 -> {
         victim.crash();
-        cluster.servers().stream().filter(other -> other != victim).forEach(halfOpen::add);
+        cluster.servers().stream().filter(other -> other != victim)
+          .forEach(other -> halfOpen.add(List.of(other, victim)));
       }
       case 2 -> victim.pause();
       case 3 -> cluster.isolate(victim.id());

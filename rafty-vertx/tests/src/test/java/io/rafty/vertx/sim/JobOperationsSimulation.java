@@ -63,6 +63,10 @@ final class JobOperationsSimulation {
   private record Deployment(SimEnv env, RaftSharedData shared) {
   }
 
+  /** A call that the operator has given up. While it is open, it may still send its command. */
+  private record AbandonedCall(String job, BooleanSupplier isOpen) {
+  }
+
   private record Run(String job, long begunAt, JobRun view, BooleanSupplier alive) {
 
     @Override
@@ -84,8 +88,7 @@ final class JobOperationsSimulation {
   /** For each job that is certainly paused, how many runs may still begin. */
   private final Map<String, Integer> allowedRuns = new HashMap<>();
   private final List<Violation> violations = new ArrayList<>();
-  /** Tells for each call that the operator has given up whether it may still send its command. */
-  private final List<BooleanSupplier> abandonedCalls = new ArrayList<>();
+  private final List<AbandonedCall> abandonedCalls = new ArrayList<>();
   private boolean settled;
 
   /** {@code bug} may replace the commands that the jobs send. */
@@ -130,7 +133,8 @@ final class JobOperationsSimulation {
       control(job, JobControl::runNow);
       return;
     }
-    boolean isOnlyOperator = abandonedCalls.stream().noneMatch(BooleanSupplier::getAsBoolean);
+    boolean isOnlyOperator = abandonedCalls.stream()
+      .noneMatch(call -> call.job().equals(job) && call.isOpen().getAsBoolean());
     if (control(job, JobControl::resume) && control(job, JobControl::pause) && isOnlyOperator) {
       cluster.coverage().count("job: paused");
       // One run may have been claimed before the pause.
@@ -158,8 +162,8 @@ final class JobOperationsSimulation {
     }
     if (!done.future().isComplete()) {
       // A paused or isolated server can send the command much later, as if another operator had.
-      abandonedCalls.add(() -> !done.future().isComplete() && server.running()
-        && deployment.env().equals(server.env()));
+      abandonedCalls.add(new AbandonedCall(job, () -> !done.future().isComplete() && server.running()
+        && deployment.env().equals(server.env())));
       deployment.env().run(deployment.shared()::close);
       redeploy(server);
     }

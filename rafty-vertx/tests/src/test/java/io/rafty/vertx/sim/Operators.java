@@ -97,6 +97,7 @@ final class Operators {
     possible.add(change);
     removals.add(change);
     chaos.downBy(leaver, fault);
+    chaos.askedToLeave(leaver);
     leaver.leave(3_000).onSuccess(out -> removals.remove(change));
   }
 
