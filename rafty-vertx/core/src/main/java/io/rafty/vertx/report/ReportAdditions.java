@@ -24,7 +24,11 @@ public final class ReportAdditions {
     this.fields = fields;
   }
 
-  /** @param handlers the busiest handlers, which only the cluster page reads */
+  /**
+   * Creates the additions to this node's own report.
+   *
+   * @param handlers the busiest handlers, which only the cluster page reads
+   */
   public static ReportAdditions of(List<String> successors, boolean justStarted, Optional<JsonObject> handlers) {
     return new ReportAdditions(json("successors", toArray(Optional.of(successors), id -> id),
       "justStarted", justStarted, "handlers", handlers));
