@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.rafty.vertx.Depth;
 import io.rafty.vertx.NodeCondition;
 import io.rafty.vertx.OverloadCause;
+import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.Simulated;
 import io.rafty.vertx.memory.EventMemory;
@@ -262,6 +263,18 @@ class EventShareTest {
     runUntil("the consumer has all events", () -> waiting.consumed.containsAll(waiting.acknowledged));
   }
 
+  /**
+   * The groups of a restarted server replay their logs one after the other. A group that has borrowed heap meanwhile
+   * gives it back only at its next tick.
+   */
+  private void checkEventBytes(String server) {
+    assertTrue(events(server).backlogBytes() < 8 * MIB, events(server).backlogBytes() + " bytes of backlogs");
+    if (events(server).bytes() >= 8 * MIB) {
+      run(2 * new RaftOptions().getHeartbeatInterval());
+    }
+    assertTrue(events(server).bytes() < 8 * MIB, events(server).bytes() + " bytes");
+  }
+
   static LongStream seeds() {
     return Depth.seeds(Depth.of(1, 3, 100)).asLongStream();
   }
@@ -285,7 +298,7 @@ class EventShareTest {
         default -> group.say(1 + dice.nextInt(10));
       }
       run(dice.nextInt(400));
-      SERVERS.forEach(server -> assertTrue(events(server).bytes() < 8 * MIB, events(server).bytes() + " bytes"));
+      SERVERS.forEach(this::checkEventBytes);
     }
 
     for (Group group : consuming) {
