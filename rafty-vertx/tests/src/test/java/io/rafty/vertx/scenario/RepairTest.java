@@ -104,6 +104,27 @@ class RepairTest extends Story {
     heals(server, before);
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"hard-state.*", "\\d+\\.log"})
+  void aRepairThatWasKilledWhileItMovedTheFilesContinuesOnlyWithALeader(String movedFiles) {
+    SimServer server = start(false);
+    snapshots(server);
+    ServerId before = server.serverId();
+    damage(server, "snapshot");
+    server.start();
+    cluster.runUntil("the files have moved", 5_000,
+      () -> server.disk().list().stream().noneMatch(name -> name.matches(movedFiles)));
+    cluster.servers().forEach(SimServer::kill);
+    assertTrue(server.disks().isPartlySetAside() && server.disks().hasSnapshots());
+
+    Future<?> withoutLeader = server.start();
+    cluster.runUntil("the start has ended", 60_000, withoutLeader::isComplete);
+    assertTrue(withoutLeader.failed() && server.disks().hasSnapshots());
+
+    cluster.servers().forEach(SimServer::start);
+    heals(server, before);
+  }
+
   @Test
   void aServerWhoseLogIsWholeStartsWithoutItsDamagedSnapshotAndWithoutAnyOther() {
     cluster.start("a");

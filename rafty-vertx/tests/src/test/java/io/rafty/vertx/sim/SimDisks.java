@@ -94,13 +94,18 @@ public final class SimDisks {
     damageFound = false;
   }
 
-  /** The server has moved its files out of the way. */
+  /** The server has moved its files out of the way, or at least its hard state. */
   void setAside() {
     damagedLog = Optional.empty();
     damagedSnapshot = Optional.empty();
-    stray = Optional.empty();
+    stray = hasSnapshots() ? Optional.of("its snapshots are those of a log that it has set aside") : Optional.empty();
     snapshotsLost = false;
     damageFound = false;
+  }
+
+  /** True if a repair has moved the hard state, but has not yet recorded that it has moved all other files. */
+  public boolean isPartlySetAside() {
+    return log.list().contains("repair-moving") && HARD_STATE.stream().noneMatch(log.list()::contains);
   }
 
   /** Loses the log, but not its snapshots. */

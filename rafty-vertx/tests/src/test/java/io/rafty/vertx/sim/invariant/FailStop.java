@@ -58,6 +58,13 @@ final class FailStop implements Observer {
       disks.foundDamage();
       return;
     }
+    // the rest of the move needs a new permit, so the server stops if it finds no leader
+    if ((cause instanceof CorruptLogException || cause instanceof LogUnavailableException)
+      && disks.isPartlySetAside()) {
+      cluster.coverage().count("remains of an interrupted repair refused");
+      disks.foundDamage();
+      return;
+    }
     if (cause instanceof LogUnavailableException && cluster.hasNeighbour()) {
       cluster.coverage().count("servers that found another cluster where theirs was");
       return;
