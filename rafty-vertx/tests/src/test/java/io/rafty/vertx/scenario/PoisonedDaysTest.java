@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.Depth;
+import io.rafty.vertx.RejectedException;
+import io.rafty.vertx.RejectedException.Reason;
 import io.rafty.vertx.Simulated;
 import io.rafty.vertx.SnapshotOptions;
 import io.rafty.vertx.sim.SimCluster;
@@ -12,14 +14,17 @@ import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Some commands make every state machine fail, while servers die and are cut off. Supervisors restart stopped servers,
- * and an operator skips the entry at which a leader has failed.
+ * and an operator skips the entry at which a leader has failed. If the leader refuses that, because an earlier leader
+ * died before it could record its failure, the operator deploys a version that applies the command.
  */
 @Simulated
 @Tag("full")
@@ -36,6 +41,9 @@ class PoisonedDaysTest {
     private final List<String> acknowledged = new ArrayList<>();
     private int written;
     private int skipped;
+    /** The entries that the leader has refused to skip. */
+    private final Set<Long> refused = new HashSet<>();
+    private boolean isFixDeployed;
 
     Day(long seed) {
       dice = new SplittableRandom(seed);
@@ -80,9 +88,23 @@ class PoisonedDaysTest {
     private void skip() {
       cluster.leader().ifPresent(leader -> leader.node().vitals().onSuccess(vitals -> {
         if (vitals.failedAt() > 0) {
-          randomServer().node().skip(vitals.failedAt()).onSuccess(decided -> skipped++);
+          randomServer().node().skip(vitals.failedAt()).onSuccess(decided -> skipped++).onFailure(why -> {
+            if (why instanceof RejectedException rejection && rejection.reason() == Reason.INVALID_CHANGE) {
+              refused.add(vitals.failedAt());
+            }
+          });
         }
       }));
+    }
+
+    private boolean isStuckAtRefusedEntry() {
+      return cluster.leader().filter(leader -> refused.contains(leader.state().lastApplied() + 1)).isPresent();
+    }
+
+    private void deployFix() {
+      isFixDeployed = true;
+      cluster.machines(PoisonTest.TOLERATES);
+      cluster.servers().forEach(SimServer::kill);
     }
 
     private List<List<String>> journals() {
@@ -103,6 +125,9 @@ class PoisonedDaysTest {
       cluster.add("4", List.of("1", "2", "3")).start();
       // the first hours outlast the retries of poisonous commands
       for (int hour = 0; hour < HOURS && (hour < 3 || !agree()); hour++) {
+        if (hour == HOURS / 2 && isStuckAtRefusedEntry()) {
+          deployFix();
+        }
         cluster.servers().stream().filter(server -> !server.running()).forEach(SimServer::start);
         skip();
         cluster.request(randomServer().id(), "the end");
@@ -117,6 +142,7 @@ class PoisonedDaysTest {
       lost.removeAll(journal);
       assertEquals(List.of(), lost, "acknowledged, but lost");
       assertEquals(List.of(), journal.stream().filter(command -> !command.equals("the end")
+        && !(isFixDeployed && command.equals(PoisonTest.POISON))
         && Collections.frequency(journal, command) > 1).toList(), "applied twice");
     }
   }
