@@ -15,7 +15,7 @@ import java.util.random.RandomGenerator;
 /** Delays a random share of the work of a state machine; the delays differ between the servers. */
 final class LateMachine implements StateMachine {
 
-  static final long LONGEST_MILLIS = 3_000;
+  private static final long LONGEST_MILLIS = 3_000;
 
   private final StateMachine machine;
   private final SimEnv env;

@@ -1,5 +1,6 @@
 package io.rafty.vertx.sim;
 
+import io.rafty.vertx.NodeState;
 import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.StateMachines;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 
 /**
  * A dimension of a {@link SimRun} that makes the states of a node overlap. Servers have low {@link Limits}, and run
@@ -33,6 +35,8 @@ final class Pressure {
   private static final long MAX_SEARCH_MILLIS = 5_000;
   /** The longest timeout of a node, for a silent snapshot transfer, is 10 times {@code maxElectionTimeout}. */
   private static final int OUTAGE_ELECTION_TIMEOUTS = 12;
+  /** Longer than a slow snapshot and a slow command of a {@link LateMachine} together. */
+  private static final long PROGRESS_MILLIS = 10_000;
 
   /** The pair of states that a seed aims at. Consecutive seeds go through all ordered pairs. */
   record Aim(NodeStates first, NodeStates second) {
@@ -197,6 +201,27 @@ final class Pressure {
     if (!histories.stream().allMatch(LedgerHistory::isIdle)) {
       throw new Violation("liveness", "requests to a ledger have not ended long after their timeout");
     }
+  }
+
+  /**
+   * Waits for as long as the servers make progress with the entries that are in the logs now. Bursts can leave
+   * thousands of entries, and slow commands and slow snapshots do not end together with the faults.
+   */
+  void awaitSlowStateMachines() {
+    long lastIndex = runningNodes().mapToLong(NodeState::lastIndex).max().orElse(0);
+    long before = Long.MAX_VALUE;
+    for (long left = unapplied(lastIndex); left > 0 && left < before; left = unapplied(lastIndex)) {
+      before = left;
+      cluster.run(PROGRESS_MILLIS);
+    }
+  }
+
+  private long unapplied(long lastIndex) {
+    return runningNodes().mapToLong(state -> Math.max(0, lastIndex - state.lastApplied())).sum();
+  }
+
+  private Stream<NodeState> runningNodes() {
+    return cluster.servers().stream().filter(SimServer::running).map(SimServer::state);
   }
 
   void check(List<SimServer> replicas) {

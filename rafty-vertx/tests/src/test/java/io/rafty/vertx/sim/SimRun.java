@@ -266,8 +266,8 @@ public final class SimRun {
     pressure.ifPresentOrElse(dimension -> dimension.endWithLongOutage(this::endFaults), this::endFaults);
     cluster.runUntil("all requests of clients have completed", 20_000, clients::idle);
     pressure.ifPresent(Pressure::awaitResponses);
-    cluster.runUntil("there is a leader, and all members are up to date", 60_000 + slowCommandsMillis(),
-      this::membersUpToDate);
+    pressure.ifPresent(Pressure::awaitSlowStateMachines);
+    cluster.runUntil("there is a leader, and all members are up to date", 60_000, this::membersUpToDate);
     cluster.runUntil("the neighbouring cluster has a leader", 60_000, chaos::neighbourIsHealthy);
     if (SpreadVotes.objection(cluster).isPresent()) {
       // a vote moves within a few heartbeats, which are seldom in an idle cluster
@@ -281,13 +281,6 @@ public final class SimRun {
     });
     pressure.ifPresent(ledgers -> ledgers.check(replicas()));
     noAlarm.check();
-  }
-
-  /** How long the slow commands may take among the thousands of entries that bursts can leave unapplied. */
-  private long slowCommandsMillis() {
-    long unapplied = cluster.servers().stream().filter(SimServer::running)
-      .mapToLong(server -> server.state().lastIndex() - server.state().lastApplied()).max().orElse(0);
-    return pressure.isEmpty() ? 0 : (long) (unapplied * rarities.late() * LateMachine.LONGEST_MILLIS);
   }
 
   private void endFaults() {
