@@ -223,6 +223,10 @@ final class DepotRun {
       leader.machine.evaluate(now, command, Replica.MAX_BYTES, () -> elementsLeft[0]-- > 0);
     Optional<DepotModel> after = services.lastWork == null ? Optional.of(judge.judgeBackground(outcome))
       : judge.judge(services.lastWork, outcome);
+    if (after.filter(model -> model.finished.size() > head().finished.size()).isPresent()) {
+      // the leader resumes the postponed timers when it evaluates the last step of a task, and again at its commit
+      leader.postponed.clear();
+    }
     after.ifPresent(model -> pipeline.add(new Entry(now, outcome.writes(), model)));
     observe(leader, Activity.IDLE);
   }
