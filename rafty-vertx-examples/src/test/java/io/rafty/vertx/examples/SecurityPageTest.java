@@ -3,15 +3,15 @@ package io.rafty.vertx.examples;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.rafty.vertx.Codec;
 import io.rafty.vertx.FreePorts;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RaftVerticle;
 import io.rafty.vertx.SecurityOptions;
-import io.rafty.vertx.TypedStateMachine;
 import io.rafty.vertx.examples.Typist.Step;
 import io.rafty.vertx.http.Security;
+import io.vertx.core.Future;
 import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,7 +29,6 @@ import org.junit.jupiter.api.io.TempDir;
  * is already built, so that ./mvnw only starts the program, and the ports are others.
  */
 @DisabledOnOs(OS.WINDOWS)
-@SuppressWarnings("deprecation") // TypedStateMachine is released
 class SecurityPageTest {
 
   private static final String MAVEN = """
@@ -86,7 +85,7 @@ class SecurityPageTest {
     RaftVerticle server = RaftVerticle.create(new RaftOptions().setNodeId("1").setHost("localhost").setPort(0)
       .setDataFolder(folder.resolve("data").toString()).setSecurity(new SecurityOptions()
         .setSecretPath(home.resolve("servers").toString()).setClientSecretPath(home.resolve("clients").toString())),
-      TypedStateMachine.create(Codec.text(), Codec.text(), text -> text + "!"));
+      (index, command) -> Future.succeededFuture(Buffer.buffer(command + "!")));
     vertx.deployVerticle(server).await();
     String curl = SecurityPage.steps("Authorization: Bearer").get(0).commands()
       .replace("8080", "" + server.actualPort()).replace("curl ", "curl -sf --retry 20 ");

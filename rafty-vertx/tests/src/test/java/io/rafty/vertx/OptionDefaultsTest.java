@@ -33,8 +33,7 @@ class OptionDefaultsTest {
       }
     });
     Map<String, Object> found = new TreeMap<>();
-    for (Field field : Stream.of(options.getFields())
-      .filter(each -> each.getName().startsWith("DEFAULT_") && !each.isAnnotationPresent(Deprecated.class)).toList()) {
+    for (Field field : Stream.of(options.getFields()).filter(each -> each.getName().startsWith("DEFAULT_")).toList()) {
       found.put(field.getName(), field.get(options) instanceof Enum<?> choice ? choice.name() : field.get(options));
     }
     assertEquals(expected, found, "constants of " + options.getSimpleName());

@@ -37,7 +37,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Clients of real servers that lose an answer, their cluster, or their own event loop. */
-@SuppressWarnings("deprecation") // TypedStateMachine is released
 @Tag("full")
 class LostClusterTest {
 

@@ -51,7 +51,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Clients of real and fake servers, over real sockets. */
-@SuppressWarnings("deprecation") // TypedStateMachine is released
 class RaftClientTest {
 
   private static final String HOST = "127.0.0.1";

@@ -28,7 +28,7 @@ final class OperatorRoutes {
   /** The content type that {@code curl -d} declares, whatever it sends. */
   private static final String FORM = "application/x-www-form-urlencoded";
 
-  /** The routes to which scripts written for release af37554 send JSON in that way. */
+  /** The routes that accept JSON with that type, so that operators can call them with a plain {@code curl -d}. */
   private static final Set<String> TAKE_FORMS = Set.of("/members", "/leader");
 
   private final AtomicInteger backups = new AtomicInteger();

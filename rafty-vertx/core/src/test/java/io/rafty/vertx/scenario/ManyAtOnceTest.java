@@ -23,7 +23,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** Many simultaneous commands, on a log that completes each write at once. */
-@SuppressWarnings("deprecation") // TypedStateMachine is released
 class ManyAtOnceTest {
 
   private static final int COMMANDS = 1_000;

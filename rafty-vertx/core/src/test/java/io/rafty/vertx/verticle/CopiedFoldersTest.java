@@ -30,7 +30,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** An operator wants a second cluster with the data of the first, and copies the folders of two of three servers. */
 @Tag("full")
-@SuppressWarnings("deprecation") // TypedStateMachine is released
 class CopiedFoldersTest {
 
   private static final String HOST = "127.0.0.1";

@@ -28,7 +28,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A server warns that its certificate is about to expire, until it has a new certificate. */
 @ExtendWith(VertxExtension.class)
-@SuppressWarnings("deprecation") // TypedStateMachine is released, so it is still tested
 class ExpiringCertificatesTest {
 
   @TempDir

@@ -29,7 +29,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Log lines about invalid keys and secrets have the form of all others, and are never repeated. */
 @Tag("full")
-@SuppressWarnings("deprecation") // TypedStateMachine is released
 class FailingKeysTest {
 
   private static final String SECRET = "the-secret-of-servers,-which-is-long";

@@ -15,7 +15,6 @@ import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RaftVerticle;
 import io.rafty.vertx.SecurityOptions;
 import io.rafty.vertx.StateMachine;
-import io.rafty.vertx.TypedStateMachine;
 import io.rafty.vertx.UnknownOutcomeException;
 import io.rafty.vertx.Waiting;
 import io.rafty.vertx.WrittenLog;
@@ -45,7 +44,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The mistakes of a first application are reported with their cause. */
-@SuppressWarnings("deprecation") // TypedStateMachine is released
 class FirstMistakesTest {
 
   private static final StateMachine ECHO = (index, command) -> Future.succeededFuture(command);
@@ -128,11 +126,9 @@ class FirstMistakesTest {
   }
 
   @Test
-  void aTypedStateMachineSaysWhatItLacks() {
-    StateMachine machine = TypedStateMachine.create(Codec.text(), Codec.text(), command -> null);
-    fails(Future.succeededFuture(HELLO).compose(command -> machine.apply(1, command)), NullPointerException.class,
+  void aCodecSaysThatItCannotEncodeNull() {
+    fails(Future.succeededFuture().map(nothing -> Codec.text().encode(null)), NullPointerException.class,
       "Codec.text() cannot encode null");
-    fails(machine.query(HELLO), UnsupportedOperationException.class, "TypedStateMachine.create");
   }
 
   @Test

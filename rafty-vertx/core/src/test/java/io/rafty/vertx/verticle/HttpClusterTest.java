@@ -38,7 +38,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Rafty's scenarios over HTTP: five servers, real sockets, logs in files. */
-@SuppressWarnings("deprecation") // TypedStateMachine is released
 class HttpClusterTest {
 
   private static final int SERVERS = 5;

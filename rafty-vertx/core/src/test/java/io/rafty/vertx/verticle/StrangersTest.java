@@ -49,7 +49,6 @@ import org.junit.jupiter.api.io.TempDir;
  * server takes commands, and again after a restart of all.
  */
 @Tag("full")
-@SuppressWarnings("deprecation") // TypedStateMachine is released
 class StrangersTest {
 
   private static final String HOST = "127.0.0.1";

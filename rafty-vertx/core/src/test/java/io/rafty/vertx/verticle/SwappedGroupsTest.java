@@ -40,7 +40,6 @@ import org.junit.jupiter.api.Test;
 /** A planted bug: one server swaps the messages of two groups. Nodes must refuse them, since the cluster ids differ. */
 @Tag("full")
 @Tag("full")
-@SuppressWarnings("deprecation") // TypedStateMachine is released
 class SwappedGroupsTest {
 
   private static final int SERVERS = 3;

@@ -40,7 +40,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code rafty verify}: what is in a folder, what is damaged and where. */
-@SuppressWarnings("deprecation") // TypedStateMachine is released
 class VerifyTest {
 
   @TempDir

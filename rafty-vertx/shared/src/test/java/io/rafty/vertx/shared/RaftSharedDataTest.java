@@ -48,7 +48,6 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Shared data of three real nodes in one process, each on its own event loop. */
 @Execution(ExecutionMode.CONCURRENT)
-@SuppressWarnings("deprecation") // TypedStateMachine is released
 class RaftSharedDataTest {
 
   private static final List<String> IDS = List.of("a", "b", "c");

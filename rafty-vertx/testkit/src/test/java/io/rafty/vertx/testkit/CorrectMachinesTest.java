@@ -32,7 +32,6 @@ import org.junit.jupiter.api.Test;
  * The check reports no bug in correct state machines, although it really injects faults. For a longer run, use
  * {@code -Drafty.test.seeds=1000}.
  */
-@SuppressWarnings("deprecation") // TypedStateMachine is released, so it is still tested
 class CorrectMachinesTest {
 
   private static StateMachineCheck check(Function<TestServer, StateMachine> factory) {

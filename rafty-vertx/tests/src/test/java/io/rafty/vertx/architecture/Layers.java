@@ -202,7 +202,7 @@ final class Layers {
       classes().should(ArchConditions.be(named(rows.stream().map(Row::users).collect(Collectors.joining(" ")))))
         .as("every package has a row in Layers"),
       noClasses().that(named(".protocol..")).should(use(".(Log|Peer|PeersProvider|StateMachine|RaftNode|ChunkSource"
-        + "|RaftVerticle|InProcessPeers|TypedNode|TypedStateMachine) .spi.(Log|Peer|PeersProvider|SnapshotStore"
+        + "|RaftVerticle|InProcessPeers|TypedNode) .spi.(Log|Peer|PeersProvider|SnapshotStore"
         + "|RaftRequests) java.util.(concurrent|logging|jar|zip).. java.util.Timer*"))
         .as("the protocol has no I/O and no threads"),
       noClasses().that(named(".protocol.raft.*")).should(use(".protocol.* .protocol.members.*"))

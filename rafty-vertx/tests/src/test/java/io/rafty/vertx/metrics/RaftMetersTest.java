@@ -100,21 +100,11 @@ class RaftMetersTest {
       assertEquals(leader().state().commitIndex(), applied(server));
       assertEquals(3, gauge("rafty.members", server));
       assertEquals(1, gauge("rafty.caught.up", server));
-      assertEquals(1, gauge("rafty.level", server));
       assertEquals(0, gauge("rafty.leaderless", server));
       assertEquals(1, count("rafty.leader.changes", server));
     }
     assertEquals(1, cluster.servers().stream().mapToDouble(each -> count("rafty.elections.won", each)).sum());
     assertEquals(1, count("rafty.elections.started", leader()));
-  }
-
-  @Test
-  @SuppressWarnings("deprecation")
-  void tagsMayBeGivenWithoutOptions() {
-    cluster.start("1");
-    RaftMeters.create(cluster.servers().iterator().next().node(), registry, Tags.of("zone", "north"));
-    cluster.run(3_000);
-    assertEquals(1, registry.get("rafty.members").tags("node", "1", "zone", "north").gauge().value());
   }
 
   @Test
@@ -289,7 +279,6 @@ class RaftMetersTest {
     double sent = gauge("rafty.peer.snapshot.sent", leader(), "peer", behind.id());
     assertTrue(sent > 0 && sent < size, () -> sent + " of " + size);
     assertEquals(0, gauge("rafty.caught.up", behind));
-    assertEquals(0, gauge("rafty.level", behind));
     cluster.runUntil("all of it", 120_000, () -> count("rafty.snapshots", behind, "source", "leader") > 0
       && gauge("rafty.caught.up", behind) == 1);
     double restored = gauge("rafty.snapshot.index", behind);

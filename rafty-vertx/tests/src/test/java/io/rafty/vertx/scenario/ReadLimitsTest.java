@@ -28,7 +28,6 @@ import org.junit.jupiter.api.Test;
 
 /** How reads fail that cannot be answered, and that they wait for a busy state machine. */
 @Simulated
-@SuppressWarnings("deprecation") // TypedStateMachine is released
 class ReadLimitsTest {
 
   private static final Buffer QUERY = Buffer.buffer("?");

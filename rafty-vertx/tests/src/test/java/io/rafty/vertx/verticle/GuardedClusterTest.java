@@ -42,7 +42,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** An attacker at the shared port of servers and clients, which need different secrets. */
-@SuppressWarnings("deprecation") // TypedStateMachine is released
 class GuardedClusterTest {
 
   private static final String BINARY = "application/x-rafty";
