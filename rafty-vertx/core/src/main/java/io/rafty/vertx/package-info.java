@@ -11,9 +11,7 @@
  *   <li>{@link io.rafty.vertx.RaftGroups} runs many independent clusters in one process.
  * </ul>
  *
- * <p>The types that are marked as internal stay public for compatibility, but applications should not use them.
- *
- * <p>Comments name a release by its commit. The releases are, oldest first: af37554, 2da5714d, 590f2758, fdcaaf62,
- * 4a9f3a35, 080440d2 and c534df7c.
+ * <p>Comments on stored data name a release by its commit. The releases are, oldest first: af37554, 2da5714d, 590f2758,
+ * fdcaaf62, 4a9f3a35, 080440d2, c534df7c and f0f00534.
  */
 package io.rafty.vertx;

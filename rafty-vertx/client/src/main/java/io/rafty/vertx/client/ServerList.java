@@ -150,8 +150,8 @@ final class ServerList {
 
   /**
    * False if the server has another port or path than this client has used. Then clients cannot use the addresses of
-   * members: they are for servers only, or a proxy or port translation is in front of the servers. A removed server of
-   * an older release does not tell its address.
+   * members: they are for servers only, or a proxy or port translation is in front of the servers. A member has no
+   * address if another member has taken it.
    */
   private boolean servesClients(Server asked, JsonObject self) {
     return PeerAddress.of("" + self.getValue("address"))

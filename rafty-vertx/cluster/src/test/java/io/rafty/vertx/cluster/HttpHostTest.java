@@ -194,23 +194,6 @@ class HttpHostTest {
     assertThrows(ConnectException.class, () -> await(host.watch(address, id)));
   }
 
-  /** Release 590f2758 names no application when it asks. It would run HA verticles in any cluster that it joins. */
-  @Test
-  @Tag("full")
-  void aClusterInDoubtShowsItsLeaderOnlyToNodesThatKnowDoubt() throws IOException {
-    int silent = await(plain.createNetServer().connectHandler(caller -> caller.pause()).listen(0, HERE)).actualPort();
-    int port = FreePorts.take(1).get(0);
-    String own = HERE + ":" + port;
-    nodes.start(new RaftClusterOptions().setHost(HERE).setPort(port).setNodeTimeout(2000).setExpectedNodes(1)
-      .setJoinTimeout(600_000).setPeers(List.of(own, HERE + ":" + silent)));
-    Function<String, String> leader = query -> await(http.request(HttpMethod.GET, port, HERE, "/presence" + query)
-      .compose(get -> get.send().compose(answer -> answer.body()))).toJsonObject().getJsonArray("seats")
-      .getJsonObject(0).getString("leader");
-
-    until("a leader", () -> leader.apply("?clusterName=" + RaftClusterOptions.DEFAULT_CLUSTER_NAME).equals(own));
-    assertEquals("", leader.apply(""));
-  }
-
   /** A caller could name ever new addresses, until the process has no file descriptor left. */
   @Test
   void aRelayKeepsNoConnectionOpen() throws IOException {

@@ -59,10 +59,7 @@ public record StateFingerprint(ChecksumHistory checksums, RefusedCommands refuse
     }
   }
 
-  /**
-   * Returns the name of the JSON field for the sums. The sums of versioned state machines use another field, so that an
-   * older release ignores them instead of comparing them wrongly.
-   */
+  /** Returns the name of the JSON field for the sums. The sums of versioned state machines have their own field. */
   private static String sumsField(long versions) {
     return versions == 0 ? "sums" : "sumsOfVersions";
   }

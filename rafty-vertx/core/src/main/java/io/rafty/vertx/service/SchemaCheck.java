@@ -85,9 +85,8 @@ final class SchemaCheck {
     List<String> warnings = !hasCaughtUp || conflict.isPresent() ? List.of()
       : Stream.concat(defaults.problems().stream(), migrations.warnings(metadata).stream()).toList();
     return new SchemaStatus(id, recorded.id(), conflict.map(this::incompatible), comparison.unversioned(),
-      comparison.changesSnapshots(), Optional.of(recorded::toJson),
-      new SchemaStatus.Facts(recorded.facts().isPresent(), hasCaughtUp, !hasCaughtUp && change.isPresent(),
-        defaults.changedDefault(), warnings));
+      comparison.changesSnapshots(),
+      new SchemaStatus.Facts(hasCaughtUp, !hasCaughtUp && change.isPresent(), defaults.changedDefault(), warnings));
   }
 
   private Optional<String> rejectedChange(SchemaComparison comparison, ServiceMetadata metadata) {

@@ -52,7 +52,7 @@ public final class CommandVersionCheck {
 
   /**
    * Returns the data for an entry that records an upgrade: the versions that all members have reached, and the upgrade
-   * records, both keyed by state machine name. Older releases ignore these fields.
+   * records, both keyed by state machine name.
    */
   public Buffer upgradeData(JsonObject versions, JsonObject records) {
     JsonObject data = read(firstEntryData());

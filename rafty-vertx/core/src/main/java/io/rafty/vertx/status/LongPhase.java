@@ -45,7 +45,7 @@ enum LongPhase {
       case RESTORING -> survey.reported(id, HealthConditionKind.RESTORING_SNAPSHOT);
       case RECEIVING -> {
         Optional<String> own = survey.reported(id, HealthConditionKind.RECEIVING_SNAPSHOT);
-        // a witness also gets copies that it does not wait for, and a server of an older release reports nothing
+        // a witness also gets copies that it does not wait for, and a receiver may not have seen a chunk yet
         boolean waits = own.isPresent() || (!survey.isWitness(id) && survey.running(id).isPresent());
         yield waits ? sentByLeader(survey, id).or(() -> own) : Optional.empty();
       }

@@ -338,7 +338,7 @@ final class Survey {
     return configuration.member(id).filter(Member::readReplica).isPresent();
   }
 
-  /** Released enums get no new constant, so damage is shown beside the milder conditions. */
+  /** Damage is not a condition of its own, and is shown beside the milder conditions. */
   boolean showsDamage(String id) {
     return damaged(id)
       && List.of(Condition.WELL, Condition.STANDBY, Condition.SNAPSHOTS_FAILING).contains(condition(id));

@@ -5,7 +5,6 @@ import io.vertx.core.buffer.Buffer;
 /**
  * Marks queries whose result must include all fields. A query result normally omits the fields with {@code JsonIgnore},
  * but Java callers need them, since they may write the value back. Java callers therefore prefix the query with a tab.
- * Servers of earlier releases skip the tab as white space, and always send all fields.
  */
 public final class AllFieldsMarker {
 

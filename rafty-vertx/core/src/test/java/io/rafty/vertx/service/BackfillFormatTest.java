@@ -48,7 +48,7 @@ class BackfillFormatTest {
   void aBackfillKeepsItsFormat() throws IOException {
     try (Golden golden = Golden.open("service-backfill-1.txt")) {
       Replica<Shop> leader = beforeTheFirstStep();
-      golden.check("recorded schema", leader.machine.schemaStatus().recorded().orElseThrow().get().toBuffer());
+      golden.check("recorded schema", SchemaRecord.fromJson(leader.schemaWithoutFacts()).toJson().toBuffer());
       golden.check("id of the schema in reports", Buffer.buffer(leader.machine.schemaStatus().recordedId()));
       Buffer writes = golden.check("writes of a step", Buffer.buffer(leader.commitBackground(0).writes()));
       Buffer snapshot = golden.check("snapshot during the backfill", leader.snapshot());

@@ -113,7 +113,7 @@ class SchemaFormatTest {
 
       Replica<Shop> restored = new Replica<>(service).restore(golden.check("snapshot", leader.snapshot()));
       assertTrue(restored.machine.schemaStatus().isRecorded());
-      assertEquals(later.toJsonObject(), restored.machine.schemaStatus().recorded().orElseThrow().get());
+      assertEquals(later.toJsonObject(), restored.machine.schema());
     }
   }
 
@@ -134,7 +134,6 @@ class SchemaFormatTest {
     machine.commandCheck().onEntryWithoutCommand(new LogEntry(3, 2, EntryType.NO_OP, opening));
     assertTrue(service.schemaStatus().isRecorded());
     machine.commandCheck().onEntryWithoutCommand(new LogEntry(4, 3, EntryType.NO_OP, ofEarlierRelease(opening)));
-    assertFalse(service.schemaStatus().facts().areRecorded());
     assertFalse(service.schemaStatus().isRecorded(), "the next leader of this release records the facts again");
   }
 }

@@ -41,7 +41,8 @@ class ClusterStatusTest {
   private void cluster(Configuration members) {
     configuration = members;
     members.everybody().forEach(member -> answers.put(member.id(), Future.succeededFuture(new JsonObject()
-      .put("state", state(member.id()).toJson()).put("diskStalled", false).put("followers", new JsonArray()))));
+      .put("state", state(member.id()).toJson()).put("diskStalled", false).put("followers", new JsonArray())
+      .put("failedAt", 0).put("caughtUp", true))));
     members.everybody().forEach(member -> report("a").getJsonArray("followers")
       .add(new JsonObject().put("id", member.id()).put("alive", true)));
   }

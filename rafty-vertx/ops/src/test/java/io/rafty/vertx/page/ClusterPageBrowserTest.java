@@ -265,7 +265,7 @@ class ClusterPageBrowserTest {
 
   @Test
   void theHandlersOfAllServersAreOrderedByTheirShareOfTheEventLoop() throws Exception {
-    // server 3 has an older release, which reports no handlers
+    // server 3 reports no handlers
     serve(new FakeNode(FakeNode.voter("1"), FakeNode.voter("2"), FakeNode.voter("3"))
       .reports("1", 9, JsonObject.of("events", list(lost("1", "2", 1, 5)), "handlers", JsonObject.of("millis", 100_000,
         "busiest", list(handler("", "Pay", 200_000, 3, 5_000_000_000L), handler("shop", "<b>Rare", 1, 0, 1500)))))

@@ -36,7 +36,7 @@ final class FakeNode {
   FakeNode reports(String id, long lastIndex, JsonObject more) {
     reports.put(id, new JsonObject().put("state", state(id, lastIndex).toJson()).put("followers", new JsonArray())
       .put("transfers", new JsonArray()).put("events", new JsonArray()).put("tail", new JsonArray())
-      .put("diskStalled", false).put("snapshotTrouble", "").mergeIn(more));
+      .put("diskStalled", false).put("snapshotTrouble", "").put("failedAt", 0).put("caughtUp", true).mergeIn(more));
     return this;
   }
 

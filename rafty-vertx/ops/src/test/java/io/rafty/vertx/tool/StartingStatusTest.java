@@ -57,11 +57,11 @@ class StartingStatusTest {
   }
 
   private static Future<JsonObject> report(NodeState state) {
-    return Future.succeededFuture(JsonObject.of("state", state.toJson(), "diskStalled", false,
-      "followers", JsonArray.of(JsonObject.of("id", "b", "alive", true))));
+    return Future.succeededFuture(JsonObject.of("state", state.toJson(), "diskStalled", false, "failedAt", 0,
+      "caughtUp", true, "followers", JsonArray.of(JsonObject.of("id", "b", "alive", true))));
   }
 
-  /** A leader that takes c for down, as a leader of an earlier release does while c is starting. */
+  /** A leader that takes c for down, because it has not reconnected to c yet. */
   private String leaderWithoutC() {
     return server(member("a").toJson(), Diagnosis.of(member("a"), Map.of("a", report(member("a")),
       "b", report(member("b")), "c", Future.<JsonObject>failedFuture("Connection refused"))).toJson());

@@ -151,7 +151,7 @@ public final class SharedDataOptions {
 
   /**
    * Every 5 x {@code tickMillis} milliseconds, a server measures the size of the state. It also removes expired items
-   * if the leader runs an older release that does not remove them.
+   * that the leader has not removed.
    */
   public long getTickMillis() {
     return tickMillis;

@@ -126,8 +126,7 @@ final class Layers {
     // the periodic jobs of a node report through that node, and delay its stop
     new Row(".shared.jobs.JobMonitor", ".node.loop.(LocalNode|HostedJobs)"),
     // these classes read a member's report, or contribute to it
-    new Row("..(StateMachineVersionReader|GroupCoordinator|PolledMeters|Overview|LegacyStatusAdapter|LeadCommand)",
-      ".report.*"),
+    new Row("..(StateMachineVersionReader|GroupCoordinator|PolledMeters|Overview|LeadCommand)", ".report.*"),
     // these classes log what an application or its operator must correct
     new Row(".http.MissedBody .http.events.SlowReaders .http.exchange.MemoryLimit", ".node.Env"),
     // an answer counts against the memory limit until it has been written into its frame

@@ -6,8 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.Simulated;
-import io.rafty.vertx.cluster.internal.directory.Directory;
-import io.rafty.vertx.cluster.internal.group.RollCallResponse.ReplicaInfo;
 import io.rafty.vertx.cluster.internal.shared.DataGroup;
 import io.rafty.vertx.shared.FencedLock;
 import io.rafty.vertx.shared.SharedDataOptions;
@@ -218,32 +216,6 @@ class ComebackTest {
 
     assertTrue(Stories.last(200, fleet.world).contains("starting with empty shared data"));
     assertTrue(early.failed() && early.cause().getMessage().contains("leases have expired"), early::toString);
-  }
-
-  @Test
-  void aNodeOfTheLastReleaseIsShownNoSplinterToJoin() {
-    List<SimNode> five = clusterOf(5);
-    SimNode splinter = five.get(0);
-    fleet.isolate(five.subList(0, 2));
-    fleet.run(4 * NODE_TIMEOUT);
-
-    ReplicaInfo shown = splinter.manager.presence("old", true).replicaIn(Directory.GROUP).orElseThrow();
-
-    assertTrue(splinter.manager.presence("new", false).replicaIn(Directory.GROUP).orElseThrow().hasLeader());
-    assertEquals(List.of("", 0L), List.of(shown.leader(), shown.size()));
-  }
-
-  @Test
-  void aNodeOfTheLastReleaseMayJoinOnceNoClusterCanBeHidden() {
-    List<SimNode> three = clusterOf(3);
-    SimNode survivor = three.get(0);
-    kill(three.subList(1, 3));
-    fleet.operator.declareDead(survivor, three.subList(1, 3)).await();
-
-    fleet.runUntil(8 * NODE_TIMEOUT, () -> survivor.manager.presence("old", true).replicaIn(Directory.GROUP)
-      .filter(replica -> replica.inDoubt() && replica.hasLeader()).isPresent());
-
-    assertTrue(survivor.manager.cluster().isEmpty(), "the doubt must not have to end first");
   }
 
   @Test

@@ -67,9 +67,9 @@ final class Fleet {
   BiFunction<SimNode, String, String> resolver = (caller, address) -> address;
   /** How many milliseconds the wall clock of the machine at an address is ahead; negative if it is behind. */
   final Map<String, Long> clockErrors = new HashMap<>();
-  /** The addresses of nodes that neither send nor read clocks, like those of release 4a9f3a35. */
+  /** The addresses of nodes that neither send nor read clocks. */
   final Set<String> withoutClockReports = new HashSet<>();
-  /** The addresses of nodes that neither report nor compare folders, like those of release 080440d2. */
+  /** The addresses of nodes that neither report nor compare folders. */
   final Set<String> withoutFolderReports = new HashSet<>();
   /** The content of the file that marks a folder as retired. */
   final Map<Storage, String> retirements = new HashMap<>();

@@ -2,11 +2,8 @@ package io.rafty.vertx.cluster;
 
 import static io.rafty.vertx.cluster.Fleet.NODE_TIMEOUT;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.Simulated;
-import io.rafty.vertx.cluster.internal.group.RollCallResponse.ReplicaInfo;
-import io.rafty.vertx.cluster.internal.shared.DataGroup;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -76,17 +73,6 @@ class ForkTest {
     List<SimNode> aside = fleet.nodes().stream().filter(SimNode::setAside).toList();
     assertEquals(1, aside.size());
     fork.choose(fork.mistaken.equals(aside));
-  }
-
-  @Test
-  @Tag("full")
-  void aNodeOfTheLastReleaseIsShownNoForkToYieldTo() {
-    Fork fork = oneOfThreeGetsTwoMore();
-
-    ReplicaInfo shown = fork.mistaken.get(0).manager.presence("old", true).replicaIn(DataGroup.NAME).orElseThrow();
-
-    assertEquals(0, shown.size());
-    assertTrue(shown.hasLeader(), "an old node without a majority must still find the data");
   }
 
   private Fork oneOfThreeGetsTwoMore() {

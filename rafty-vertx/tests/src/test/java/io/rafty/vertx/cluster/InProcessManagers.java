@@ -161,7 +161,7 @@ public final class InProcessManagers implements AutoCloseable {
     @Override
     public Future<RollCallResponse> ask(String address) {
       return onContext(() -> nodes.stream().filter(node -> node.manager.self().address().equals(address)).findFirst()
-        .map(node -> Future.succeededFuture(node.manager.presence(HOST, false)))
+        .map(node -> Future.succeededFuture(node.manager.presence(HOST)))
         .orElseGet(() -> Future.failedFuture("no node is at " + address)));
     }
 

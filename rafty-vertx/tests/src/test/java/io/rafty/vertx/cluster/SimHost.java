@@ -141,7 +141,7 @@ final class SimHost implements Host {
 
   private RollCallResponse presenceOf(SimNode there) {
     responses.merge(there.id, 1, Integer::sum);
-    RollCallResponse response = there.manager.presence(fleet.callerHost(owner), false);
+    RollCallResponse response = there.manager.presence(fleet.callerHost(owner));
     boolean withoutClock = fleet.withoutClockReports.contains(owner.address)
       || fleet.withoutClockReports.contains(there.address);
     boolean blind = fleet.withoutFolderReports.contains(owner.address);

@@ -65,7 +65,7 @@ class MemberReportTest {
   }
 
   private static JsonObject rewritten(JsonObject json) {
-    return new JsonObject(ReportAdditions.read(json).addTo(MemberReport.read(json)).encode());
+    return new JsonObject(MemberReport.read(json).toJson().encode());
   }
 
   /** Returns the status of the leader from the golden files, if that leader responds with the given report. */
@@ -81,7 +81,7 @@ class MemberReportTest {
     MemberReport report = MemberReport.read(golden(name));
     // Only af37554 has the field "level", which no later release reads.
     String expected = Files.readString(GOLDEN.resolve(name)).replaceFirst("\"level\":\\w+,", "");
-    String written = ReportAdditions.read(golden(name)).addTo(report).encode();
+    String written = report.toJson().encode();
     // The reader adds the impact of each condition, because reports of fdcaaf62 do not contain it.
     assertEquals(expected, name.startsWith("fdcaaf62") ? written.replaceAll(",\"impact\":\"\\w+\"", "") : written);
     assertEquals(name.contains("leader"), report.state().isLeader());

@@ -2,12 +2,9 @@ package io.rafty.vertx.scenario;
 
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.StateMachine;
-import io.rafty.vertx.message.AppendEntriesResponse;
 import io.rafty.vertx.service.Command;
 import io.rafty.vertx.service.Index;
 import io.rafty.vertx.service.Service;
-import io.rafty.vertx.sim.Nodes;
-import io.rafty.vertx.sim.Plant;
 import io.rafty.vertx.sim.SimCluster;
 import io.rafty.vertx.sim.SimServer;
 import io.rafty.vertx.sim.SlowPasses;
@@ -32,13 +29,7 @@ final class IndexBuildCluster {
     /** Code whose digests differ from the digests of all other servers. */
     DIVERGED,
     /** Code that has added a field without declaring a version. */
-    CHANGED_SCHEMA,
-    /**
-     * An earlier release, whose acknowledgements do not say whether a follower is fit to lead. It also ignores that
-     * information in the acknowledgements that it receives.
-     */
-    EARLIER_RELEASE,
-    EARLIER_RELEASE_WITH_CHANGED_SCHEMA
+    CHANGED_SCHEMA
   }
 
   record Shop(Map<Integer, Integer> prices) {
@@ -68,7 +59,7 @@ final class IndexBuildCluster {
 
   /** Starts the servers, and gives each a snapshot with data, from which it must build its index after a restart. */
   IndexBuildCluster(long seed, List<String> ids, Code code, UnaryOperator<RaftOptions> options) {
-    sim = SimCluster.of(seed).plant(new Releases()).unwrapped().withUnfitCode().limits(options);
+    sim = SimCluster.of(seed).plant(new SlowPasses()).unwrapped().withUnfitCode().limits(options);
     ids.forEach(id -> sim.add(id, ids));
     sim.servers().forEach(server -> start(server, code, 0));
     sim.run(5_000);
@@ -82,21 +73,13 @@ final class IndexBuildCluster {
 
   Future<Void> write() {
     SimServer leader = leader();
-    Service<?, ?> service = hasChangedSchema(leader.id()) ? CHANGED : code(leader) == Code.WITHOUT_INDEX ? PLAIN
-      : INDEXED;
+    Service<?, ?> service = code(leader) == Code.CHANGED_SCHEMA ? CHANGED
+      : code(leader) == Code.WITHOUT_INDEX ? PLAIN : INDEXED;
     return service.on(leader.node()).request(new Put(written++));
   }
 
   Code code(SimServer server) {
     return codes.get(server.id());
-  }
-
-  private boolean hasChangedSchema(String id) {
-    return codes.get(id) == Code.CHANGED_SCHEMA || codes.get(id) == Code.EARLIER_RELEASE_WITH_CHANGED_SCHEMA;
-  }
-
-  private boolean isEarlierRelease(String id) {
-    return codes.get(id) == Code.EARLIER_RELEASE || codes.get(id) == Code.EARLIER_RELEASE_WITH_CHANGED_SCHEMA;
   }
 
   static boolean has(SimServer server, String condition) {
@@ -114,9 +97,8 @@ final class IndexBuildCluster {
     long buildFrom = sim.world().millis() + buildMillis;
     sim.machines(() -> switch (code) {
       case INDEXED, DIVERGED -> altered(INDEXED.newMachine(), buildFrom, code == Code.DIVERGED);
-      case EARLIER_RELEASE -> INDEXED.newMachine();
       case WITHOUT_INDEX -> PLAIN.newMachine();
-      case CHANGED_SCHEMA, EARLIER_RELEASE_WITH_CHANGED_SCHEMA -> CHANGED.newMachine();
+      case CHANGED_SCHEMA -> CHANGED.newMachine();
     });
     server.start();
   }
@@ -148,32 +130,5 @@ final class IndexBuildCluster {
       }
       return false;
     };
-  }
-
-  /** Rewrites acknowledgements to imitate how an earlier release writes and reads them. */
-  private final class Releases implements Plant {
-
-    @Override
-    public Nodes nodes() {
-      return ((Plant) new SlowPasses()).nodes();
-    }
-
-    @Override
-    @SuppressWarnings("unchecked") // the replacement has the class of the message
-    public <T> T response(String from, String to, Object request, T message) {
-      if (!(message instanceof AppendEntriesResponse response) || !response.success()) {
-        return message;
-      }
-      long field = response.conflictIndex();
-      if (isEarlierRelease(from)) {
-        field = Math.max(response.applyDelay(),
-          has(sim.server(from), "schema-changed") ? RaftOptions.DEFAULT_MIN_ELECTION_TIMEOUT + 1 : 0);
-      }
-      if (isEarlierRelease(to)) {
-        field = Math.min(field, Integer.MAX_VALUE + 1L);
-      }
-      return (T) new AppendEntriesResponse(response.term(), true, response.matchIndex(), response.conflictTerm(),
-        field);
-    }
   }
 }

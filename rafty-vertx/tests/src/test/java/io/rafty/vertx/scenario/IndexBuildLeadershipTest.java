@@ -157,7 +157,7 @@ class IndexBuildLeadershipTest {
   }
 
   @ParameterizedTest
-  @EnumSource(names = {"DIVERGED", "CHANGED_SCHEMA", "EARLIER_RELEASE_WITH_CHANGED_SCHEMA"})
+  @EnumSource(names = {"DIVERGED", "CHANGED_SCHEMA"})
   @Tag("full")
   void aBuildingLeaderDoesNotHandOverToAVoterThatWouldHandBack(Code code) {
     restartThePreferredServer();

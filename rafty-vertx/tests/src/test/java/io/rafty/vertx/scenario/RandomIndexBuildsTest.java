@@ -100,7 +100,7 @@ class RandomIndexBuildsTest {
   }
 
   private boolean isFit(SimServer server) {
-    return List.of(Code.INDEXED, Code.WITHOUT_INDEX, Code.EARLIER_RELEASE).contains(cluster.code(server))
+    return List.of(Code.INDEXED, Code.WITHOUT_INDEX).contains(cluster.code(server))
       && !isBuilding(server) && server.state().configuration().isVoter(server.id());
   }
 

@@ -16,13 +16,11 @@ import io.rafty.vertx.service.Command;
 import io.rafty.vertx.service.Query;
 import io.rafty.vertx.service.Service;
 import io.rafty.vertx.service.Since;
-import io.rafty.vertx.service.loop.TransactionalMachine;
 import io.rafty.vertx.sim.SimCluster;
 import io.rafty.vertx.sim.SimServer;
 import io.rafty.vertx.sim.invariant.NoAlarm;
 import io.rafty.vertx.status.ClusterStatus;
 import io.vertx.core.Future;
-import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -34,7 +32,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Rollbacks, downgrades, retries and deleted names, while the servers of a service run different code. */
 @Simulated
@@ -299,58 +296,5 @@ class ServiceUpgradesTest {
     assertContains(String.valueOf(failureOf(cluster.server("c").start())), name,
       "code that still has it, run 'rafty snapshot'");
     assertTheAdviceHelps();
-  }
-
-  /**
-   * Returns a state machine that behaves like a release of the library that ignores schemas, and so omits them from its
-   * snapshots.
-   */
-  private static StateMachine ignoringSchemas() {
-    StateMachine machine = Shops.FIRST.newMachine();
-    StateMachine withSchema = Shops.FIRST.newMachine();
-    Set<String> schemaMethods = Set.of("schema", "schemaStatus", "applyUpgradeRecord", "incompatibility");
-    return (StateMachine) Proxy.newProxyInstance(StateMachine.class.getClassLoader(),
-      new Class<?>[] {TransactionalMachine.class},
-      (proxy, method, arguments) ->
-        method.invoke(schemaMethods.contains(method.getName()) ? withSchema : machine, arguments));
-  }
-
-  private void loseTheSchemaOfC() {
-    start(Shops.FIRST);
-    add("tea");
-    add("milk");
-    deploy(ServiceUpgradesTest::ignoringSchemas, "c");
-    snapshot("c");
-    cluster.server("c").kill();
-  }
-
-  @Test
-  void aFollowerGetsTheSchemaBackAfterADowngrade() {
-    loseTheSchemaOfC();
-    deploy(Shops.FIRST::newMachine, "c");
-    long lastIndex = cluster.server("a").durableIndex();
-    cluster.run(20_000);
-    assertEquals(lastIndex, cluster.server("a").durableIndex());
-    snapshot("c");
-    cluster.isolate("c");
-    deploy(Shops.CHANGED_TYPE::newMachine, "c");
-    assertContains(node("c").state().note(), "AsSet.lines is stored as List");
-  }
-
-  @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void aChangedTypeIsRejectedRightAfterADowngrade(boolean leaderHasNewTypes) {
-    loseTheSchemaOfC();
-    if (leaderHasNewTypes) {
-      deploy(Shops.WITH_LOG::newMachine, "a");
-    }
-    // a new term adds an entry, so a snapshot is due before the schema arrives
-    lead("b");
-    lead("a");
-    cluster.server("c").options(options -> options.setSnapshots(options.getSnapshots().setLogBytes(1)));
-    deploy(Shops.CHANGED_TYPE::newMachine, "c");
-    assertContains(node("c").state().note(), "AsSet.lines is stored as List");
-    deploy(Shops.FIRST::newMachine, "c");
-    assertEquals(List.of("tea", "milk"), items("c"));
   }
 }

@@ -11,12 +11,12 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * Encodes a server's zone and read-replica flag in messages that every release can read. Releases reject unknown
- * fields, so this placement is added as a marked element to a list in which it is harmless: the peers of a join
- * request, which no receiver uses, or the removed servers of a configuration, where it matches no server.
+ * Encodes a server's zone and read-replica flag in messages, which have no fields for them. This placement is added as
+ * a marked element to a list in which it is harmless: the peers of a join request, which no receiver uses, or the
+ * removed servers of a configuration, where it matches no server.
  *
- * <p>An earlier release ignores such an element, but may store and forward it. So the element carries the term of its
- * message in the incarnation field, and is valid only in a message of that term.
+ * <p>A configuration that an earlier release has stored may contain such an element. So the element carries the term of
+ * its message in the incarnation field, and is valid only in a message of that term.
  */
 final class PlacementCodec {
 

@@ -26,7 +26,6 @@ import io.rafty.vertx.report.MemberReport.TailEntry;
 import io.rafty.vertx.report.MemberReport.Versions;
 import io.rafty.vertx.report.MemberReport.Vitals;
 import io.rafty.vertx.report.MemberState;
-import io.rafty.vertx.report.ReportAdditions;
 import io.rafty.vertx.safecalls.ExceptionSafeCalls;
 import io.rafty.vertx.spi.DiskUsage;
 import io.rafty.vertx.spi.LogEntry;
@@ -55,8 +54,8 @@ public final class Inspection {
   private static final long MAX_ENTRY_BYTES = 64 << 10;
 
   /**
-   * Requests a report even if the node is still starting. An ordinary request gets no report then, because leaders of
-   * earlier releases would take such a report for that of a voter without a quota.
+   * Requests a report even if the node is still starting. An ordinary request gets no report then, because a leader
+   * would take such a report for that of a voter without a quota.
    */
   private static final Buffer WHILE_STARTING = JsonObject.of("reportWhileStarting", true).toBuffer();
 
@@ -75,7 +74,6 @@ public final class Inspection {
   private final Traffic traffic;
   private final Announcer announcer;
   private Supplier<Features> features = MemberReport.NONE::features;
-  private Supplier<ReportAdditions> additions = () -> ReportAdditions.NONE;
   private Optional<Long> certificateExpiry = Optional.empty();
   private Optional<Supplier<GroupCounts>> groups = Optional.empty();
   private long told;
@@ -112,12 +110,12 @@ public final class Inspection {
 
   /** The report without the last entries of the log. */
   public JsonObject report(NodeVitals vitals) {
-    return additions(vitals).addTo(describe(vitals, vitals.diskStalled(), machineVersions()));
+    return describe(vitals, vitals.diskStalled(), machineVersions()).toJson();
   }
 
   /** The report of a stopped node that may restart with other versions of its state machines. */
   public JsonObject reportWithoutVersions(NodeVitals vitals) {
-    return additions(vitals).addTo(describe(vitals, vitals.diskStalled(), Map.of()));
+    return describe(vitals, vitals.diskStalled(), Map.of()).toJson();
   }
 
   private MemberReport describe(NodeVitals vitals, boolean diskStalled, Map<String, Integer> machineVersions) {
@@ -129,10 +127,6 @@ public final class Inspection {
       Vitals.of(vitals, diskStalled), Optional.of(announcer.latestConditions().stream().map(Condition::of).toList()),
       Optional.of(traffic.toJson(env.now())), Optional.of(past),
       new Storage(Optional.of(DiskSpace.UNKNOWN), Optional.of(List.of()), Optional.empty()));
-  }
-
-  private ReportAdditions additions(NodeVitals vitals) {
-    return vitals.state().running() ? additions.get() : ReportAdditions.NONE;
   }
 
   private Map<String, Integer> machineVersions() {
@@ -150,15 +144,14 @@ public final class Inspection {
     return versions.isEmpty() ? Optional.empty() : Optional.of(versions);
   }
 
-  /** Sets the sources of the parts that only a running node reports. */
-  public void reportFeatures(Supplier<Features> features, Supplier<ReportAdditions> additions) {
+  /** Sets the source of the parts that only a running node reports. */
+  public void reportFeatures(Supplier<Features> features) {
     this.features = features;
-    this.additions = additions;
   }
 
-  /** Drops those sources when the node has stopped. */
+  /** Drops that source when the node has stopped. */
   public void forget() {
-    reportFeatures(MemberReport.NONE::features, () -> ReportAdditions.NONE);
+    reportFeatures(MemberReport.NONE::features);
   }
 
   /** The report of a running node; without log entries if the disk is stalled. Concurrent callers share one. */
@@ -172,7 +165,7 @@ public final class Inspection {
     } else if (underway.get().isComplete()) {
       // The disk still owes an answer. An idle node writes nothing, so only this shows that its disk has stalled.
       boolean stalled = env.now() - underwaySince > vitals.maxElectionTimeout();
-      return Future.succeededFuture(additions(vitals).addTo(describe(vitals, stalled, machineVersions())));
+      return Future.succeededFuture(describe(vitals, stalled, machineVersions()).toJson());
     }
     return underway.get();
   }
@@ -180,7 +173,6 @@ public final class Inspection {
   /** Adds what the disk tells in time: a slow disk must not make the server look dead. */
   private Future<JsonObject> askDisk(NodeVitals vitals) {
     MemberReport report = describe(vitals, vitals.diskStalled(), machineVersions());
-    ReportAdditions added = additions(vitals);
     Map<String, Sighting> lastSeen = lastSeen(vitals.state().configuration());
     Promise<JsonObject> promise = env.promise();
     boolean measuring = snapshots.isComplete();
@@ -192,8 +184,8 @@ public final class Inspection {
     Future<List<TailEntry>> tail = tail(vitals.state().durableIndex());
     Runnable answer = () -> {
       if (!promise.future().isComplete()) {
-        promise.complete(added.addTo(report.with(new Storage(Optional.of(disk(log)),
-          Optional.of(tail.succeeded() ? tail.result() : List.of()), Optional.of(lastSeen)))));
+        promise.complete(report.with(new Storage(Optional.of(disk(log)),
+          Optional.of(tail.succeeded() ? tail.result() : List.of()), Optional.of(lastSeen))).toJson());
       }
     };
     boolean unmeasured = log.failed() || (log.succeeded() && log.result().isEmpty());
@@ -258,10 +250,7 @@ public final class Inspection {
   public Future<JsonObject> jsonOf(Member member, String clusterId) {
     return ask(member, clusterId, Buffer.buffer()).recover(failure ->
       MissingReportCause.causeOf(failure) != MissingReportCause.Cause.DOWN ? Future.failedFuture(failure)
-        : ask(member, clusterId, WHILE_STARTING).transform(second ->
-          // an earlier release that has just finished its start responds with something other than a report
-          second.succeeded() && MemberReport.read(second.result()).state().id().isPresent()
-            ? Future.succeededFuture(second.result()) : Future.failedFuture(failure)));
+        : ask(member, clusterId, WHILE_STARTING).recover(second -> Future.failedFuture(failure)));
   }
 
   /** True if the body of an INSPECT request asks for the report, and is not a question of some feature. */

@@ -5,8 +5,8 @@ import io.vertx.core.json.JsonObject;
 import java.util.Arrays;
 
 /**
- * The decision whether a server may quarantine its data. Request and response are JSON inside an INSPECT request. An
- * older release sends some other response, which counts as a rejection.
+ * The decision whether a server may quarantine its data. Request and response are JSON inside an INSPECT request. Any
+ * other response counts as a rejection.
  *
  * @param why the reason for a rejection
  */

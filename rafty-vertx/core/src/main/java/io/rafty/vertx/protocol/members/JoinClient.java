@@ -152,7 +152,7 @@ final class JoinClient {
 
   /**
    * True once the leader has said that this server is a read replica. Until then it takes no entries: a leader that
-   * does not know, as one of an earlier release, would give it a vote when it has caught up.
+   * does not know would give it a vote when it has caught up.
    */
   boolean isKnownAsReadReplica() {
     if (calledInTerm < replica.term()) {

@@ -83,7 +83,7 @@ public final class MemberManager {
     return Founding.freshWithoutEntries(recovered);
   }
 
-  /** A request to skip an entry. It is sent as a membership change, so that an earlier release rejects it. */
+  /** A request to skip an entry. It is sent as a membership change. */
   public static Buffer skipRequest(long index) {
     return Buffer.buffer(Skipping.SKIP + index);
   }

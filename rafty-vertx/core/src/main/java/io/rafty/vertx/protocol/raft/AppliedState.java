@@ -154,7 +154,7 @@ public final class AppliedState {
 
   /**
    * A server reports its own divergence, because a new leader has not compared the replicas yet. An unavailable state
-   * must have the worst fitness too, or a leader of an earlier release would prefer it to a preparing server.
+   * has the worst fitness too, so that a leader prefers a preparing server to it.
    */
   LeaderFitness fitness() {
     return unavailable() || hasDiverged(replica.selfId()) ? LeaderFitness.HANDS_OVER : machineFitness;
@@ -340,8 +340,7 @@ public final class AppliedState {
       awaitsState && !replica.leaderId().isEmpty() && !conditions.has(HealthConditionKind.RECEIVING_SNAPSHOT);
     conditions.set(HealthConditionKind.RESTORING_SNAPSHOT, restoresSlowly() && failedAt == 0
       ? "restoring the leader's snapshot" + (restoreProgress.isEmpty() ? "" : ": " + restoreProgress)
-      : awaitsTransfer ? "waiting for the leader's snapshot, to replace the state that this server has quarantined. A"
-        + " leader of an earlier release may not send a snapshot: in that case, choose another leader with rafty lead"
+      : awaitsTransfer ? "waiting for the leader's snapshot, to replace the state that this server has quarantined"
       : "");
   }
 

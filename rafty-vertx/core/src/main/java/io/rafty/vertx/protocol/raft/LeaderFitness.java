@@ -5,14 +5,11 @@ import io.rafty.vertx.message.AppendEntriesResponse;
 /**
  * How well a server could serve as the leader, the best case first. A follower reports this in every acknowledgement.
  *
- * <p>The ordinal travels in the upper half of the field whose lower half is the apply delay. An earlier release reads
- * the whole field as a very long delay. Such a release therefore treats the follower like a server whose state is
- * unavailable: it prefers the fitter voters, whatever its timeouts are, but still carries out a transfer that names the
- * follower.
+ * <p>The ordinal travels in the upper half of the field whose lower half is the apply delay.
  */
 public enum LeaderFitness {
 
-  /** The server could serve all requests. A server of an earlier release always appears to be fit. */
+  /** The server could serve all requests. */
   FIT,
   /** The server would reject some requests until its state machine has finished preparing itself. */
   PREPARING,

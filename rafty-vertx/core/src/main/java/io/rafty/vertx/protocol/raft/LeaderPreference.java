@@ -202,9 +202,8 @@ public final class LeaderPreference {
   }
 
   /**
-   * True if the voter's apply delay is short. A voter of an earlier release that would hand the leadership back reports
-   * a delay just above its minimum election timeout. The limit is therefore the configured timeout, even if this server
-   * has stretched its own timeouts.
+   * True if the voter's apply delay is short. The limit is the configured minimum election timeout, even if this
+   * server has stretched its own timeouts.
    */
   private boolean appliesPromptly(String id) {
     return health.applyDelay(id) * replica.stretched() <= options.getMinElectionTimeout();

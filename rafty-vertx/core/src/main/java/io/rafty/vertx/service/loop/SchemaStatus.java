@@ -1,10 +1,8 @@
 package io.rafty.vertx.service.loop;
 
 import io.rafty.vertx.transaction.IncompatibleCodeException;
-import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Supplier;
 
 /**
  * How the code of this server relates to the schema that the log or a snapshot has recorded.
@@ -15,29 +13,25 @@ import java.util.function.Supplier;
  * @param conflict         why this code must not apply entries or take a snapshot
  * @param unversioned      a difference with which this code can write what the recorded code cannot read
  * @param changesSnapshots true if the recorded code could not read any snapshot that this code takes
- * @param recorded         encodes the recorded schema; empty if none is recorded
  */
 public record SchemaStatus(String id, String recordedId, Optional<IncompatibleCodeException> conflict,
-                           Optional<String> unversioned, boolean changesSnapshots,
-                           Optional<Supplier<JsonObject>> recorded, Facts facts) {
+                           Optional<String> unversioned, boolean changesSnapshots, Facts facts) {
 
   /**
    * The comparison of migrations, defaults and Kotlin's types.
    *
-   * @param areRecorded false if an earlier release has recorded the schema, or has written this server's snapshot
    * @param areChecked false until this server has caught up, so that it may still reject its code
    * @param areInDoubt true if this server will reject its code, unless a later entry records that code
    * @param changedDefault describes a default with which this code reads old data differently than before
    * @param warnings the problems that are not rejected, because the cluster may already run this code
    */
-  public record Facts(boolean areRecorded, boolean areChecked, boolean areInDoubt, Optional<String> changedDefault,
-                      List<String> warnings) {
+  public record Facts(boolean areChecked, boolean areInDoubt, Optional<String> changedDefault, List<String> warnings) {
   }
 
   /** The status of a server that has no recorded schema. */
   public static SchemaStatus withoutSchema(String id, Optional<IncompatibleCodeException> conflict, boolean isChecked) {
-    return new SchemaStatus(id, "", conflict, Optional.empty(), false, Optional.empty(),
-      new Facts(false, isChecked, false, Optional.empty(), List.of()));
+    return new SchemaStatus(id, "", conflict, Optional.empty(), false,
+      new Facts(isChecked, false, Optional.empty(), List.of()));
   }
 
   /** True if the recorded schema is that of this code. */

@@ -220,7 +220,7 @@ class IntroductionsTest {
     return server.sync().reply(call) instanceof Ready.AppendReply;
   }
 
-  /** A leader of an earlier release would make the read replica a voter as soon as it has caught up. */
+  /** An uninformed leader would make the read replica a voter as soon as it has caught up. */
   @Test
   void aReadReplicaFollowsEachLeaderOnlyOnceThatLeaderHasConfirmedItsRole() {
     Configuration known = OTHERS.with(SELF.placed("", true));

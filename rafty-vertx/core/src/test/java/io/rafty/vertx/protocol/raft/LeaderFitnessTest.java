@@ -14,7 +14,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** How a follower reports its fitness. Servers of other releases read these values, so they must not change. */
 class LeaderFitnessTest {
 
-  /** An earlier release interprets every value from 2147483647 on as an unavailable state. */
   @ParameterizedTest
   @CsvSource({"FIT,0,0", "FIT,501,501", "FIT,2147483647,2147483647", "PREPARING,0,4294967296",
     "PREPARING,700,4294967996", "HANDS_OVER,0,8589934592"})
@@ -35,7 +34,6 @@ class LeaderFitnessTest {
     assertEquals(LeaderFitness.HANDS_OVER, LeaderFitness.of(new AppendEntriesResponse(1, true, 1, 0, 7L << 32)));
   }
 
-  /** A leader of an earlier release hands over to the voter with the smallest value, and a failed voter refuses. */
   @Test
   void aFailedFollowerReportsALargerValueThanAPreparingFollower() {
     CoreBench follower = CoreBench.of(List.of("a", "b", "c"), 1, 1, 1);

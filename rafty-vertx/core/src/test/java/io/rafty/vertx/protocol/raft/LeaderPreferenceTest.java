@@ -325,7 +325,6 @@ class LeaderPreferenceTest {
     assertEquals("b after 0", successor(0));
   }
 
-  /** That is how a voter of an earlier release says that it would hand the leadership back. */
   @Test
   void stretchedTimeoutsDoNotHideADelayJustAboveTheConfiguredTimeout() {
     leads(options -> options.setMinElectionTimeout(1_000).setMaxElectionTimeout(2_000), voter("a", 1), voter("b", 0),

@@ -20,7 +20,8 @@ import java.util.stream.Collectors;
 record GroupList(Map<String, String> leaders, Set<String> absent, List<Server> unheard) {
 
   /**
-   * One server's response. {@code servers} starts with the responder's address. An older release lists only its groups.
+   * One server's response. {@code servers} starts with the responder's address. A plain {@code GroupRouter} lists only
+   * its groups.
    */
   private record Page(Server server, Map<String, String> leaders, List<String> absent, List<String> servers) {
 

@@ -92,7 +92,7 @@ public final class LeadCommand implements Callable<Integer> {
     servers.stream().filter(server -> Overview.is(server, ServerStatus.Condition.SILENT))
       .forEach(server -> silent.add(server.getString("id")));
     List<String> order = servers.stream().filter(server -> server.getBoolean("leads")).findFirst()
-      .flatMap(server -> Overview.additions(server).successors()).orElse(List.of());
+      .flatMap(server -> Overview.report(server).features().protocol().successors()).orElse(List.of());
     return servers.stream().filter(LeadCommand::isFit).map(server -> server.getString("id"))
       .filter(candidates::contains)
       .min(Comparator.comparing((String other) -> counts.getOrDefault(other, 0))

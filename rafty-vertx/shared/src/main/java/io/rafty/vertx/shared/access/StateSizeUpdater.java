@@ -8,8 +8,7 @@ import io.vertx.core.Future;
 
 /**
  * Measures the state after other servers have changed it, so that this server can publish a small heap share. It also
- * sends clock ticks if the leader ignores the state machine's alarms, either because it runs an older release, or
- * because a wrapper does not forward them.
+ * sends clock ticks if the leader ignores the state machine's alarms, because a wrapper does not forward them.
  */
 public final class StateSizeUpdater {
 

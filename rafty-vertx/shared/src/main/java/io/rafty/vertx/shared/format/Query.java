@@ -40,7 +40,7 @@ public sealed interface Query {
   record Holders(String name) implements Query {
   }
 
-  /** As {@link Holders}, with the number of requests that wait. Older releases do not know this query. */
+  /** As {@link Holders}, with the number of requests that wait. */
   record Claims(String name) implements Query {
   }
 

@@ -22,7 +22,7 @@ public final class JobRecordFormat {
 
   /**
    * The map of all records, with the names of the jobs as its keys. It is not the map of any job's claim, because a
-   * name is never empty. Older releases take every entry in that other map for a claim.
+   * name is never empty.
    */
   public static final String MAP = StateAccess.JOB_KIND;
 

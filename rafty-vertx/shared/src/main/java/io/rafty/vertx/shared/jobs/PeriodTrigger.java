@@ -21,7 +21,7 @@ final class PeriodTrigger implements JobTrigger {
 
   static final String CLAIM_KEY = "";
 
-  /** The value of a claim is its token and its period as text. Older releases store only the token. */
+  /** The value of a claim is its token and its period as text. Claims of older releases have only the token. */
   private record Claim(long token, long periodMillis) {
 
     private static final long UNKNOWN_PERIOD = 0;

@@ -21,7 +21,6 @@ import io.rafty.vertx.log.Verifier;
 import io.rafty.vertx.release.Fixtures;
 import io.rafty.vertx.spi.HardState;
 import io.rafty.vertx.tool.Program;
-import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
@@ -124,20 +123,6 @@ class LegacyDataMigrationTest {
     assertEquals(original, contents(temporary).get("kv.backup.af37554"));
     says(0, "No damage found.", "verify", backup);
     refuses(0, "nothing to migrate", "migrate", backup);
-  }
-
-  @Test
-  void aServerOfTheOldReleaseCanStillBeBackedUp() throws IOException {
-    Buffer old = Buffer.buffer(Files.readAllBytes(fixture("backup")));
-    Vertx vertx = Vertx.vertx();
-    try {
-      int port = vertx.createHttpServer().requestHandler(request -> request.response().end(old)).listen(0, "127.0.0.1")
-        .await().actualPort();
-      says(0, "after 'rafty migrate'", "backup", "127.0.0.1:" + port, temporary.resolve("monday"));
-      assertEquals(old, Buffer.buffer(Files.readAllBytes(temporary.resolve("monday"))));
-    } finally {
-      vertx.close().await();
-    }
   }
 
   @Test

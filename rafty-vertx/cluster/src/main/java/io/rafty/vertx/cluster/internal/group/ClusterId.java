@@ -6,8 +6,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The id of a Raft cluster, which also tells its age and descent. Its random first part may end with marks, which
- * release 590f2758 takes for more randomness.
+ * The id of a Raft cluster, which also tells its age and descent. Its random first part may end with marks.
  *
  * @param origin    random; a cluster that continues another after a lost majority has the same
  * @param foundedAt by the founder's wall clock; of two equally large clusters that meet, the older one stays

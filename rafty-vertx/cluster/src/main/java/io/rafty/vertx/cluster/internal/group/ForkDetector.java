@@ -159,9 +159,8 @@ final class ForkDetector {
   }
 
   /**
-   * Resolves a fork that markers cannot show, because the histories do not overlap, or because the other node runs
-   * release 080440d2 or before. A second leader proves a fork if this replica has kept its quorum in one term for
-   * longer than any leader takes to notice that it was deposed.
+   * Resolves a fork that markers cannot show, because the histories do not overlap. A second leader proves a fork if
+   * this replica has kept its quorum in one term for longer than any leader takes to notice that it was deposed.
    */
   private void resolveWithoutMarkers(String leader, boolean canGiveWay, long askedAt) {
     long since = otherLeaders.computeIfAbsent(leader, first -> now());

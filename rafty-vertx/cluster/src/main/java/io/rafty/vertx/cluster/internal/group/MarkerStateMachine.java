@@ -15,8 +15,8 @@ import java.util.Optional;
  * The second state machine of every replica. A linearizable read of it proves that the replica reaches a majority, and
  * is up to date. It also collects the markers of the {@link MarkerHistory}.
  *
- * <p>Release 080440d2 and earlier releases ignore the content of its commands and snapshots. They write snapshots
- * without markers, so the history of a replica that restores such a snapshot begins there.
+ * <p>Snapshots of release 080440d2 and earlier have no markers, so the history of a replica that restores such a
+ * snapshot begins there.
  */
 final class MarkerStateMachine implements StateMachine {
 

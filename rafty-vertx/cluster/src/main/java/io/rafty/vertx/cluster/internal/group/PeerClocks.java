@@ -52,7 +52,7 @@ public final class PeerClocks {
     }
   }
 
-  /** The clocks of the nodes that have responded lately. Nodes of release 4a9f3a35 and before report none. */
+  /** The clocks of the nodes that have responded lately. */
   ClockComparison compare() {
     return compare(maxAge());
   }
