@@ -28,8 +28,6 @@ module io.rafty.vertx {
   exports io.rafty.vertx.service;
   exports io.rafty.vertx.spi;
   exports io.rafty.vertx.status;
-  // exported only for the class Env, which a released overload of RaftSharedData.create takes
-  exports io.rafty.vertx.node;
 
   exports io.rafty.vertx.backup to io.rafty.vertx.ops, io.rafty.vertx.testkit;
   exports io.rafty.vertx.builtin to io.rafty.vertx.shared, io.rafty.vertx.cluster;
@@ -37,11 +35,18 @@ module io.rafty.vertx {
   exports io.rafty.vertx.safecalls to io.rafty.vertx.client, io.rafty.vertx.shared, io.rafty.vertx.cluster,
     io.rafty.vertx.ops;
   exports io.rafty.vertx.http.events to io.rafty.vertx.ops;
+  exports io.rafty.vertx.http.exchange to io.rafty.vertx.client;
+  exports io.rafty.vertx.http.keys to io.rafty.vertx.client, io.rafty.vertx.ops;
+  exports io.rafty.vertx.http.wire to io.rafty.vertx.client, io.rafty.vertx.cluster, io.rafty.vertx.ops,
+    io.rafty.vertx.testkit;
   exports io.rafty.vertx.input.internal to io.rafty.vertx.ops;
-  exports io.rafty.vertx.log.files to io.rafty.vertx.cluster;
+  exports io.rafty.vertx.log.files to io.rafty.vertx.cluster, io.rafty.vertx.ops;
   exports io.rafty.vertx.log.journal to io.rafty.vertx.ops;
-  exports io.rafty.vertx.log.snapshots to io.rafty.vertx.ops;
+  exports io.rafty.vertx.log.snapshots to io.rafty.vertx.ops, io.rafty.vertx.testkit;
+  exports io.rafty.vertx.log.verify to io.rafty.vertx.ops;
   exports io.rafty.vertx.memory to io.rafty.vertx.shared, io.rafty.vertx.cluster, io.rafty.vertx.testkit;
+  exports io.rafty.vertx.node to io.rafty.vertx.client, io.rafty.vertx.shared, io.rafty.vertx.cluster,
+    io.rafty.vertx.ops, io.rafty.vertx.testkit;
   exports io.rafty.vertx.node.loop to io.rafty.vertx.shared, io.rafty.vertx.cluster, io.rafty.vertx.testkit;
   exports io.rafty.vertx.node.repair to io.rafty.vertx.cluster;
   exports io.rafty.vertx.options to io.rafty.vertx.client, io.rafty.vertx.shared, io.rafty.vertx.cluster,

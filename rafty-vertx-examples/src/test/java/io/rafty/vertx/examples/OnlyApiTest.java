@@ -45,12 +45,6 @@ class OnlyApiTest {
   private static final Pattern TYPE = Pattern.compile("\\b(?:(?:[A-Z][a-z0-9]+){2,}\\b|[A-Z][a-z]+(?=[(<]|\\.\\w))");
   private static final Pattern DECLARED = Pattern.compile("\\b(?:class|enum|interface|record) ([A-Z]\\w*)");
 
-  /**
-   * Matches the types of the package {@code node}, except {@code Env}. That package is exported only for {@code Env},
-   * so the compiler does not report a use of its other types.
-   */
-  private static final Pattern OF_NODE = Pattern.compile("io\\.rafty\\.vertx\\.node\\.(?!Env\\b)[\\w.]+");
-
   @TempDir
   private Path folder;
 
@@ -74,7 +68,7 @@ class OnlyApiTest {
       .map("io.rafty.vertx."::concat).toList(), named);
     // javac calls the package invisible or its classes missing, depending on what it has loaded before
     assertTrue(objections.contains("package io.rafty.vertx.options"), objections);
-    assertTrue(objections.contains("io.rafty.vertx.node.LogLines is internal"), objections);
+    assertTrue(objections.contains("package io.rafty.vertx.node"), objections);
   }
 
   private static List<Path> examples() throws IOException {
@@ -135,10 +129,6 @@ class OnlyApiTest {
   /** Compiles the sources as a module, and returns the problems. No class file is written, which saves time. */
   private List<String> objectionsTo(List<Path> sources) throws IOException {
     List<String> objections = new ArrayList<>();
-    for (Path source : sources) {
-      OF_NODE.matcher(Files.readString(source)).results()
-        .forEach(type -> objections.add(source + ": " + type.group().replace(".class", "") + " is internal"));
-    }
     Path descriptor = Files.writeString(folder.resolve("module-info.java"), NamedModules.ALL.stream()
       .map(module -> "requires " + module.descriptor().name() + ";")
       .collect(Collectors.joining("\n", "module example {\nrequires micrometer.core;\n", "}")));

@@ -2,9 +2,9 @@ package io.rafty.vertx;
 
 import io.rafty.vertx.groups.DeployedGroup;
 import io.rafty.vertx.groups.GroupCoordinator;
-import io.rafty.vertx.http.GroupName;
 import io.rafty.vertx.http.GroupRouter;
 import io.rafty.vertx.http.HttpPeers;
+import io.rafty.vertx.http.wire.GroupName;
 import io.rafty.vertx.input.internal.FolderTypoDetector;
 import io.rafty.vertx.log.FileSnapshots;
 import io.rafty.vertx.log.Journal;

@@ -8,8 +8,7 @@ import io.rafty.vertx.ServerId;
 import io.rafty.vertx.benchmarks.contenders.RaftyContender;
 import io.rafty.vertx.benchmarks.machine.Scratch;
 import io.rafty.vertx.entries.EntryPayload;
-import io.rafty.vertx.http.MessageKind;
-import io.rafty.vertx.http.WireCodec;
+import io.rafty.vertx.http.wire.WireMessageType;
 import io.rafty.vertx.log.FileLog;
 import io.rafty.vertx.message.AppendEntries;
 import io.rafty.vertx.protocol.RaftCore;
@@ -77,7 +76,7 @@ public class PartsBenchmark {
     next = 1;
     message = new AppendEntries("c", new ServerId("b", 1), 1, new ServerId("a", 1), 0, 0, entries(1), 0);
     core = leader();
-    encoded = WireCodec.encode(MessageKind.APPEND_ENTRIES, message);
+    encoded = WireMessageType.APPEND_ENTRIES.encode(message);
   }
 
   /** Not measured. */
@@ -126,13 +125,13 @@ public class PartsBenchmark {
   /** Encodes a message with a batch of entries. */
   @Benchmark
   public Buffer encode() {
-    return WireCodec.encode(MessageKind.APPEND_ENTRIES, message);
+    return WireMessageType.APPEND_ENTRIES.encode(message);
   }
 
   /** Decodes the same message. */
   @Benchmark
   public AppendEntries decode() {
-    return WireCodec.decode(MessageKind.APPEND_ENTRIES, encoded);
+    return WireMessageType.APPEND_ENTRIES.decode(encoded);
   }
 
   /** Proposes, persists, commits and applies a batch of commands, without disk and network. */

@@ -2,10 +2,9 @@ package io.rafty.vertx.client;
 
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaderValues;
-import io.rafty.vertx.http.ClusterGate;
-import io.rafty.vertx.http.CommandNumber;
 import io.rafty.vertx.http.MachineName;
-import io.rafty.vertx.http.RouteRequest;
+import io.rafty.vertx.http.wire.CommandNumber;
+import io.rafty.vertx.http.wire.RouteRequest;
 import io.rafty.vertx.options.FixedLimits;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;
@@ -153,7 +152,7 @@ record ClientRequest(Kind kind, long maxAge, String machine, String cluster, Str
   Map<CharSequence, String> sharedHeaders() {
     Map<CharSequence, String> all = new HashMap<>();
     if (!cluster.isEmpty()) {
-      all.put(ClusterGate.HEADER, cluster);
+      all.put(FixedLimits.CLUSTER_HEADER, cluster);
     }
     if (!machine.isEmpty()) {
       all.put(MachineName.HEADER, machine);

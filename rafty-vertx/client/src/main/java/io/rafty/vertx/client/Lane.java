@@ -1,7 +1,7 @@
 package io.rafty.vertx.client;
 
-import io.rafty.vertx.http.RouteAnswer;
-import io.rafty.vertx.http.RouteExchange;
+import io.rafty.vertx.http.exchange.RouteExchange;
+import io.rafty.vertx.http.wire.RouteAnswer;
 import io.rafty.vertx.node.Env;
 import io.vertx.core.http.HttpClient;
 import java.util.ArrayList;

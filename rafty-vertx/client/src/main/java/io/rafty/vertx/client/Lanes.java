@@ -1,7 +1,7 @@
 package io.rafty.vertx.client;
 
 import io.netty.handler.codec.http.HttpHeaderNames;
-import io.rafty.vertx.http.RouteExchange;
+import io.rafty.vertx.http.exchange.RouteExchange;
 import io.rafty.vertx.node.Env;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpClient;

@@ -2,8 +2,8 @@ package io.rafty.vertx.client;
 
 import static io.rafty.vertx.options.OptionBounds.require;
 
-import io.rafty.vertx.http.GroupName;
 import io.rafty.vertx.http.PeerAddress;
+import io.rafty.vertx.http.wire.GroupName;
 import io.rafty.vertx.options.OptionTable;
 import io.rafty.vertx.options.VertxVersion;
 import io.vertx.codegen.annotations.DataObject;

@@ -5,7 +5,7 @@ import io.rafty.vertx.Member;
 import io.rafty.vertx.ServerId;
 import io.rafty.vertx.log.Disk;
 import io.rafty.vertx.log.FolderDisk;
-import io.rafty.vertx.log.SnapshotScan;
+import io.rafty.vertx.log.snapshots.SnapshotScan;
 import io.rafty.vertx.spi.HardState;
 import io.rafty.vertx.spi.Log;
 import io.rafty.vertx.spi.SnapshotMeta;

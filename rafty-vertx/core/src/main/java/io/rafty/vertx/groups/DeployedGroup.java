@@ -4,7 +4,7 @@ import io.rafty.vertx.Member;
 import io.rafty.vertx.MemberRole;
 import io.rafty.vertx.NodeState;
 import io.rafty.vertx.RaftOptions;
-import io.rafty.vertx.http.GroupName;
+import io.rafty.vertx.http.wire.GroupName;
 import io.rafty.vertx.node.loop.LocalNode;
 import io.rafty.vertx.safecalls.ExceptionSafeCalls;
 import io.vertx.core.Future;

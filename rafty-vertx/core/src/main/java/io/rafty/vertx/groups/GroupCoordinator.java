@@ -9,7 +9,7 @@ import io.rafty.vertx.conditions.HealthConditionKind;
 import io.rafty.vertx.groups.GroupRegistryEntry.Kind;
 import io.rafty.vertx.groups.RegistryMessages.Request;
 import io.rafty.vertx.groups.RegistryMessages.Response;
-import io.rafty.vertx.http.GroupName;
+import io.rafty.vertx.http.wire.GroupName;
 import io.rafty.vertx.log.Journal;
 import io.rafty.vertx.node.Env;
 import io.rafty.vertx.options.Addresses;

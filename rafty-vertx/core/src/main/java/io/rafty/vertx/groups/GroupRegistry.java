@@ -3,7 +3,7 @@ package io.rafty.vertx.groups;
 import io.rafty.vertx.Member;
 import io.rafty.vertx.MemberRole;
 import io.rafty.vertx.groups.GroupRegistryEntry.Kind;
-import io.rafty.vertx.http.GroupName;
+import io.rafty.vertx.http.wire.GroupName;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;

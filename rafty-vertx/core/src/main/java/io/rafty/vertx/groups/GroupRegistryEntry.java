@@ -2,7 +2,7 @@ package io.rafty.vertx.groups;
 
 import static java.util.Objects.requireNonNull;
 
-import io.rafty.vertx.http.GroupName;
+import io.rafty.vertx.http.wire.GroupName;
 import io.vertx.core.json.JsonArray;
 import java.util.Locale;
 

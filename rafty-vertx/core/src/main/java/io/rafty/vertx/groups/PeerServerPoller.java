@@ -3,7 +3,7 @@ package io.rafty.vertx.groups;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.groups.RegistryMessages.Request;
 import io.rafty.vertx.groups.RegistryMessages.Response;
-import io.rafty.vertx.http.GroupName;
+import io.rafty.vertx.http.wire.GroupName;
 import io.rafty.vertx.message.CommandRequest;
 import io.rafty.vertx.message.CommandResponse;
 import io.rafty.vertx.node.Env;

@@ -4,19 +4,15 @@ import io.rafty.vertx.NodeState;
 import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.RejectedException.Reason;
+import io.rafty.vertx.options.FixedLimits;
 import io.vertx.core.Handler;
 import io.vertx.ext.web.RoutingContext;
 
 /**
  * Rejects requests that are for another cluster: an address may lead to another server later, and after a recovery
  * there may be two clusters. Requests that name no cluster, such as those made with curl, pass.
- *
- * <p>Internal: applications should not use this type.
  */
-public final class ClusterGate implements Handler<RoutingContext> {
-
-  /** The header with the id of the cluster that a request is for, as {@code GET /status} returns it. */
-  public static final String HEADER = "X-Raft-Cluster";
+final class ClusterGate implements Handler<RoutingContext> {
 
   private final RaftNode node;
 
@@ -26,7 +22,7 @@ public final class ClusterGate implements Handler<RoutingContext> {
 
   @Override
   public void handle(RoutingContext context) {
-    String wanted = context.request().getHeader(HEADER);
+    String wanted = context.request().getHeader(FixedLimits.CLUSTER_HEADER);
     NodeState state = node.state();
     String own = state.configuration().clusterId();
     if (wanted == null || wanted.equals(own)) {

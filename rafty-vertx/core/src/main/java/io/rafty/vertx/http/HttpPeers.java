@@ -10,6 +10,7 @@ import io.rafty.vertx.http.link.PeerLimits;
 import io.rafty.vertx.http.link.PendingCall;
 import io.rafty.vertx.http.link.Pulse;
 import io.rafty.vertx.http.wire.Frames;
+import io.rafty.vertx.http.wire.GroupName;
 import io.rafty.vertx.http.wire.WireLimits;
 import io.rafty.vertx.spi.Peer;
 import io.rafty.vertx.spi.PeersProvider;

@@ -6,11 +6,7 @@ import io.rafty.vertx.StateMachines;
 import io.vertx.ext.web.RoutingContext;
 import java.util.Objects;
 
-/**
- * The header {@value #HEADER}: the name of the state machine that a command or query is for, if it has a name.
- *
- * <p>Internal: applications should not use this type.
- */
+/** The header {@value #HEADER}: the name of the state machine that a command or query is for, if it has a name. */
 public final class MachineName {
 
   /** The name of the header. */

@@ -1,5 +1,6 @@
 package io.rafty.vertx.http;
 
+import io.rafty.vertx.http.keys.KeyCheck;
 import io.vertx.core.Vertx;
 import io.vertx.core.net.KeyCertOptions;
 import io.vertx.core.net.TrustOptions;

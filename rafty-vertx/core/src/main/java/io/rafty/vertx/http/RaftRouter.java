@@ -10,7 +10,9 @@ import io.rafty.vertx.ReplicatedMachine;
 import io.rafty.vertx.conditions.HealthConditionKind;
 import io.rafty.vertx.http.exchange.Dispatcher;
 import io.rafty.vertx.http.exchange.RaftCall;
+import io.rafty.vertx.http.exchange.RouteExchange;
 import io.rafty.vertx.http.exchange.ServerExchange;
+import io.rafty.vertx.http.wire.CommandNumber;
 import io.rafty.vertx.http.wire.WireLimits;
 import io.rafty.vertx.options.FixedLimits;
 import io.rafty.vertx.safecalls.CoalescedCall;
@@ -68,7 +70,7 @@ import java.util.function.Supplier;
  * <li>POST {@code /snapshot}: this server takes a {@link RaftNode#snapshot()}; the answer is its last entry and size
  * </ul>
  *
- * <p>Requests of clients and operators may name their cluster in the header {@value ClusterGate#HEADER}; a server of
+ * <p>Requests of clients and operators may name their cluster in the header {@code X-Raft-Cluster}; a server of
  * another cluster rejects them.
  *
  * <p>{@link Statuses} describes the answers to failed requests. Malformed requests and bodies that are too large reach

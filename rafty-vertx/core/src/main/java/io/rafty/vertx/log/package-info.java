@@ -2,8 +2,6 @@
  * The persistent log and the snapshots: {@link io.rafty.vertx.log.FileLog} and {@link io.rafty.vertx.log.FileSnapshots}
  * in files, {@link io.rafty.vertx.log.InMemoryLog} and {@link io.rafty.vertx.log.InMemorySnapshots} for tests.
  *
- * <p>The types that are marked as internal stay public for compatibility, but applications should not use them.
- *
  * <p><b>Files.</b> {@code hard-state} contains the {@link io.rafty.vertx.spi.HardState}, and {@code hard-state-copy}
  * has the same content. Each {@code <first index>.log} is a segment: a header, then the records of contiguous entries,
  * then zeros up to its full size, or remains of entries up to the base. All numbers are big-endian. Every header,

@@ -9,8 +9,6 @@ import java.util.function.Consumer;
  * Measures how long the state machine takes for an entry, and warns if it blocks the node's thread. Only the time in
  * which the state machine has work counts. Reading the clock for each command would slow down a busy server, so
  * commands that complete at once are timed together.
- *
- * <p>Internal: applications should not use this type.
  */
 public final class ApplyStopwatch {
 

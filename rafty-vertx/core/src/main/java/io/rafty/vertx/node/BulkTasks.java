@@ -3,11 +3,7 @@ package io.rafty.vertx.node;
 import java.util.ArrayDeque;
 import java.util.Deque;
 
-/**
- * Runs tasks in their order, as {@link BulkWork}. Each task reports its own work. Used only on the node's thread.
- *
- * <p>Internal: applications should not use this type.
- */
+/** Runs tasks in their order, as {@link BulkWork}. Each task reports its own work. Used only on the node's thread. */
 public final class BulkTasks {
 
   private final Env env;

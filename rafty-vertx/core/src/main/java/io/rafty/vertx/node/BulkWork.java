@@ -7,8 +7,6 @@ import org.jspecify.annotations.Nullable;
  * One kind of work that grows with the load or with the data, such as applying entries. All such work on an event loop
  * shares one budget. Each kind of work reports its progress to that budget, and pauses when the budget is spent. Used
  * only on the node's thread.
- *
- * <p>Internal: applications should not use this type.
  */
 public final class BulkWork {
 

@@ -10,8 +10,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * Passes a result from the node's thread back to a caller. The caller's handlers run in a separate task, because the
  * node may be in the middle of a turn on the same thread.
- *
- * <p>Internal: applications should not use this type.
  */
 public class CallerContextPromise<T> implements Completable<T> {
 

@@ -8,8 +8,6 @@ import java.util.function.LongSupplier;
  * Calls to other servers that wait for an answer. Each call ends once, by its answer or by its deadline; an answer that
  * arrives later is ignored. All calls of one object have the same timeout, so they expire in the order in which they
  * were made.
- *
- * <p>Internal: applications should not use this type.
  */
 public final class Calls {
 

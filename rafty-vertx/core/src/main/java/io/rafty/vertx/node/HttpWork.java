@@ -8,8 +8,6 @@ import java.util.Map;
 /**
  * The bulk work of the HTTP routes. All connections of an event loop share one queue for each kind, so that thousands
  * of connections get no more turns than a node does.
- *
- * <p>Internal: applications should not use this type.
  */
 public enum HttpWork {
 

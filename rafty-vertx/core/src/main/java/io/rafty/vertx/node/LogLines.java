@@ -24,8 +24,6 @@ import java.util.stream.Collectors;
 /**
  * Writes events of a node to the log, one line each: {@code key=value} pairs with node, group and term. Contents of
  * commands and results are never logged.
- *
- * <p>Internal: applications should not use this type.
  */
 public final class LogLines {
 

@@ -20,8 +20,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * What all features of a node share, and the only way onto its thread. Whatever a log, peer or state machine of the
  * application answers is handled there, or dropped if the node has stopped meanwhile. No exception is lost.
- *
- * <p>Internal: applications should not use this type.
  */
 public final class NodeContext {
 

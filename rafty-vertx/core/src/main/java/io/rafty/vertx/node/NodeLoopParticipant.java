@@ -5,8 +5,6 @@ import io.rafty.vertx.protocol.raft.Ready;
 /**
  * One feature of a running node. The loop calls it on the node's thread, at every tick, and in every turn that may
  * concern it. A feature that gives the protocol input at any other time calls {@link NodeContext#wake}.
- *
- * <p>Internal: applications should not use this type.
  */
 public interface NodeLoopParticipant {
 

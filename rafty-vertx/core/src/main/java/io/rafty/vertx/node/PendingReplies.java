@@ -20,11 +20,7 @@ import java.util.Map;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
 
-/**
- * Calls that the protocol has not answered yet. Each has a number, which the protocol's reply names.
- *
- * <p>Internal: applications should not use this type.
- */
+/** Calls that the protocol has not answered yet. Each has a number, which the protocol's reply names. */
 public final class PendingReplies implements NodeLoopParticipant {
 
   private record Call<T>(Promise<T> promise, Function<Ready.Reply, T> answer) {

@@ -27,6 +27,9 @@ public final class FixedLimits {
   /** The {@code User-Agent} of the {@code rafty} tool, whose requests a port serves beyond its connection limit. */
   public static final String TOOL_AGENT = "rafty";
 
+  /** The header with the id of the cluster that a request is for, as {@code GET /status} returns it. */
+  public static final String CLUSTER_HEADER = "X-Raft-Cluster";
+
   /** The field of {@code /status} that is true if the server has stopped serving in favour of another cluster. */
   public static final String RETIRED = "retired";
 

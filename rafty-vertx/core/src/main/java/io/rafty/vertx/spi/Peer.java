@@ -5,7 +5,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Handler;
 
 /**
- * A connection to another server. {@link io.rafty.vertx.http.HttpPeer} uses HTTP, {@link InProcessPeers} stays within
+ * A connection to another server. {@link io.rafty.vertx.http.HttpPeers} uses HTTP, {@link InProcessPeers} stays within
  * the process.
  *
  * <p>To write your own, see <a href="../../../../../custom-log-and-transport.html">Your own log and transport</a>.

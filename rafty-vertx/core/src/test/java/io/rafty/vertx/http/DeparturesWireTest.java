@@ -9,6 +9,7 @@ import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.RejectedException.Reason;
 import io.rafty.vertx.UnknownOutcomeException;
 import io.rafty.vertx.http.HttpWorld.Answer;
+import io.rafty.vertx.http.wire.WireMessageType;
 import io.rafty.vertx.message.CommandResponse;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -73,7 +74,7 @@ class DeparturesWireTest {
   }
 
   private static Future<Buffer> overTheWire(CommandResponse response) {
-    return WireCodec.decode(MessageKind.COMMAND_RESPONSE, WireCodec.encode(MessageKind.COMMAND_RESPONSE, response))
+    return WireMessageType.COMMAND_RESPONSE.decode(WireMessageType.COMMAND_RESPONSE.encode(response))
       .toFuture();
   }
 
@@ -92,7 +93,7 @@ class DeparturesWireTest {
 
   @Test
   void d31_thePathAndNotTheBytesChoosesTheMessageKind() {
-    Buffer vote = WireCodec.encode(MessageKind.REQUEST_VOTE, HttpWorld.vote(9));
+    Buffer vote = WireMessageType.REQUEST_VOTE.encode(HttpWorld.vote(9));
     for (String path : List.of("/appendentries", "/appendEntries", "/join", "/command")) {
       Answer answer = world.postBinary(server, path, vote);
       assertEquals(400, answer.status(), path);
@@ -102,10 +103,10 @@ class DeparturesWireTest {
 
   @Test
   void d31_aMessageOfAnotherKindIsRefusedEvenIfItWouldParse() {
-    Buffer vote = WireCodec.encode(MessageKind.REQUEST_VOTE, HttpWorld.vote(9));
+    Buffer vote = WireMessageType.REQUEST_VOTE.encode(HttpWorld.vote(9));
     assertEquals(200, world.postBinary(server, "/requestvote", vote).status());
     Buffer claim = vote.copy().setByte(1, (byte) 7);
-    assertEquals(MessageKind.JOIN_REQUEST, WireCodec.kindOf(claim));
+    assertEquals(WireMessageType.JOIN_REQUEST, WireMessageType.of(claim));
     assertEquals(400, world.postBinary(server, "/requestvote", claim).status());
     assertEquals(1, node.calls.get());
   }
@@ -122,6 +123,6 @@ class DeparturesWireTest {
       assertEquals(400, world.postBinary(server, path, Buffer.buffer(WITH_A_CLASS)).status(), path);
     }
     assertEquals(0, node.calls.get());
-    assertThrows(MalformedMessageException.class, () -> WireCodec.kindOf(object));
+    assertThrows(MalformedMessageException.class, () -> WireMessageType.of(object));
   }
 }

@@ -13,6 +13,7 @@ import io.rafty.vertx.http.wire.FrameReader;
 import io.rafty.vertx.http.wire.Frames;
 import io.rafty.vertx.http.wire.WireLimits;
 import io.rafty.vertx.http.wire.WireMessageType;
+import io.rafty.vertx.http.wire.WireVersion;
 import io.rafty.vertx.message.AppendEntries;
 import io.rafty.vertx.message.AppendEntriesResponse;
 import io.rafty.vertx.message.CommandResponse;
@@ -103,7 +104,7 @@ class ExchangeTest {
 
   private static Buffer append(long term, String leaderId) {
     Buffer frame = Buffer.buffer();
-    Frames.append(frame, WireCodec.OLDEST, 1, WireMessageType.APPEND_ENTRIES,
+    Frames.append(frame, WireVersion.OLDEST, 1, WireMessageType.APPEND_ENTRIES,
       new AppendEntries("c1", new ServerId("b", 1), term, new ServerId(leaderId, 1), 0, 0, List.of(), 0, false, 1));
     return frame;
   }
@@ -246,7 +247,7 @@ class ExchangeTest {
 
   private static Buffer vote(long id) {
     Buffer frame = Buffer.buffer();
-    Frames.append(frame, WireCodec.OLDEST, id, WireMessageType.REQUEST_VOTE, HttpWorld.vote(id));
+    Frames.append(frame, WireVersion.OLDEST, id, WireMessageType.REQUEST_VOTE, HttpWorld.vote(id));
     return frame;
   }
 
@@ -260,7 +261,7 @@ class ExchangeTest {
     }
     Frame answer = raw.answer();
     assertEquals(77, answer.id());
-    assertEquals(77, WireCodec.decode(MessageKind.REQUEST_VOTE_RESPONSE, answer.message()).term());
+    assertEquals(77, WireMessageType.REQUEST_VOTE_RESPONSE.decode(answer.message()).term());
   }
 
   /** Thousands of connections may each begin a frame, and announce a large one. */
@@ -308,7 +309,7 @@ class ExchangeTest {
     server = world.serve(node);
     Raw good = new Raw();
     Buffer response = Buffer.buffer();
-    Frames.append(response, WireCodec.OLDEST, 1, WireMessageType.REQUEST_VOTE_RESPONSE,
+    Frames.append(response, WireVersion.OLDEST, 1, WireMessageType.REQUEST_VOTE_RESPONSE,
       new RequestVoteResponse(1, true));
     List<Buffer> bad = List.of(
       Buffer.buffer("GET / HTTP/1.1\r\n\r\n"),
@@ -335,9 +336,9 @@ class ExchangeTest {
     server = world.serve(node);
     Raw raw = new Raw();
     Buffer frame = Buffer.buffer();
-    Frames.append(frame, WireCodec.OLDEST, 1, WireMessageType.COMMAND_REQUEST, HttpWorld.command("x".repeat(1001)));
+    Frames.append(frame, WireVersion.OLDEST, 1, WireMessageType.COMMAND_REQUEST, HttpWorld.command("x".repeat(1001)));
     raw.write(frame);
-    assertEquals(Reason.NONE, WireCodec.decode(MessageKind.COMMAND_RESPONSE, raw.answer().message()).reason());
+    assertEquals(Reason.NONE, WireMessageType.COMMAND_RESPONSE.decode(raw.answer().message()).reason());
     assertEquals(1, node.calls.get());
   }
 
@@ -349,7 +350,7 @@ class ExchangeTest {
     server = world.serve(node);
     Raw raw = new Raw();
     Buffer frame = Buffer.buffer();
-    Frames.append(frame, WireCodec.OLDEST, 1, WireMessageType.COMMAND_REQUEST, HttpWorld.command("x"));
+    Frames.append(frame, WireVersion.OLDEST, 1, WireMessageType.COMMAND_REQUEST, HttpWorld.command("x"));
     raw.write(vote(7).appendBuffer(frame).appendBuffer(vote(8)));
     assertEquals(7, raw.answer().id());
     assertEquals(Reason.NONE, WireMessageType.FAILURE.decode(raw.answer().message()).reason());

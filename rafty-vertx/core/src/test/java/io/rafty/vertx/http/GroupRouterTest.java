@@ -257,10 +257,10 @@ class GroupRouterTest {
 
   @Test
   void aMalformedMessageForOneGroupDoesNotEndTheExchange() {
-    Buffer garbage = WireCodec.encode(MessageKind.REQUEST_VOTE, HttpWorld.vote(1)).slice(0, 20);
+    Buffer garbage = WireMessageType.REQUEST_VOTE.encode(HttpWorld.vote(1)).slice(0, 20);
     Buffer frames = Buffer.buffer();
     frame(frames, 1, "orders", garbage);
-    frame(frames, 2, "users", WireCodec.encode(MessageKind.REQUEST_VOTE, HttpWorld.vote(5)));
+    frame(frames, 2, "users", WireMessageType.REQUEST_VOTE.encode(HttpWorld.vote(5)));
     FrameReader answers = new FrameReader(1 << 20);
     HttpWorld.Answer answer = world.post(server, "/exchange", WireCodec.CONTENT_TYPE, frames);
     assertEquals(200, answer.status());
@@ -270,7 +270,7 @@ class GroupRouterTest {
       if (answers.id() == 1) {
         assertTrue(WireMessageType.FAILURE.decode(answers.message()).text().contains("RequestVote"));
       } else {
-        assertEquals(5, WireCodec.decode(MessageKind.REQUEST_VOTE_RESPONSE, answers.message()).term());
+        assertEquals(5, WireMessageType.REQUEST_VOTE_RESPONSE.decode(answers.message()).term());
       }
     }
     assertEquals(0, orders.calls.get());

@@ -16,6 +16,7 @@ import io.rafty.vertx.Waiting;
 import io.rafty.vertx.http.wire.Frames;
 import io.rafty.vertx.http.wire.WireFailure;
 import io.rafty.vertx.http.wire.WireMessageType;
+import io.rafty.vertx.http.wire.WireVersion;
 import io.rafty.vertx.message.CommandResponse;
 import io.rafty.vertx.message.CommandResponse.Outcome;
 import io.rafty.vertx.message.JoinRequest;
@@ -228,9 +229,9 @@ class HttpPeerBadDaysTest {
   @ExpectSevere("invalid version format")
   void garbageEndsTheExchange() {
     Buffer wrongKind = Buffer.buffer();
-    Frames.append(wrongKind, WireCodec.OLDEST, 1, WireMessageType.REQUEST_VOTE, HttpWorld.vote(1));
+    Frames.append(wrongKind, WireVersion.OLDEST, 1, WireMessageType.REQUEST_VOTE, HttpWorld.vote(1));
     Buffer wrongId = Buffer.buffer();
-    Frames.append(wrongId, WireCodec.OLDEST, 2, WireMessageType.REQUEST_VOTE_RESPONSE,
+    Frames.append(wrongId, WireVersion.OLDEST, 2, WireMessageType.REQUEST_VOTE_RESPONSE,
       new RequestVoteResponse(1, true));
     Buffer noMessage = Buffer.buffer().appendInt(12).appendLong(1).appendInt(0x01040000);
     for (Buffer bytes : List.of(wrongKind, wrongId, noMessage, Buffer.buffer("no frame at all"))) {
@@ -243,7 +244,7 @@ class HttpPeerBadDaysTest {
   @Test
   void callersLearnWhyTheServerEndedTheExchange() {
     Buffer farewell = Buffer.buffer();
-    Frames.append(farewell, WireCodec.OLDEST, Frames.FAREWELL, WireMessageType.FAILURE,
+    Frames.append(farewell, WireVersion.OLDEST, Frames.FAREWELL, WireMessageType.FAILURE,
       WireFailure.of(new MalformedMessageException("a frame of 7 bytes")));
     String why = failureAt(answering(farewell));
     assertTrue(why.contains("ended by the server: a frame of 7 bytes"), why);

@@ -12,6 +12,7 @@ import io.rafty.vertx.UnknownOutcomeException;
 import io.rafty.vertx.Waiting;
 import io.rafty.vertx.http.HttpWorld.Answer;
 import io.rafty.vertx.http.wire.WireLimits;
+import io.rafty.vertx.http.wire.WireMessageType;
 import io.rafty.vertx.message.AppendEntries;
 import io.rafty.vertx.message.CommandResponse;
 import io.rafty.vertx.message.JoinRequest;
@@ -52,11 +53,11 @@ class RaftRouterTest {
   void bothSpellingsOfAppendEntriesAreServed() {
     AppendEntries append = new Messages(4).appendEntries();
     for (String path : List.of("/appendentries", "/appendEntries")) {
-      Answer answer = world.postBinary(server, path, WireCodec.encode(MessageKind.APPEND_ENTRIES, append));
+      Answer answer = world.postBinary(server, path, WireMessageType.APPEND_ENTRIES.encode(append));
       assertEquals(200, answer.status());
       assertEquals(WireCodec.CONTENT_TYPE, answer.headers().get("content-type"));
       assertEquals(append.term(),
-        WireCodec.decode(MessageKind.APPEND_ENTRIES_RESPONSE, answer.body()).term());
+        WireMessageType.APPEND_ENTRIES_RESPONSE.decode(answer.body()).term());
     }
   }
 
@@ -76,27 +77,27 @@ class RaftRouterTest {
   @Test
   void votesJoinsAndForwardedCommandsAreServed() {
     Answer vote = world.postBinary(server, "/requestvote",
-      WireCodec.encode(MessageKind.REQUEST_VOTE, HttpWorld.vote(9)));
-    assertEquals(9, WireCodec.decode(MessageKind.REQUEST_VOTE_RESPONSE, vote.body()).term());
-    Answer join = world.postBinary(server, "/join", WireCodec.encode(MessageKind.JOIN_REQUEST,
+      WireMessageType.REQUEST_VOTE.encode(HttpWorld.vote(9)));
+    assertEquals(9, WireMessageType.REQUEST_VOTE_RESPONSE.decode(vote.body()).term());
+    Answer join = world.postBinary(server, "/join", WireMessageType.JOIN_REQUEST.encode(
       new JoinRequest("", new ServerId("n", 1), "n:1", List.of("n:1", "m:1"))));
     assertEquals(200, join.status(), join.headers().toString());
-    JoinResponse joined = WireCodec.decode(MessageKind.JOIN_RESPONSE, join.body());
+    JoinResponse joined = WireMessageType.JOIN_RESPONSE.decode(join.body());
     assertEquals(StubNode.CONFIGURATION, joined.configuration());
     assertEquals(List.of("n:1", "m:1"), joined.peers());
     Answer command = world.postBinary(server, "/command",
-      WireCodec.encode(MessageKind.COMMAND_REQUEST, HttpWorld.command("hello")));
+      WireMessageType.COMMAND_REQUEST.encode(HttpWorld.command("hello")));
     assertEquals(CommandResponse.result(Buffer.buffer("hello")),
-      WireCodec.decode(MessageKind.COMMAND_RESPONSE, command.body()));
+      WireMessageType.COMMAND_RESPONSE.decode(command.body()));
   }
 
   @Test
   void aForwardedCommandThatFailsIsStillAnsweredWithItsOutcome() {
     node.failing(new RejectedException(Reason.NO_LEADER, "wait"));
     Answer command = world.postBinary(server, "/command",
-      WireCodec.encode(MessageKind.COMMAND_REQUEST, HttpWorld.command("hello")));
+      WireMessageType.COMMAND_REQUEST.encode(HttpWorld.command("hello")));
     assertEquals(200, command.status());
-    CommandResponse outcome = WireCodec.decode(MessageKind.COMMAND_RESPONSE, command.body());
+    CommandResponse outcome = WireMessageType.COMMAND_RESPONSE.decode(command.body());
     assertEquals(Reason.NO_LEADER, outcome.reason());
   }
 
@@ -220,7 +221,7 @@ class RaftRouterTest {
   void aVoteRequestOfAnotherClusterIsForbidden() {
     node.failing(new RejectedException(Reason.FOREIGN_CLUSTER, "of another cluster"));
     Answer answer = world.postBinary(server, "/requestvote",
-      WireCodec.encode(MessageKind.REQUEST_VOTE, HttpWorld.vote(1)));
+      WireMessageType.REQUEST_VOTE.encode(HttpWorld.vote(1)));
     assertEquals(403, answer.status());
   }
 
@@ -242,7 +243,7 @@ class RaftRouterTest {
 
   @Test
   void malformedMessagesAreRefusedWithAReasonAndReachNoNode() {
-    Buffer vote = WireCodec.encode(MessageKind.REQUEST_VOTE, HttpWorld.vote(1));
+    Buffer vote = WireMessageType.REQUEST_VOTE.encode(HttpWorld.vote(1));
     for (String path : List.of("/appendentries", "/appendEntries", "/requestvote", "/join", "/command")) {
       for (Buffer body : List.of(Buffer.buffer(), Buffer.buffer("{}"), vote.slice(0, vote.length() - 1))) {
         Answer answer = world.postBinary(server, path, body);

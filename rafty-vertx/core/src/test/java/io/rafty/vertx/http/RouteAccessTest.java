@@ -7,6 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.SecurityOptions;
+import io.rafty.vertx.http.exchange.RouteExchange;
+import io.rafty.vertx.http.wire.GroupName;
+import io.rafty.vertx.http.wire.WireMessageType;
+import io.rafty.vertx.options.FixedLimits;
 import io.rafty.vertx.spi.Peer;
 import io.rafty.vertx.verticle.TestKeys;
 import io.vertx.core.http.HttpMethod;
@@ -90,7 +94,8 @@ class RouteAccessTest {
     for (String path : paths) {
       for (String contentType : CONTENT_TYPES) {
         String body = world.request(server, HttpMethod.POST, path, request -> request
-          .putHeader(ClusterGate.HEADER, "foreign").putHeader("content-type", contentType).end()).body().toString();
+          .putHeader(FixedLimits.CLUSTER_HEADER, "foreign").putHeader("content-type", contentType).end())
+          .body().toString();
         assertFalse(body.contains(StubNode.CONFIGURATION.clusterId()), path + ": " + body);
       }
     }
@@ -116,7 +121,7 @@ class RouteAccessTest {
     }
     assertEquals(200, world.request(server, HttpMethod.POST, "/command", request -> request
       .putHeader("Authorization", "Bearer " + SERVER_SECRET).putHeader("content-type", WireCodec.CONTENT_TYPE)
-      .end(WireCodec.encode(MessageKind.COMMAND_REQUEST, HttpWorld.command("one")))).status());
+      .end(WireMessageType.COMMAND_REQUEST.encode(HttpWorld.command("one")))).status());
   }
 
   @ParameterizedTest

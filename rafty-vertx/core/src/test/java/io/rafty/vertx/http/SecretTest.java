@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.SecurityOptions;
 import io.rafty.vertx.ServerId;
+import io.rafty.vertx.http.wire.WireMessageType;
 import io.rafty.vertx.message.AppendEntries;
 import io.rafty.vertx.spi.Peer;
 import io.vertx.core.http.HttpMethod;
@@ -93,7 +94,7 @@ class SecretTest {
   void requestsOfServersNeedTheSecret() {
     for (String path : List.of("/appendentries", "/appendEntries", "/requestvote", "/installsnapshot", "/join",
       "/command", "/exchange")) {
-      HttpWorld.Answer answer = world.postBinary(server, path, WireCodec.encode(MessageKind.REQUEST_VOTE,
+      HttpWorld.Answer answer = world.postBinary(server, path, WireMessageType.REQUEST_VOTE.encode(
         HttpWorld.vote(3)));
       assertEquals(401, answer.status(), path);
       assertEquals("Bearer", answer.headers().get("www-authenticate"), path);
@@ -106,7 +107,7 @@ class SecretTest {
   private int vote(String path, String authorization) {
     return world.request(server, HttpMethod.POST, path, request -> request
       .putHeader("content-type", WireCodec.CONTENT_TYPE).putHeader("Authorization", authorization)
-      .end(WireCodec.encode(MessageKind.REQUEST_VOTE, HttpWorld.vote(3)))).status();
+      .end(WireMessageType.REQUEST_VOTE.encode(HttpWorld.vote(3)))).status();
   }
 
   @Test

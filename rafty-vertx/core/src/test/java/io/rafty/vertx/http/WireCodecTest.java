@@ -11,6 +11,7 @@ import io.rafty.vertx.RejectedException.Reason;
 import io.rafty.vertx.ServerId;
 import io.rafty.vertx.UnknownOutcomeException;
 import io.rafty.vertx.http.Messages.Sample;
+import io.rafty.vertx.http.wire.WireMessageType;
 import io.rafty.vertx.message.AppendEntries;
 import io.rafty.vertx.message.InstallSnapshot;
 import io.rafty.vertx.message.RequestVote;
@@ -38,16 +39,16 @@ class WireCodecTest {
   }
 
   private static <T> void assertDecoded(Sample<T> sample) {
-    assertEquals(sample.message(), WireCodec.decode(sample.kind(), sample.encoded()));
+    assertEquals(sample.message(), sample.kind().decode(sample.encoded()));
   }
 
   @Test
   void aMessageInTheMiddleOfABufferIsDecoded() {
     AppendEntries message = new Messages(3).appendEntries();
     Buffer around = Buffer.buffer("before");
-    around.appendBuffer(WireCodec.encode(MessageKind.APPEND_ENTRIES, message));
+    around.appendBuffer(WireMessageType.APPEND_ENTRIES.encode(message));
     Buffer inside = around.slice(6, around.length());
-    assertEquals(message, WireCodec.decode(MessageKind.APPEND_ENTRIES, inside));
+    assertEquals(message, WireMessageType.APPEND_ENTRIES.decode(inside));
   }
 
   @Test
@@ -57,13 +58,13 @@ class WireCodecTest {
     assertEquals("0101" + "0000000163" + "0000000162" + "0000000000000001" + "0000000000000005" + "0000000161"
         + "0000000000000001" + "0000000000000006" + "0000000000000004"
         + "0000000000000003" + "00" + "00000001" + "0000000000000007" + "0000000000000005" + "02" + "0000000178",
-      hex(WireCodec.encode(MessageKind.APPEND_ENTRIES, append)));
+      hex(WireMessageType.APPEND_ENTRIES.encode(append)));
     for (AppendEntries each : List.of(append, new AppendEntries("c", new ServerId("b", 1), 5, new ServerId("a", 1), 6,
       4, List.of(), 3, true, 1),
       new AppendEntries("c", new ServerId("b", 1), 5, new ServerId("a", 1), 6, 4, List.of(), 3, false, 10))) {
-      Buffer encoded = WireCodec.encode(MessageKind.APPEND_ENTRIES, each);
+      Buffer encoded = WireMessageType.APPEND_ENTRIES.encode(each);
       assertEquals(each.timeoutNow() ? 1 : each.timeoutFactor() > 1 ? each.timeoutFactor() : 0, encoded.getByte(65));
-      assertEquals(each, WireCodec.decode(MessageKind.APPEND_ENTRIES, encoded));
+      assertEquals(each, WireMessageType.APPEND_ENTRIES.decode(encoded));
     }
     assertEquals("0109" + "09" + "00000000" + "0000000178",
       hex(Messages.failure(new RejectedException(Reason.FOREIGN_CLUSTER, "x"))));
@@ -80,7 +81,7 @@ class WireCodecTest {
         Buffer whole = sample.encoded();
         for (int length = 0; length < whole.length(); length++) {
           Buffer cut = whole.slice(0, length);
-          assertThrows(MalformedMessageException.class, () -> WireCodec.decode(sample.kind(), cut));
+          assertThrows(MalformedMessageException.class, () -> sample.kind().decode(cut));
         }
       }
     }
@@ -92,8 +93,8 @@ class WireCodecTest {
     SnapshotMeta meta = new SnapshotMeta(20, 6, StubNode.CONFIGURATION.skipping(List.of(17L, 4L)), 19);
     InstallSnapshot piece = new InstallSnapshot("c1", new ServerId("b", 1), 7, new ServerId("a", 1), meta, 0,
       Buffer.buffer("some"), true);
-    InstallSnapshot read = WireCodec.decode(MessageKind.INSTALL_SNAPSHOT,
-      new Sample<>(MessageKind.INSTALL_SNAPSHOT, piece).encoded());
+    InstallSnapshot read = WireMessageType.INSTALL_SNAPSHOT.decode(
+      new Sample<>(WireMessageType.INSTALL_SNAPSHOT, piece).encoded());
     assertEquals(piece, read);
     assertEquals(List.of(4L, 17L), read.snapshot().configuration().skipped());
   }
@@ -102,7 +103,7 @@ class WireCodecTest {
   void surplusBytesAreRefused() {
     for (Sample<?> sample : new Messages(1).oneOfEach()) {
       Buffer longer = sample.encoded().appendByte((byte) 0);
-      String why = assertThrows(MalformedMessageException.class, () -> WireCodec.decode(sample.kind(), longer))
+      String why = assertThrows(MalformedMessageException.class, () -> sample.kind().decode(longer))
         .getMessage();
       assertTrue(why.contains("1 bytes too many, at byte"), why);
     }
@@ -128,10 +129,10 @@ class WireCodecTest {
   }
 
   /** Any other exception, or running out of memory, fails the test. */
-  private static <T> boolean decodes(MessageKind<T> kind, byte[] bytes) {
+  private static <T> boolean decodes(WireMessageType<T> kind, byte[] bytes) {
     try {
-      T message = WireCodec.decode(kind, Buffer.buffer(bytes));
-      assertEquals(Buffer.buffer(bytes).length(), WireCodec.encode(kind, message).length());
+      T message = kind.decode(Buffer.buffer(bytes));
+      assertEquals(Buffer.buffer(bytes).length(), kind.encode(message).length());
       return true;
     } catch (MalformedMessageException e) {
       assertTrue(e.getMessage().contains("at byte"), e.getMessage());
@@ -158,11 +159,11 @@ class WireCodecTest {
   void hostileLengthsAreRefusedBeforeAnythingIsAllocated() {
     for (int length : new int[] {Integer.MAX_VALUE, Integer.MIN_VALUE, -1, 1 << 30, 100}) {
       Buffer text = Buffer.buffer().appendByte((byte) 1).appendByte((byte) 3).appendInt(length);
-      assertMalformed(MessageKind.REQUEST_VOTE, text, "clusterId");
-      Buffer entries = WireCodec.encode(MessageKind.APPEND_ENTRIES,
+      assertMalformed(WireMessageType.REQUEST_VOTE, text, "clusterId");
+      Buffer entries = WireMessageType.APPEND_ENTRIES.encode(
         new AppendEntries("", new ServerId("b", 1), 1, ServerId.NONE, 0, 0, List.of(), 0));
       entries.setInt(entries.length() - 4, length);
-      assertMalformed(MessageKind.APPEND_ENTRIES, entries, "entries");
+      assertMalformed(WireMessageType.APPEND_ENTRIES, entries, "entries");
     }
   }
 
@@ -171,53 +172,54 @@ class WireCodecTest {
     AppendEntries gap = new AppendEntries("c", new ServerId("b", 1), 1, new ServerId("a", 1), 4, 1, List.of(
       new LogEntry(5, 1, EntryType.COMMAND, Buffer.buffer()),
       new LogEntry(7, 1, EntryType.COMMAND, Buffer.buffer())), 0);
-    assertMalformed(MessageKind.APPEND_ENTRIES, WireCodec.encode(MessageKind.APPEND_ENTRIES, gap),
+    assertMalformed(WireMessageType.APPEND_ENTRIES, WireMessageType.APPEND_ENTRIES.encode(gap),
       "entry 1 has index 7 and should have 6");
     AppendEntries overflow = new AppendEntries("c", new ServerId("b", 1), 1, new ServerId("a", 1), Long.MAX_VALUE, 1,
       List.of(new LogEntry(1, 1, EntryType.COMMAND, Buffer.buffer())), 0);
-    assertMalformed(MessageKind.APPEND_ENTRIES, WireCodec.encode(MessageKind.APPEND_ENTRIES, overflow), "entry 0");
+    assertMalformed(WireMessageType.APPEND_ENTRIES, WireMessageType.APPEND_ENTRIES.encode(overflow), "entry 0");
   }
 
   @Test
   void negativeNumbersAndInvalidBooleansAreRefused() {
-    assertMalformed(MessageKind.REQUEST_VOTE,
-      WireCodec.encode(MessageKind.REQUEST_VOTE, new RequestVote("c", new ServerId("b", 1), -7, new ServerId("a", 1),
+    assertMalformed(WireMessageType.REQUEST_VOTE,
+      WireMessageType.REQUEST_VOTE.encode(new RequestVote("c", new ServerId("b", 1), -7, new ServerId("a", 1),
         0, 0, false)), "term is negative: -7");
-    Buffer vote = WireCodec.encode(MessageKind.REQUEST_VOTE_RESPONSE, new RequestVoteResponse(1, true));
+    Buffer vote = WireMessageType.REQUEST_VOTE_RESPONSE.encode(new RequestVoteResponse(1, true));
     vote.setByte(10, (byte) 2);
-    assertMalformed(MessageKind.REQUEST_VOTE_RESPONSE, vote, "voteGranted is 2 and must be below 2, at byte 10 of 11");
+    assertMalformed(WireMessageType.REQUEST_VOTE_RESPONSE, vote,
+      "voteGranted is 2 and must be below 2, at byte 10 of 11");
   }
 
   @Test
   void otherVersionsAndKindsAreRefused() {
-    Buffer vote = WireCodec.encode(MessageKind.REQUEST_VOTE_RESPONSE, new RequestVoteResponse(1, true));
-    assertMalformed(MessageKind.REQUEST_VOTE, vote, "expected RequestVote and found RequestVoteResponse");
-    assertMalformed(MessageKind.REQUEST_VOTE_RESPONSE, vote.copy().setByte(0, (byte) 3), "version is 3");
-    assertMalformed(MessageKind.REQUEST_VOTE_RESPONSE, vote.copy().setByte(1, (byte) 77), "kind is 77");
-    assertMalformed(MessageKind.REQUEST_VOTE_RESPONSE, vote.copy().setByte(1, (byte) 0), "kind is 0");
+    Buffer vote = WireMessageType.REQUEST_VOTE_RESPONSE.encode(new RequestVoteResponse(1, true));
+    assertMalformed(WireMessageType.REQUEST_VOTE, vote, "expected RequestVote and found RequestVoteResponse");
+    assertMalformed(WireMessageType.REQUEST_VOTE_RESPONSE, vote.copy().setByte(0, (byte) 3), "version is 3");
+    assertMalformed(WireMessageType.REQUEST_VOTE_RESPONSE, vote.copy().setByte(1, (byte) 77), "kind is 77");
+    assertMalformed(WireMessageType.REQUEST_VOTE_RESPONSE, vote.copy().setByte(1, (byte) 0), "kind is 0");
   }
 
   @Test
   void textThatIsNotUtf8IsRefused() {
-    Buffer vote = WireCodec.encode(MessageKind.REQUEST_VOTE, new RequestVote("cc", new ServerId("b", 1), 1,
+    Buffer vote = WireMessageType.REQUEST_VOTE.encode(new RequestVote("cc", new ServerId("b", 1), 1,
       new ServerId("a", 1), 0, 0, false));
-    assertMalformed(MessageKind.REQUEST_VOTE, vote.setByte(6, (byte) 0xc3), "clusterId is not UTF-8");
+    assertMalformed(WireMessageType.REQUEST_VOTE, vote.setByte(6, (byte) 0xc3), "clusterId is not UTF-8");
   }
 
-  private static void assertMalformed(MessageKind<?> kind, Buffer bytes, String what) {
-    String why = assertThrows(MalformedMessageException.class, () -> WireCodec.decode(kind, bytes)).getMessage();
+  private static void assertMalformed(WireMessageType<?> kind, Buffer bytes, String what) {
+    String why = assertThrows(MalformedMessageException.class, () -> kind.decode(bytes)).getMessage();
     assertTrue(why.contains(what), why);
   }
 
   @Test
   void aRejectionArrivesAsARejectionAndEveryOtherFailureAsUnknown() {
-    Future<RequestVoteResponse> rejected = WireCodec.decodeAnswer(MessageKind.REQUEST_VOTE_RESPONSE,
+    Future<RequestVoteResponse> rejected = WireMessageType.REQUEST_VOTE_RESPONSE.decodeAnswer(
       Messages.failure(new RejectedException(Reason.NOT_LEADER, "ask b", "b")));
     RejectedException rejection = assertInstanceOf(RejectedException.class, rejected.cause());
     assertEquals(Reason.NOT_LEADER, rejection.reason());
     assertEquals("b", rejection.leaderId());
     assertEquals("ask b", rejection.getMessage());
-    Future<RequestVoteResponse> other = WireCodec.decodeAnswer(MessageKind.REQUEST_VOTE_RESPONSE,
+    Future<RequestVoteResponse> other = WireMessageType.REQUEST_VOTE_RESPONSE.decodeAnswer(
       Messages.failure(new IllegalStateException("x".repeat(5000))));
     assertInstanceOf(UnknownOutcomeException.class, other.cause());
     assertEquals(1000, other.cause().getMessage().length());
@@ -227,8 +229,8 @@ class WireCodecTest {
   void theDataOfAnEntryIsASliceOfTheReceivedBuffer() {
     AppendEntries append = new AppendEntries("c", new ServerId("b", 1), 1, new ServerId("a", 1), 0, 0,
       List.of(new LogEntry(1, 1, EntryType.COMMAND, Buffer.buffer("abc"))), 0);
-    Buffer bytes = WireCodec.encode(MessageKind.APPEND_ENTRIES, append);
-    AppendEntries decoded = WireCodec.decode(MessageKind.APPEND_ENTRIES, bytes);
+    Buffer bytes = WireMessageType.APPEND_ENTRIES.encode(append);
+    AppendEntries decoded = WireMessageType.APPEND_ENTRIES.decode(bytes);
     bytes.setByte(bytes.length() - 1, (byte) 'd');
     assertEquals("abd", decoded.entries().get(0).data().toString());
   }

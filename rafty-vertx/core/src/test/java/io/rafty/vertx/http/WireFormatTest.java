@@ -13,6 +13,8 @@ import io.rafty.vertx.ServerId;
 import io.rafty.vertx.http.Messages.Sample;
 import io.rafty.vertx.http.wire.FrameReader;
 import io.rafty.vertx.http.wire.Frames;
+import io.rafty.vertx.http.wire.RouteAnswer;
+import io.rafty.vertx.http.wire.RouteRequest;
 import io.rafty.vertx.http.wire.WireFailure;
 import io.rafty.vertx.http.wire.WireMessageType;
 import io.rafty.vertx.http.wire.WireVersion;
@@ -49,36 +51,37 @@ class WireFormatTest {
     List<LogEntry> entries = List.of(new LogEntry(12, 5, EntryType.COMMAND, Buffer.buffer("one")),
       new LogEntry(13, 6, EntryType.CONFIGURATION, MEMBERS.toBuffer()),
       new LogEntry(14, 7, EntryType.NO_OP, Buffer.buffer()));
-    all.put("AppendEntries", new Sample<>(MessageKind.APPEND_ENTRIES,
+    all.put("AppendEntries", new Sample<>(WireMessageType.APPEND_ENTRIES,
       new AppendEntries("cluster", new ServerId("b", 1), 7, new ServerId("leader", 1), 11, 4, entries, 10, false, 3)));
-    all.put("AppendEntries, time out now", new Sample<>(MessageKind.APPEND_ENTRIES,
+    all.put("AppendEntries, time out now", new Sample<>(WireMessageType.APPEND_ENTRIES,
       new AppendEntries("cluster", new ServerId("b", 1), 7, new ServerId("leader", 1), 11, 4, List.of(), 10, true, 1)));
-    all.put("AppendEntriesResponse", new Sample<>(MessageKind.APPEND_ENTRIES_RESPONSE,
+    all.put("AppendEntriesResponse", new Sample<>(WireMessageType.APPEND_ENTRIES_RESPONSE,
       new AppendEntriesResponse(7, true, 14, 3, 2)));
-    all.put("RequestVote", new Sample<>(MessageKind.REQUEST_VOTE,
+    all.put("RequestVote", new Sample<>(WireMessageType.REQUEST_VOTE,
       new RequestVote("cluster", new ServerId("b", 1), 8, new ServerId("candidate", 1), 14, 7, true, false)));
-    all.put("RequestVote, of a transfer", new Sample<>(MessageKind.REQUEST_VOTE,
+    all.put("RequestVote, of a transfer", new Sample<>(WireMessageType.REQUEST_VOTE,
       new RequestVote("cluster", new ServerId("b", 1), 8, new ServerId("candidate", 1), 14, 7, false, true)));
-    all.put("RequestVoteResponse", new Sample<>(MessageKind.REQUEST_VOTE_RESPONSE, new RequestVoteResponse(8, true)));
+    all.put("RequestVoteResponse", new Sample<>(WireMessageType.REQUEST_VOTE_RESPONSE,
+      new RequestVoteResponse(8, true)));
     for (CommandRequest.Kind kind : CommandRequest.Kind.values()) {
-      all.put("CommandRequest " + kind, new Sample<>(MessageKind.COMMAND_REQUEST,
+      all.put("CommandRequest " + kind, new Sample<>(WireMessageType.COMMAND_REQUEST,
         new CommandRequest("cluster", kind, Buffer.buffer("body"), 2)));
     }
     for (CommandResponse.Outcome outcome : CommandResponse.Outcome.values()) {
-      all.put("CommandResponse " + outcome, new Sample<>(MessageKind.COMMAND_RESPONSE,
+      all.put("CommandResponse " + outcome, new Sample<>(WireMessageType.COMMAND_RESPONSE,
         new CommandResponse(outcome, Buffer.buffer("result"), Reason.NONE, "message", "leader")));
     }
-    all.put("JoinRequest", new Sample<>(MessageKind.JOIN_REQUEST,
+    all.put("JoinRequest", new Sample<>(WireMessageType.JOIN_REQUEST,
       new JoinRequest("cluster", new ServerId("d", 1), "d:4", List.of("x:1", "y:2"), 9, true, 17, true,
         "an application", false)));
     for (JoinResponse.Standing standing : JoinResponse.Standing.values()) {
-      all.put("JoinResponse " + standing, new Sample<>(MessageKind.JOIN_RESPONSE,
+      all.put("JoinResponse " + standing, new Sample<>(WireMessageType.JOIN_RESPONSE,
         new JoinResponse(new ServerId("a", 1), standing, MEMBERS, 13, "a:1", List.of("z:3"))));
     }
-    all.put("InstallSnapshot", new Sample<>(MessageKind.INSTALL_SNAPSHOT,
+    all.put("InstallSnapshot", new Sample<>(WireMessageType.INSTALL_SNAPSHOT,
       new InstallSnapshot("cluster", new ServerId("b", 1), 7, new ServerId("leader", 1), new SnapshotMeta(20, 6,
         MEMBERS, 13), 4096, Buffer.buffer("data"), true)));
-    all.put("InstallSnapshotResponse", new Sample<>(MessageKind.INSTALL_SNAPSHOT_RESPONSE,
+    all.put("InstallSnapshotResponse", new Sample<>(WireMessageType.INSTALL_SNAPSHOT_RESPONSE,
       new InstallSnapshotResponse(7, true, 8192)));
     for (Reason reason : Reason.values()) {
       all.put("failure " + reason, new Sample<>(WireMessageType.FAILURE, new WireFailure(reason, "leader", "text")));
@@ -93,7 +96,7 @@ class WireFormatTest {
   }
 
   private static <T> void assertRead(Sample<T> sample, Buffer kept) {
-    assertEquals(sample.message(), WireCodec.decode(sample.kind(), kept));
+    assertEquals(sample.message(), sample.kind().decode(kept));
   }
 
   @Test
@@ -113,7 +116,7 @@ class WireFormatTest {
 
   private static <T> Buffer framed(String group, Sample<T> sample) {
     Buffer out = Buffer.buffer();
-    Frames.append(out, 2, 77, group, sample.kind().wire, sample.message());
+    Frames.append(out, 2, 77, group, sample.kind(), sample.message());
     return out;
   }
 
@@ -149,7 +152,7 @@ class WireFormatTest {
 
   @Test
   void theChecksumCoversALargeMessageToItsEnd() {
-    Sample<CommandRequest> large = new Sample<>(MessageKind.COMMAND_REQUEST,
+    Sample<CommandRequest> large = new Sample<>(WireMessageType.COMMAND_REQUEST,
       new CommandRequest("c".repeat(9_000), CommandRequest.Kind.COMMAND, Buffer.buffer("abc".repeat(20_001)), 1));
     Buffer whole = framed("", large);
     assertRead(large, messageIn(whole));
@@ -162,7 +165,7 @@ class WireFormatTest {
   void aMessageOfALaterVersionIsRefusedNamingBothVersions() {
     samples().forEach((name, sample) -> {
       Buffer later = sample.encoded().setByte(0, (byte) (WireVersion.NEWEST + 1));
-      String why = assertThrows(MalformedMessageException.class, () -> WireCodec.decode(sample.kind(), later), name)
+      String why = assertThrows(MalformedMessageException.class, () -> sample.kind().decode(later), name)
         .getMessage();
       assertTrue(why.contains("version is 3, but this server knows 1 to 2: upgrade the older"), why);
     });
@@ -172,7 +175,7 @@ class WireFormatTest {
   void twoServersWriteTheNewestVersionThatBothKnow() {
     assertEquals(1, WireVersion.agree(null), "a server that names no version knows the first");
     assertEquals(WireVersion.NEWEST, WireVersion.agree("999"));
-    assertEquals(WireCodec.OLDEST, WireVersion.agree(Integer.toString(WireCodec.OLDEST)));
+    assertEquals(WireVersion.OLDEST, WireVersion.agree(Integer.toString(WireVersion.OLDEST)));
     for (String nonsense : List.of("", "0", "-1", "1.5", "x", "99999999999")) {
       assertTrue(assertThrows(MalformedMessageException.class, () -> WireVersion.agree(nonsense)).getMessage()
         .contains("upgrade the older server first"), nonsense);

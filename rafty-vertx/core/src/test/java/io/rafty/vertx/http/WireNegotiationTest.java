@@ -68,16 +68,16 @@ class WireNegotiationTest {
 
   @Test
   void aCallerWithoutACommonVersionIsRefused() {
-    HttpWorld.Answer answer = exchangeWith(Map.of(VERSION, String.valueOf(WireCodec.OLDEST - 1)));
+    HttpWorld.Answer answer = exchangeWith(Map.of(VERSION, String.valueOf(WireVersion.OLDEST - 1)));
     assertEquals(400, answer.status());
     assertTrue(answer.body().toString().contains("upgrade the older server first"), answer.body()::toString);
   }
 
   @Test
   void aPeerOffersItsNewestVersionAndWritesTheOneThatWasAgreed() {
-    world.peer(serverThatWants(WireCodec.OLDEST).actualPort()).requestVote(HttpWorld.vote(1));
+    world.peer(serverThatWants(WireVersion.OLDEST).actualPort()).requestVote(HttpWorld.vote(1));
     assertEquals(String.valueOf(WireVersion.NEWEST), await(offered.future()));
-    assertEquals(WireCodec.OLDEST, await(firstMessage.future()).getByte(0));
+    assertEquals(WireVersion.OLDEST, await(firstMessage.future()).getByte(0));
   }
 
   @Test

@@ -8,7 +8,7 @@ import io.rafty.vertx.Member;
 import io.rafty.vertx.MemberRole;
 import io.rafty.vertx.NodeState;
 import io.rafty.vertx.Role;
-import io.rafty.vertx.http.ClusterGate;
+import io.rafty.vertx.options.FixedLimits;
 import io.rafty.vertx.tool.terminal.ExitCode;
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
@@ -68,7 +68,8 @@ class BadAnswersTest {
   @Test
   void aRejectedChangeIsRepeatedAndNamesItsCluster() {
     rafty("lead", leaderOf("x", request -> request.response().setStatusCode(changes.get() < 2 ? 503 : 200)
-      .end(new JsonObject().put("reason", "busy").put("leader", request.getHeader(ClusterGate.HEADER)).toBuffer())))
+      .end(new JsonObject().put("reason", "busy").put("leader", request.getHeader(FixedLimits.CLUSTER_HEADER))
+        .toBuffer())))
       .ends(ExitCode.OK).prints("Server x leads.");
     assertEquals(2, changes.get());
   }

@@ -87,7 +87,7 @@ public final class RaftSharedData {
   }
 
   /** Creates one with another environment, such as that of a simulator. */
-  public static RaftSharedData create(Env env, ReplicatedMachine machine, SharedDataOptions options) {
+  static RaftSharedData create(Env env, ReplicatedMachine machine, SharedDataOptions options) {
     return new RaftSharedData(env, () -> machine, new SharedDataOptions(options).validate(), false);
   }
 
@@ -97,6 +97,7 @@ public final class RaftSharedData {
    * for such a change.
    *
    * @param machine gives the present one, for each command and query
+   * @hidden internal, for the module of the cluster manager
    */
   public static RaftSharedData acrossNodes(Env env, Supplier<ReplicatedMachine> machine, SharedDataOptions options) {
     return new RaftSharedData(env, machine, new SharedDataOptions(options).validate(), true);
@@ -110,11 +111,6 @@ public final class RaftSharedData {
   /** As {@link #create(Vertx, ReplicatedMachine, SharedDataOptions)}, for the state machine without a name. */
   public static RaftSharedData create(Vertx vertx, RaftNode node, SharedDataOptions options) {
     return create(vertx, (ReplicatedMachine) node, options);
-  }
-
-  /** As {@link #create(Env, ReplicatedMachine, SharedDataOptions)}, for the state machine without a name. */
-  public static RaftSharedData create(Env env, RaftNode node, SharedDataOptions options) {
-    return create(env, (ReplicatedMachine) node, options);
   }
 
   /** As {@link #getLockWithTimeout}, for {@link SharedDataOptions#getLockTimeout()}. */

@@ -1,7 +1,6 @@
 package io.rafty.vertx.sim;
 
-import io.rafty.vertx.http.MessageKind;
-import io.rafty.vertx.http.WireCodec;
+import io.rafty.vertx.http.wire.WireMessageType;
 import io.rafty.vertx.message.AppendEntries;
 import io.rafty.vertx.message.AppendEntriesResponse;
 import io.rafty.vertx.message.CommandRequest;
@@ -18,20 +17,22 @@ import io.vertx.core.buffer.Buffer;
 import java.util.function.BiFunction;
 
 /** A kind of request between servers, and the method that handles it. */
-public record PeerRequestType<Q, A>(MessageKind<Q> asking, MessageKind<A> answering,
+public record PeerRequestType<Q, A>(WireMessageType<Q> asking, WireMessageType<A> answering,
                                     BiFunction<RaftRequests, Q, Future<A>> method) {
 
   public static final PeerRequestType<AppendEntries, AppendEntriesResponse> APPEND =
-    new PeerRequestType<>(MessageKind.APPEND_ENTRIES, MessageKind.APPEND_ENTRIES_RESPONSE, RaftRequests::appendEntries);
+    new PeerRequestType<>(WireMessageType.APPEND_ENTRIES, WireMessageType.APPEND_ENTRIES_RESPONSE,
+      RaftRequests::appendEntries);
   public static final PeerRequestType<RequestVote, RequestVoteResponse> VOTE =
-    new PeerRequestType<>(MessageKind.REQUEST_VOTE, MessageKind.REQUEST_VOTE_RESPONSE, RaftRequests::requestVote);
+    new PeerRequestType<>(WireMessageType.REQUEST_VOTE, WireMessageType.REQUEST_VOTE_RESPONSE,
+      RaftRequests::requestVote);
   public static final PeerRequestType<InstallSnapshot, InstallSnapshotResponse> SNAPSHOT =
-    new PeerRequestType<>(MessageKind.INSTALL_SNAPSHOT, MessageKind.INSTALL_SNAPSHOT_RESPONSE,
+    new PeerRequestType<>(WireMessageType.INSTALL_SNAPSHOT, WireMessageType.INSTALL_SNAPSHOT_RESPONSE,
       RaftRequests::installSnapshot);
   public static final PeerRequestType<CommandRequest, CommandResponse> COMMAND =
-    new PeerRequestType<>(MessageKind.COMMAND_REQUEST, MessageKind.COMMAND_RESPONSE, RaftRequests::command);
+    new PeerRequestType<>(WireMessageType.COMMAND_REQUEST, WireMessageType.COMMAND_RESPONSE, RaftRequests::command);
   public static final PeerRequestType<JoinRequest, JoinResponse> JOIN =
-    new PeerRequestType<>(MessageKind.JOIN_REQUEST, MessageKind.JOIN_RESPONSE, RaftRequests::join);
+    new PeerRequestType<>(WireMessageType.JOIN_REQUEST, WireMessageType.JOIN_RESPONSE, RaftRequests::join);
 
   /** The kind of a request. */
   public static PeerRequestType<?, ?> of(Object request) {
@@ -44,6 +45,6 @@ public record PeerRequestType<Q, A>(MessageKind<Q> asking, MessageKind<A> answer
    * request of this kind.
    */
   public Future<A> ask(RaftRequests receiver, Buffer bytes) {
-    return method.apply(receiver, WireCodec.decode(asking, bytes));
+    return method.apply(receiver, asking.decode(bytes));
   }
 }

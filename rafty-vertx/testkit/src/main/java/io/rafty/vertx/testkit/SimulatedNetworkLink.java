@@ -1,6 +1,5 @@
 package io.rafty.vertx.testkit;
 
-import io.rafty.vertx.http.WireCodec;
 import io.rafty.vertx.sim.Network;
 import io.rafty.vertx.sim.PeerRequestAdapter;
 import io.rafty.vertx.sim.PeerRequestType;
@@ -16,7 +15,7 @@ record SimulatedNetworkLink(Network network, String from, SimEnv caller, Simulat
   @Override
   public <Q, A> Future<A> call(PeerRequestType<Q, A> kind, Q request) {
     Promise<A> response = Promise.promise();
-    Buffer bytes = WireCodec.encode(kind.asking(), request);
+    Buffer bytes = kind.asking().encode(request);
     network.sendOnce(from, to.id(), () -> {
       Future<A> answer = to.running() ? kind.ask(to.node().endpoint(), bytes)
         : Future.failedFuture("connection refused by " + to.id());

@@ -75,7 +75,7 @@ class ArchitectureTest {
   @Tag("full")
   void constantsCastsAndLocalVariablesOfOtherLayersAreFound() throws IOException {
     assertBroken(true, Layers.rules().toList(), in(".node",
-      "String a() { return io.rafty.vertx.http.CommandNumber.HEADER; }",
+      "String a() { return io.rafty.vertx.http.wire.CommandNumber.HEADER; }",
       "Object a(Object b) { return (io.rafty.vertx.log.FileLog) b; }",
       "Object a() { io.rafty.vertx.log.FileLog b = null; return b; }"));
   }

@@ -28,22 +28,25 @@ final class Layers {
   private static final String BASE = API + JDK + VERTX + ".eventloop.* ";
   private static final String WEB = "io.vertx.ext.web.. ";
   private static final String HEADERS = "io.netty..(HttpHeaderNames|HttpHeaderValues|AsciiString) ";
-  private static final String PARTS = ".node.. .log.* .log.files.StorageLocation .http.* .server.* " + WEB;
+  private static final String PARTS = ".node.. .log.* .log.files.StorageLocation .log.snapshots.BackupStream "
+    + ".log.verify.* .http.* .http.wire.GroupName .server.* " + WEB;
   private static final String CLUSTER = BASE + ".cluster.* .shared.* .node.Env .log.InMemory* .options.* "
-    + ".http.(PeerAddress|NameResolver|GroupName) .cluster.internal.group.* ";
+    + ".http.(PeerAddress|NameResolver) .http.wire.GroupName .cluster.internal.group.* ";
   private static final String HTTP = BASE + WEB + HEADERS + ".options.* io.netty.handler.codec.http.. ";
-  private static final String TOOL = BASE + ".backup.* .log.* .http.* .options.* picocli.. "
-    + "io.vertx.ext.web.client.. ";
+  private static final String STORED_DATA = ".log.* .log.verify.* .log.files.(FileReport|Finding) "
+    + ".log.snapshots.SnapshotScan ";
+  private static final String TOOL = BASE + STORED_DATA + ".backup.* .http.* .http.keys.* .http.wire.GroupName "
+    + ".options.* picocli.. io.vertx.ext.web.client.. ";
   private static final String DIRECTORY = CLUSTER + ".cluster.internal.directory.* .shared.jobs.* ";
 
   /**
-   * The subpackages of released packages. From its parent package, a subpackage may use only values, interfaces and
+   * The subpackages of exported packages. From its parent package, a subpackage may use only values, interfaces and
    * exceptions.
    */
   private static final List<Row> CHILDREN = Stream.of(
-    children(".http", HTTP + ".http.(MalformedMessageException|PeerAddress|RouteAnswer|RouteRequest)",
-      "dns", "wire", "exchange", "link", "events"),
-    children(".log", BASE + ".log.(Disk|FileReport|Finding)", "files", "segments", "snapshots", "journal"),
+    children(".http", HTTP + ".http.(MalformedMessageException|PeerAddress)",
+      "keys", "dns", "wire", "exchange", "link", "events"),
+    children(".log", BASE + ".log.Disk", "files", "segments", "snapshots", "journal", "verify"),
     children(".shared", BASE + ".node.Env .log.InMemorySnapshots .options.* .shared.(Candidacy|Election|FencedLock"
         + "|Map(Change|State)|Raft(Map|Semaphore)|Registration|Service(Instance|Registry)"
         + "|SharedData(Exception|Options)|Watch|Job|Job(Control|Run|Schedule|Status)|PeriodicJob|LockStatus)",
@@ -76,7 +79,7 @@ final class Layers {
     new Row(".transaction.*", BASE),
     new Row(".divergence.*", BASE),
     new Row(".log.*", BASE + ".log.."),
-    new Row(".backup.*", BASE + ".log.(Disk|FolderDisk|SnapshotScan)"),
+    new Row(".backup.*", BASE + ".log.(Disk|FolderDisk) .log.snapshots.SnapshotScan"),
     new Row(".http.*", HTTP + ".http.."),
     new Row(".server.*", BASE + PARTS + HEADERS + ".http.link.PeerLimits .groups.ServerHealthConditions"),
     new Row(".service.*", BASE + WEB + ".service.. .transaction.* .http.* .http.events.* .node.Env "
@@ -87,10 +90,11 @@ final class Layers {
     new Row(".service.json.*", JDK + VERTX + ".Printable .memory.ObjectSizes com.fasterxml.jackson.core.."),
     new Row(".service.dump.*", JDK + ".Printable .service.json.(Schema|CommandJson|SnapshotLayout) "
       + "com.fasterxml.jackson.core.."),
-    new Row(".groups.*", BASE + ".node.(Env|LogLines) .node.loop.LocalNode .log.* .http.GroupName "
+    new Row(".groups.*", BASE + ".node.(Env|LogLines) .node.loop.LocalNode .log.* .log.verify.* .http.wire.GroupName "
       + ".protocol.raft.DerivedProtocolTimeout"),
     new Row(".kv.*", BASE + WEB + HEADERS + ".http.* .transaction.MeasuredStateMachine"),
     new Row(".client.*", JDK + VERTX + HEADERS + ".http.* .node.Env .options.* .service.* "
+      + ".http.wire.(CommandNumber|GroupName|RouteAnswer|RouteRequest) .http.exchange.RouteExchange .http.keys.* "
       + ".transaction.AllFieldsMarker .(Codec"
       + "|CommandFailedException|MemberRole|OverloadCause|RaftNode|RaftOptions|RejectedException|SecurityOptions"
       + "|StateMachines|UnknownOutcomeException)"),
@@ -103,14 +107,14 @@ final class Layers {
     new Row(".cluster.internal.provider.*", JDK + VERTX + ".cluster.RaftClusterManager"),
     new Row(".cluster.*", CLUSTER + ".cluster.. .shared.jobs.*"),
     new Row(".tool.*", TOOL + ".tool.."),
-    new Row(".tool.migration.*", BASE + ".log.* .session.(MigratedCommand|SessionId)"),
+    new Row(".tool.migration.*", BASE + STORED_DATA + ".session.(MigratedCommand|SessionId)"),
     new Row(".metrics.*", API + VERTX + "java.util.. java.time.Duration io.micrometer.core.instrument.."),
     new Row(".health.*", API + VERTX + "java.util.. io.vertx.ext.healthchecks.."),
     new Row(".page.*", BASE + WEB + HEADERS + ".http.(Routes|Bodies|BrowserGate|Statuses) .http.events.* .node.Env"),
-    new Row(".sim.*", BASE + ".sim.. .node.Env .log.Disk .http.(WireCodec|MessageKind)"),
+    new Row(".sim.*", BASE + ".sim.. .node.Env .log.Disk .http.wire.WireMessageType"),
     new Row(".sim.story.*", JDK),
     new Row(".testkit.*", BASE + ".sim.. .node..(Env|LocalNode) .log.(Disk|FolderDisk|FileLog|FileSnapshots) "
-      + ".log.SnapshotScan .backup.* .http.(WireCodec|MessageKind) .transaction.* .service.loop.*"));
+      + ".log.snapshots.SnapshotScan .backup.* .http.wire.WireMessageType .transaction.* .service.loop.*"));
 
   /**
    * The additional dependencies that individual classes may have beyond the row of their package. Only classes that are
@@ -146,6 +150,8 @@ final class Layers {
     // these classes must tell a refused connection from a timeout, which does not prove that nothing listens
     new Row("..(ClientExchange|Inspection|RollCall)",
       "java.net.ConnectException io.netty.channel.ConnectTimeoutException"),
+    // a finding in the journal names the folder of the journal
+    new Row(".log.verify.Verifier", ".log.Journal"),
     // the file of the markers needs the same atomic and private writes as the log
     new Row(".cluster.internal.MarkerFile", ".log.Disk"),
     new Row(".cluster.internal.group.MarkerStore", ".node.loop.LocalNode"),

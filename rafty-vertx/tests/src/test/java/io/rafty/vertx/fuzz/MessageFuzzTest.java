@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.rafty.vertx.Depth;
 import io.rafty.vertx.Simulated;
 import io.rafty.vertx.http.MalformedMessageException;
-import io.rafty.vertx.http.WireCodec;
 import io.rafty.vertx.sim.PeerRequestType;
 import io.rafty.vertx.spi.SnapshotStore;
 import io.vertx.core.Future;
@@ -80,7 +79,7 @@ class MessageFuzzTest {
 
     private <Q> Future<?> send(PeerRequestType<Q, ?> kind, PlayedServer to, Numbers numbers, Object request) {
       @SuppressWarnings("unchecked")
-      Buffer bytes = WireCodec.encode(kind.asking(), (Q) request);
+      Buffer bytes = kind.asking().encode((Q) request);
       // snapshots stay as they are, since their content must be valid: see Lies
       boolean changes = kind != PeerRequestType.SNAPSHOT && random.nextInt(8) == 0;
       return kind.ask(to.node().endpoint(), changes ? numbers.changed(bytes) : bytes);

@@ -1,7 +1,6 @@
 package io.rafty.vertx.fuzz;
 
 import io.rafty.vertx.Role;
-import io.rafty.vertx.http.WireCodec;
 import io.rafty.vertx.message.AppendEntries;
 import io.rafty.vertx.sim.PeerRequestType;
 import io.rafty.vertx.sim.World;
@@ -139,7 +138,7 @@ final class PlayedCluster {
   <A> Buffer answered(PeerRequestType<?, A> kind, A answer) {
     @SuppressWarnings("unchecked")
     A changed = (A) answers.apply(answer);
-    return WireCodec.encode(kind.answering(), changed);
+    return kind.answering().encode(changed);
   }
 
   /** No server may stop itself, whatever it receives. */

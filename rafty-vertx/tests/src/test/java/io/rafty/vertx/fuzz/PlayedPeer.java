@@ -3,7 +3,6 @@ package io.rafty.vertx.fuzz;
 import io.rafty.vertx.builtin.BuiltInMarker;
 import io.rafty.vertx.http.MalformedMessageException;
 import io.rafty.vertx.http.Messages;
-import io.rafty.vertx.http.WireCodec;
 import io.rafty.vertx.sim.PeerRequestAdapter;
 import io.rafty.vertx.sim.PeerRequestType;
 import io.rafty.vertx.spi.Peer;
@@ -29,7 +28,7 @@ final class PlayedPeer implements Peer, PeerRequestAdapter, BuiltInMarker {
   @Override
   public <Q, A> Future<A> call(PeerRequestType<Q, A> kind, Q request) {
     Promise<A> promise = Promise.promise();
-    Buffer bytes = WireCodec.encode(kind.asking(), request);
+    Buffer bytes = kind.asking().encode(request);
     int life = from.lives();
     cluster.world().after(DELAY_MICROS, () -> {
       PlayedServer to = cluster.server(address);
@@ -53,7 +52,7 @@ final class PlayedPeer implements Peer, PeerRequestAdapter, BuiltInMarker {
 
   private static <A> Future<A> decoded(PeerRequestType<?, A> kind, Buffer reply) {
     try {
-      return WireCodec.decodeAnswer(kind.answering(), reply);
+      return kind.answering().decodeAnswer(reply);
     } catch (MalformedMessageException e) {
       return Future.failedFuture(e);
     }

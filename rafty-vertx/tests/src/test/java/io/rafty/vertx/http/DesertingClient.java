@@ -5,6 +5,7 @@ import static io.rafty.vertx.Waiting.until;
 
 import io.rafty.vertx.http.exchange.MemoryLimit;
 import io.rafty.vertx.http.wire.Frames;
+import io.rafty.vertx.http.wire.RouteRequest;
 import io.rafty.vertx.http.wire.WireMessageType;
 import io.rafty.vertx.http.wire.WireVersion;
 import io.vertx.core.Future;

@@ -4,6 +4,7 @@ import io.rafty.vertx.http.exchange.RaftCall;
 import io.rafty.vertx.http.link.PendingCall;
 import io.rafty.vertx.http.link.PendingRequestOrdering;
 import io.rafty.vertx.http.wire.Frames;
+import io.rafty.vertx.http.wire.WireMessageType;
 import io.vertx.core.Future;
 
 /** Lets a simulated peer decide which requests overtake others, by the same rule as a real peer. */
@@ -12,9 +13,9 @@ public final class Overtaking {
   private final PendingRequestOrdering backlog = new PendingRequestOrdering();
 
   /** A request is sent. Returns true if it overtakes those before it. */
-  public <Q> boolean sends(MessageKind<Q> kind, Q request, Future<?> answer) {
+  public <Q> boolean sends(WireMessageType<Q> kind, Q request, Future<?> answer) {
     @SuppressWarnings("unchecked") // its kind has just been compared
-    RaftCall<Q, ?> type = (RaftCall<Q, ?>) RaftCall.ALL.stream().filter(each -> each.request() == kind.wire)
+    RaftCall<Q, ?> type = (RaftCall<Q, ?>) RaftCall.ALL.stream().filter(each -> each.request() == kind)
       .findFirst().orElseThrow();
     PendingCall<Q, ?> call = new PendingCall<>(Frames.NO_GROUP, type, request);
     if (backlog.mayOvertake(call)) {

@@ -9,10 +9,15 @@ import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.SecurityOptions;
 import io.rafty.vertx.http.exchange.ConnectionLoad;
 import io.rafty.vertx.http.exchange.MemoryLimit;
+import io.rafty.vertx.http.exchange.RouteExchange;
 import io.rafty.vertx.http.wire.Addressed;
+import io.rafty.vertx.http.wire.CommandNumber;
 import io.rafty.vertx.http.wire.FrameReader;
 import io.rafty.vertx.http.wire.Frames;
+import io.rafty.vertx.http.wire.RouteAnswer;
+import io.rafty.vertx.http.wire.RouteRequest;
 import io.rafty.vertx.http.wire.WireMessageType;
+import io.rafty.vertx.http.wire.WireVersion;
 import io.rafty.vertx.memory.HeapShare;
 import io.rafty.vertx.message.CommandRequest;
 import io.vertx.core.Future;
@@ -89,7 +94,7 @@ class RouteServiceTest {
     <T> void send(int times, WireMessageType<T> kind, T message) {
       Buffer out = Buffer.buffer();
       for (int i = 0; i < times; i++) {
-        Frames.append(out, WireCodec.OLDEST, ++id, kind, message);
+        Frames.append(out, WireVersion.OLDEST, ++id, kind, message);
       }
       bytes += out.length();
       response.request().write(out);

@@ -15,6 +15,7 @@ import io.rafty.vertx.shared.PeriodicJob;
 import io.rafty.vertx.shared.RaftSharedData;
 import io.rafty.vertx.shared.SharedDataOptions;
 import io.rafty.vertx.shared.SharedStateMachine;
+import io.rafty.vertx.shared.SimulatedSharedData;
 import io.rafty.vertx.shared.jobs.JobDefinition;
 import io.rafty.vertx.shared.jobs.JobThreads;
 import io.rafty.vertx.sim.SimCluster;
@@ -51,7 +52,7 @@ class JobMetersTest {
 
   private RaftSharedData shared(String id) {
     SimServer server = cluster.server(id);
-    return RaftSharedData.create(server.surroundings(), server.node(), options);
+    return SimulatedSharedData.create(server.surroundings(), server.node(), options);
   }
 
   private PeriodicJob start(String id, JobDefinition job) {

@@ -20,6 +20,7 @@ import io.rafty.vertx.node.loop.LocalNode;
 import io.rafty.vertx.shared.RaftSharedData;
 import io.rafty.vertx.shared.SharedDataOptions;
 import io.rafty.vertx.shared.SharedStateMachine;
+import io.rafty.vertx.shared.SimulatedSharedData;
 import io.rafty.vertx.sim.Nodes;
 import io.rafty.vertx.sim.Plant;
 import io.rafty.vertx.sim.Sharing;
@@ -94,7 +95,7 @@ class SeveralMachinesTest {
   }
 
   private static RaftSharedData shared(SimServer at) {
-    return RaftSharedData.create(at.surroundings(), at.node().machine("shared"), new SharedDataOptions());
+    return SimulatedSharedData.create(at.surroundings(), at.node().machine("shared"), new SharedDataOptions());
   }
 
   /** Despite snapshots, and the loss of a leader and of a disk. */

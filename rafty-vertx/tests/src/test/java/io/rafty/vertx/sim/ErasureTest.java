@@ -20,10 +20,10 @@ import io.rafty.vertx.service.Command;
 import io.rafty.vertx.service.Service;
 import io.rafty.vertx.service.ServiceNode;
 import io.rafty.vertx.shared.RaftMap;
-import io.rafty.vertx.shared.RaftSharedData;
 import io.rafty.vertx.shared.SharedDataException;
 import io.rafty.vertx.shared.SharedDataOptions;
 import io.rafty.vertx.shared.SharedStateMachine;
+import io.rafty.vertx.shared.SimulatedSharedData;
 import io.rafty.vertx.shared.Watch;
 import io.rafty.vertx.spi.Log;
 import io.vertx.core.Future;
@@ -136,7 +136,7 @@ class ErasureTest {
   }
 
   private <T> T onSharedMap(Function<RaftMap<String, Buffer>, Future<T>> call) {
-    return cluster.await(RaftSharedData.create(first().surroundings(), first().node(), new SharedDataOptions())
+    return cluster.await(SimulatedSharedData.create(first().surroundings(), first().node(), new SharedDataOptions())
       .getAsyncMap("names").compose(call));
   }
 

@@ -8,6 +8,7 @@ import io.rafty.vertx.shared.JobRun;
 import io.rafty.vertx.shared.JobSchedule;
 import io.rafty.vertx.shared.JobStarter;
 import io.rafty.vertx.shared.RaftSharedData;
+import io.rafty.vertx.shared.SimulatedSharedData;
 import io.rafty.vertx.shared.format.Command;
 import io.rafty.vertx.shared.jobs.JobDefinition;
 import io.rafty.vertx.shared.jobs.JobThreads;
@@ -215,7 +216,7 @@ final class JobOperationsSimulation {
   private void deploy(SimServer server) {
     SimEnv process = server.env();
     Env env = withWallClock(process, settled ? 0 : clockError());
-    RaftSharedData shared = RaftSharedData.create(env, wrapped(server.node()), servers.sharedDataOptions());
+    RaftSharedData shared = SimulatedSharedData.create(env, wrapped(server.node()), servers.sharedDataOptions());
     deployments.put(server.id(), new Deployment(process, shared));
     BooleanSupplier alive = () -> server.running() && process.equals(server.env());
     long seconds = settled ? FINAL_SCHEDULE_SECONDS : random.nextInt(3, 6);

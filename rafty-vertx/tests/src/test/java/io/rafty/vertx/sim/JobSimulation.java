@@ -3,6 +3,7 @@ package io.rafty.vertx.sim;
 import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.shared.JobStarter;
 import io.rafty.vertx.shared.RaftSharedData;
+import io.rafty.vertx.shared.SimulatedSharedData;
 import io.rafty.vertx.shared.format.ClaimId;
 import io.rafty.vertx.shared.format.Command;
 import io.rafty.vertx.shared.format.SharedReply;
@@ -88,7 +89,7 @@ final class JobSimulation {
 
   private void deploy(SimServer server) {
     SimEnv env = server.env();
-    RaftSharedData shared = RaftSharedData.create(env, observed(server.node(), new Responses(env)),
+    RaftSharedData shared = SimulatedSharedData.create(env, observed(server.node(), new Responses(env)),
       servers.sharedDataOptions());
     BooleanSupplier alive = () -> server.running() && env.equals(server.env());
     deployments.put(server.id(),

@@ -21,6 +21,7 @@ import io.rafty.vertx.shared.RaftSharedData;
 import io.rafty.vertx.shared.ServiceRegistry;
 import io.rafty.vertx.shared.SharedDataOptions;
 import io.rafty.vertx.shared.SharedStateMachine;
+import io.rafty.vertx.shared.SimulatedSharedData;
 import io.rafty.vertx.spi.Log;
 import io.rafty.vertx.spi.PeersProvider;
 import io.rafty.vertx.spi.SnapshotStore;
@@ -51,7 +52,7 @@ public final class PlainNodes implements Nodes {
 
   @Override
   public Sharing sharing(Env env, RaftNode node, SharedDataOptions options) {
-    return new Shared(RaftSharedData.create(env, node, options));
+    return new Shared(SimulatedSharedData.create(env, node, options));
   }
 
   private record Shared(RaftSharedData data) implements Sharing {

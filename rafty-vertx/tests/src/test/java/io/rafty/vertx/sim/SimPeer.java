@@ -3,10 +3,9 @@ package io.rafty.vertx.sim;
 import io.rafty.vertx.NodeState;
 import io.rafty.vertx.builtin.BuiltInMarker;
 import io.rafty.vertx.http.MalformedMessageException;
-import io.rafty.vertx.http.MessageKind;
 import io.rafty.vertx.http.Messages;
 import io.rafty.vertx.http.Overtaking;
-import io.rafty.vertx.http.WireCodec;
+import io.rafty.vertx.http.wire.WireMessageType;
 import io.rafty.vertx.message.JoinRequest;
 import io.rafty.vertx.message.JoinResponse;
 import io.rafty.vertx.spi.Peer;
@@ -43,7 +42,7 @@ final class SimPeer implements Peer, PeerRequestAdapter, BuiltInMarker {
       cluster.world().after(500, () -> response.tryFail("nobody is at " + address));
       return response.future();
     }
-    Buffer bytes = WireCodec.encode(kind.asking(), request);
+    Buffer bytes = kind.asking().encode(request);
     SimEnv caller = from.env();
     boolean overtakes = overtaking.sends(kind.asking(), request, response.future());
     send(kind.asking(), to, bytes.length(), overtakes, () -> {
@@ -54,7 +53,7 @@ final class SimPeer implements Peer, PeerRequestAdapter, BuiltInMarker {
       }
       Q arrived;
       try {
-        arrived = cluster.plant().request(from.id(), to.id(), WireCodec.decode(kind.asking(), bytes));
+        arrived = cluster.plant().request(from.id(), to.id(), kind.asking().decode(bytes));
       } catch (MalformedMessageException malformed) {
         sendBack(to, caller, 0, overtakes, () -> response.tryFail(malformed));
         return;
@@ -71,19 +70,19 @@ final class SimPeer implements Peer, PeerRequestAdapter, BuiltInMarker {
           } else {
             cluster.judges().observeResponse(to, from, arrived, given);
           }
-          reply = WireCodec.encode(kind.answering(), given);
+          reply = kind.answering().encode(given);
         } else {
           reply = Messages.failure(result.cause());
         }
         afterDelay(request, () -> sendBack(to, caller, reply.length(), overtakes,
-          () -> WireCodec.decodeAnswer(kind.answering(), reply).onComplete(response::tryComplete, response::tryFail)));
+          () -> kind.answering().decodeAnswer(reply).onComplete(response::tryComplete, response::tryFail)));
       });
     });
     return response.future();
   }
 
   /** The network may duplicate all messages except commands. */
-  private void send(MessageKind<?> kind, SimServer to, int bytes, boolean overtakes, Runnable handler) {
+  private void send(WireMessageType<?> kind, SimServer to, int bytes, boolean overtakes, Runnable handler) {
     Runnable arrival = () -> {
       if (to.running() && to.env() instanceof EventLoopEnv receiver) {
         receiver.read(bytes, handler);
@@ -92,7 +91,7 @@ final class SimPeer implements Peer, PeerRequestAdapter, BuiltInMarker {
       }
     };
     write(from.env(), bytes, () -> {
-      if (kind == MessageKind.COMMAND_REQUEST) {
+      if (kind == WireMessageType.COMMAND_REQUEST) {
         cluster.network().sendOnce(from.id(), to.id(), bytes, overtakes, arrival);
       } else {
         cluster.network().send(from.id(), to.id(), bytes, overtakes, arrival);

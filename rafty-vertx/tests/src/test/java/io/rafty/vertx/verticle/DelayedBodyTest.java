@@ -20,7 +20,6 @@ import io.rafty.vertx.cluster.RaftClusterOptions;
 import io.rafty.vertx.http.Bodies;
 import io.rafty.vertx.http.GroupRouter;
 import io.rafty.vertx.http.HttpPeers;
-import io.rafty.vertx.http.MessageKind;
 import io.rafty.vertx.http.RaftRouter;
 import io.rafty.vertx.http.Routes;
 import io.rafty.vertx.http.Security;
@@ -376,7 +375,7 @@ class DelayedBodyTest {
         Call.post(page + "/members", "{'unknown':1}", 400), Call.post(page + "/repair", "{'id':'nobody'}", 409),
         Call.post(page + "/snapshot", "{}", 501)));
     }
-    Buffer vote = WireCodec.encode(MessageKind.REQUEST_VOTE, vote());
+    Buffer vote = WireMessageType.REQUEST_VOTE.encode(vote());
     Stream.of("/requestvote", "/appendentries", "/appendEntries", "/installsnapshot", "/join", "/command")
       .forEach(path -> calls.add(new Call(HttpMethod.POST, path, WireCodec.CONTENT_TYPE, vote,
         path.equals("/requestvote") ? 403 : 400)));

@@ -4,8 +4,6 @@ import io.rafty.vertx.Configuration;
 import io.rafty.vertx.Member;
 import io.rafty.vertx.MemberRole;
 import io.rafty.vertx.ServerId;
-import io.rafty.vertx.http.RouteAnswer;
-import io.rafty.vertx.http.RouteRequest;
 import io.rafty.vertx.message.CommandRequest;
 import io.rafty.vertx.message.CommandResponse;
 import io.rafty.vertx.message.JoinRequest;

@@ -1,8 +1,6 @@
 package io.rafty.vertx.http.wire;
 
 import io.rafty.vertx.http.MalformedMessageException;
-import io.rafty.vertx.http.RouteAnswer;
-import io.rafty.vertx.http.RouteRequest;
 import io.rafty.vertx.message.AppendEntries;
 import io.rafty.vertx.message.AppendEntriesResponse;
 import io.rafty.vertx.message.CommandRequest;
@@ -22,6 +20,9 @@ import java.util.function.Function;
 /**
  * The type of a message: its number, and how its fields are written and read. A message is its version, this number,
  * and the fields. There are no other types, and no byte of a message ever selects a class.
+ *
+ * <p>Numbers are big-endian and never negative, enums are sent as ordinals, and texts (UTF-8), bytes and lists are
+ * preceded by their length.
  *
  * @param <T> the record that such a message contains
  */

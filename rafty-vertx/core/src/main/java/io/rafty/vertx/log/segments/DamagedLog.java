@@ -1,8 +1,8 @@
 package io.rafty.vertx.log.segments;
 
 import io.rafty.vertx.log.Disk;
-import io.rafty.vertx.log.FileReport;
-import io.rafty.vertx.log.Finding;
+import io.rafty.vertx.log.files.FileReport;
+import io.rafty.vertx.log.files.Finding;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

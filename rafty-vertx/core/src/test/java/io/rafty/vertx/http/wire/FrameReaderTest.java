@@ -3,8 +3,6 @@ package io.rafty.vertx.http.wire;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
-import io.rafty.vertx.http.MessageKind;
-import io.rafty.vertx.http.WireCodec;
 import io.rafty.vertx.message.CommandRequest;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
@@ -35,7 +33,7 @@ class FrameReaderTest {
       frames.add(stream.getBuffer(at, end));
       at = end;
       while ((at == stream.length() || random.nextInt(4) > 0) && frames.next()) {
-        received.add(WireCodec.decode(MessageKind.COMMAND_REQUEST, frames.message()));
+        received.add(WireMessageType.COMMAND_REQUEST.decode(frames.message()));
         assertEquals(received.size(), frames.id());
       }
     }

@@ -3,7 +3,7 @@ package io.rafty.vertx.tool.backup;
 import io.rafty.vertx.http.PeerAddress;
 import io.rafty.vertx.input.Settings;
 import io.rafty.vertx.input.internal.InvisibleCharacterDetector;
-import io.rafty.vertx.log.SnapshotScan;
+import io.rafty.vertx.log.snapshots.SnapshotScan;
 import io.rafty.vertx.tool.folder.BackupFile;
 import io.rafty.vertx.tool.remote.Cluster;
 import io.rafty.vertx.tool.remote.Server;

@@ -4,10 +4,10 @@ import static io.rafty.vertx.tool.folder.BackupFolder.INCOMPLETE;
 import static io.rafty.vertx.tool.folder.BackupFolder.SUFFIX;
 
 import io.rafty.vertx.Member;
-import io.rafty.vertx.http.GroupName;
+import io.rafty.vertx.http.wire.GroupName;
 import io.rafty.vertx.log.Disk;
 import io.rafty.vertx.log.FolderDisk;
-import io.rafty.vertx.log.FolderReport;
+import io.rafty.vertx.log.verify.FolderReport;
 import io.rafty.vertx.options.Addresses;
 import io.rafty.vertx.spi.HardState;
 import io.rafty.vertx.spi.SnapshotMeta;

@@ -2,7 +2,7 @@ package io.rafty.vertx.tool.folder;
 
 import io.rafty.vertx.CorruptLogException;
 import io.rafty.vertx.backup.BackupReader;
-import io.rafty.vertx.log.SnapshotScan;
+import io.rafty.vertx.log.snapshots.SnapshotScan;
 import io.rafty.vertx.spi.SnapshotMeta;
 import io.rafty.vertx.tool.terminal.ExitCode;
 import io.rafty.vertx.tool.terminal.ProgressBar;

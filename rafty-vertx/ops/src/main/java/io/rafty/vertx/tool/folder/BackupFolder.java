@@ -1,6 +1,6 @@
 package io.rafty.vertx.tool.folder;
 
-import io.rafty.vertx.http.GroupName;
+import io.rafty.vertx.http.wire.GroupName;
 import io.rafty.vertx.tool.migration.MigrationFileOperations;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,10 +1,10 @@
 package io.rafty.vertx.tool.folder;
 
 import io.rafty.vertx.CorruptLogException;
-import io.rafty.vertx.log.Finding;
-import io.rafty.vertx.log.Finding.Severity;
-import io.rafty.vertx.log.FolderReport;
-import io.rafty.vertx.log.SnapshotScan;
+import io.rafty.vertx.log.files.Finding;
+import io.rafty.vertx.log.files.Finding.Severity;
+import io.rafty.vertx.log.snapshots.SnapshotScan;
+import io.rafty.vertx.log.verify.FolderReport;
 import io.rafty.vertx.tool.terminal.ExitCode;
 import io.rafty.vertx.tool.terminal.Format;
 import io.rafty.vertx.tool.terminal.Reports;

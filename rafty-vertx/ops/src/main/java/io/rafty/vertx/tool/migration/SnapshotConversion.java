@@ -3,7 +3,7 @@ package io.rafty.vertx.tool.migration;
 import io.rafty.vertx.log.Disk;
 import io.rafty.vertx.log.FileSnapshots;
 import io.rafty.vertx.log.FolderDisk;
-import io.rafty.vertx.log.SnapshotScan;
+import io.rafty.vertx.log.snapshots.SnapshotScan;
 import io.rafty.vertx.spi.SnapshotMeta;
 import io.rafty.vertx.spi.SnapshotStore;
 import io.vertx.core.buffer.Buffer;

@@ -4,7 +4,7 @@ import io.rafty.vertx.Configuration;
 import io.rafty.vertx.Member;
 import io.rafty.vertx.log.Disk;
 import io.rafty.vertx.log.FolderDisk;
-import io.rafty.vertx.log.FolderReport;
+import io.rafty.vertx.log.verify.FolderReport;
 import io.rafty.vertx.quorum.Quorum;
 import io.rafty.vertx.tool.folder.AuditLog;
 import io.rafty.vertx.tool.folder.DataFolder;

@@ -2,7 +2,7 @@ package io.rafty.vertx.tool.remote;
 
 import io.rafty.vertx.Configuration;
 import io.rafty.vertx.Member;
-import io.rafty.vertx.http.GroupName;
+import io.rafty.vertx.http.wire.GroupName;
 import io.rafty.vertx.options.Addresses;
 import io.rafty.vertx.tool.terminal.ExitCode;
 import io.rafty.vertx.tool.terminal.Format;

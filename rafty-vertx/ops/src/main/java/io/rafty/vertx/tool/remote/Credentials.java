@@ -1,6 +1,6 @@
 package io.rafty.vertx.tool.remote;
 
-import io.rafty.vertx.http.KeyFile;
+import io.rafty.vertx.http.keys.KeyFile;
 import io.rafty.vertx.input.WrittenText;
 import io.rafty.vertx.options.FixedLimits;
 import io.rafty.vertx.options.KeyStoreDetector;

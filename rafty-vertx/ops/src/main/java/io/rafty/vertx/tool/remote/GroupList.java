@@ -1,6 +1,6 @@
 package io.rafty.vertx.tool.remote;
 
-import io.rafty.vertx.http.GroupName;
+import io.rafty.vertx.http.wire.GroupName;
 import io.rafty.vertx.options.Addresses;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;

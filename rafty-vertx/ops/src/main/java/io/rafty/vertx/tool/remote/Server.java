@@ -1,9 +1,9 @@
 package io.rafty.vertx.tool.remote;
 
-import io.rafty.vertx.http.ClusterGate;
-import io.rafty.vertx.http.GroupName;
 import io.rafty.vertx.http.MachineName;
 import io.rafty.vertx.http.PeerAddress;
+import io.rafty.vertx.http.wire.GroupName;
+import io.rafty.vertx.options.FixedLimits;
 import io.rafty.vertx.tool.terminal.ExitCode;
 import io.rafty.vertx.tool.terminal.ToolException;
 import io.vertx.core.json.JsonObject;
@@ -74,7 +74,7 @@ public record Server(boolean tls, PeerAddress address, Consumer<HttpURLConnectio
       byte[] bytes = body.getBytes(StandardCharsets.UTF_8);
       HttpURLConnection connection = open(route, timeout);
       connection.setRequestProperty("Content-Type", "application/json");
-      connection.setRequestProperty(ClusterGate.HEADER, clusterId);
+      connection.setRequestProperty(FixedLimits.CLUSTER_HEADER, clusterId);
       connection.setDoOutput(true);
       // Otherwise the JDK silently sends the request again when the connection breaks.
       connection.setFixedLengthStreamingMode(bytes.length);

@@ -14,7 +14,7 @@ import io.rafty.vertx.MemberRole;
 import io.rafty.vertx.log.Disk;
 import io.rafty.vertx.log.FileLog;
 import io.rafty.vertx.log.FolderDisk;
-import io.rafty.vertx.log.FolderReport;
+import io.rafty.vertx.log.verify.FolderReport;
 import io.rafty.vertx.spi.Log;
 import io.rafty.vertx.tool.Folders;
 import io.rafty.vertx.tool.Program;

@@ -6,7 +6,7 @@ import io.rafty.vertx.Configuration;
 import io.rafty.vertx.Member;
 import io.rafty.vertx.MemberRole;
 import io.rafty.vertx.ServerId;
-import io.rafty.vertx.log.FolderReport;
+import io.rafty.vertx.log.verify.FolderReport;
 import io.rafty.vertx.spi.HardState;
 import io.rafty.vertx.spi.SnapshotMeta;
 import java.util.List;

@@ -9,7 +9,7 @@ import io.rafty.vertx.ServerId;
 import io.rafty.vertx.SnapshotOptions;
 import io.rafty.vertx.StateMachine;
 import io.rafty.vertx.cluster.internal.group.RollCallResponse.ReplicaInfo;
-import io.rafty.vertx.http.GroupName;
+import io.rafty.vertx.http.wire.GroupName;
 import io.rafty.vertx.node.Env;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;

@@ -1,6 +1,6 @@
-package io.rafty.vertx.log;
+package io.rafty.vertx.log.snapshots;
 
-import io.rafty.vertx.log.snapshots.SnapshotFile;
+import io.rafty.vertx.log.Disk;
 import io.rafty.vertx.spi.SnapshotMeta;
 import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
@@ -10,8 +10,6 @@ import java.util.function.Consumer;
 /**
  * A scan of a snapshot file, or of a backup, which has the same format. It verifies every byte, and keeps only one
  * block in memory.
- *
- * <p>Internal: applications should not use this type.
  *
  * @param meta describes the snapshot
  * @param size the length of its data in bytes

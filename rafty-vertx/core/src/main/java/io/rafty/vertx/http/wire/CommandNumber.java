@@ -1,5 +1,6 @@
-package io.rafty.vertx.http;
+package io.rafty.vertx.http.wire;
 
+import io.rafty.vertx.http.MalformedMessageException;
 import io.rafty.vertx.message.ClientCommand;
 import io.rafty.vertx.options.FixedLimits;
 import io.vertx.core.buffer.Buffer;
@@ -12,8 +13,6 @@ import java.util.regex.Pattern;
  * The header {@value #HEADER}, in which {@code RaftClient} numbers its commands: the session or key, then three
  * numbers, as in {@link ClientCommand}. With them, a cluster remembers only those answers that the client may still ask
  * for.
- *
- * <p>Internal: applications should not use this type.
  */
 public final class CommandNumber {
 
@@ -32,7 +31,7 @@ public final class CommandNumber {
   }
 
   /** The command with its number, if the request has the header. */
-  static Optional<ClientCommand> of(RoutingContext context, Buffer command) {
+  public static Optional<ClientCommand> of(RoutingContext context, Buffer command) {
     return Optional.ofNullable(context.request().getHeader(HEADER)).map(header -> parse(header, command));
   }
 

@@ -1,4 +1,4 @@
-package io.rafty.vertx.http;
+package io.rafty.vertx.http.wire;
 
 import io.vertx.core.buffer.Buffer;
 
@@ -6,13 +6,11 @@ import io.vertx.core.buffer.Buffer;
  * What differs between the requests of a {@link RouteExchange}. The numbers are those of {@link
  * io.rafty.vertx.message.ClientCommand}, and 0 for a query.
  *
- * <p>Internal: applications should not use this type.
- *
  * @param key  the idempotency key; empty for a command of the exchange's session, and for a query
  * @param body the command or query
  */
 public record RouteRequest(String key, long number, long lowest, long since, Buffer body) {
 
   /** The most bytes of a message besides its body. */
-  static final int OVERHEAD = 512;
+  public static final int OVERHEAD = 512;
 }

@@ -1,11 +1,9 @@
-package io.rafty.vertx.http;
+package io.rafty.vertx.http.wire;
 
 import io.vertx.core.buffer.Buffer;
 
 /**
  * An answer in a {@link RouteExchange}: status and body of the response that the request would have had on its own.
- *
- * <p>Internal: applications should not use this type.
  *
  * @param status  200, one of {@link Statuses}, or {@link #TOO_LARGE}
  * @param applied an index that the server has applied
@@ -16,5 +14,5 @@ public record RouteAnswer(int status, long applied, Buffer body) {
   public static final int TOO_LARGE = 1;
 
   /** The request was not looked at, because the exchange has expired or its connection is full. */
-  static final RouteAnswer NOT_TAKEN = new RouteAnswer(0, 0, Buffer.buffer());
+  public static final RouteAnswer NOT_TAKEN = new RouteAnswer(0, 0, Buffer.buffer());
 }

@@ -1,19 +1,14 @@
-package io.rafty.vertx.http;
+package io.rafty.vertx.http.wire;
 
-import io.rafty.vertx.http.wire.Frames;
 import java.util.regex.Pattern;
 
-/**
- * The names of groups, and their paths.
- *
- * <p>Internal: applications should not use this type.
- */
+/** The names of groups, and their paths. */
 public final class GroupName {
 
   /** The path above all groups of a server. */
-  static final String ROOT = "/groups";
+  public static final String ROOT = "/groups";
 
-  /** In place of a group, this names the server itself. Any release answers it, at least as a group that is missing. */
+  /** In place of a group, this names the server itself. */
   public static final String SERVER = "rafty.server-to-server";
 
   /** Safe in the path of a URL, and as the name of a folder. */

@@ -1,9 +1,7 @@
-package io.rafty.vertx.log;
+package io.rafty.vertx.log.files;
 
 /**
  * Something in a data folder that an operator should know.
- *
- * <p>Internal: applications should not use this type.
  *
  * @param severity how serious it is
  * @param file     the file in question

@@ -1,4 +1,4 @@
-package io.rafty.vertx.http;
+package io.rafty.vertx.http.keys;
 
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -28,12 +28,10 @@ import javax.net.ssl.X509TrustManager;
 /**
  * Checks that keys and certificates are usable. Vert.x would accept others, and then fail at every connection. Files
  * that are being replaced one after the other also do not match for a moment.
- *
- * <p>Internal: applications should not use this type.
  */
 public final class KeyCheck {
 
-  static final Map<String, String> SIGNATURES = Map.of("EC", "SHA256withECDSA", "RSA", "SHA256withRSA",
+  public static final Map<String, String> SIGNATURES = Map.of("EC", "SHA256withECDSA", "RSA", "SHA256withRSA",
     "EdDSA", "EdDSA");
   private static final byte[] SAMPLE = {1, 2, 3};
 

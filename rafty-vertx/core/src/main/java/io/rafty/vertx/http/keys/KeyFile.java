@@ -1,4 +1,4 @@
-package io.rafty.vertx.http;
+package io.rafty.vertx.http.keys;
 
 import io.rafty.vertx.input.WrittenText;
 import io.rafty.vertx.options.KeyStoreDetector;
@@ -26,8 +26,6 @@ import java.util.stream.Stream;
  * A key file or certificate file, for servers and for the command-line tool. Its methods block, and validate what they
  * return. On failure, an {@link IllegalArgumentException} names the file and the supported formats. Not for
  * applications.
- *
- * <p>Internal: applications should not use this type.
  *
  * @param name    the file name, whose extension distinguishes a key store from PEM
  * @param content its bytes

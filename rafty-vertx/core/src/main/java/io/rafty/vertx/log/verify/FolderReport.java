@@ -1,6 +1,8 @@
-package io.rafty.vertx.log;
+package io.rafty.vertx.log.verify;
 
 import io.rafty.vertx.Configuration;
+import io.rafty.vertx.log.files.FileReport;
+import io.rafty.vertx.log.files.Finding;
 import io.rafty.vertx.spi.HardState;
 import io.rafty.vertx.spi.SnapshotMeta;
 import java.util.List;
@@ -8,8 +10,6 @@ import java.util.Optional;
 
 /**
  * What a data folder contains, and what is wrong with it. For a damaged log, the report lists what can still be read.
- *
- * <p>Internal: applications should not use this type.
  *
  * @param hardState          the term and the vote, {@link HardState#EMPTY} if there is no readable hard state
  * @param baseIndex          the entry after which the log begins

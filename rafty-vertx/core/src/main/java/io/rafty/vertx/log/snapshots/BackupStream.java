@@ -1,7 +1,6 @@
-package io.rafty.vertx.log;
+package io.rafty.vertx.log.snapshots;
 
 import io.rafty.vertx.Backup;
-import io.rafty.vertx.log.snapshots.SnapshotFile;
 import io.rafty.vertx.spi.SnapshotMeta;
 import io.rafty.vertx.spi.SnapshotStore;
 import io.vertx.core.Future;
@@ -9,11 +8,7 @@ import io.vertx.core.buffer.Buffer;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 
-/**
- * A snapshot of any store as a backup, in the format of a snapshot file, a few blocks at a time.
- *
- * <p>Internal: applications should not use this type.
- */
+/** A snapshot of any store as a backup, in the format of a snapshot file, a few blocks at a time. */
 public final class BackupStream implements Backup {
 
   private static final int BLOCKS_AT_ONCE = 4;

@@ -1,9 +1,7 @@
-package io.rafty.vertx.log;
+package io.rafty.vertx.log.files;
 
 /**
  * Describes one file of a data folder.
- *
- * <p>Internal: applications should not use this type.
  *
  * @param name       the name of the file in its folder
  * @param kind       what the file is, in words
@@ -17,7 +15,7 @@ package io.rafty.vertx.log;
 public record FileReport(String name, String kind, long bytes, long entries, long firstIndex, long lastIndex,
                          long firstTerm, long lastTerm) {
 
-  static FileReport plain(String name, String kind, long bytes) {
+  public static FileReport plain(String name, String kind, long bytes) {
     return new FileReport(name, kind, bytes, 0, 0, 0, 0, 0);
   }
 }

@@ -1,10 +1,14 @@
-package io.rafty.vertx.log;
+package io.rafty.vertx.log.verify;
 
 import io.rafty.vertx.Configuration;
 import io.rafty.vertx.CorruptLogException;
 import io.rafty.vertx.input.internal.SnapshotLogCheck;
 import io.rafty.vertx.input.internal.SnapshotLogCheck.Mismatch;
-import io.rafty.vertx.log.Finding.Severity;
+import io.rafty.vertx.log.Disk;
+import io.rafty.vertx.log.Journal;
+import io.rafty.vertx.log.files.FileReport;
+import io.rafty.vertx.log.files.Finding;
+import io.rafty.vertx.log.files.Finding.Severity;
 import io.rafty.vertx.log.journal.Backlog;
 import io.rafty.vertx.log.journal.JournalFolder;
 import io.rafty.vertx.log.segments.Damage;
@@ -16,6 +20,7 @@ import io.rafty.vertx.log.segments.Segment;
 import io.rafty.vertx.log.segments.SegmentHeader;
 import io.rafty.vertx.log.segments.StateRecord;
 import io.rafty.vertx.log.snapshots.SnapshotFile;
+import io.rafty.vertx.log.snapshots.SnapshotScan;
 import io.rafty.vertx.spi.EntryType;
 import io.rafty.vertx.spi.HardState;
 import io.rafty.vertx.spi.LogEntry;
@@ -33,8 +38,6 @@ import java.util.Optional;
  *
  * <p>Memory use does not depend on the size of the files: it is a part of one file, and the positions where terms
  * begin.
- *
- * <p>Internal: applications should not use this type.
  */
 public final class Verifier {
 

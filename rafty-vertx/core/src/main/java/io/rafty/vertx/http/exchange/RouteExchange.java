@@ -1,9 +1,10 @@
-package io.rafty.vertx.http;
+package io.rafty.vertx.http.exchange;
 
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.rafty.vertx.RejectedException.Reason;
-import io.rafty.vertx.http.exchange.ClientExchange;
 import io.rafty.vertx.http.wire.Frames;
+import io.rafty.vertx.http.wire.RouteAnswer;
+import io.rafty.vertx.http.wire.RouteRequest;
 import io.rafty.vertx.http.wire.WireMessageType;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -18,8 +19,6 @@ import io.vertx.core.http.RequestOptions;
  *
  * <p>It begins with a greeting in each direction, because a proxy may pass on the heads but hold back the bodies. All
  * state belongs to the context on which it was created.
- *
- * <p>Internal: applications should not use this type.
  */
 public final class RouteExchange {
 

@@ -1,0 +1,2 @@
+/** Reads and checks the files with the keys and certificates for TLS. Internal. */
+package io.rafty.vertx.http.keys;
