@@ -78,7 +78,7 @@ startupSeconds: 1800
 clusterDomain: cluster.local
 
 # The options of all servers, as the JSON of RaftOptions, such as {eraseWithin: 1d, snapshots: {logBytes: 128MB}}.
-# They become the variable RAFTY_OPTIONS, which an image with release c534df7c or older ignores. Null removes an option.
+# They become the variable RAFTY_OPTIONS. Null removes an option.
 # Options that have their own variable, or that cannot hold for all pods, such as witness, are rejected.
 # options: {}
 

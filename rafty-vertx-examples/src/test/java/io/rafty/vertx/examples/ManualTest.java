@@ -20,7 +20,7 @@ class ManualTest {
 
   private static final Path MANUAL = Path.of("..", "src-docs");
   private static final String INDEX = "index.adoc";
-  private static final String RELEASES = "af37554|2da5714|590f275|fdcaaf6|4a9f3a3";
+  private static final String RELEASES = "af37554|2da5714|590f275|fdcaaf6|4a9f3a3|080440d|c534df7";
 
   private static TreeMap<String, String> pages() throws IOException {
     TreeMap<String, String> pages = new TreeMap<>();
@@ -77,7 +77,7 @@ class ManualTest {
   @Test
   void everyLinkFromMarkdownToASectionIsValid() throws IOException {
     TreeMap<String, String> pages = pages();
-    for (String file : List.of("README.md", "CHANGELOG.md", "UPGRADING.md", ".github/SECURITY.md",
+    for (String file : List.of("README.md", "CHANGELOG.md", ".github/SECURITY.md",
       "rafty-vertx-examples/README.md")) {
       all("src-docs/([\\w-]+\\.adoc)#([^)]+)\\)", Files.readString(Path.of("..", file))).forEach(link -> {
         List<String> anchors = anchors(pages.getOrDefault(link.group(1), ""), ManualTest::anchorOnGitHost);
@@ -115,7 +115,7 @@ class ManualTest {
     TreeMap<String, String> pages = pages();
     pages.put("README.md", Files.readString(Path.of("..", "README.md")));
     pages.forEach((page, text) -> assertEquals(List.of(), all(RELEASES, text).stream()
-      .map(MatchResult::group).toList(), page + " describes today's product: move this to UPGRADING.md"));
+      .map(MatchResult::group).toList(), page + " describes today's product: move this to CHANGELOG.md"));
   }
 
   @Test
