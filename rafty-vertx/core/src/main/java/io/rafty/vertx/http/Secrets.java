@@ -40,7 +40,7 @@ final class Secrets {
 
   /** Parses a file. The error message never quotes the file. */
   static Secrets of(String path, Buffer file) {
-    List<String> lines = WrittenText.ofFile(path, file.getBytes()).lines().map(String::trim)
+    List<String> lines = WrittenText.ofFile(path, file.getBytes()).lines().map(WrittenText::visible)
       .filter(line -> !line.isEmpty()).toList();
     if (lines.isEmpty() || !lines.stream().allMatch(Secrets::isGood)) {
       throw new IllegalArgumentException("file '" + path + "' must have one secret per line, of at least " + SHORTEST

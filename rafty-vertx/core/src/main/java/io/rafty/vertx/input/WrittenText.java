@@ -1,7 +1,8 @@
 package io.rafty.vertx.input;
 
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
 import java.util.List;
 
 /** Checks the text of files, arguments and variables. Invalid input causes an {@link IllegalArgumentException}. */
@@ -14,16 +15,21 @@ public final class WrittenText {
   private WrittenText() {
   }
 
-  /** Decodes a UTF-8 file, and removes its byte order mark. The exception never quotes the content. */
+  /**
+   * Decodes a file strictly as UTF-8, and removes its byte order mark. It also rejects NUL characters, because ASCII
+   * text in UTF-16 is valid UTF-8 with a NUL beside each letter. The exception never quotes the content.
+   */
   public static String ofFile(String name, byte[] content) {
-    if (content.length >= 2 && (content[0] == 0 || content[1] == 0 || (content[0] & content[1] & 0xfe) == 0xfe)) {
-      throw new IllegalArgumentException("file '" + name + "' is in UTF-16, or not text: save it as UTF-8");
+    String text;
+    try {
+      text = StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(content)).toString();
+    } catch (CharacterCodingException e) {
+      throw new IllegalArgumentException("file '" + name + "' is not in UTF-8: save it as UTF-8", e);
     }
-    String text = new String(content, StandardCharsets.UTF_8);
-    if (!Arrays.equals(text.getBytes(StandardCharsets.UTF_8), content)) {
-      throw new IllegalArgumentException("file '" + name + "' is not in UTF-8: save it as UTF-8");
+    if (text.indexOf(0) >= 0) {
+      throw new IllegalArgumentException("file '" + name + "' has the control character NUL: save it as UTF-8 text");
     }
-    return !text.isEmpty() && text.charAt(0) == BYTE_ORDER_MARK ? text.substring(1) : text;
+    return text.replaceFirst("^" + BYTE_ORDER_MARK + "+", "");
   }
 
   /** True if Java has lost characters of an argument, a variable or a path, because the locale does not have them. */

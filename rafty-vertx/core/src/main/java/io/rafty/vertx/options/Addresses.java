@@ -1,11 +1,10 @@
 package io.rafty.vertx.options;
 
+import io.netty.util.NetUtil;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** Parses, normalizes and compares server addresses, without resolving names. */
 public final class Addresses {
@@ -42,7 +41,10 @@ public final class Addresses {
     return one.equals(other) || normal(one).equals(normal(other));
   }
 
-  /** The normalized form, for comparisons only. Connections use the original address. */
+  /**
+   * The normalized form, for comparisons only. Connections use the original address. Servers compare hashes of this
+   * form, so it must not change between releases.
+   */
   public static String normal(String address) {
     return isPlain(address) && !address.startsWith("127.0.0.1:") ? address
       : parse(address).map(parts -> host(parts.host()) + ":" + parts.port() + parts.path()).orElse(address);
@@ -67,19 +69,11 @@ public final class Addresses {
    * because a server on localhost listens at that address.
    */
   public static String host(String written) {
-    if (written.startsWith("[") && written.matches("\\[[0-9a-f:]+]")) {
-      return "[" + groups(written.substring(1, written.length() - 1)) + "]";
+    if (written.startsWith("[") && written.matches("\\[[0-9a-f:]+]") && NetUtil.isValidIpV6Address(written)) {
+      return "[" + NetUtil.getByName(written.substring(1, written.length() - 1)).getHostAddress() + "]";
     }
     String name = written.endsWith(".") ? written.substring(0, written.length() - 1) : written;
     return name.equals("127.0.0.1") ? "localhost" : name;
-  }
-
-  /** All eight groups of an IPv6 address, without leading zeros. */
-  private static String groups(String address) {
-    long written = Stream.of(address.split(":", -1)).filter(group -> !group.isEmpty()).count();
-    return Stream.of(address.replace("::", ":" + "0:".repeat((int) Math.max(0, 8 - written))).split(":", -1))
-      .filter(group -> !group.isEmpty()).map(group -> group.replaceFirst("^0+(?=.)", ""))
-      .collect(Collectors.joining(":"));
   }
 
   /** True if the address means the local machine on every server. */

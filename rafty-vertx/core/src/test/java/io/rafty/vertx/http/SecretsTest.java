@@ -5,9 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.vertx.core.buffer.Buffer;
+import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class SecretsTest {
 
@@ -27,6 +30,30 @@ class SecretsTest {
       files.forEach(other -> assertTrue(inAFile(other).has(sent), one + " at " + other));
       assertFalse(inAFile(one).has(sent.replace('0', '1')));
     }
+  }
+
+  @Test
+  void filesWithByteOrderMarksMayBeConcatenated() {
+    String other = "f".repeat(32);
+    Secrets secrets = inAFile(BYTE_ORDER_MARK + SECRET + "\r\n" + BYTE_ORDER_MARK + other + "\r\n");
+    assertTrue(secrets.has(SECRET) && secrets.has(other));
+  }
+
+  @ParameterizedTest
+  @ValueSource(chars = {0, 0x1a, 0x1b, 0x7f, 0x85})
+  void aSecretWithAControlCharacterIsRejectedWithoutBeingQuoted(char control) {
+    for (String file : List.of(control + SECRET, SECRET + control + SECRET, SECRET + control + "\n")) {
+      String message = assertThrows(IllegalArgumentException.class, () -> inAFile(file)).getMessage();
+      assertTrue(message.startsWith("file 'secret' ") && !message.contains(SECRET), message);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"UTF-16", "x-UTF-16LE-BOM", "UTF-16LE", "UTF-16BE"})
+  void aSecretInUtf16IsRejected(Charset charset) {
+    Buffer file = Buffer.buffer((SECRET + "\r\n").getBytes(charset));
+    String message = assertThrows(IllegalArgumentException.class, () -> Secrets.of("secret", file)).getMessage();
+    assertTrue(message.startsWith("file 'secret' ") && message.contains("save it as UTF-8"), message);
   }
 
   @Test

@@ -13,6 +13,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class AddressesTest {
 
@@ -29,6 +30,22 @@ class AddressesTest {
     "Node-A, Node-A", "host:1, host:1", "'', ''"})
   void theCaseOfHostNamesIsIgnored(String address, String normal) {
     assertEquals(normal, Addresses.normal(address));
+  }
+
+  /** Servers of different releases compare hashes of the normalized form. */
+  @ParameterizedTest
+  @CsvSource({"[::]:1, [0:0:0:0:0:0:0:0]:1", "[2001:0DB8::]:1, [2001:db8:0:0:0:0:0:0]:1",
+    "[::ffff:a00:1]:1, [0:0:0:0:0:ffff:a00:1]:1", "[::a00:1]:1, [0:0:0:0:0:0:a00:1]:1",
+    "[1:2:3:4:5:6:7::]:1, [1:2:3:4:5:6:7:0]:1", "[::ffff:10.0.0.1]:1, [::ffff:10.0.0.1]:1",
+    "[fe80::1%eth0]:1, [fe80::1%eth0]:1"})
+  void theNormalizedFormOfIpv6IsStable(String address, String normal) {
+    assertEquals(normal, Addresses.normal(address));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"[:]:1", "[1::2::3]:1", "[12345::]:1", "[1:2:3]:1", "[1:2:3:4:5:6:7:8:9]:1"})
+  void anInvalidIpv6AddressStaysAsWritten(String address) {
+    assertEquals(address, Addresses.normal(address));
   }
 
   @ParameterizedTest

@@ -1,8 +1,5 @@
 package io.rafty.vertx.input;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static java.nio.charset.StandardCharsets.UTF_16;
-import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -20,6 +17,7 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -54,10 +52,23 @@ class WrittenInputTest {
   }
 
   @Test
-  void aFileInAnotherCharsetIsRefused() {
-    assertTrue(refusal(OPTIONS.getBytes(ISO_8859_1)).contains("not in UTF-8"));
-    assertTrue(refusal(OPTIONS.getBytes(UTF_16)).contains("UTF-16"));
-    assertTrue(refusal(OPTIONS.getBytes(UTF_16LE)).contains("UTF-16"));
+  void aFileLosesOnlyItsByteOrderMark() {
+    String text = "\n  a: données \r\n\tb\n";
+    assertEquals(text, WrittenText.ofFile("a.yaml", (BYTE_ORDER_MARK + text).getBytes(UTF_8)));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"ISO-8859-1", "UTF-16", "x-UTF-16LE-BOM", "UTF-16LE", "UTF-16BE"})
+  void aFileInAnotherCharsetIsRefused(Charset charset) {
+    assertEquals("file 'a.json' is not in UTF-8: save it as UTF-8", refusal(OPTIONS.getBytes(charset)));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"UTF-16LE", "UTF-16BE", "UTF-32LE"})
+  void aFileInAnotherCharsetIsRefusedEvenIfItIsValidUtf8(Charset charset) {
+    assertEquals("file 'peers' has the control character NUL: save it as UTF-8 text",
+      assertThrows(IllegalArgumentException.class, () -> WrittenText.ofFile("peers", "a:1\r\n".getBytes(charset)))
+        .getMessage());
   }
 
   @ParameterizedTest

@@ -1,6 +1,7 @@
 package io.rafty.vertx.verticle;
 
 import static io.rafty.vertx.Waiting.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -11,12 +12,16 @@ import io.vertx.core.Vertx;
 import io.vertx.junit5.VertxExtension;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.nio.charset.StandardCharsets;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
+import java.util.Base64;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -31,6 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class UnusableKeysTest {
 
   private static final char BYTE_ORDER_MARK = 0xfeff;
+  private static final List<String> PEM_FILES = List.of("server.key.pem", "server.cert.pem", "ca.pem");
 
   private Vertx vertx;
   private TestKeys keys;
@@ -47,9 +53,13 @@ class UnusableKeysTest {
       .setTrustPath(keys.path(trust).toString()).setStorePasswordPath(keys.path("password").toString()));
   }
 
-  private static void isRefused(Future<?> attempt, String cause) {
-    String message = await(attempt.map("it was accepted").otherwise(Throwable::getMessage));
-    assertTrue(message.contains(cause), message);
+  private static String refusal(Future<?> attempt) {
+    return await(attempt.map("it was accepted").otherwise(Throwable::getMessage));
+  }
+
+  private static void isRefused(Future<?> attempt, String... parts) {
+    String message = refusal(attempt);
+    assertTrue(Stream.of(parts).allMatch(message::contains), message);
   }
 
   @Test
@@ -92,26 +102,76 @@ class UnusableKeysTest {
 
   @Test
   void aPasswordWorksAsWindowsSavesIt() throws IOException {
-    Files.writeString(keys.path("password"), BYTE_ORDER_MARK + TestKeys.PASSWORD + " \r\n");
-    await(load("server.p12", "trust.jks"));
-    Files.writeString(keys.path("password"), "another");
-    isRefused(load("server.p12", "trust.jks"), "server.p12' cannot be opened as PKCS#12 with the password in");
+    Files.writeString(keys.path("password"), BYTE_ORDER_MARK + TestKeys.PASSWORD + "\r\nanother line\r\n");
+    assertEquals(Optional.empty(), await(load("server.p12", "trust.jks")).objection());
   }
 
   @Test
-  void theMistakeOfAFileInPemIsNamed() throws IOException {
+  void spacesArePartOfAPassword() throws IOException, GeneralSecurityException {
+    String spaced = " " + TestKeys.PASSWORD + " ";
+    Files.writeString(keys.path("password"), spaced + "\n");
+    isRefused(load("server.p12", "ca.pem"), "server.p12' cannot be opened as PKCS#12 with the password in '"
+      + keys.path("password"), "including any spaces");
+
+    KeyStore trust = KeyStore.getInstance(keys.path("trust.jks").toFile(), TestKeys.PASSWORD.toCharArray());
+    try (OutputStream out = Files.newOutputStream(keys.path("trust.jks"))) {
+      trust.store(out, spaced.toCharArray());
+    }
+    assertEquals(Optional.empty(), await(load("server.key.pem", "trust.jks")).objection());
+  }
+
+  @Test
+  void aPasswordWithAControlCharacterIsRefused() throws IOException {
+    Files.writeString(keys.path("password"), TestKeys.PASSWORD + "\t\n");
+    assertEquals("file '" + keys.path("password") + "' has a control character in its password: remove it, or give the"
+      + " key store another password", refusal(load("server.p12", "trust.jks")));
+  }
+
+  @Test
+  void pemWorksAsWindowsSavesIt() throws IOException {
+    for (String name : PEM_FILES) {
+      Files.writeString(keys.path(name), BYTE_ORDER_MARK + Files.readString(keys.path(name)).replaceAll("\\R", "\r\n"));
+    }
+    assertEquals(Optional.empty(), await(load("server.key.pem", "ca.pem")).objection());
+  }
+
+  @Test
+  void aFileInUtf16IsNamed() throws IOException {
+    for (String charset : List.of("UTF-16", "x-UTF-16LE-BOM", "UTF-16LE", "UTF-16BE")) {
+      Files.writeString(keys.path("password"), TestKeys.PASSWORD + "\r\n", Charset.forName(charset));
+      isRefused(load("server.p12", "trust.jks"), "file '" + keys.path("password") + "'", "save it as UTF-8");
+      eachPemFileIsRefusedAs(pem -> pem.getBytes(Charset.forName(charset)));
+    }
+  }
+
+  @Test
+  void aFileThatIsEmptyOrInDerIsNamed() throws IOException {
+    eachPemFileIsRefusedAs(pem -> new byte[0]);
+    eachPemFileIsRefusedAs(pem -> Base64.getMimeDecoder().decode(pem.split("-----")[2]));
+  }
+
+  private void eachPemFileIsRefusedAs(Function<String, byte[]> encoding) throws IOException {
+    for (String name : PEM_FILES) {
+      String good = Files.readString(keys.path(name));
+      Files.write(keys.path(name), encoding.apply(good));
+      isRefused(load("server.key.pem", "ca.pem"), name + "'", "cannot be used", "in PEM", "saved as UTF-8");
+      Files.writeString(keys.path(name), good);
+    }
+  }
+
+  @Test
+  void aFileWithTheWrongContentIsNamed() throws IOException {
     isRefused(load("stranger.key.pem", "ca.pem"), "server.cert.pem' cannot be used");
-    isRefused(load("ca.pem", "ca.pem"), "ca.pem' has no block BEGIN PRIVATE KEY");
-    Files.writeString(keys.path("other.pem"), "-----BEGIN ENCRYPTED PRIVATE KEY-----");
-    isRefused(load("other.pem", "ca.pem"), "other.pem' has a key with a password");
-    Files.writeString(keys.path("other.pem"), "");
-    isRefused(load("server.key.pem", "other.pem"), "other.pem' is empty");
-    Files.writeString(keys.path("other.pem"), Files.readString(keys.path("ca.pem")), StandardCharsets.UTF_16);
-    isRefused(load("server.key.pem", "other.pem"), "other.pem' is in UTF-16");
+    isRefused(load("ca.pem", "ca.pem"), "ca.pem' with '", "BEGIN PRIVATE KEY");
+    String key = Files.readString(keys.path("server.key.pem"));
+    for (String encrypted : List.of(key.replace("PRIVATE KEY", "ENCRYPTED PRIVATE KEY"),
+      key.replaceFirst("KEY-----", "KEY-----\nProc-Type: 4,ENCRYPTED\n"))) {
+      Files.writeString(keys.path("other.pem"), encrypted);
+      isRefused(load("other.pem", "ca.pem"), "other.pem' with '", "key without a password");
+    }
     for (String store : List.of("server.p12", "trust.jks")) {
       Files.write(keys.path("truststore"), Files.readAllBytes(keys.path(store)));
-      isRefused(load("server.key.pem", "truststore"), "is in DER, or is a key store with the wrong extension");
-      isRefused(load("server.key.pem", "truststore"), "named .p12, .pfx or .jks");
+      isRefused(load("server.key.pem", "truststore"), "truststore' cannot be used", "named .p12, .pfx or .jks");
     }
   }
 }

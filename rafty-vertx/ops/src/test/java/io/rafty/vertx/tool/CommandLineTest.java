@@ -44,10 +44,21 @@ class CommandLineTest {
     Program.run("status", "-s", "host").fails(ExitCode.USAGE, "write HOST:PORT");
     Program.run("status", "-g", "../x").fails(ExitCode.USAGE, "not a valid group name");
     Program.run("status", "--key", "key.pem").fails(ExitCode.USAGE, "both --key and --cert");
-    Program.run("status", "--ca", "pom.xml").fails(ExitCode.NO_INPUT, "--ca: file 'pom.xml' has no block BEGIN");
+    Program.run("status", "--ca", "pom.xml").fails(ExitCode.NO_INPUT, "--ca: file 'pom.xml' cannot be used");
     Program.Shell.with(Map.of("RAFTY_TIMEOUT", "soon")).run("lead").fails(ExitCode.USAGE, "'soon' is not a time");
     assertFalse(Program.run("lead", "--header", "sesame").fails(ExitCode.USAGE, "NAME:VALUE").err().contains("sesame"));
     assertEquals("USAGE", Program.run("--json", "skip").json().getString("error"));
+  }
+
+  @Test
+  void anUnusableSecretFileIsNamedButNotQuoted() throws IOException {
+    Path file = temp.resolve("secret");
+    for (byte[] content : List.of("sesame".getBytes(StandardCharsets.UTF_16),
+      "sesame".getBytes(StandardCharsets.UTF_16LE), "sesame\033".getBytes(StandardCharsets.UTF_8))) {
+      Files.write(file, content);
+      Program refused = Program.run("status", "--secret-file", file).fails(ExitCode.NO_INPUT, file.toString());
+      assertFalse(refused.err().contains("sesame"), refused::toString);
+    }
   }
 
   @Test

@@ -186,6 +186,8 @@ final class Layers {
     new Row(".http.exchange.PathTemplate", "io.vertx.core.internal.net.RFC3986"),
     // only this class may need the optional kotlin-reflect
     new Row("..KotlinClasses", "kotlin.."),
+    // this class parses IPv6 addresses, without resolving any name
+    new Row(".options.Addresses", "io.netty.util.NetUtil java.net.Inet6Address"),
     // these classes send DNS queries
     new Row("..(NameLookup|DnsExchange)",
       "io.netty.. io.vertx.core.internal..((Vertx|Context|Promise)Internal|NameResolver)"),

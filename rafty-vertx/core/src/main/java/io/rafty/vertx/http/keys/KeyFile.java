@@ -13,14 +13,10 @@ import io.vertx.core.net.PfxOptions;
 import io.vertx.core.net.TrustOptions;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.util.Collections;
-import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.stream.Stream;
 
 /**
  * A key file or certificate file, for servers and for the command-line tool. Its methods block, and validate what they
@@ -32,10 +28,11 @@ import java.util.stream.Stream;
  */
 public record KeyFile(String name, Buffer content) {
 
-  private static final String KEYS = "use an RSA or EC key without a password in PEM (openssl pkey -in OLD -out NEW"
-    + " removes the password), or a key store: .p12, .pfx or .jks";
-  private static final String AUTHORITIES = "use certificates in PEM, or a store made with keytool -importcert and"
-    + " named .p12, .pfx or .jks. Java finds no certificate in a store made with openssl pkcs12 -nokeys";
+  private static final String KEYS = "use an RSA or EC key without a password (openssl pkey -in OLD -out NEW removes"
+    + " the password) and its certificate, both in PEM and saved as UTF-8, or a key store named .p12, .pfx or .jks";
+  private static final String AUTHORITIES = "use certificates in PEM, saved as UTF-8, or a store made with keytool"
+    + " -importcert and named .p12, .pfx or .jks. Java finds no certificate in a store made with openssl pkcs12"
+    + " -nokeys";
 
   /** True if the file is a key store, and false for PEM. */
   public boolean isStore() {
@@ -44,8 +41,8 @@ public record KeyFile(String name, Buffer content) {
 
   /** The key in this file. A PEM key needs its {@code certificate}; a key store may need a {@code password}. */
   public KeyCertOptions keys(Vertx vertx, KeyFile certificate, KeyFile password) {
-    KeyCertOptions keys = isStore() ? store(password, true) : new PemKeyCertOptions()
-      .addKeyValue(pem("PRIVATE KEY", KEYS)).addCertValue(certificate.pem("CERTIFICATE", "use a certificate in PEM"));
+    KeyCertOptions keys = isStore() ? store(password, true)
+      : new PemKeyCertOptions().addKeyValue(content).addCertValue(certificate.content);
     return validated(isStore() ? "" : " with '" + certificate.name + "'", KEYS, () -> {
       KeyCheck.checkKeys(keys.getKeyManagerFactory(vertx).getKeyManagers());
       return keys;
@@ -54,8 +51,7 @@ public record KeyFile(String name, Buffer content) {
 
   /** The CA certificates in this file. A key store may need a {@code password}. */
   public TrustOptions authorities(Vertx vertx, KeyFile password) {
-    TrustOptions trust = isStore() ? store(password, false)
-      : new PemTrustOptions().addCertValue(pem("CERTIFICATE", AUTHORITIES));
+    TrustOptions trust = isStore() ? store(password, false) : new PemTrustOptions().addCertValue(content);
     return validated("", AUTHORITIES, () -> {
       trust.getTrustManagerFactory(vertx);
       return trust;
@@ -71,38 +67,22 @@ public record KeyFile(String name, Buffer content) {
     }
   }
 
-  private Buffer pem(String label, String formats) {
-    String text = content.toString(StandardCharsets.ISO_8859_1);
-    if ((text.contains("BEGIN ENCRYPTED") || text.contains("4,ENCRYPTED")) && label.endsWith("KEY")) {
-      throw refusal("has a key with a password", formats);
-    }
-    if (!text.contains(label + "-----")) {
-      boolean wide = text.replace("\0", "").contains(label + "-----");
-      // DER begins with a sequence, and a Java key store with 0xfeed
-      throw refusal(text.isBlank() ? "is empty" : wide ? "is in UTF-16"
-        : text.matches("(?s)(0[\\x80-\\x84]|\\xfe\\xed).*") ? "is in DER, or is a key store with the wrong extension"
-        : "has no block BEGIN " + label, wide ? formats + ", saved as UTF-8" : formats);
-    }
-    return content;
-  }
-
-  private KeyStoreOptionsBase store(KeyFile password, boolean forKey) {
+  private KeyStoreOptionsBase store(KeyFile passwordFile, boolean forKey) {
     boolean jks = KeyStoreDetector.isJks(name);
-    String why = "";
-    for (String candidate : password.passwords()) {
-      try {
-        KeyStore store = KeyStore.getInstance(jks ? "JKS" : "PKCS12");
-        store.load(new ByteArrayInputStream(content.getBytes()), candidate.toCharArray());
-        if (!has(store, forKey)) {
-          throw refusal(forKey ? "has no private key" : "has no trusted certificate", forKey ? KEYS : AUTHORITIES);
-        }
-        return (jks ? new JksOptions() : new PfxOptions()).setValue(content).setPassword(candidate);
-      } catch (IOException | GeneralSecurityException e) {
-        why = why.isEmpty() ? String.valueOf(e.getMessage()) : why;
+    String password = passwordFile.password();
+    try {
+      KeyStore store = KeyStore.getInstance(jks ? "JKS" : "PKCS12");
+      store.load(new ByteArrayInputStream(content.getBytes()), password.toCharArray());
+      if (!has(store, forKey)) {
+        throw refusal(forKey ? "has no private key" : "has no trusted certificate", forKey ? KEYS : AUTHORITIES);
       }
+    } catch (IOException | GeneralSecurityException e) {
+      String with = passwordFile.name.isEmpty() ? "without a password"
+        : "with the password in '" + passwordFile.name + "'";
+      throw refusal("cannot be opened as " + (jks ? "JKS " : "PKCS#12 ") + with + " (" + e.getMessage() + ")",
+        "check the file and its password, which is the whole first line of the password file, including any spaces");
     }
-    throw refusal("cannot be opened as " + (jks ? "JKS" : "PKCS#12") + (password.name.isEmpty() ? " without a password"
-      : " with the password in '" + password.name + "'") + " (" + why + ")", "check the file and its password");
+    return (jks ? new JksOptions() : new PfxOptions()).setValue(content).setPassword(password);
   }
 
   /**
@@ -118,15 +98,17 @@ public record KeyFile(String name, Buffer content) {
     return false;
   }
 
-  /** The passwords to try: the first line as it is, then without a byte order mark, then without surrounding spaces. */
-  private List<String> passwords() {
-    String line = content.toString(StandardCharsets.UTF_8).lines().findFirst().orElse("");
-    Optional<String> clean = WrittenText.ofFile(name, content.getBytes()).lines().findFirst();
-    return Stream.of(line, clean.orElse(""), clean.orElse("").strip()).distinct().toList();
+  /** The first line. It keeps its spaces, as it does for keytool and openssl. */
+  private String password() {
+    String line = WrittenText.ofFile(name, content.getBytes()).lines().findFirst().orElse("");
+    if (line.chars().anyMatch(Character::isISOControl)) {
+      throw refusal("has a control character in its password", "remove it, or give the key store another password");
+    }
+    return line;
   }
 
-  private IllegalArgumentException refusal(String cause, String formats) {
-    return new IllegalArgumentException("file '" + name + "' " + cause + ": " + formats);
+  private IllegalArgumentException refusal(String cause, String remedy) {
+    return new IllegalArgumentException("file '" + name + "' " + cause + ": " + remedy);
   }
 
   /** Omits the content, which is secret. */

@@ -92,8 +92,9 @@ public final class Credentials {
   private Map<String, String> headers() {
     Map<String, String> sent = new LinkedHashMap<>();
     secret.ifPresent(file -> sent.put("Authorization", "Bearer " + parse("--secret-file",
-      () -> WrittenText.ofFile(file.toString(), read(file).getBytes())).strip().lines().findFirst()
-      .map(String::strip).filter(line -> line.matches("[!-~]+")).orElseThrow(() -> new ToolException(ExitCode.NO_INPUT,
+      () -> WrittenText.ofFile(file.toString(), read(file).getBytes())).lines().map(WrittenText::visible)
+      .filter(line -> !line.isEmpty()).findFirst()
+      .filter(line -> line.matches("[!-~]+")).orElseThrow(() -> new ToolException(ExitCode.NO_INPUT,
         file + " does not start with a valid secret: its first line must be printable ASCII without spaces"))));
     for (String header : headers) {
       Matcher parts = HEADER.matcher(header.strip());
