@@ -16,7 +16,7 @@ import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
 import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
 
-/** Data that a release has written. */
+/** The data that a release has written, or the sources of its programs. */
 public record Archive(String release, String name) {
 
   private static final String PACKED = ".tar.gz";
@@ -42,6 +42,7 @@ public record Archive(String release, String name) {
   public void record(Path root, List<Path> files, JsonObject contents) throws IOException {
     ByteArrayOutputStream packed = new ByteArrayOutputStream();
     try (var out = new TarArchiveOutputStream(new GZIPOutputStream(packed))) {
+      out.setLongFileMode(TarArchiveOutputStream.LONGFILE_POSIX);
       for (Path file : files) {
         byte[] bytes = Files.readAllBytes(file);
         TarArchiveEntry entry = new TarArchiveEntry(root.relativize(file).toString());

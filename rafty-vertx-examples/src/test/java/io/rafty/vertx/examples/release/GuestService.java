@@ -10,7 +10,6 @@ import io.rafty.vertx.service.ServiceNode;
 import java.util.Set;
 
 /** A small service that uses each HTTP handler of {@link ServiceNode}. */
-@SuppressWarnings("deprecation") // Service.of is released
 final class GuestService {
 
   record Book(Set<String> guests) { }
@@ -21,7 +20,7 @@ final class GuestService {
 
   record HowMany() implements Query<Count> { }
 
-  private static final Service<Book, String> SERVICE = Service.of("guests", Book.class, String.class)
+  private static final Service<Book, String> SERVICE = Service.create("guests", Book.class, String.class)
     .command(Sign.class, (book, sign, step) -> {
       if (!book.guests().add(sign.name())) {
         throw new CommandFailedException("SIGNED", sign.name() + " has already signed");

@@ -1,7 +1,6 @@
 package io.rafty.vertx.examples.release;
 
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -20,7 +19,8 @@ import java.util.stream.Stream;
 
 /**
  * A list of facts that programs and scripts can rely on, one per line. Each release has its facts in a file, and all of
- * them must still be true; new facts are allowed. A released line also matches a current line that extends it.
+ * them must still be true, except for the {@link Breaks}. New facts are allowed. A released line also matches a current
+ * line that extends it.
  */
 final class Listing {
 
@@ -77,9 +77,7 @@ final class Listing {
 
   /** Compares these facts with the file of that name in every release, after recording it if that is asked for. */
   void assertKeeps(String file) throws IOException {
-    if (recordedRelease().isPresent()) {
-      record(Checksums.OF_PROJECT.releases().resolve(recordedRelease().get()).resolve(file));
-    }
+    record(file);
     List<Path> released;
     try (Stream<Path> releases = Files.list(Checksums.OF_PROJECT.releases())) {
       released = releases.map(release -> release.resolve(file)).filter(Files::exists).sorted().toList();
@@ -87,11 +85,14 @@ final class Listing {
     assertFalse(released.isEmpty(), "no release has " + file);
     List<String> lost = new ArrayList<>();
     for (Path listing : released) {
-      Files.readAllLines(listing).stream().filter(fact -> !holds(fact))
-        .forEach(fact -> lost.add(listing.getParent().getFileName() + "  " + fact));
+      lost.addAll(lostOf(Files.readAllLines(listing)));
     }
-    assertTrue(lost.isEmpty(), () -> "This was released (" + file + "), and is no longer true:\n  "
-      + String.join("\n  ", lost) + "\nKeep the old way beside the new one.");
+    Breaks.ofProject().assertExactly(file, lost);
+  }
+
+  /** Returns the released facts that are no longer true. */
+  List<String> lostOf(List<String> released) {
+    return released.stream().filter(fact -> !holds(fact)).toList();
   }
 
   private boolean holds(String released) {
@@ -99,9 +100,12 @@ final class Listing {
       || Optional.ofNullable(facts.ceiling(released + " ")).filter(now -> now.startsWith(released + " ")).isPresent();
   }
 
-  private void record(Path file) throws IOException {
-    if (Files.notExists(file)) {
-      Checksums.OF_PROJECT.record(file, (String.join("\n", facts) + "\n").getBytes(StandardCharsets.UTF_8));
+  /** Writes these facts into the release that is being recorded, if there is one and it lacks the file. */
+  void record(String file) throws IOException {
+    Optional<Path> target = recordedRelease()
+      .map(release -> Checksums.OF_PROJECT.releases().resolve(release).resolve(file)).filter(Files::notExists);
+    if (target.isPresent()) {
+      Checksums.OF_PROJECT.record(target.get(), (String.join("\n", facts) + "\n").getBytes(StandardCharsets.UTF_8));
     }
   }
 }

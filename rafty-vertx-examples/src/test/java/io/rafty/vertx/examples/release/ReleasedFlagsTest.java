@@ -79,10 +79,7 @@ class ReleasedFlagsTest {
           || form.equals(flag.group(3) == null ? "without" : "with"))
         .forEach(form -> listing.add(command, "flag " + flag.group(2) + " " + form + " a value"));
     }
-    // releases printed the table of the whole program under every command, even codes that the command never returns
-    String table = List.of("rafty status", "rafty repair", "rafty verify").contains(command)
-      ? Programs.run(List.of("rafty", "--help"), Map.of()).out() : help.out();
-    EXIT_CODE.matcher(section(table, "Exit codes:")).results()
+    EXIT_CODE.matcher(section(help.out(), "Exit codes:")).results()
       .forEach(code -> listing.add(command, "exit code " + code.group(1)));
     return help.out();
   }

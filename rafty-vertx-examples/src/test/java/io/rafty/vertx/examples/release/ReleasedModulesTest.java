@@ -1,10 +1,13 @@
 package io.rafty.vertx.examples.release;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import io.rafty.vertx.examples.NamedModules;
 import java.io.IOException;
 import java.lang.module.ModuleDescriptor;
 import java.lang.module.ModuleDescriptor.Requires;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -17,6 +20,11 @@ class ReleasedModulesTest {
   private static final List<String> OPTIONAL = List.of("info.picocli", "io.rafty.vertx.cluster",
     "io.vertx.codegen.api", "io.vertx.healthcheck", "io.vertx.web.client", "micrometer.core", "org.jspecify");
 
+  /** The packages that the user docs show. Every other package is internal. */
+  private static final List<String> API = Stream.of("", ".client", ".cluster", ".health", ".http", ".input", ".kv",
+    ".log", ".message", ".metrics", ".page", ".service", ".shared", ".spi", ".status", ".testkit", ".tool")
+    .map("io.rafty.vertx"::concat).toList();
+
   private final Listing listing = new Listing();
 
   @Test
@@ -25,9 +33,20 @@ class ReleasedModulesTest {
     listing.assertKeeps("modules.txt");
   }
 
+  @Test
+  void theModulesExportOnlyThePackagesOfTheApi() {
+    assertEquals(API, NamedModules.ours().stream().flatMap(module -> exportsOf(module.descriptor())).sorted().toList(),
+      "Export an internal package only to the modules that need it, and add a package for users to the list API");
+  }
+
+  /** Returns the packages that the module exports to every other module. */
+  static Stream<String> exportsOf(ModuleDescriptor module) {
+    return module.exports().stream().filter(export -> !export.isQualified()).map(ModuleDescriptor.Exports::source)
+      .filter(name -> !name.equals("io.rafty.vertx.node")); // exported, but no user doc shows it
+  }
+
   private void list(ModuleDescriptor module) {
-    module.exports().stream().filter(export -> !export.isQualified())
-      .forEach(export -> listing.add(module.name(), "exports " + export.source()));
+    exportsOf(module).forEach(name -> listing.add(module.name(), "exports " + name));
     module.provides().forEach(service -> listing.add(module.name(), "provides " + service.service()));
     module.requires().stream().filter(other -> other.modifiers().contains(Requires.Modifier.TRANSITIVE))
       .forEach(other -> listing.add(module.name(), "requires transitive " + other.name()));
