@@ -43,6 +43,7 @@ class NodeThreadInboxTest {
   private final Context context = vertx.getOrCreateContext();
   private final List<String> applied = new ArrayList<>();
   private final List<Buffer> kept = new ArrayList<>();
+  private final Promise<Void> released = Promise.promise();
   private RaftNode node;
 
   @BeforeEach
@@ -169,12 +170,15 @@ class NodeThreadInboxTest {
   void aRequestDoesNotOvertakeAnEarlierCallOfAnotherKind() {
     CompletableFuture<Void> busy = new CompletableFuture<>();
     context.runOnContext(hold -> busy.join());
-    node.request(Buffer.buffer("before"));
+    // the node may apply a command between two queued calls, so this one stays open until it has been counted
+    node.request(Buffer.buffer("held"));
     Future<NodeVitals> between = node.vitals();
     Future<Buffer> after = node.request(Buffer.buffer("after"));
     busy.complete(null);
     assertEquals(1, between.await().openRequests());
+    context.runOnContext(release -> released.complete());
     after.await();
+    assertEquals(List.of("held", "after"), applied);
   }
 
   @Test
@@ -193,7 +197,7 @@ class NodeThreadInboxTest {
     public Future<Buffer> apply(long index, Buffer command) {
       applied.add(command.toString());
       kept.add(command);
-      return Future.succeededFuture(command);
+      return command.toString().equals("held") ? released.future().map(command) : Future.succeededFuture(command);
     }
 
     @Override
