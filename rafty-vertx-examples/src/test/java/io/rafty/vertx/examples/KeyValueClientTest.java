@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.FreePorts;
 import io.rafty.vertx.RaftOptions;
+import io.rafty.vertx.Waiting;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -107,7 +108,8 @@ class KeyValueClientTest {
     ObservedOutput watched = new ObservedOutput();
     Future<Integer> watch = background(() -> run(watched, "watch", "greeting", "--count=2", "--interval=20", at));
     watched.line.future().await();
-    int leader = servers.stream().map(server -> server.states().get(0).isLeader()).toList().indexOf(true);
+    int leader = servers.indexOf(Waiting.found("a leader",
+      () -> servers.stream().filter(server -> server.states().get(0).isLeader()).findFirst()));
     vertxes.remove(leader).close().await();
     assertEquals(0, run("put", "greeting", "Grüß Gott", at, "--timeout=60000"), () -> text(err));
     assertTrue(text(out).matches("changed, version \\d+\n"), text(out));

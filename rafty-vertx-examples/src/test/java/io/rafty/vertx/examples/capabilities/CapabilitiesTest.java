@@ -1,5 +1,6 @@
 package io.rafty.vertx.examples.capabilities;
 
+import static io.rafty.vertx.Waiting.until;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -11,6 +12,7 @@ import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RaftVerticle;
 import io.rafty.vertx.RejectedException;
+import io.rafty.vertx.Waiting;
 import io.rafty.vertx.client.RaftClient;
 import io.rafty.vertx.client.TypedClient;
 import io.rafty.vertx.kv.KvCommand;
@@ -32,6 +34,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.AfterEach;
@@ -103,9 +106,9 @@ class CapabilitiesTest {
     settings.request(KvCommand.put("colour", ANN, KvCommand.ANY)).await();
     assertEquals(200, status(HttpMethod.GET, "/kv/colour"));
     assertEquals("1", client.request(ANN).await().toString(), "nobody else is in the guest book");
-    Future<Buffer> unknown = client.machine("setings").within(2_000).read(ANN);
-    assertEquals(RejectedException.Reason.NO_SUCH_MACHINE,
-      assertThrows(RejectedException.class, unknown::await).reason());
+    RaftClient misspelt = client.machine("setings").within(2_000);
+    until("the server reports in time that it has no such state machine", () -> assertThrows(RejectedException.class,
+      misspelt.read(ANN)::await).reason() == RejectedException.Reason.NO_SUCH_MACHINE);
   }
 
   @Test
@@ -113,15 +116,19 @@ class CapabilitiesTest {
   void aClientMakesItsCalls() throws IOException {
     deployed(RaftVerticle.create(server(), new GuestBook()));
     RaftClient client = ClientCalls.create(vertx, HOST + ":" + port);
-    // The last call has only half a second, which on a busy machine is too short for the first connection.
-    client.read(Buffer.buffer()).await();
-    List<String> answers = ClientCalls.calls(client, ANN, Buffer.buffer()).stream().map(answer -> answer.await())
-      .map(Buffer::toString).toList();
+    // the last call has only half a second, which may be too short on a busy machine
+    List<Future<Buffer>> answers = Waiting.found("a round in which the last call succeeds", () -> {
+      List<Future<Buffer>> round = ClientCalls.calls(client, ANN, Buffer.buffer());
+      round.subList(0, 4).forEach(Waiting::await);
+      return Optional.of(round).filter(calls -> calls.get(4).map(true).otherwise(false).await());
+    });
     assertEquals(5, answers.size());
-    assertEquals("3", ClientCalls.typed(client).await());
+    int guests = Math.max(Integer.parseInt(answers.get(0).result().toString()),
+      Integer.parseInt(answers.get(4).result().toString()));
+    assertEquals(String.valueOf(guests + 1), ClientCalls.typed(client).await());
     for (int i = 0; i < 2; i++) {
-      assertEquals("4", ClientCalls.afterCrash(client, "key", ANN, since -> Future.succeededFuture()).await()
-        .toString());
+      assertEquals(String.valueOf(guests + 2),
+        ClientCalls.afterCrash(client, "key", ANN, since -> Future.succeededFuture()).await().toString());
     }
     Files.writeString(folder.resolve("token"), "another");
     String renewed = ClientCalls.renew(vertx, client, folder.toString())

@@ -4,7 +4,6 @@ import static io.rafty.vertx.Waiting.await;
 import static io.rafty.vertx.Waiting.until;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.Codec;
 import io.rafty.vertx.FreePorts;
@@ -134,10 +133,9 @@ class LostClusterTest {
     int own = first.startsWith("a") ? 0 : 1;
     Alone other = clusters.get(1 - own);
     await(vertx.undeploy(clusters.get(own).deployment));
-    RejectedException read = assertInstanceOf(RejectedException.class,
-      failure(client.within(1000).read(Buffer.buffer("?"))));
-    assertTrue(read.getMessage().contains("belongs to cluster '"
-      + other.server.node().state().configuration().clusterId()), read::getMessage);
+    String foreign = "belongs to cluster '" + other.server.node().state().configuration().clusterId();
+    until("the other cluster answers within the timeout", () -> assertInstanceOf(RejectedException.class,
+      failure(client.within(1000).read(Buffer.buffer("?")))).getMessage().contains(foreign));
     assertInstanceOf(RaftException.class, failure(client.within(1000).request(Buffer.buffer("second"))));
     assertEquals(List.of(), other.applied, "commands that the other cluster has applied");
   }

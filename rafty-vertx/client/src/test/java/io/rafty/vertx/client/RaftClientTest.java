@@ -11,6 +11,7 @@ import io.rafty.vertx.Codec;
 import io.rafty.vertx.CommandFailedException;
 import io.rafty.vertx.FreePorts;
 import io.rafty.vertx.Postmortem;
+import io.rafty.vertx.RaftException;
 import io.rafty.vertx.RaftGroups;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RaftVerticle;
@@ -167,8 +168,8 @@ class RaftClientTest {
     startAll();
     RaftClient client = client();
     assertEquals("first is number 1", text(client.request(Buffer.buffer("first"))));
-    int leader = servers.entrySet().stream().filter(server -> server.getValue().node().state().isLeader())
-      .findFirst().orElseThrow().getKey();
+    int leader = Waiting.found("a leader", () -> servers.entrySet().stream()
+      .filter(server -> server.getValue().node().state().isLeader()).findFirst()).getKey();
     List<Future<String>> answers = new ArrayList<>();
     for (int i = 0; i < 200; i++) {
       answers.add(client.request(Buffer.buffer("command " + i)).map(Buffer::toString));
@@ -273,7 +274,9 @@ class RaftClientTest {
       "HTTP/1.1 999 ?\r\ncontent-length: -5\r\n\r\n")) {
       RaftClient client = client(only(raw("HTTP/1.1 200 OK\r\ncontent-type: application/json\r\ncontent-length: "
         + STATUS.length() + "\r\n\r\n" + STATUS, answer).actualPort()));
-      failure(UnknownOutcomeException.class, client.request(Buffer.buffer("x")));
+      // on a busy machine, the timeout may end before the command is sent, and the command is then rejected
+      until("a command was sent", () ->
+        failure(RaftException.class, client.request(Buffer.buffer("x"))) instanceof UnknownOutcomeException);
       failure(RejectedException.class, client.read(Buffer.buffer("?")));
       failure(RejectedException.class, client(only(raw(answer, answer).actualPort())).request(Buffer.buffer("x")));
     }

@@ -8,6 +8,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -22,7 +23,8 @@ class SidecarTest {
     try {
       int doneAtHeartbeat = sidecar.await(() -> {
         flood.forEach(number -> sidecar.call(() -> Future.succeededFuture(done.add(number))));
-        return sidecar.vertx().timer(1).map(due -> done.size());
+        // due at once, because a fast machine may get through the flood in a millisecond
+        return sidecar.vertx().timer(1, TimeUnit.NANOSECONDS).map(due -> done.size());
       });
 
       assertTrue(doneAtHeartbeat < flood.size(), "the timer waited for all calls");

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.rafty.vertx.Waiting;
 import io.rafty.vertx.spi.Peer;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.datagram.DatagramSocket;
@@ -95,7 +96,7 @@ class PeersProvidersTest {
   @Tag("full")
   void aNameServerThatNeverAnswersFailsToo() {
     DatagramSocket silent = await(world.vertx.createDatagramSocket().listen(0, HttpWorld.LOOPBACK));
-    HttpWorld.awaitFailure(dns(silent).addresses());
+    HttpWorld.awaitFailure(dns(silent, 500).addresses());
   }
 
   @Test
@@ -107,8 +108,12 @@ class PeersProvidersTest {
   }
 
   private DnsPeersProvider dns(DatagramSocket server) {
+    return dns(server, Waiting.HANGS);
+  }
+
+  private DnsPeersProvider dns(DatagramSocket server, long timeout) {
     return DnsPeersProvider.create(world.vertx, world.options, "rafty.test", 8080, new DnsClientOptions()
-      .setHost(HttpWorld.LOOPBACK).setPort(server.localAddress().port()).setQueryTimeout(500));
+      .setHost(HttpWorld.LOOPBACK).setPort(server.localAddress().port()).setQueryTimeout(timeout));
   }
 
   /** Answers every question with the records of its type; a type without any list does not exist. */

@@ -30,6 +30,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -314,10 +315,14 @@ class FileLogTest {
 
   @Test
   void onlyOneAppendMayBeOutstanding() throws Exception {
-    FileLog log = log();
+    SharedDisk disk = new SharedDisk(vertx, folder.toString());
+    FileLog log = FileLog.create(disk, 4096);
     await(log.open());
+    CompletableFuture<Boolean> busy = new CompletableFuture<>();
+    disk.submit(busy::join);
     Future<Void> first = log.append(STATE, entries(1, 1000));
     Future<Void> second = log.append(STATE, entries(1, 1));
+    busy.complete(true);
     await(first);
     assertInstanceOf(IllegalStateException.class, assertThrows(Exception.class, () -> await(second)));
     await(log.append(STATE, entries(1001, 1001)));

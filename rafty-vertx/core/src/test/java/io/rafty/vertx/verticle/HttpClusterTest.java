@@ -148,8 +148,8 @@ class HttpClusterTest {
   void theLeaderStopsAndNothingIsLostWhenItReturns() {
     startAll();
     post(1, "first");
-    int leader = servers.entrySet().stream().filter(server -> server.getValue().node().state().isLeader())
-      .findFirst().orElseThrow().getKey();
+    int leader = Waiting.found("a leader", () -> servers.entrySet().stream()
+      .filter(server -> server.getValue().node().state().isLeader()).findFirst()).getKey();
     stop(leader);
     awaitLeader();
     assertEquals("second is number 2", post((leader + 1) % SERVERS, "second"));

@@ -210,7 +210,7 @@ class ClusterPageTest {
     NetSocket socket = await(sockets.connect(port, LOOPBACK));
     socket.pause();
     await(socket.write("GET /cluster/events HTTP/1.1\r\nHost: here\r\n\r\n"));
-    await(until(() -> page.viewers().map(count -> count == 1)));
+    await(until(() -> Future.succeededFuture(SlowReaders.disconnected(node) > 0)));
     await(until(() -> page.viewers().map(count -> count == 0)));
     assertEquals(1, SlowReaders.disconnected(node));
   }

@@ -18,7 +18,6 @@ import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -60,12 +59,12 @@ class BackupTest {
       answer = servers.putOnce("3", "order-7", "paid");
       before = servers.acknowledged();
       AtomicBoolean on = new AtomicBoolean(true);
-      List<Future<KvResult>> loads = new ArrayList<>();
-      servers.vertx().runOnContext(begin -> loads.add(load(servers, "1", on)));
+      Future<KvResult> loaded =
+        Future.future(end -> servers.vertx().runOnContext(begin -> load(servers, "1", on).onComplete(end)));
       Program.run("backup", "http://" + servers.address("2"), file).ends(ExitCode.OK);
       Program.run("backup", servers.address("3") + "/", temp.resolve("other.backup")).ends(ExitCode.OK);
       on.set(false);
-      await(loads.get(0));
+      await(loaded);
       after = servers.acknowledged();
       servers.stopAll();
     }

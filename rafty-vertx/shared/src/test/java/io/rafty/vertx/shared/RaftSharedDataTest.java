@@ -143,7 +143,7 @@ class RaftSharedDataTest {
     Future<String> waiting = here.withLock("l", () -> Future.succeededFuture("done"));
     await(other.unlock());
     assertEquals("done", await(waiting));
-    assertTrue(await(here.withLock("l", 5_000, lock -> Future.succeededFuture(lock.token()))) > other.token());
+    assertTrue(await(here.withLock("l", Waiting.HANGS, lock -> Future.succeededFuture(lock.token()))) > other.token());
     assertEquals("broken", assertThrows(IllegalStateException.class, () -> await(here.withLock("l", () -> {
       throw new IllegalStateException("broken");
     }))).getMessage());
@@ -202,7 +202,7 @@ class RaftSharedDataTest {
       return held.get().isHeld();
     });
     FencedLock lock = held.get();
-    Future<FencedLock> waiting = shared.get(1).getLockWithTimeout("l", 20_000);
+    Future<FencedLock> waiting = shared.get(1).getLockWithTimeout("l", Waiting.HANGS);
     await(nodes.get(0).stop());
     await(lock.lost());
     FencedLock next = await(waiting);

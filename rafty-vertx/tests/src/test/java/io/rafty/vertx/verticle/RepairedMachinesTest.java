@@ -185,8 +185,16 @@ class RepairedMachinesTest {
 
   /** Orders a repair. The order may be rejected or carried out, but the server must work afterwards. */
   private void assertVotesAfterOrder() {
+    // a handler, because polling could miss a short stop
+    Promise<Void> stopped = Promise.promise();
+    node(2).onChange(state -> {
+      if (state.lastIndex() == 0 || !state.running()) {
+        stopped.tryComplete();
+      }
+    });
+    await(node(2).vitals());
     if (await(node(0).repair("s2").map(true).otherwise(false))) {
-      until("it has stopped", () -> node(2).state().lastIndex() == 0 || !node(2).state().running());
+      until("it has stopped", stopped.future()::isComplete);
       assertTrue(soon(() -> node(2).state().running() && node(2).state().lastIndex() > 0), this::status);
     }
   }

@@ -14,6 +14,7 @@ import io.rafty.vertx.MemberRole;
 import io.rafty.vertx.Postmortem;
 import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.RaftOptions;
+import io.rafty.vertx.Waiting;
 import io.rafty.vertx.log.InMemoryLog;
 import io.rafty.vertx.message.AppendEntries;
 import io.rafty.vertx.message.AppendEntriesResponse;
@@ -33,6 +34,7 @@ import io.rafty.vertx.spi.SnapshotStore;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.util.List;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.junit.jupiter.api.Test;
@@ -153,8 +155,8 @@ class PeerCacheTest {
       return node;
     }).toList();
     nodes.forEach(node -> await(node.start()));
-    until("one leads", () -> nodes.stream().anyMatch(node -> node.state().isLeader()));
-    RaftNode leader = nodes.stream().filter(node -> node.state().isLeader()).findAny().orElseThrow();
+    RaftNode leader = Waiting.found("both know the same leader", () -> nodes.stream().filter(node -> nodes.stream()
+      .allMatch(each -> each.state().leaderId().equals(Optional.of(node.state().id())))).findAny());
     RaftNode follower = nodes.stream().filter(node -> node != leader).findAny().orElseThrow();
     others.unregister(leader.state().id());
     await(leader.stop());
