@@ -36,6 +36,11 @@ record BackgroundProgress(Map<String, Long> consumers, Set<Integer> migrated, Op
 
     static final TypeSerializer SERIALIZER = ServiceTypeMetadata.ofLibrary(Migration.class);
 
+    /** Sorts the paths, because their JSON is part of the digest that replicas compare. */
+    Migration {
+      locked = new TreeSet<>(locked);
+    }
+
     /** Returns rules that omit the unused newer fields, so that the digest matches that of releases without them. */
     TypeSerializer.Rules rules() {
       return new TypeSerializer.Rules(backfill.isPresent() ? 2 : afterPart.isPresent() ? 1 : 0,
@@ -81,8 +86,8 @@ record BackgroundProgress(Map<String, Long> consumers, Set<Integer> migrated, Op
   }
 
   /**
-   * Returns a hash that is identical on every JVM. The hash of {@link #NONE} is 0, so that the digest of
-   * {@code Service.of} is unchanged.
+   * Returns a hash that is identical on every JVM. The hash of {@link #NONE} is 0, so that it adds nothing to the
+   * digest of a service without consumers and migrations.
    */
   long digest() {
     return equals(NONE) ? 0 : Json.encode(SERIALIZER, this, rules()).toString().hashCode();

@@ -99,7 +99,7 @@ final class EncodedWrites {
 
   private static List<ServiceMetadataChange> apply(JsonParser in, StateStore store, ServiceMetadata metadata,
                                                    List<ServiceMetadataChange> effects) throws IOException {
-    TypeSerializer.Rules rules = store.forWrites(AbstractServiceStateMachine.rules(metadata));
+    TypeSerializer.Rules rules = store.forWrites(metadata.stateRules());
     in.nextToken();
     while (in.nextToken() == JsonToken.START_ARRAY) {
       String name = text(in);

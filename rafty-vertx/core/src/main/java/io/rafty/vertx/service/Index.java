@@ -78,7 +78,7 @@ public final class Index<S, I, K, V> {
     Objects.requireNonNull(map, "map");
     Objects.requireNonNull(keys, "keys");
     if (!NAME.matcher(name).matches()) {
-      throw new IllegalArgumentException("an index cannot be named '" + AbstractServiceStateMachine.shown(name)
+      throw new IllegalArgumentException("an index cannot be named '" + MessageText.shown(name)
         + "': use 1 to 40 letters, digits, hyphens and underscores");
     }
     return new Index<>(new IndexDefinition(name, state -> map.apply((S) state), value -> keys.apply((V) value), false));

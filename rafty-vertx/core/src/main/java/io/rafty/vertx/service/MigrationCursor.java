@@ -92,7 +92,7 @@ final class MigrationCursor<S, E> {
   /** Names the element that was visited last, or whose parts are being visited; empty before the first visit. */
   Optional<String> describeElement() {
     return elements.visited() == 0 && parts == null ? Optional.empty()
-      : Optional.of(elements.describe(AbstractServiceStateMachine.shown(elements.position())));
+      : Optional.of(elements.describe(MessageText.shown(elements.position())));
   }
 
   String sourcePath() {

@@ -64,7 +64,7 @@ final class PendingWorkCheck {
     } catch (RuntimeException e) {
       if (unreadableTimer.isEmpty()) {
         unreadableTimer = Optional.of(new UnreadableTimer(key, timer, new IllegalStateException("the timer '"
-          + AbstractServiceStateMachine.shown(key) + "' is kept, but cannot run: " + whyUnreadable(e) + ". Deploy code"
+          + MessageText.shown(key) + "' is kept, but cannot run: " + whyUnreadable(e) + ". Deploy code"
           + " that reads its command, or cancel it", e)));
       }
       return Optional.empty();

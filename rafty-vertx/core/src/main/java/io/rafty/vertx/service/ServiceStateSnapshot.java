@@ -44,7 +44,7 @@ final class ServiceStateSnapshot implements ChunkSource {
           case POSITIONS -> BackgroundProgress.SERIALIZER.write(out, positions, positions.rules());
         }
       }
-      store.writeState(out, AbstractServiceStateMachine.rules(metadata));
+      store.writeState(out, metadata.stateRules());
     });
     return snapshot;
   }
@@ -89,7 +89,7 @@ final class ServiceStateSnapshot implements ChunkSource {
 
   /** Reads the values that follow the metadata, in any snapshot format. */
   static void read(JsonParser in, ServiceMetadata metadata, StateStore store) throws IOException {
-    store.restore(in, readUpToState(in, metadata), AbstractServiceStateMachine.rules(metadata));
+    store.restore(in, readUpToState(in, metadata), metadata.stateRules());
   }
 
   /** Reads the values between the metadata and the state, and returns the id of the next collection. */

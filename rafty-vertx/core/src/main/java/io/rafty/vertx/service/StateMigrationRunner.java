@@ -411,7 +411,7 @@ final class StateMigrationRunner<S, E> {
           + " Service.migration") + ", or raise the option on all servers";
     } else if (cause instanceof CommandFailedException refusal && refusal.code().startsWith(Index.DUPLICATE)) {
       return "another entry has the same key in the unique index '"
-        + AbstractServiceStateMachine.shown(refusal.code().substring(Index.DUPLICATE.length())) + "'";
+        + MessageText.shown(refusal.code().substring(Index.DUPLICATE.length())) + "'";
     }
     return cause instanceof UnstorableException || cause instanceof StatementLimitError || cause instanceof RetryLater
       ? String.valueOf(cause.getMessage()) : cause.getClass().getName();

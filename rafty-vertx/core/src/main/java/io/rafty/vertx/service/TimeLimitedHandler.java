@@ -16,7 +16,7 @@ record TimeLimitedHandler<E>(Service.EventHandler<E> handler, long millis) imple
 
   static <E> TimeLimitedHandler<E> of(String name, Duration limit, Service.EventHandler<E> handler) {
     if (Objects.requireNonNull(limit, "timeLimit").compareTo(Duration.ofMillis(1)) < 0) {
-      throw new IllegalArgumentException("the time limit of the consumer '" + AbstractServiceStateMachine.shown(name)
+      throw new IllegalArgumentException("the time limit of the consumer '" + MessageText.shown(name)
         + "' is " + limit + "; allowed: 1 ms or more");
     }
     return new TimeLimitedHandler<>(Objects.requireNonNull(handler, "handler"),

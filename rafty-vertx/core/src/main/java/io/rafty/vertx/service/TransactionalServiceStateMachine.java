@@ -1,13 +1,24 @@
 package io.rafty.vertx.service;
 
+import com.fasterxml.jackson.core.JsonParser;
+import io.rafty.vertx.Alarm;
+import io.rafty.vertx.ChangePage;
 import io.rafty.vertx.ChunkSource;
 import io.rafty.vertx.Codec;
+import io.rafty.vertx.CommandFailedException;
 import io.rafty.vertx.OverloadCause;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.safecalls.ExceptionSafeCalls;
+import io.rafty.vertx.service.json.InvalidInputException;
+import io.rafty.vertx.service.json.Json;
+import io.rafty.vertx.service.json.JsonPrefixChecksum;
 import io.rafty.vertx.service.json.SnapshotLayout;
+import io.rafty.vertx.service.json.StrictRequestValidator;
 import io.rafty.vertx.service.json.TypeSerializer;
+import io.rafty.vertx.service.json.UnknownJsonNameException;
+import io.rafty.vertx.service.loop.EventRetainingStateMachine;
 import io.rafty.vertx.service.loop.HandlerLimits;
+import io.rafty.vertx.service.loop.HandlerTimer;
 import io.rafty.vertx.service.loop.IndexStatus;
 import io.rafty.vertx.service.loop.PendingBackgroundWork;
 import io.rafty.vertx.service.loop.SchemaStatus;
@@ -19,12 +30,17 @@ import io.rafty.vertx.service.state.BrokenKeyException;
 import io.rafty.vertx.service.state.CollectionAccessBlocker;
 import io.rafty.vertx.service.state.StateStore;
 import io.rafty.vertx.service.state.UnreadableValueException;
+import io.rafty.vertx.spi.RaftMeasurements.HandlerKind;
+import io.rafty.vertx.spi.RaftMeasurements.HandlerOutcome;
+import io.rafty.vertx.transaction.AllFieldsMarker;
 import io.rafty.vertx.transaction.CommandHandlerOutcome;
 import io.rafty.vertx.transaction.IncompatibleCodeException;
+import io.rafty.vertx.transaction.RemovedNames;
 import io.rafty.vertx.transaction.WrongStateMachineKindException;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
+import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -32,18 +48,32 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
-import java.util.function.ToLongBiFunction;
 import org.jspecify.annotations.Nullable;
 
 /** The state machine of {@link Service#create}: holds the service's state on one server. */
-final class TransactionalServiceStateMachine<S, E> extends AbstractServiceStateMachine<S, E>
-    implements TransactionalMachine {
+final class TransactionalServiceStateMachine<S, E> implements TransactionalMachine, EventRetainingStateMachine {
 
+  /** An empty request. As a command, it only advances the time. As a query, it returns the number of the last event. */
+  static final Buffer NOTHING = Buffer.buffer(PendingBackgroundWork.NO_COMMAND);
+
+  /**
+   * The digest covers only this many bytes of the state's JSON, because commands wait while it is computed. That takes
+   * about a millisecond.
+   */
+  private static final int DIGEST_BYTES = 128 << 10;
+
+  private final Service<S, E> service;
   private final EventConsumerTracker<E> consumers;
   private final StateMigrationRunner<S, E> migrations;
   private final HandlerRunner handlers;
   private final CrossServiceReads reads;
   private final SchemaCheck schemaCheck;
+  private ServiceMetadata metadata = new ServiceMetadata();
+  /** The reason why the last snapshot was left unread; empty if the snapshot was read. */
+  private Optional<LaterVersionException> unreadSnapshot = Optional.empty();
+  private HandlerTimer handlerTimer = HandlerTimer.NONE;
+  /** True once {@link #eraseHistory} was called. A restore must then turn on erasure in the new metadata too. */
+  private boolean erases;
   private SchemaStatus schemaStatus;
   private IndexStatus indexStatus = IndexStatus.READY;
   private PendingWorkCheck pendingWork;
@@ -63,7 +93,7 @@ final class TransactionalServiceStateMachine<S, E> extends AbstractServiceStateM
   private @Nullable Command<?> checkedCommand;
 
   TransactionalServiceStateMachine(Service<S, E> service) {
-    super(service);
+    this.service = service;
     this.consumers = new EventConsumerTracker<>(service);
     this.handlers = new HandlerRunner(service);
     this.migrations = new StateMigrationRunner<>(service, new MigrationHistory(() -> handlers.limits().now()));
@@ -101,6 +131,21 @@ final class TransactionalServiceStateMachine<S, E> extends AbstractServiceStateM
   }
 
   @Override
+  public String application() {
+    return service.name();
+  }
+
+  @Override
+  public int machineVersion() {
+    return service.version();
+  }
+
+  @Override
+  public boolean borrowsCommands() {
+    return true;
+  }
+
+  /** The application's committed state. */
   Object state() {
     requireState();
     return uncommitted.committedState().state();
@@ -117,11 +162,11 @@ final class TransactionalServiceStateMachine<S, E> extends AbstractServiceStateM
     }
   }
 
-  @Override
-  long checksumOfState(ToLongBiFunction<TypeSerializer, Object> checksum) {
-    requireState();
-    StateStore store = uncommitted.committedState();
-    return store.serialize(state -> checksum.applyAsLong(store.stateSerializer(), state));
+  /** Throws if the last snapshot was left unread. The empty state must not be read, changed or saved. */
+  private void requireSnapshotRead() {
+    if (unreadSnapshot.isPresent()) {
+      throw new IncompatibleCodeException(service.name(), String.valueOf(unreadSnapshot.get().getMessage()), null);
+    }
   }
 
   @Override
@@ -139,7 +184,7 @@ final class TransactionalServiceStateMachine<S, E> extends AbstractServiceStateM
   @Override
   public Optional<Codec<?>> commandCodec() {
     requireAttached();
-    return super.commandCodec();
+    return Optional.of(new Admission());
   }
 
   @Override
@@ -158,7 +203,9 @@ final class TransactionalServiceStateMachine<S, E> extends AbstractServiceStateM
   @Override
   public void versionReached(int version) {
     CrossServiceReads.requireNoHandler("versionReached");
-    requireVersion(version);
+    if (version > service.version()) {
+      throw new LaterVersionException(service, version, false);
+    }
     // the new version may decode the same writes differently
     uncommitted.discard();
     metadata.version(version);
@@ -169,11 +216,13 @@ final class TransactionalServiceStateMachine<S, E> extends AbstractServiceStateM
     }
   }
 
-  @Override
-  Command<?> decodeNew(Buffer bytes) {
+  /** Decodes a new command with all checks. */
+  private Command<?> decodeNew(Buffer bytes) {
     checkedBytes = null;
     Optional<Command<?>> builtIn = BuiltInCommand.decode(bytes);
-    Command<?> command = builtIn.isPresent() ? builtIn.get() : (Command<?>) super.decodeNew(bytes);
+    Command<?> command = builtIn.isPresent() ? builtIn.get()
+      : (Command<?>) Json.decodeInput(service.commandSerializer(), bytes, metadata.version(),
+        TypeSerializer.View.STORED, StrictRequestValidator.ofCommand());
     checkedBytes = bytes;
     checkedCommand = command;
     return command;
@@ -187,8 +236,46 @@ final class TransactionalServiceStateMachine<S, E> extends AbstractServiceStateM
     return command;
   }
 
+  /**
+   * Returns the failure for a request that cannot be decoded.
+   *
+   * @param request "command" or "query"
+   */
+  private static CommandFailedException refusal(String request, Exception failure) {
+    String why = "the " + request + " cannot be read: " + failure.getMessage();
+    if (failure instanceof InvalidInputException invalid && (invalid.kind() == InvalidInputException.Kind.UNSAFE
+      || invalid.kind() == InvalidInputException.Kind.TOO_LARGE)) {
+      return new CommandFailedException(invalid.status(), "", why);
+    }
+    return new CommandFailedException(400, "", why);
+  }
+
   @Override
-  Buffer guarded(String name, Buffer query, Supplier<Buffer> handler) {
+  public void useTimer(HandlerTimer timer) {
+    handlerTimer = timer;
+  }
+
+  /** Runs and times the handler of a query. */
+  private Buffer timed(Query<?> query, Supplier<Buffer> handler) {
+    long started = handlerTimer.start();
+    HandlerOutcome outcome = HandlerOutcome.FAILED;
+    try {
+      Buffer result = handler.get();
+      outcome = HandlerOutcome.OK;
+      return result;
+    } catch (CommandFailedException e) {
+      outcome = e.code().equals(CommandFailedException.HANDLER_FAILED) ? HandlerOutcome.FAILED
+        : HandlerOutcome.REJECTED;
+      throw e;
+    } catch (RejectedException e) {
+      outcome = HandlerOutcome.REJECTED;
+      throw e;
+    } finally {
+      handlerTimer.stop(HandlerKind.QUERY, query, outcome, started);
+    }
+  }
+
+  private Buffer guarded(String name, Buffer query, Supplier<Buffer> handler) {
     if (schemaStatus.facts().areInDoubt()) {
       throw new RejectedException(RejectedException.Reason.NOT_CONFIRMED, "the code of this server may not fit the data"
         + " of '" + service.name() + "', which it checks when it has caught up: retry later, or on another server");
@@ -197,8 +284,38 @@ final class TransactionalServiceStateMachine<S, E> extends AbstractServiceStateM
   }
 
   @Override
+  public Future<Buffer> query(Buffer query) {
+    return query(metadata.time(), query);
+  }
+
+  @Override
   public Future<Buffer> query(long clusterMillis, Buffer bytes) {
-    return reads.read(() -> PendingEvent.QUERY.equals(bytes) ? pendingEvents() : super.query(clusterMillis, bytes));
+    return reads.read(() -> PendingEvent.QUERY.equals(bytes) ? pendingEvents() : answer(clusterMillis, bytes));
+  }
+
+  private Future<Buffer> answer(long clusterMillis, Buffer bytes) {
+    if (NOTHING.equals(bytes)) {
+      return Future.succeededFuture(Buffer.buffer(Long.toString(metadata.lastChange())));
+    }
+    return ExceptionSafeCalls.call(() -> {
+      Query<?> query = decodeQuery(bytes);
+      Moment now = new Moment(Math.max(clusterMillis, metadata.time()), metadata.version(), metadata.lastChange());
+      TypeSerializer.View view = AllFieldsMarker.asksForAllFields(bytes) ? TypeSerializer.View.STORED
+        : TypeSerializer.View.REDACTED;
+      return Future.succeededFuture(timed(query,
+        () -> guarded(query.getClass().getSimpleName(), bytes, () -> service.answer(state(), query, now, view))));
+    });
+  }
+
+  private Query<?> decodeQuery(Buffer bytes) {
+    try {
+      return (Query<?>) Json.decodeInput(service.querySerializer(), bytes, Integer.MAX_VALUE,
+        TypeSerializer.View.STORED, StrictRequestValidator.ofQuery());
+    } catch (Exception e) {
+      throw e instanceof CommandFailedException own ? own
+        : e instanceof UnknownJsonNameException ? new CommandFailedException(Service.UNKNOWN_COMMAND,
+          "the query cannot be read: " + e.getMessage()) : refusal("query", e);
+    }
   }
 
   private Future<Buffer> pendingEvents() {
@@ -208,9 +325,18 @@ final class TransactionalServiceStateMachine<S, E> extends AbstractServiceStateM
     });
   }
 
+  /** The digest leaves out the results of scheduled commands, because another version may produce different results. */
   @Override
   public Future<OptionalLong> stateDigest() {
-    return reads.read(super::stateDigest);
+    return reads.read(() -> ExceptionSafeCalls.call(() -> Future.succeededFuture(
+      OptionalLong.of(metadata.digest(metadata.version() == service.version()) + checksumOfState()))));
+  }
+
+  private long checksumOfState() {
+    requireState();
+    StateStore store = uncommitted.committedState();
+    TypeSerializer.Rules rules = metadata.stateRules().in(TypeSerializer.View.DIGEST);
+    return store.serialize(state -> JsonPrefixChecksum.of(store.stateSerializer(), state, rules, DIGEST_BYTES));
   }
 
   @Override
@@ -221,6 +347,37 @@ final class TransactionalServiceStateMachine<S, E> extends AbstractServiceStateM
   @Override
   public long heapBytes() {
     return uncommitted.heapBytes();
+  }
+
+  @Override
+  public long eventBytes() {
+    return metadata.eventHeapBytes();
+  }
+
+  @Override
+  public long backlogBytes() {
+    return metadata.backlogHeapBytes();
+  }
+
+  @Override
+  public void dropEvents(long keptBytes) {
+    metadata.dropOldEvents(Long.MAX_VALUE, keptBytes);
+  }
+
+  @Override
+  public void eraseHistory() {
+    erases = true;
+    metadata.eraseOldEvents();
+  }
+
+  @Override
+  public Optional<String> whyHistoryRemains() {
+    return metadata.whyErasureIsDelayed(service.name());
+  }
+
+  @Override
+  public Future<ChangePage> changesAfter(long number) {
+    return Future.succeededFuture(metadata.after(number));
   }
 
   @Override
@@ -246,7 +403,13 @@ final class TransactionalServiceStateMachine<S, E> extends AbstractServiceStateM
   }
 
   @Override
-  long earliestTimer() {
+  public Optional<Alarm> nextAlarm() {
+    long due = Math.min(earliestTimer(), metadata.timerQueue().nextRetry());
+    return due == Long.MAX_VALUE ? Optional.empty() : Optional.of(new Alarm(due, NOTHING));
+  }
+
+  /** The time of the first committed timer that is not postponed; {@link Long#MAX_VALUE} if there is none. */
+  private long earliestTimer() {
     return uncommitted.timers().earliestCommitted();
   }
 
@@ -489,5 +652,61 @@ final class TransactionalServiceStateMachine<S, E> extends AbstractServiceStateM
       }
       return restoreFailed(cause);
     });
+  }
+
+  /** Reads the first value of a snapshot. The caller must check its version. */
+  private ServiceMetadata readMetadata(JsonParser in) throws IOException {
+    ServiceMetadata read = (ServiceMetadata) Objects.requireNonNull(
+      Json.next(in, ServiceMetadata.SERIALIZER, TypeSerializer.Rules.LENIENT));
+    if (SnapshotLayout.of(read.format()).isEmpty()) {
+      throw new IllegalStateException("the snapshot of '" + service.name() + "' has format " + read.format()
+        + ", but this release reads " + SnapshotLayout.REPLAYING.format() + " to " + SnapshotLayout.NEWEST.format()
+        + ": upgrade rafty-vertx on this server");
+    }
+    if (erases) {
+      read.eraseOldEvents();
+    }
+    return read;
+  }
+
+  /**
+   * Handles the failure of a restore. A snapshot of a later version is left unread, and the restore succeeds without a
+   * state, so that the node can still vote. The node then announces the snapshot's version, which this code rejects
+   * just as it rejects that version in the log.
+   */
+  private Future<Void> restoreFailed(Throwable failure) {
+    if (failure instanceof LaterVersionException later) {
+      unreadSnapshot = Optional.of(later);
+      return Future.succeededFuture();
+    }
+    return Future.failedFuture(failure instanceof UnknownJsonNameException
+      ? new IllegalArgumentException(failure.getMessage() + ". " + RemovedNames.ADVICE, failure) : failure);
+  }
+
+  /** Validates a command on the leader, before it is logged. An accepted command means the same in later versions. */
+  private final class Admission implements Codec<Object> {
+
+    @Override
+    public Buffer encode(Object command) {
+      return service.commands().encode((Command<?>) command);
+    }
+
+    @Override
+    public Object decode(Buffer bytes) {
+      return NOTHING.equals(bytes) ? bytes : decodeNew(bytes);
+    }
+
+    @Override
+    public Object command(Buffer bytes) {
+      try {
+        return decode(bytes);
+      } catch (UnknownJsonNameException e) {
+        throw new CommandFailedException(Service.UNKNOWN_COMMAND, String.valueOf(e.getMessage()));
+      } catch (CommandFailedException own) {
+        throw own;
+      } catch (Exception e) {
+        throw refusal("command", e);
+      }
+    }
   }
 }

@@ -201,7 +201,7 @@ public final class Peers implements NodeLoopParticipant {
     if (!advisedMigration && !context.machine().kinds().services().isEmpty()) {
       advisedMigration = true;
       context.lines().advise("the server at " + address + " rejects this server. If they are meant to be one cluster,"
-        + " check that both use Service.create, or both Service.of. " + WrongStateMachineKindException.MIGRATION);
+        + " check that both use Service.create. " + WrongStateMachineKindException.MIGRATION);
     }
   }
 

@@ -10,7 +10,10 @@ import java.util.stream.Stream;
  */
 public enum SnapshotLayout {
 
-  /** The format of {@code Service.of}, whose metadata contains the timers and events. */
+  /**
+   * The format of {@code Service.of}, which existed up to release f0f00534. Its metadata contains the timers and
+   * events. It is only read, to convert or dump a backup.
+   */
   REPLAYING(1),
   /** The first format of {@code Service.create}. */
   WITHOUT_POSITIONS(2, Part.NEXT_COLLECTION, Part.TIMERS, Part.EVENTS),

@@ -16,9 +16,7 @@ public interface EventRetainingStateMachine extends ErasableHistory {
    * The class names of the commands whose rejection has made a consumer of this state machine fail. The commands may
    * belong to any service.
    */
-  default Set<String> neededCommands() {
-    return Set.of();
-  }
+  Set<String> neededCommands();
 
   /**
    * Drops the oldest events that no consumer needs, until the remaining events take at most {@code keptBytes}. The

@@ -79,7 +79,7 @@ final class HandlerMonitor implements HandlerLimits {
     this.slowMillis = Math.max(MIN_SLOW_MILLIS, context.options().getHeartbeatInterval());
     this.heap = context.env().heap();
     this.heapUsage = node.heap();
-    this.watch = machines.isEmpty() ? () -> { } : context.env().watch(this::reportIfStuck);
+    this.watch = context.env().watch(this::reportIfStuck);
     machines.values().forEach(machine -> machine.useLimits(this));
   }
 

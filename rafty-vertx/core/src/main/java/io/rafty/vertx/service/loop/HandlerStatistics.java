@@ -39,11 +39,8 @@ final class HandlerStatistics {
     this.instrumentation = node.instrumentation();
     this.began = env.nanos();
     this.periodBegan = began;
-    for (String name : node.context().machines().names()) {
-      if (node.context().machines().named(name) instanceof ServiceMachine service) {
-        service.useTimer(new ServiceTimer(name));
-      }
-    }
+    TransactionalMachine.among(node.context().machines())
+      .forEach((name, service) -> service.useTimer(new ServiceTimer(name)));
   }
 
   /** The handlers that have recently taken the most time, the busiest first; empty if no handler has run. */

@@ -15,7 +15,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** The startup steps that keep {@code Service.of} and {@code Service.create} from reading each other's data. */
+/**
+ * The startup steps for data that {@code Service.create} has not written. A backup of {@code Service.of}, which existed
+ * up to release f0f00534, is converted. Any other such data is refused before a file changes.
+ */
 final class ServiceStartupSteps {
 
   /** How many recent terms are searched. A service that occurs in none of them is checked at its first entry. */
@@ -36,8 +39,8 @@ final class ServiceStartupSteps {
   }
 
   /**
-   * Fails if the log shows that a service was last run with {@code Service.of} and now uses {@code Service.create}, or
-   * vice versa. Snapshots are not checked here, because a snapshot records its own kind.
+   * Fails if the log shows that another kind of state machine last ran under the name of a service. Snapshots are not
+   * checked here, because a snapshot records its own kind.
    */
   private Future<Void> checkKinds(RecoveredLog log) {
     List<TermRun> runs = log.termRuns();

@@ -1,6 +1,12 @@
 package io.rafty.vertx.service.loop;
 
+import io.rafty.vertx.node.NodeContext;
+import io.rafty.vertx.node.machine.NodeParts;
+import io.rafty.vertx.node.machine.ParticipatingStateMachine;
+import io.rafty.vertx.node.machine.StateMachineParticipant;
 import io.rafty.vertx.session.Machines;
+import io.rafty.vertx.spi.RecoveredLog;
+import io.rafty.vertx.spi.SnapshotMeta;
 import io.rafty.vertx.transaction.LeaderExecutedStateMachine;
 import io.rafty.vertx.transaction.MeasuredStateMachine;
 import io.vertx.core.Future;
@@ -14,11 +20,13 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
- * The state machine of {@code Service.create}, as the {@link ServiceParticipant} uses it. It is an interface because
- * the test kit puts a proxy between the participant and the state machine. All methods are called on the node's thread,
- * and not during a batch.
+ * The state machine of {@code Service.create}, as the {@link ServiceParticipant} uses it. It adds the startup steps for
+ * services to its node, and the participant that all services of the node share. It is an interface because the test
+ * kit puts a proxy between the participant and the state machine. All methods are called on the node's thread, and not
+ * during a batch.
  */
-public interface TransactionalMachine extends LeaderExecutedStateMachine, MeasuredStateMachine, ServiceMachine {
+public interface TransactionalMachine extends LeaderExecutedStateMachine, MeasuredStateMachine,
+    ParticipatingStateMachine {
 
   /** Returns those state machines of a node that implement this interface, by name. */
   static SortedMap<String, TransactionalMachine> among(Machines machines) {
@@ -29,6 +37,21 @@ public interface TransactionalMachine extends LeaderExecutedStateMachine, Measur
       }
     });
     return all;
+  }
+
+  @Override
+  default <T> Future<T> aroundRestore(NodeContext context, RecoveredLog log, Optional<SnapshotMeta> snapshot,
+                                      Supplier<Future<T>> restore) {
+    return new ServiceStartupSteps(context).around(log, snapshot, restore);
+  }
+
+  @Override
+  default StateMachineParticipant join(NodeParts node) {
+    return new ServiceParticipant(node);
+  }
+
+  /** Sets the timer for the handlers. A proxy of the test kit ignores it, because its handlers run in virtual time. */
+  default void useTimer(HandlerTimer timer) {
   }
 
   /** Sets the limits for handlers and queries. */

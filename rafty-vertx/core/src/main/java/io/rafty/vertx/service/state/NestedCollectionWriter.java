@@ -7,7 +7,7 @@ import java.io.IOException;
 /** Decides how the collections within a value are written: for an entry, for a snapshot, or without ids. */
 interface NestedCollectionWriter {
 
-  /** The JSON of {@code Service.of}. */
+  /** Plain JSON, in which collections have no ids. */
   NestedCollectionWriter PLAIN = (out, serializer, value, rules) -> serializer.writePlain(out, value, rules);
 
   void write(JsonGenerator out, StateCollectionSerializer serializer, Object value, TypeSerializer.Rules rules)

@@ -53,7 +53,7 @@ final class StateCollectionSerializer implements TypeSerializer {
   /** The keys of a map, or the elements of a set. */
   private final TypeSerializer key;
   private final TypeSerializer element;
-  /** The serializer of the same type in the format of {@code Service.of}. */
+  /** The serializer of the same type for plain JSON, which is also the format of a backup of {@code Service.of}. */
   private final TypeSerializer plain;
   /** The order of the keys; null unless the collection is a map or a set. */
   private final @Nullable KeyOrder order;
@@ -265,7 +265,7 @@ final class StateCollectionSerializer implements TypeSerializer {
     }
   }
 
-  /** Writes the value as {@code Service.of} does. */
+  /** Writes the value as plain JSON, without the ids of collections. */
   void writePlain(JsonGenerator out, Object value, Rules rules) throws IOException {
     plain.write(out, kind == Kind.CELL ? ((Supplier<?>) value).get() : value, rules);
   }

@@ -138,8 +138,8 @@ public final class StateStore {
   }
 
   /**
-   * The serializer of the application's record. Outside an entry or a snapshot, it writes the JSON of
-   * {@code Service.of}.
+   * The serializer of the application's record. Outside an entry or a snapshot, it writes plain JSON, without the ids
+   * of collections.
    */
   public TypeSerializer stateSerializer() {
     return rootSerializer.element();
