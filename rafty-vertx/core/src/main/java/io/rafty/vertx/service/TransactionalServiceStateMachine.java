@@ -68,7 +68,7 @@ final class TransactionalServiceStateMachine<S, E> implements TransactionalMachi
   private final HandlerRunner handlers;
   private final CrossServiceReads reads;
   private final SchemaCheck schemaCheck;
-  private ServiceMetadata metadata = new ServiceMetadata();
+  ServiceMetadata metadata = new ServiceMetadata();
   /** The reason why the last snapshot was left unread; empty if the snapshot was read. */
   private Optional<LaterVersionException> unreadSnapshot = Optional.empty();
   private HandlerTimer handlerTimer = HandlerTimer.NONE;

@@ -191,7 +191,7 @@ class BackfillTest {
     replica.machine.endBatch();
     assertTrue(replica.machine.hasUncommittedWrites());
 
-    replica.machine.evaluate(0, Optional.of(AbstractServiceStateMachine.NOTHING), Replica.MAX_BYTES, () -> false);
+    replica.machine.evaluate(0, Optional.of(TransactionalServiceStateMachine.NOTHING), Replica.MAX_BYTES, () -> false);
     replica.machine.endBatch();
     assertFalse(replica.machine.hasUncommittedWrites());
   }
@@ -199,7 +199,7 @@ class BackfillTest {
   @Test
   void aQueryDoesNotSeeAnUncommittedEnd() {
     Replica<Db> replica = upgraded(filling, 3);
-    replica.machine.evaluate(0, Optional.of(AbstractServiceStateMachine.NOTHING), Replica.MAX_BYTES, () -> true);
+    replica.machine.evaluate(0, Optional.of(TransactionalServiceStateMachine.NOTHING), Replica.MAX_BYTES, () -> true);
     action = db -> assertTrue(Service.isBackfilled(db.users, 1), "a later command of the batch sees the end");
     assertEquals(Optional.empty(), replica.evaluate(new Run()).bug());
     replica.machine.endBatch();
@@ -591,7 +591,6 @@ class BackfillTest {
   }
 
   @Test
-  @SuppressWarnings("deprecation") // Service.of is released, so it is still tested
   void aWrongDefinitionOrQuestionIsRejected() {
     Stream.<Runnable>of(() -> plain.backfill(1, db -> new HashMap<>(db.users), BackfillTest::fill),
       () -> plain.backfill(1, db -> db.users.headMap(5L), BackfillTest::fill),
@@ -601,7 +600,5 @@ class BackfillTest {
       () -> Service.isBackfilled(Map.of(), 1),
       () -> upgraded(filling, 1).read(new Ended(2)))
       .forEach(definition -> assertThrows(IllegalArgumentException.class, definition::run));
-    assertThrows(IllegalStateException.class,
-      () -> Service.of("a", InputTest.State.class).backfill(1, state -> Map.of(), (state, entry, step) -> { }));
   }
 }

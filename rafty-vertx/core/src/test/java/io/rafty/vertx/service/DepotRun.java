@@ -199,7 +199,7 @@ final class DepotRun {
     awaitWithdrawn();
     for (Event event = first; event != null; ) {
       evaluateOwnWork();
-      evaluate(Optional.of(event == Event.BACKGROUND ? AbstractServiceStateMachine.NOTHING
+      evaluate(Optional.of(event == Event.BACKGROUND ? TransactionalServiceStateMachine.NOTHING
         : leader.service.commands().encode(Depot.draw(random, ""))));
       event = random.nextInt(3) > 0 ? null : random.nextInt(4) == 0 ? Event.BACKGROUND : Event.REQUEST;
     }
@@ -446,7 +446,7 @@ final class DepotRun {
       commit(pipeline.size());
       consume(Integer.MAX_VALUE);
       evaluateOwnWork();
-      evaluate(Optional.of(AbstractServiceStateMachine.NOTHING));
+      evaluate(Optional.of(TransactionalServiceStateMachine.NOTHING));
       leader.machine.endBatch();
       commit(pipeline.size());
     }

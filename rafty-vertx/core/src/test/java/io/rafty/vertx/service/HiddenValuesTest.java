@@ -79,8 +79,7 @@ class HiddenValuesTest {
       .query(Show.class, (state, show, now) -> null);
 
     for (Service<?, ?> service : List.of(both, plain().command(Open.class, (state, open, step) -> null),
-      plain().query(Show.class, (state, show, now) -> null), HttpForm.create(Page.class).service(),
-      HttpForm.replaying(Page.class).service())) {
+      plain().query(Show.class, (state, show, now) -> null), HttpForm.create(Page.class).service())) {
       assertNames(service.warnings(), "Account.hash", "Account.pin");
     }
     assertTrue(both.warnings().get(0).contains("@JsonProperty(access = WRITE_ONLY)"));

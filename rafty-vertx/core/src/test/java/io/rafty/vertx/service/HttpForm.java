@@ -16,11 +16,6 @@ record HttpForm<T>(Class<T> type, Service<?, T> service) {
     return new HttpForm<>(type, Service.create("a", State.class, type));
   }
 
-  @SuppressWarnings("deprecation") // Service.of is released, so it is still tested
-  static <T> HttpForm<T> replaying(Class<T> type) {
-    return new HttpForm<>(type, Service.of("a", State.class, type));
-  }
-
   static Buffer json(String text) {
     return Buffer.buffer(text.replace('\'', '"'));
   }
@@ -41,7 +36,7 @@ record HttpForm<T>(Class<T> type, Service<?, T> service) {
 
   private T input(String json, TypeSerializer.View view) {
     return type.cast(Json.decodeInput(service.eventOutput().serializer(), json(json), Integer.MAX_VALUE, view,
-      StrictRequestValidator.ofCommand(service.isTransactional())));
+      StrictRequestValidator.ofCommand()));
   }
 
   /** Reads a command that has been accepted, such as that of a timer. */

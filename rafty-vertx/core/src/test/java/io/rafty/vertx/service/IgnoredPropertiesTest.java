@@ -81,11 +81,4 @@ class IgnoredPropertiesTest {
   void keysCannotBeHidden() {
     assertRejected("Keys.all cannot hide the keys", () -> HttpForm.create(Keys.class));
   }
-
-  @Test
-  void serviceOfWarnsThatABodyCanSetTheFields() {
-    HttpForm<Account> form = HttpForm.replaying(Account.class);
-    assertEquals(new Account("ann", true), form.body("{'name':'ann','admin':true}"));
-    assertTrue(form.service().warnings().get(0).contains("only with Service.create"));
-  }
 }

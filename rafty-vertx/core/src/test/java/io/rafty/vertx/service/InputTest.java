@@ -1,13 +1,13 @@
 package io.rafty.vertx.service;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.CommandFailedException;
 import io.rafty.vertx.Depth;
 import io.rafty.vertx.StateMachine;
 import io.rafty.vertx.service.RandomValues.Everything;
-import io.rafty.vertx.transaction.LeaderExecutedStateMachine;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
@@ -28,7 +28,6 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests which commands the leader lets into the log. */
-@SuppressWarnings("deprecation") // Service.of is released, so it is still tested
 class InputTest {
 
   private static final int SEEDS_PER_PART = Depth.of(2000, 6000, 30_000);
@@ -48,19 +47,14 @@ class InputTest {
 
   private static final String LINE = "'article':'a','pieces':1,'labels':[],'discounts':";
 
-  private final StateMachine created = machine(Service.create("a", State.class));
-  private final StateMachine replaying = machine(Service.of("a", State.class));
+  private static final Service<State, Void> SERVICE = Service.create("a", State.class)
+    .command(Order.class, (state, order, step) -> order.toString())
+    .command(Any.class, (state, any, step) -> "");
 
-  private static Service<State, Void> withHandlers(Service<State, Void> service) {
-    return service.command(Order.class, (state, order, step) -> order.toString())
-      .command(Any.class, (state, any, step) -> "");
-  }
+  private final StateMachine machine = newMachine();
 
-  private static StateMachine machine(Service<State, Void> service) {
-    StateMachine machine = withHandlers(service).newMachine();
-    if (machine instanceof LeaderExecutedStateMachine transactional) {
-      transactional.attach();
-    }
+  private static StateMachine newMachine() {
+    StateMachine machine = new Replica<>(SERVICE).machine;
     machine.versionReached(1);
     return machine;
   }
@@ -80,30 +74,26 @@ class InputTest {
 
   @Test
   void anUnknownQueryIsNotCalledACommand() {
-    for (StateMachine machine : List.of(created, replaying)) {
-      CommandFailedException unknown = (CommandFailedException) machine.query(Buffer.buffer("{\"New\":{}}")).cause();
-      assertEquals(Service.UNKNOWN_COMMAND, unknown.code());
-      assertTrue(unknown.getMessage().startsWith("the query cannot be read: 'New'"), unknown::getMessage);
-      assertTrue(machine.query(Buffer.buffer("[")).cause().getMessage().startsWith("the query cannot be read: "));
-    }
+    CommandFailedException unknown = (CommandFailedException) machine.query(Buffer.buffer("{\"New\":{}}")).cause();
+    assertEquals(Service.UNKNOWN_COMMAND, unknown.code());
+    assertTrue(unknown.getMessage().startsWith("the query cannot be read: 'New'"), unknown::getMessage);
+    assertTrue(machine.query(Buffer.buffer("[")).cause().getMessage().startsWith("the query cannot be read: "));
   }
 
-  private void assertVerdicts(String fields, String ofCreate, String ofReplaying) {
-    Map.of(created, ofCreate, replaying, ofReplaying).forEach((machine, expected) -> {
-      String verdict = verdict(machine, order(fields));
-      assertTrue(verdict.startsWith(expected), verdict);
-    });
+  private void assertVerdict(String fields, String expected) {
+    String verdict = verdict(machine, order(fields));
+    assertTrue(verdict.startsWith(expected), verdict);
   }
 
   @Test
-  void onlyServiceCreateRequiresFieldsThatAreNeitherOptionalNorNew() {
-    assertVerdicts("'lines':[]", "accepted", "accepted");
-    assertVerdicts("'lines':[],'weight':null,'priority':null", "accepted", "accepted");
-    assertVerdicts("", "400 '/Order/lines' is missing", "accepted");
-    assertVerdicts("'lines':[{'article':'a'}]", "400 '/Order/lines/0/pieces' is missing", "accepted");
-    assertVerdicts("'lines':[{'pieces':null}]", "400 '/Order/lines/0/pieces' must be a value", "accepted");
-    assertVerdicts("'lines':[{'labels':['a',null]}]", "400 '/Order/lines/0/labels/1' must be a value", "accepted");
-    assertVerdicts("'lines':[{'pieces':1.0}]", "400 '/Order/lines/0/pieces' must be a whole number", "422");
+  void fieldsThatAreNeitherOptionalNorNewAreRequired() {
+    assertVerdict("'lines':[]", "accepted");
+    assertVerdict("'lines':[],'weight':null,'priority':null", "accepted");
+    assertVerdict("", "400 '/Order/lines' is missing");
+    assertVerdict("'lines':[{'article':'a'}]", "400 '/Order/lines/0/pieces' is missing");
+    assertVerdict("'lines':[{'pieces':null}]", "400 '/Order/lines/0/pieces' must be a value");
+    assertVerdict("'lines':[{'labels':['a',null]}]", "400 '/Order/lines/0/labels/1' must be a value");
+    assertVerdict("'lines':[{'pieces':1.0}]", "400 '/Order/lines/0/pieces' must be a whole number");
   }
 
   static Stream<Arguments> unsafe() {
@@ -121,25 +111,23 @@ class InputTest {
 
   @ParameterizedTest
   @MethodSource("unsafe")
-  void bothKindsRejectUnsafeInputButReplayItFromTheLog(String fields, String verdict) {
-    assertVerdicts(fields, verdict, verdict);
+  void unsafeInputIsRejectedButAStoredCommandWithItIsRead(String fields, String verdict) {
+    assertVerdict(fields, verdict);
     if (!verdict.startsWith("413")) {
-      assertTrue(replaying.apply(1, order(fields)).await().toString().startsWith("\"Order["));
+      assertInstanceOf(Order.class, SERVICE.commands().decode(order(fields)));
     }
   }
 
   @Test
   void missingFieldsCannotFillTheHeap() {
-    assertVerdicts("'lines':[" + "{},".repeat(3000) + "{}]", "400", "accepted");
-    assertVerdicts("'lines':[" + "{},".repeat(349_000) + "{}]", "400", "413");
+    assertVerdict("'lines':[" + "{},".repeat(3000) + "{}]", "400");
+    assertVerdict("'lines':[" + "{},".repeat(349_000) + "{}]", "400");
   }
 
   @Test
   void anUnknownNameOfInvisibleCharactersGetsAShortErrorWithItsAdvice() {
-    for (StateMachine machine : List.of(created, replaying)) {
-      String verdict = verdict(machine, Buffer.buffer("{\"" + "\\u0001".repeat(1000) + "\":{}}"));
-      assertTrue(verdict.length() < 300 && verdict.endsWith("@StoredAs"), verdict);
-    }
+    String verdict = verdict(machine, Buffer.buffer("{\"" + "\\u0001".repeat(1000) + "\":{}}"));
+    assertTrue(verdict.length() < 300 && verdict.endsWith("@StoredAs"), verdict);
   }
 
   /** The long search runs in ten parts, so that each part stays far below the time limit of a test. */
@@ -166,21 +154,18 @@ class InputTest {
   public static void main(String[] args) {
     int firstSeed = Integer.parseInt(args[0]);
     int count = Integer.parseInt(args[1]);
-    InputTest test = new InputTest();
-    Service<State, Void> service = withHandlers(Service.create("a", State.class));
+    StateMachine machine = newMachine();
     int accepted = 0;
     for (int seed = firstSeed; seed < firstSeed + count; seed++) {
       RandomGenerator random = new SplittableRandom(seed);
-      Buffer valid = seed % 2 == 0 ? service.commands().encode(new Any(new RandomValues(seed).everything()))
+      Buffer valid = seed % 2 == 0 ? SERVICE.commands().encode(new Any(new RandomValues(seed).everything()))
         : order("'lines':[{" + LINE + "{'1':2.5}}],'weight':1.5,'more':{'a':[1,{}]}");
       Buffer input = Buffer.buffer(mutated(valid.toString(), random));
-      for (StateMachine machine : List.of(test.created, test.replaying)) {
-        String verdict = verdict(machine, input);
-        assertTrue(verdict.matches("(?s)accepted|(400|413|422) .{1,600}"), "seed " + seed + ": " + verdict);
-        if (verdict.equals("accepted")) {
-          accepted++;
-          service.commands().encode(service.commands().decode(input));
-        }
+      String verdict = verdict(machine, input);
+      assertTrue(verdict.matches("(?s)accepted|(400|413|422) .{1,600}"), "seed " + seed + ": " + verdict);
+      if (verdict.equals("accepted")) {
+        accepted++;
+        SERVICE.commands().encode(SERVICE.commands().decode(input));
       }
     }
     assertTrue(accepted > count / 100, "only " + accepted + " inputs were accepted");

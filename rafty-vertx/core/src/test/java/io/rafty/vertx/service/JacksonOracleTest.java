@@ -176,7 +176,6 @@ class JacksonOracleTest {
       form.stored(form.body(json)).contains("s3cret"));
 
     assertTrue(form.response(form.body(json)).contains("'name':'ann'"), name);
-    assertEquals(ours.inResponse, HttpForm.replaying(type).response(value).contains("s3cret"), name);
     return ours.equals(theirs) ? List.of() : List.of(name + ": " + ours + " instead of " + theirs);
   }
 

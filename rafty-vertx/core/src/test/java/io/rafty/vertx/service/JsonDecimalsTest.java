@@ -85,9 +85,8 @@ class JsonDecimalsTest {
   }
 
   @Test
-  void requestBodiesAndServiceOfReadADoubleAsVertxDoes() {
+  void requestBodiesReadADoubleAsVertxDoes() {
     String json = "{'prices':[19.90]}";
     assertEquals(19.9, price(HttpForm.create(JsonObject.class).body(json)));
-    assertEquals(19.9, price(HttpForm.replaying(JsonObject.class).accepted(json)));
   }
 }

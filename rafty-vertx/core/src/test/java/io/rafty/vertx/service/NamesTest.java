@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.annotation.JsonAlias;
 import com.fasterxml.jackson.annotation.JsonFormat;
@@ -23,7 +24,6 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** Renames, and the annotations of Jackson. */
-@SuppressWarnings("deprecation") // Service.of is released, so it is still tested
 class NamesTest {
 
   static final class Old {
@@ -64,21 +64,17 @@ class NamesTest {
 
   private static final User ANN = new User("ann", "private", Role.ADMIN);
 
-  private final Service<Users, User> created = withHandlers(Service.create("users", Users.class, User.class));
-  private final Service<Users, User> replaying = withHandlers(Service.of("users", Users.class, User.class));
-
-  private static Service<Users, User> withHandlers(Service<Users, User> service) {
-    return service.command(Register.class, (users, register, step) -> {
+  private final Service<Users, User> created = Service.create("users", Users.class, User.class)
+    .command(Register.class, (users, register, step) -> {
       users.users.add(register.user);
       step.emit(register.user);
       return register.user;
     }).query(First.class, (users, first, now) -> users.users.get(0));
-  }
 
   private static Object body(Service<?, ?> service, String user) {
     return Json.decodeInput(service.commandSerializer().of(Register.class),
       Buffer.buffer(("{'user':{" + user + "}}").replace('\'', '"')), 0, TypeSerializer.View.HTTP,
-      StrictRequestValidator.ofCommand(service.isTransactional()));
+      StrictRequestValidator.ofCommand());
   }
 
   private static String response(Service<?, User> service) {
@@ -100,7 +96,6 @@ class NamesTest {
     CommandHandlerOutcome actual = renamed.commit(new Register(ANN));
 
     assertEquals(before.commands().encode(add), created.commands().encode(new Register(ANN)));
-    assertEquals(before.commands().encode(add), replaying.commands().encode(new Register(ANN)));
     assertArrayEquals(expected.writes(), actual.writes());
     assertEquals(expected.result(), actual.result());
     assertEquals(old.snapshot(), renamed.snapshot());
@@ -130,14 +125,6 @@ class NamesTest {
         .await()));
   }
 
-  @Test
-  void serviceOfHidesAFieldButKeepsItsNamesAndItsInput() {
-    assertEquals("{'fullName':'ann','role':'ADMIN'}", response(replaying));
-    assertEquals(new Register(ANN), body(replaying, "'fullName':'ann','hash':'private','role':'ADMIN'"));
-    assertEquals(new Register(ANN), body(replaying, "'full_name':'ann','hash':'private','role':'admin'"));
-    assertEquals(3, replaying.warnings().size(), replaying.warnings()::toString);
-  }
-
   @JsonRootName("secret")
   record OnClass(String secret) {
   }
@@ -157,11 +144,11 @@ class NamesTest {
   }
 
   @Test
-  void anAnnotationWithoutEffectIsRefusedOrReported() {
+  void anAnnotationWithoutEffectIsRefused() {
     for (Class<?> type : List.of(OnClass.class, OnField.class, OnMethod.class)) {
       String message = assertThrows(IllegalArgumentException.class, () -> Service.create("a", Old.Users.class, type))
         .getMessage();
-      assertEquals(List.of(message), Service.of("a", Old.Users.class, type).warnings());
+      assertTrue(message.contains(type.getName()) && message.contains("has no effect in a Service"), message);
     }
     assertThrows(IllegalArgumentException.class, () -> Service.create("a", Old.Users.class, Clash.class));
   }

@@ -99,13 +99,4 @@ class NestedOptionalTest {
     assertTrue(message.contains("Update.bio contains Optional.of(Optional.empty())"), message);
     assertEquals(List.of(ABSENT, SET), replica.restored().state().history);
   }
-
-  @Test
-  void serviceOfKeepsItsMeaningAndWarns() {
-    HttpForm<Update> replaying = HttpForm.replaying(Update.class);
-    assertEquals(ABSENT, replaying.body("{'bio':null}"));
-    assertEquals(ABSENT, replaying.accepted("{'bio':null,'bio.cleared':null}"));
-    assertEquals("{'bio':null}", replaying.stored(CLEAR));
-    assertTrue(replaying.service().warnings().toString().contains("Update.bio"));
-  }
 }

@@ -52,7 +52,7 @@ final class Replica<S> {
   /** Commits a background entry. A migration has time for its first element, plus {@code moreElements}. */
   CommandHandlerOutcome commitBackground(int moreElements) {
     int[] left = {moreElements};
-    return apply(machine.evaluate(time, Optional.of(AbstractServiceStateMachine.NOTHING), MAX_BYTES,
+    return apply(machine.evaluate(time, Optional.of(TransactionalServiceStateMachine.NOTHING), MAX_BYTES,
       () -> left[0]-- > 0));
   }
 

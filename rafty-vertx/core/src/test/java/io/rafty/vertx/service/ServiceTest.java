@@ -1,6 +1,7 @@
 package io.rafty.vertx.service;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -8,6 +9,7 @@ import io.rafty.vertx.ChangePage;
 import io.rafty.vertx.ChunkSource;
 import io.rafty.vertx.CommandFailedException;
 import io.rafty.vertx.StateMachine;
+import io.rafty.vertx.transaction.WrongStateMachineKindException;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -22,7 +24,6 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** A service's state machine, without a node. */
-@SuppressWarnings("deprecation") // Service.of is released, so it is still tested
 class ServiceTest {
 
   enum Size { SMALL, @Since(2) HUGE }
@@ -36,10 +37,7 @@ class ServiceTest {
   record Fork(List<Tree> below) implements Tree {
   }
 
-  static final class Shelf {
-    private long count = 7;
-    private final Map<String, List<Put>> puts = new HashMap<>();
-    private Optional<Tree> tree = Optional.empty();
+  record Shelf(Cell<Long> count, Map<String, List<Put>> puts, Cell<Optional<Tree>> tree) {
   }
 
   record Put(String key, Size size, Set<Integer> marks, @Since(2) Optional<String> note) implements Command<Long> {
@@ -68,14 +66,15 @@ class ServiceTest {
   record All() implements Query<Shelf> {
   }
 
-  private static final Service<Shelf, Put> SHELF = Service.of("shelf", Shelf.class, Put.class)
+  private static final Service<Shelf, Put> SHELF = Service.create("shelf", Shelf.class, Put.class)
     .command(Put.class, (shelf, put, step) -> {
       shelf.puts.computeIfAbsent(put.key(), key -> new ArrayList<>()).add(put);
       step.emit(put);
-      return ++shelf.count;
+      shelf.count.set(shelf.count.get() + 1);
+      return shelf.count.get();
     })
     .command(Plant.class, (shelf, plant, step) -> {
-      shelf.tree = Optional.of(plant.tree());
+      shelf.tree.set(Optional.of(plant.tree()));
       return null;
     })
     .command(Later.class, (shelf, later, step) -> {
@@ -90,6 +89,14 @@ class ServiceTest {
     .query(All.class, (shelf, all, now) -> shelf);
 
   private static final String SNAPSHOT = """
+    {"changeHash":-867699833712168126,"changes":{},"format":3,"lastChange":1,"lastId":0,"time":5,"timers":{},\
+    "version":0} 8 [0,"b",15,"{\\"Put\\":{\\"key\\":\\"b\\",\\"size\\":\\"SMALL\\",\\"marks\\":[]}}"] \
+    [0,1,"{\\"key\\":\\"a\\",\\"size\\":\\"SMALL\\",\\"marks\\":[]}"] {"consumers":{},"migrated":[],"running":null} \
+    {"count":[2,1],"puts":[3,"a",[4,{"key":"a","size":"SMALL","marks":[5]}]],\
+    "tree":[6,{"Fork":{"below":[7,{"Leaf":{"weight":2.0E23}}]}}]}""";
+
+  /** A snapshot that {@code Service.of} has written. Its state was a class with plain fields in place of the cells. */
+  private static final String SNAPSHOT_OF_SERVICE_OF = """
     {"changeHash":-867699833712168126,\
     "changes":{"1":"{\\"key\\":\\"a\\",\\"size\\":\\"SMALL\\",\\"marks\\":[]}"},\
     "format":1,"lastChange":1,"lastId":0,"time":5,\
@@ -97,11 +104,18 @@ class ServiceTest {
     "version":0} {"count":8,"puts":{"a":[{"key":"a","size":"SMALL","marks":[]}]},\
     "tree":{"Fork":{"below":[{"Leaf":{"weight":2.0E23}},{"Leaf":{"weight":"NaN"}}]}}}""";
 
-  private final StateMachine machine = SHELF.newMachine();
-  private long index;
+  private final Replica<Shelf> replica = new Replica<>(SHELF);
+  private final StateMachine machine = replica.machine;
+  private long now;
 
+  /** Commits the timers that are due at that time, and then the command. */
   private <R> R apply(long time, Command<R> command) {
-    return SHELF.resultOf(command).decode(machine.apply(++index, time, SHELF.commands().encode(command)).await());
+    replica.pass(time - now);
+    now = time;
+    while (replica.machine.hasOwnWork(time, time)) {
+      replica.commitTimer();
+    }
+    return replica.request(command);
   }
 
   private static Shelf state(StateMachine of) {
@@ -122,21 +136,38 @@ class ServiceTest {
   @Test
   void aSnapshotKeepsItsFormatAndLacksLaterCommands() {
     apply(0, new Put("a"));
-    apply(0, new Plant(new Fork(List.of(new Leaf(2e23), new Leaf(Double.NaN)))));
+    apply(0, new Plant(new Fork(List.of(new Leaf(2e23)))));
     apply(5, new Later("b", 10, false));
     ChunkSource chunks = machine.snapshot().await().orElseThrow();
     apply(6, new Put("a"));
     assertEquals(SNAPSHOT, text(chunks));
 
-    StateMachine other = SHELF.newMachine();
+    StateMachine other = new Replica<>(SHELF).machine;
     other.restore(3, ChunkSource.of(Buffer.buffer(SNAPSHOT))).await();
     assertEquals(SNAPSHOT, text(other.snapshot().await().orElseThrow()));
     assertEquals(15, other.nextAlarm().orElseThrow().clusterMillis());
   }
 
   @Test
+  void aSnapshotOfServiceOfIsConvertedOnlyIfThatIsAllowed() {
+    Buffer old = Buffer.buffer(SNAPSHOT_OF_SERVICE_OF);
+    Throwable refusal = machine.restore(3, ChunkSource.of(old)).cause();
+    assertTrue(assertInstanceOf(WrongStateMachineKindException.class, refusal).getMessage()
+      .endsWith(WrongStateMachineKindException.MIGRATION), refusal::toString);
+
+    replica.machine.allowConversion(true);
+    StateMachine converted = replica.restore(old).restored().machine;
+    assertEquals(8, state(converted).count.get());
+    assertEquals(Map.of("a", List.of(new Put("a"))), state(converted).puts);
+    assertEquals(Optional.of(new Fork(List.of(new Leaf(2e23), new Leaf(Double.NaN)))), state(converted).tree.get());
+    assertEquals(new ChangePage(1, List.of(HttpForm.json("{'key':'a','size':'SMALL','marks':[]}")), 1),
+      converted.changesAfter(0).await());
+    assertEquals(15, converted.nextAlarm().orElseThrow().clusterMillis());
+  }
+
+  @Test
   void aSnapshotOfANewerFormatIsRefused() {
-    Buffer newer = Buffer.buffer(SNAPSHOT.replace("\"format\":1", "\"format\":5"));
+    Buffer newer = Buffer.buffer(SNAPSHOT.replace("\"format\":3", "\"format\":5"));
     assertTrue(machine.restore(3, ChunkSource.of(newer)).cause().getMessage().contains("upgrade"));
   }
 
@@ -146,7 +177,7 @@ class ServiceTest {
     assertTrue(machine.snapshot().cause().getMessage().contains("upgrade"));
     assertTrue(machine.stateDigest().failed());
     assertThrows(IllegalStateException.class, () -> state(machine));
-    assertThrows(IllegalStateException.class, () -> apply(0, new Put("a")));
+    assertThrows(IllegalStateException.class, () -> replica.machine.applyWrites(0, new byte[0], true));
     assertThrows(IllegalStateException.class, () -> machine.versionReached(3));
   }
 
@@ -154,7 +185,7 @@ class ServiceTest {
   void anyTextSurvivesASnapshotEvenAsAKey() {
     List<String> keys = List.of("x".repeat(100_000), "\ud800 alone", "\"\n\u0000", "\ud83d\ude00 é", "\uffffd800");
     keys.forEach(key -> apply(0, new Put(key)));
-    StateMachine other = SHELF.newMachine();
+    StateMachine other = new Replica<>(SHELF).machine;
     other.restore(4, machine.snapshot().await().orElseThrow()).await();
     assertEquals(Set.copyOf(keys), state(other).puts.keySet());
     assertEquals(machine.changesAfter(1).await(), other.changesAfter(1).await());
@@ -173,7 +204,7 @@ class ServiceTest {
       .decode(Buffer.buffer("{\"Put\":{\"size\":\"SMALL\",\"more\":null,\"key\":null}}")));
     assertEquals(new Put(""), SHELF.events()
       .decode(Buffer.buffer("{\"@class\":\"java.io.File\",\"size\":\"SMALL\",\"more\":[{}]}")));
-    assertEquals(7, state(machine).count);
+    assertEquals(0, state(machine).count.get());
   }
 
   @Test
@@ -184,7 +215,8 @@ class ServiceTest {
     assertEquals(Service.UNKNOWN_COMMAND, refusal("{\"java.io.File\":{}}").code());
     assertEquals(Service.UNKNOWN_COMMAND, refusal("{\"Later\":{\"unmarked\":1}}").code());
     machine.versionReached(2);
-    assertEquals("BLANK", refusal("{\"Put\":{\"size\":\"SMALL\",\"note\":\" \"}}").code());
+    assertEquals("BLANK",
+      refusal("{\"Put\":{\"key\":\"a\",\"size\":\"SMALL\",\"marks\":[],\"note\":\" \"}}").code());
   }
 
   @Test
@@ -219,8 +251,8 @@ class ServiceTest {
   void aScheduledCommandComesBeforeTheFirstOneAtItsTimeAndIsReplacedByItsKey() {
     apply(0, new Later("a", 10, false));
     apply(1, new Later("a", 20, false));
-    assertEquals(8, apply(20, new Put("early")));
-    assertEquals(10, apply(21, new Put("late")));
+    assertEquals(1, apply(20, new Put("early")));
+    assertEquals(3, apply(21, new Put("late")));
     assertEquals(Optional.empty(), machine.nextAlarm());
   }
 
@@ -232,18 +264,9 @@ class ServiceTest {
   }
 
   @Test
-  void manyDueCommandsAreSpreadOverSeveralAlarms() {
-    IntStream.range(0, 1500).forEach(each -> apply(0, new Later("k" + each, 1, false)));
-    for (int expected : List.of(1000, 1500)) {
-      machine.apply(++index, 1, machine.nextAlarm().orElseThrow().command()).await();
-      assertEquals(expected, state(machine).puts.size());
-    }
-  }
-
-  @Test
   void aCommandComesAfterAllThatIsDue() {
     IntStream.range(0, 2500).forEach(each -> apply(0, new Later("k" + each, 1, false)));
-    assertEquals(7 + 2500 + 1, apply(1, new Put("last")));
+    assertEquals(2500 + 1, apply(1, new Put("last")));
   }
 
   record Hashed(HashMap<String, String> byName) {
@@ -260,9 +283,9 @@ class ServiceTest {
 
   @Test
   void aTypeThatCannotBeStoredIsRefusedAtOnce() {
-    Map.of(Hashed.class, "HashMap", Open.class, "java.lang.Object cannot", Fixed.class, "is immutable",
+    Map.of(Hashed.class, "HashMap", Open.class, "java.lang.Object cannot", Fixed.class, "Cell",
       NoDefault.class, "Optional").forEach((type, words) -> {
-        String message = assertThrows(IllegalArgumentException.class, () -> Service.of("x", type)).getMessage();
+        String message = assertThrows(IllegalArgumentException.class, () -> Service.create("x", type)).getMessage();
         assertTrue(message.contains(words), message);
       });
     assertThrows(IllegalArgumentException.class, () -> SHELF.command(Clear.class, (shelf, clear, step) -> null));

@@ -2,7 +2,6 @@ package io.rafty.vertx.service;
 
 import static io.rafty.vertx.service.HiddenValuesTest.assertNames;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -124,16 +123,6 @@ class SkippedChecksTest {
   void theWarningsCanBeTurnedOffBeforeOrAfterACommandIsAdded() {
     assertNames(with(Book.class).suppressValidationWarnings().command(Bean.class, (state, bean, step) -> null)
       .warnings());
-  }
-
-  @Test
-  @SuppressWarnings("deprecation") // Service.of is released
-  void serviceOfGetsNoAdviceThatWouldChangeItsReplay() {
-    Service<State, Void> replaying = Service.of("a", State.class).command(Book.class, (state, book, step) -> null);
-
-    assertEquals(6, replaying.warnings().size());
-    assertFalse(replaying.warnings().toString().contains("Service.validator"));
-    assertThrows(IllegalStateException.class, () -> replaying.validator(request -> { }));
   }
 
   private final List<Object> checked = new ArrayList<>();

@@ -28,6 +28,20 @@ class SlowHandlerAdviceTest {
   record Work() implements Command<Void> {
   }
 
+  record Slow(int number) {
+
+    /** Runs when a value is created, which includes reading it from a log entry. */
+    private static final ThreadLocal<Runnable> ON_CREATION = ThreadLocal.withInitial(() -> () -> { });
+
+    Slow {
+      ON_CREATION.get().run();
+    }
+  }
+
+  record SlowState(List<Slow> all) {
+  }
+
+  private final InMemoryLog log = InMemoryLog.create();
   private final List<String> warnings = new ArrayList<>();
   private final List<Runnable> watchdog = new ArrayList<>();
   private long blockedMillis;
@@ -91,8 +105,8 @@ class SlowHandlerAdviceTest {
     }
   }
 
-  private void work(Service<?, ?> started) {
-    LocalNode node = LocalNode.create(time, new RaftOptions().setNodeId("a").setAddress("a"), InMemoryLog.create(),
+  private LocalNode work(Service<?, ?> started) {
+    LocalNode node = LocalNode.create(time, new RaftOptions().setNodeId("a").setAddress("a"), log,
       InMemorySnapshots.create(), StateMachines.of(started.newMachine()), InProcessPeers.create());
     node.start();
     time.pass(10_000);
@@ -100,6 +114,7 @@ class SlowHandlerAdviceTest {
     Future<?> done = started.on(node).request(new Work());
     time.pass(100);
     assertTrue(done.succeeded(), done::toString);
+    return node;
   }
 
   private void assertWarnings(String... parts) {
@@ -140,13 +155,19 @@ class SlowHandlerAdviceTest {
   }
 
   @Test
-  @SuppressWarnings("deprecation") // only this kind of service runs its handlers while it applies an entry
   void aServiceIsNotToldToUseExecuteBlocking() {
-    work(Service.of("replaying", State.class)
-      .command(Work.class, (state, work, step) -> {
-        blockedMillis += 1500;
-        return null;
-      }));
+    Service<SlowState, Void> slow = Service.create("slow", SlowState.class).command(Work.class, (state, work, step) -> {
+      state.all.add(new Slow(1));
+      return null;
+    });
+    work(slow).stop();
+    time.pass(10_000);
+    Slow.ON_CREATION.set(() -> {
+      blockedMillis += 1500;
+      Slow.ON_CREATION.remove();
+    });
+    // the restarted node applies the entry of the first command again
+    work(slow);
     assertWarnings("blocked the event loop for 1500 ms");
     assertTrue(warnings.stream().noneMatch(line -> line.contains("executeBlocking")), warnings::toString);
   }

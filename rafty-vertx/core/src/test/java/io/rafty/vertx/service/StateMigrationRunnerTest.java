@@ -267,14 +267,11 @@ class StateMigrationRunnerTest {
   }
 
   @Test
-  @SuppressWarnings("deprecation") // Service.of is released, so it is still tested
   void aWrongDefinitionIsRefusedAtOnce() {
     Stream.<Runnable>of(() -> plain.migration(1, shop -> List.copyOf(shop.notes), (shop, note, step) -> { }),
       () -> plain.migration(0, Shop::notes, (shop, note, step) -> { }),
       () -> indexing.migration(1, Shop::notes, (shop, note, step) -> { }))
       .forEach(definition -> assertThrows(IllegalArgumentException.class, definition::run));
-    assertThrows(IllegalStateException.class, () -> Service.of("a", InputTest.State.class)
-      .migration(1, InputTest.State::all, (state, text, step) -> { }));
   }
 
   /** These texts are stored data: never change them. */

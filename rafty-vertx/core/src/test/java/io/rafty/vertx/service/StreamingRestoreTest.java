@@ -4,13 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.ChunkSource;
-import io.rafty.vertx.StateMachine;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -40,16 +40,28 @@ class StreamingRestoreTest {
     vertx.close().await();
   }
 
+  private static Replica<Stock> filled(int items) {
+    ScriptedService<Stock, Void> service = ScriptedService.of(Stock.class);
+    service.run(stock -> IntStream.range(0, items).forEach(number -> stock.items.add(new Item(number))));
+    return service.leader;
+  }
+
+  private Replica<Stock> restoredOnContext(ChunkSource chunks) {
+    Replica<Stock> empty = ScriptedService.of(Stock.class).leader;
+    Future.<Void>future(done -> vertx.runOnContext(now -> empty.machine.restore(1, chunks).onComplete(done))).await();
+    return empty;
+  }
+
   @Test
-  @SuppressWarnings("deprecation") // Service.of stays supported
-  void aReplayingServiceParsesItsSnapshotWhileItReads() {
-    Service<Stock, Void> service = Service.of("stock", Stock.class);
-    ReplayingServiceStateMachine<Stock, Void> full = new ReplayingServiceStateMachine<>(service);
-    for (int i = 0; i < ITEMS; i++) {
-      ((Stock) full.state()).items.add(new Item(i));
-    }
-    Buffer snapshot = Buffer.buffer();
-    full.snapshot().compose(chunks -> chunks.orElseThrow().forEach(snapshot::appendBuffer)).await();
+  void aStateOfManyChunksSurvivesItsWayOverAnotherThread() {
+    Replica<Stock> full = filled(20_000);
+    Buffer expected = full.snapshot();
+    assertEquals(expected, restoredOnContext(full.beginSnapshot()).snapshot());
+  }
+
+  @Test
+  void aServiceParsesItsSnapshotWhileItReads() {
+    Buffer snapshot = filled(ITEMS).snapshot();
 
     CREATED.set(0);
     AtomicInteger offset = new AtomicInteger();
@@ -63,8 +75,7 @@ class StreamingRestoreTest {
       return Future.succeededFuture(
         Optional.of(snapshot.getBuffer(from, Math.min(from + CHUNK_BYTES, snapshot.length()))));
     };
-    StateMachine empty = service.newMachine();
-    Future.<Void>future(done -> vertx.runOnContext(now -> empty.restore(1, chunks).onComplete(done))).await();
+    restoredOnContext(chunks);
 
     assertEquals(ITEMS, CREATED.get());
     assertTrue(createdAtLastChunk.get() > ITEMS / 2, createdAtLastChunk::toString);

@@ -1,10 +1,8 @@
 package io.rafty.vertx.service;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.rafty.vertx.StateMachine;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
@@ -19,15 +17,6 @@ class TimerDelayTest {
   private static final long START = 1_000;
 
   record Bells(List<Long> rungAt) {
-  }
-
-  record Wind(long nanos) implements Command<Void> {
-  }
-
-  record Ring() implements Command<Void> {
-  }
-
-  record CountRings() implements Command<Integer> {
   }
 
   /** Returns the leader, the follower and a restored server, after a timer was scheduled at {@link #START}. */
@@ -67,25 +56,5 @@ class TimerDelayTest {
       serversWithTimer(delay).forEach(server ->
         assertFalse(isDue(server, ChronoUnit.MILLENNIA.getDuration().toMillis()), delay::toString));
     }
-  }
-
-  @Test
-  @SuppressWarnings("deprecation")
-  void aServiceThatReplaysItsLogRoundsDownLikeEarlierReleases() {
-    Service<Bells, Void> service = Service.of("bells", Bells.class)
-      .command(Wind.class, (bells, wind, step) -> {
-        step.schedule("bell", Duration.ofNanos(wind.nanos), new Ring());
-        return null;
-      })
-      .command(Ring.class, (bells, ring, step) -> {
-        bells.rungAt.add(step.clusterMillis());
-        return null;
-      })
-      .command(CountRings.class, (bells, count, step) -> bells.rungAt.size());
-    StateMachine machine = service.newMachine();
-    Replica.done(machine.apply(1, START, service.commands().encode(new Wind(1_999_999))));
-
-    assertEquals("1",
-      Replica.done(machine.apply(2, START + 1, service.commands().encode(new CountRings()))).toString());
   }
 }

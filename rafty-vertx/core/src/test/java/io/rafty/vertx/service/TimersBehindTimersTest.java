@@ -115,6 +115,6 @@ class TimersBehindTimersTest {
     headroom(0);
     pass(1000);
     pass(1000);
-    assertEquals("0", Replica.done(leader.machine.query(AbstractServiceStateMachine.NOTHING)).toString());
+    assertEquals("0", Replica.done(leader.machine.query(TransactionalServiceStateMachine.NOTHING)).toString());
   }
 }

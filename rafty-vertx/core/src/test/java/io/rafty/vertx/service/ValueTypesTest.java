@@ -10,6 +10,8 @@ import io.rafty.vertx.Depth;
 import io.rafty.vertx.StateMachine;
 import io.rafty.vertx.service.RandomValues.Everything;
 import io.rafty.vertx.service.RandomValues.Point;
+import io.rafty.vertx.service.json.Json;
+import io.rafty.vertx.service.json.TypeSerializer;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -35,7 +37,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The types that commands, results, events and the state may have. */
-@SuppressWarnings("deprecation") // Service.of is released, so it is still tested
 class ValueTypesTest {
 
   record Shelf(Map<Integer, Everything> all) {
@@ -89,6 +90,19 @@ class ValueTypesTest {
     }).query(Get.class, (shelf, get, now) -> shelf.all.get(get.key));
   }
 
+  /** Writes the snapshot format that a backup of {@code Service.of} has: the metadata, and the state as plain JSON. */
+  private static Buffer snapshotOfServiceOf(Service<Shelf, Everything> service, List<Everything> values) {
+    Shelf shelf = new Shelf(new TreeMap<>());
+    JsonObject events = new JsonObject();
+    for (int i = 0; i < values.size(); i++) {
+      shelf.all.put(i, values.get(i));
+      events.put(String.valueOf(i + 1), service.events().encode(values.get(i)).toString());
+    }
+    return JsonObject.of("format", 1, "lastChange", values.size(), "changes", events).toBuffer().appendString(" ")
+      .appendBuffer(Json.encode(service.stateSerializer(), shelf,
+        new TypeSerializer.Rules(0, TypeSerializer.Use.STATE)));
+  }
+
   static IntStream seeds() {
     return Depth.seeds(Depth.of(2, 10, 200));
   }
@@ -98,20 +112,14 @@ class ValueTypesTest {
   void everyValueSurvivesCommandsResultsEventsEntriesAndSnapshots(int seed) {
     List<Everything> values = Stream.generate(new RandomValues(seed)::everything).limit(50).toList();
     Service<Shelf, Everything> created = withHandlers(Service.create("shelf", Shelf.class, Everything.class));
-    Service<Shelf, Everything> replaying = withHandlers(Service.of("shelf", Shelf.class, Everything.class));
     Replica<Shelf> leader = new Replica<>(created);
-    StateMachine old = replaying.newMachine();
     for (int i = 0; i < values.size(); i++) {
       assertEquals(values.get(i).comparable(), leader.request(new Put(i, values.get(i))).comparable());
-      old.apply(i + 1, replaying.commands().encode(new Put(i, values.get(i)))).await();
     }
-    Buffer oldSnapshot = Buffer.buffer();
-    old.snapshot().await().orElseThrow().forEach(oldSnapshot::appendBuffer).await();
-    old.restore(1, ChunkSource.of(oldSnapshot)).await();
     Replica<Shelf> converted = new Replica<>(created);
     converted.machine.allowConversion(true);
-    List<StateMachine> machines = List.of(leader.machine, leader.restored().machine, old,
-      converted.restore(oldSnapshot).machine);
+    List<StateMachine> machines = List.of(leader.machine, leader.restored().machine,
+      converted.restore(snapshotOfServiceOf(created, values)).machine);
 
     for (int i = 0; i < values.size(); i++) {
       for (StateMachine machine : machines) {
@@ -207,7 +215,7 @@ class ValueTypesTest {
   }
 
   @Test
-  void onlyServiceCreateKeepsTheOrderOfAResult() {
+  void aResultKeepsItsOrder() {
     Map<String, Integer> ranking = new LinkedHashMap<>();
     ranking.put("zoe", 9);
     ranking.put("ann", 1);
@@ -215,9 +223,6 @@ class ValueTypesTest {
     Service.Answerer<Shelf, Ranking, Ranks> answer = (shelf, query, now) -> ranks;
     assertEquals(ranks.toString(),
       new Replica<>(Service.create("a", Shelf.class).query(Ranking.class, answer)).read(new Ranking()).toString());
-    assertEquals("{'byName':{'ann':1,'zoe':9},'names':['ann','zoe'],'newestFirst':{'1':'a','2':'b'}}",
-      Service.of("a", Shelf.class).query(Ranking.class, answer).newMachine().query(Buffer.buffer("{\"Ranking\":{}}"))
-        .await().toString().replace('"', '\''));
   }
 
   sealed interface Operation<R> extends Command<R> permits Count {

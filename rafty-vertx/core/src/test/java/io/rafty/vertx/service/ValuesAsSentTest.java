@@ -28,7 +28,7 @@ class ValuesAsSentTest {
                 Optional<Boolean> flag) {
   }
 
-  private final List<HttpForm<Values>> forms = List.of(HttpForm.create(Values.class), HttpForm.replaying(Values.class));
+  private final HttpForm<Values> form = HttpForm.create(Values.class);
 
   @ParameterizedTest
   @ValueSource(strings = {"'id':'123e4567-e89b-12d3-a456-42661417400'", "'id':'030-12-34-56-78'",
@@ -37,12 +37,10 @@ class ValuesAsSentTest {
     "'link':true", "'bytes':true", "'buffer':true", "'bytes':1234"})
   void aValueThatWouldBeMisreadIsRejectedButStillReplayed(String field) {
     String json = "{" + field + "}";
-    for (HttpForm<Values> form : forms) {
-      String message = assertThrows(InvalidInputException.class, () -> form.body(json)).getMessage();
-      assertTrue(message.startsWith("'/" + field.split("'")[1]) && message.contains(" must be "), message);
-      assertEquals(message, assertThrows(InvalidInputException.class, () -> form.command(json)).getMessage());
-      assertNotEquals(form.stored(form.accepted("{}")), form.stored(form.accepted(json)));
-    }
+    String message = assertThrows(InvalidInputException.class, () -> form.body(json)).getMessage();
+    assertTrue(message.startsWith("'/" + field.split("'")[1]) && message.contains(" must be "), message);
+    assertEquals(message, assertThrows(InvalidInputException.class, () -> form.command(json)).getMessage());
+    assertNotEquals(form.stored(form.accepted("{}")), form.stored(form.accepted(json)));
   }
 
   @ParameterizedTest
@@ -51,17 +49,16 @@ class ValuesAsSentTest {
     "'flag':'false'"})
   void validInputKeepsItsMeaning(String field) {
     String json = "{" + field + "}";
-    forms.forEach(form -> assertEquals(form.stored(form.accepted(json)), form.stored(form.body(json))));
+    assertEquals(form.stored(form.accepted(json)), form.stored(form.body(json)));
   }
 
   @Test
   void base64MayHaveLineBreaksUnlessItIsLoggedAsSent() {
     String json = "{'buffer':'aGVs\\r\\nbG8=\\n'}";
     Optional<Buffer> hello = Optional.of(Buffer.buffer("hello"));
-    forms.forEach(form -> assertEquals(hello, form.body(json).buffer));
-    assertEquals(hello, forms.get(0).command(json).buffer);
-    assertThrows(InvalidInputException.class, () -> forms.get(1).command(json));
-    assertThrows(InvalidInputException.class, () -> forms.get(0).body("{'buffer':'aGVs*bG8='}"));
+    assertEquals(hello, form.body(json).buffer);
+    assertEquals(hello, form.command(json).buffer);
+    assertThrows(InvalidInputException.class, () -> form.body("{'buffer':'aGVs*bG8='}"));
   }
 
   record Times(OffsetDateTime offset, List<ZonedDateTime> zoned, Map<OffsetDateTime, String> byTime) {
@@ -73,10 +70,9 @@ class ValuesAsSentTest {
       + "'2030-01-31T09:30:00.100Z'],'byTime':{'2030-01-31T09:30Z':'2030-01-31T09:30Z'}}";
     String response = "{'offset':'2030-01-31T09:30:00+01:00','zoned':['2030-01-31T09:30:00-05:00[America/New_York]',"
       + "'2030-01-31T09:30:00.100Z'],'byTime':{'2030-01-31T09:30:00Z':'2030-01-31T09:30Z'}}";
-    for (HttpForm<Times> form : List.of(HttpForm.create(Times.class), HttpForm.replaying(Times.class))) {
-      assertEquals(stored, form.stored(form.body(response)));
-      assertEquals(response, form.response(form.body(stored)));
-    }
+    HttpForm<Times> times = HttpForm.create(Times.class);
+    assertEquals(stored, times.stored(times.body(response)));
+    assertEquals(response, times.response(times.body(stored)));
   }
 
   sealed interface Change {

@@ -2,7 +2,6 @@ package io.rafty.vertx.service
 
 import com.fasterxml.jackson.annotation.JsonIgnore
 import com.fasterxml.jackson.annotation.JsonProperty
-import io.rafty.vertx.ChunkSource
 import io.rafty.vertx.service.json.StrictRequestValidator
 import io.rafty.vertx.service.json.Json
 import io.rafty.vertx.service.json.TypeSerializer
@@ -60,7 +59,7 @@ class KotlinClassesTest {
   data class After(val all: MutableList<Weighted> = mutableListOf(), @Since(1) val count: Cell<Int> = Cell.of(0))
 
   private fun body(json: String): Any = Json.decodeInput(service.commandSerializer().of(Place::class.java),
-    Buffer.buffer(json), 0, TypeSerializer.View.HTTP, StrictRequestValidator.ofCommand(true))
+    Buffer.buffer(json), 0, TypeSerializer.View.HTTP, StrictRequestValidator.ofCommand())
 
   data class Label(val customer: String, val hasNote: Boolean)
 
@@ -126,18 +125,6 @@ class KotlinClassesTest {
     next.request(Weighted("default"))
 
     assertEquals(listOf(1, 0, 1), next.restored().state().all.map { it.weight })
-  }
-
-  @Test
-  @Suppress("DEPRECATION") // Service.of is released
-  fun serviceOfSavesAnEmptyKotlinCollection() {
-    val replaying = Service.of("shop", Shop::class.java).command(Place::class.java) { shop, place, _ ->
-      Order(1, place.customer, null).also { shop.orders[1] = it }
-    }
-    val machine = replaying.newMachine()
-    machine.apply(1, replaying.commands().encode(Place("ann", null))).await()
-    val chunks: ChunkSource = machine.snapshot().await().orElseThrow()
-    assertTrue(replaying.newMachine().restore(1, chunks).succeeded())
   }
 
   data class Assignable(var count: Int)

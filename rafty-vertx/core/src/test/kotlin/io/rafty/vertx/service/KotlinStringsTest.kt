@@ -44,7 +44,7 @@ class KotlinStringsTest {
 
   @Test
   fun aBodyMayAlwaysUseEitherForm() {
-    for (form in listOf(released, withStrings(Visit::class.java), HttpForm.replaying(Visit::class.java))) {
+    for (form in listOf(released, withStrings(Visit::class.java))) {
       assertEquals(visit, form.body(asStrings))
       assertEquals(visit, form.body(asStored))
     }

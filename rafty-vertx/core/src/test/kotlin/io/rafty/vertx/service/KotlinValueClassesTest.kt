@@ -53,18 +53,12 @@ class KotlinValueClassesTest {
       "'amount':1,'tip':{'amount':100}" to "a tip must be small",
       "'amount':1,'byName':[{'key':{'text':''},'value':{'cents':1}}]" to "a name must not be blank")
       .forEach { (fields, message) ->
-        for (form in listOf(form<Pay>(), HttpForm.replaying(Pay::class.java))) {
-          assertRejected(message) { form.body("{$fields}") }
-          assertRejected(message) { form.command("{$fields}") }
-          val stored = form.stored(form.accepted("{$fields}"))
-          assertTrue(fields.substringAfter(',') in stored, stored)
-        }
+        val form = form<Pay>()
+        assertRejected(message) { form.body("{$fields}") }
+        assertRejected(message) { form.command("{$fields}") }
+        val stored = form.stored(form.accepted("{$fields}"))
+        assertTrue(fields.substringAfter(',') in stored, stored)
       }
-  }
-
-  @Test
-  fun serviceOfChecksTheZeroOfAMissingField() {
-    assertRejected("an amount must be positive") { HttpForm.replaying(Pay::class.java).body("{}") }
   }
 
   @Test
@@ -120,7 +114,7 @@ class KotlinValueClassesTest {
     assertEquals("{'name':'ann'}", form.response(form.accepted(json)))
     assertEquals("{'name':'ann','password':'p','token':'','pin':0,'puk':0,'note':'','isAdmin':false}",
       form.stored(form.command(form.stored(form.body(json)))))
-    assertEquals("{'name':'ann'}", HttpForm.replaying(Defaulted::class.java).response(Defaulted("ann", 1)))
+    assertEquals("{'name':'ann'}", form<Defaulted>().response(Defaulted("ann", 1)))
   }
 
   data class Sizes(val byte: UByte, val short: UShort, val int: UInt, val long: ULong, val time: Duration)
