@@ -12,7 +12,6 @@ import io.rafty.vertx.service.ServiceNode;
 import io.rafty.vertx.service.Since;
 import io.rafty.vertx.service.Step;
 import io.rafty.vertx.testkit.StateMachineCheck;
-import io.rafty.vertx.testkit.StateMachineError;
 import io.rafty.vertx.testkit.TestCluster;
 import java.util.List;
 import java.util.Map;
@@ -102,24 +101,5 @@ class UpgradeTest {
       cluster.restart("s1");
       cluster.assertSameState();
     }
-  }
-
-  @Test
-  @SuppressWarnings("deprecation") // only with Service.of does every server run the handlers
-  @Tag("full")
-  void theCheckFindsAVersionThatChangesTheStateTooEarly() {
-    Service<Old.Board, Old.Post> old = Service.of("board", Old.Board.class, Old.Post.class)
-      .command(Old.Post.class, Old::post);
-    Service<Old.Board, Old.Post> hasty = Service.of("board", Old.Board.class, Old.Post.class).version(1)
-      .command(Old.Post.class, (board, post, step) -> {
-        long id = step.newId();
-        board.posts().put(id, new Old.Post(post.text() + step.version()));
-        step.emit(post);
-        return id;
-      });
-    String message = assertThrows(StateMachineError.class, StateMachineCheck.create(server -> old.newMachine())
-      .upgradeTo(server -> hasty.newMachine()).commands(hasty.commands(), random -> new Old.Post("hello"))
-      .commandsPerSeed(20)::run).getMessage();
-    assertTrue(message.contains("the new version gives old commands another effect"), message);
   }
 }

@@ -11,7 +11,6 @@ import io.rafty.vertx.CommandFailedException;
 import io.rafty.vertx.NumberedChange;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RaftVerticle;
-import io.rafty.vertx.StateMachine;
 import io.rafty.vertx.Waiting;
 import io.rafty.vertx.log.InMemoryLog;
 import io.rafty.vertx.log.InMemorySnapshots;
@@ -19,6 +18,7 @@ import io.rafty.vertx.service.Command;
 import io.rafty.vertx.service.Query;
 import io.rafty.vertx.service.Service;
 import io.rafty.vertx.service.ServiceNode;
+import io.rafty.vertx.spi.SnapshotStore;
 import io.vertx.core.Future;
 import io.vertx.core.MultiMap;
 import io.vertx.core.Promise;
@@ -31,7 +31,6 @@ import io.vertx.core.streams.ReadStream;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -61,9 +60,21 @@ class LiveServiceTest {
   record Count() implements Query<Integer> {
   }
 
-  private static final Service<Lines, String> CHAT = chat(Service.create("chat", Lines.class, String.class));
-  @SuppressWarnings("deprecation") // Service.of is released, so it is still tested
-  private static final Service<Lines, String> REPLAYING = chat(Service.of("chat", Lines.class, String.class));
+  private static final Service<Lines, String> CHAT = Service.create("chat", Lines.class, String.class)
+    .keepChanges(1 << 20)
+    .command(Say.class, (lines, say, step) -> {
+      if (say.times() < 1) {
+        throw new CommandFailedException(409, "SILENT", "say it once at least");
+      }
+      lines.byIndex().put(step.newId(), say.text());
+      IntStream.range(0, say.times()).forEach(each -> step.emit(say.text()));
+      return lines.byIndex().size();
+    })
+    .command(Echo.class, (lines, echo, step) -> {
+      IntStream.range(0, echo.times()).forEach(each -> step.schedule("e" + each, Duration.ZERO, new Say("echo", 1)));
+      return null;
+    })
+    .query(Count.class, (lines, count, now) -> lines.byIndex().size());
 
   private final Vertx vertx = Vertx.vertx();
   private final HttpClient http = vertx.createHttpClient();
@@ -75,24 +86,6 @@ class LiveServiceTest {
       router.post("/lines").handler(context -> CHAT.on(node).serveBody(context, Say.class));
     });
   private ServiceNode<String> chat;
-
-  private static Service<Lines, String> chat(Service<Lines, String> empty) {
-    return empty
-      .keepChanges(1 << 20)
-      .command(Say.class, (lines, say, step) -> {
-        if (say.times() < 1) {
-          throw new CommandFailedException(409, "SILENT", "say it once at least");
-        }
-        lines.byIndex().put(step.newId(), say.text());
-        IntStream.range(0, say.times()).forEach(each -> step.emit(say.text()));
-        return lines.byIndex().size();
-      })
-      .command(Echo.class, (lines, echo, step) -> {
-        IntStream.range(0, echo.times()).forEach(each -> step.schedule("e" + each, Duration.ZERO, new Say("echo", 1)));
-        return null;
-      })
-      .query(Count.class, (lines, count, now) -> lines.byIndex().size());
-  }
 
   @BeforeEach
   void start() {
@@ -179,18 +172,15 @@ class LiveServiceTest {
 
   @Test
   @Tag("full")
-  void aCommandWaitsOnTheEventLoopForAllThatIsDue() {
-    StateMachine machine = REPLAYING.newMachine();
-    machine.apply(1, CHAT.commands().encode(new Echo(3500)));
-    assertEquals("3501", Future.<Buffer>future(done -> vertx.runOnContext(now ->
-      machine.apply(2, CHAT.commands().encode(new Say("last", 1))).onComplete(done))).await().toString());
+  void aCommandWaitsForAllThatIsDue() {
+    chat.request(new Echo(3500)).await();
+    assertEquals(3501, chat.request(new Say("last", 1)).await());
   }
 
   @Test
-  @SuppressWarnings("deprecation") // Service.of is released, so it is still tested
   @Tag("full")
   void aReaderGetsTheEventOfACommandThatHasWaitedForTimers() {
-    Service<Lines, String> quiet = Service.of("quiet", Lines.class, String.class)
+    Service<Lines, String> quiet = Service.create("quiet", Lines.class, String.class)
       .command(Echo.class, (lines, echo, step) -> {
         IntStream.range(0, echo.times()).forEach(each -> step.schedule("e" + each, Duration.ZERO, new Echo(0)));
         return null;
@@ -236,9 +226,9 @@ class LiveServiceTest {
       return true;
     };
     IntStream.range(0, VertxOptions.DEFAULT_WORKER_POOL_SIZE).forEach(each -> vertx.executeBlocking(slow, false));
-    StateMachine machine = REPLAYING.newMachine();
-    assertTrue(Future.<Optional<Buffer>>future(done -> vertx.runOnContext(now ->
-      machine.snapshot().compose(chunks -> chunks.orElseThrow().next()).onComplete(done))).await().isPresent());
+    SnapshotStore.Reader snapshot = server.node().snapshot().await();
+    assertTrue(snapshot.meta().lastIncludedIndex() > 0);
+    snapshot.close();
     released.countDown();
   }
 
@@ -265,16 +255,5 @@ class LiveServiceTest {
     stalled.resume();
     assertEquals(rounds * times, assertInstanceOf(ChangesLostException.class, told.future().await()).last());
     assertTrue(stalledAt.get() * 2000 < 70_000, () -> "it has held " + stalledAt + " events");
-  }
-
-  @Test
-  @Tag("full")
-  void aStateOfManyChunksSurvivesItsWayOverTheWorkers() {
-    StateMachine first = REPLAYING.newMachine();
-    StateMachine second = REPLAYING.newMachine();
-    IntStream.range(1, 5001).forEach(index -> first.apply(index, CHAT.commands().encode(new Say("x".repeat(99), 1))));
-    Future.<Void>future(done -> vertx.runOnContext(now ->
-      first.snapshot().compose(chunks -> second.restore(5000, chunks.orElseThrow())).onComplete(done))).await();
-    assertEquals("5000", second.query(CHAT.queries().encode(new Count())).await().toString());
   }
 }

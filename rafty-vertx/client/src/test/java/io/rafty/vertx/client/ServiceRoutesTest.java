@@ -28,13 +28,11 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the callers of an application's routes and the readers of its changes get from a real server. */
-@SuppressWarnings("deprecation") // Service.of is released, so it is still tested
 class ServiceRoutesTest {
 
   private static final String HOST = "127.0.0.1";
@@ -64,9 +62,9 @@ class ServiceRoutesTest {
   private RaftVerticle server;
   private ServiceNode<String> notes;
 
-  private void start(boolean transactional) {
-    Service<Notes, String> service = (transactional ? Service.create("notes", Notes.class, String.class)
-      : Service.of("notes", Notes.class, String.class))
+  @BeforeEach
+  void start() {
+    Service<Notes, String> service = Service.create("notes", Notes.class, String.class)
       .keepChanges(1 << 20)
       .command(Put.class, (state, put, step) -> {
         state.all.put(put.name, put.name.substring(1));
@@ -109,13 +107,11 @@ class ServiceRoutesTest {
           ? text.toJsonObject().getString("reason") : text)))).await();
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void onlyServiceCreateHasStatusesForMissingResults(boolean transactional) {
-    start(transactional);
-    assertEquals(transactional ? "204 " : "200 null", post("/put", "{'name':'ab','weight':1}"));
+  @Test
+  void missingResultsHaveTheirOwnStatuses() {
+    assertEquals("204 ", post("/put", "{'name':'ab','weight':1}"));
     assertEquals("200 \"b\"", post("/find?name=-ab", ""));
-    assertEquals(transactional ? "404 not found" : "200 null", post("/find?name=-x", ""));
+    assertEquals("404 not found", post("/find?name=-x", ""));
     assertEquals("400 '/Find/name' is null", post("/find", ""));
     assertEquals("400 '/weight' must be a finite number", post("/put", "{'name':'ab','weight':'NaN'}"));
     assertEquals(400, Statuses.of(assertThrows(CommandFailedException.class,
@@ -126,27 +122,22 @@ class ServiceRoutesTest {
   @ExpectSevere("has failed")
   @Tag("full")
   void callersSeeNeitherAdviceNorExceptions() {
-    start(true);
     assertEquals("500 the server has failed, and nothing was changed", post("/put", "{'name':'','weight':1}"));
     assertEquals("500 the server has failed", post("/find?name=", ""));
     assertEquals("503 the service is unavailable, and nothing was changed: retry later", post("/full", ""));
     assertEquals("400 '/weight' is not valid JSON, near line 1 and column 14", post("/put", "{'weight':NaN}"));
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {true, false})
+  @Test
   @Tag("full")
-  void aCommandThatIsTooLargeLearnsTheLimit(boolean transactional) {
-    start(transactional);
+  void aCommandThatIsTooLargeLearnsTheLimit() {
     String response = post("/large", "");
     assertTrue(response.matches("413 the command has \\d+ bytes; option maxCommandBytes allows 4194304"), response);
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {true, false})
+  @Test
   @Tag("full")
-  void aRejectionKeepsItsJoinersButNoControlCharacters(boolean transactional) {
-    start(transactional);
+  void aRejectionKeepsItsJoinersButNoControlCharacters() {
     String text = "می" + Character.toString(0x200c) + "خواهم 👩" + Character.toString(0x200d) + "💻";
     assertEquals("409 " + text + "\\u0000", post("/reject", "{'why':'" + text + "\\u0000','early':false}"));
     String invalid = post("/reject", "{'why':'" + text + "\\u0000','early':true}");
@@ -155,7 +146,6 @@ class ServiceRoutesTest {
 
   @Test
   void aStreamEndsWithItsVerticle() {
-    start(true);
     AtomicInteger handled = new AtomicInteger();
     Promise<Void> ended = Promise.promise();
     String id = vertx.deployVerticle(context -> Future.succeededFuture(notes.changes(0).endHandler(ended::complete)
@@ -169,7 +159,6 @@ class ServiceRoutesTest {
 
   @Test
   void anExceptionHandlerThatIsSetLateGetsTheFailure() {
-    start(true);
     notes.request(new Put("a", 0)).await();
     Promise<Void> thrown = Promise.promise();
     ReadStream<?> stream = notes.changes(0).handler(change -> {
@@ -183,11 +172,9 @@ class ServiceRoutesTest {
     assertEquals("late", told.future().await().getMessage());
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {true, false})
+  @Test
   @Tag("full")
-  void aReaderThatNeverPausesGetsTheEventsOfManyTimers(boolean transactional) {
-    start(transactional);
+  void aReaderThatNeverPausesGetsTheEventsOfManyTimers() {
     int timers = 40_000;
     Promise<Void> all = Promise.promise();
     notes.changes(0).exceptionHandler(all::tryFail).handler(change -> {

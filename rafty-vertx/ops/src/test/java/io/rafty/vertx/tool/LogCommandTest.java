@@ -11,7 +11,9 @@ import io.rafty.vertx.log.FolderDisk;
 import io.rafty.vertx.service.Command;
 import io.rafty.vertx.service.Service;
 import io.rafty.vertx.tool.terminal.ExitCode;
+import io.vertx.core.Future;
 import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
@@ -74,25 +76,22 @@ class LogCommandTest {
   }
 
   @Test
-  @SuppressWarnings("deprecation") // Service.of is released
   void commandsAndWritesAreJsonWithoutControlCharacters() {
     String name = "ann" + Character.toString(0x9b) + "2J";
-    Service.Applier<Book, Sign, Integer, Void> sign = (book, command, step) -> {
+    Service<Book, Void> created = Service.create("book", Book.class).command(Sign.class, (book, command, step) -> {
       book.guests.add(command.name);
       return book.guests.size();
-    };
-    Service<Book, Void> created = Service.create("book", Book.class).command(Sign.class, sign);
-    Service<Book, Void> replaying = Service.of("old", Book.class).command(Sign.class, sign);
+    });
     RaftVerticle server = RaftVerticle.create(new RaftOptions().setNodeId("a").setHost("127.0.0.1").setPort(0)
       .setRequestTimeout(600_000).setDataFolder(folder.toString()), created.newMachine())
-      .machine("old", replaying.newMachine());
+      .machine("own", (index, command) -> Future.succeededFuture(Buffer.buffer()));
     Vertx vertx = Vertx.vertx();
     try {
       vertx.deployVerticle(server).await();
       created.on(server.node()).request("key", new Sign(name)).await();
-      replaying.on(server.node().machine("old")).request(new Sign(name)).await();
+      server.node().machine("own").request(created.commands().encode(new Sign(name))).await();
       Program text = Program.run("log", folder).ends(ExitCode.OK).prints(".* writes=.*ann.u009b2J.* result=1",
-        ".* machine=\"old\" command=.*Sign.*ann.u009b2J.*", "1 .* configuration=.*\"a\".*");
+        ".* machine=\"own\" command=.*Sign.*ann.u009b2J.*", "1 .* configuration=.*\"a\".*");
       assertFalse(text.out().contains(name));
       JsonArray entries = Program.run("log", folder, "--json").json().getJsonArray("entries");
       assertEquals(JsonObject.of("Sign", JsonObject.of("name", name)),
