@@ -72,8 +72,8 @@ class HandlerMetersTest {
     }
   }
 
-  private Service<Shop, String> withHandlers(Service<Shop, String> service) {
-    return service
+  private Service<Shop, String> shop() {
+    return Service.create("shop", Shop.class, String.class)
       .command(Put.class, (shop, put, step) -> {
         work(PUT_NANOS, put.name);
         shop.names.put(put.id, put.name);
@@ -88,10 +88,6 @@ class HandlerMetersTest {
         work(GET_NANOS, get.name);
         return shop.names.size();
       });
-  }
-
-  private Service<Shop, String> shop() {
-    return withHandlers(Service.create("shop", Shop.class, String.class));
   }
 
   private ServiceNode<String> start(Service<Shop, String> service) {
@@ -150,19 +146,6 @@ class HandlerMetersTest {
     }).unique()));
     ended(shop.request(new Put(1, "a")));
     assertTrue(handlers().get("/Put command ok").get(1) > 1_000_000, handlers()::toString);
-  }
-
-  @Test
-  @SuppressWarnings("deprecation")
-  void theHandlersOfServiceOfAreMeasuredToo() {
-    ServiceNode<String> shop = start(withHandlers(Service.of("shop", Shop.class, String.class)));
-    List.of(new Put(1, "a"), new Put(2, "refused"), new PutLater()).forEach(command -> ended(shop.request(command)));
-    ended(shop.read(new Get("a")));
-
-    assertEquals(Map.of("/Put command ok", List.of(1L, PUT_NANOS), "/Put command rejected", List.of(1L, PUT_NANOS),
-      "/PutLater command ok", List.of(1L, 0L), "/Put timer ok", List.of(1L, PUT_NANOS),
-      "/Get query ok", List.of(1L, GET_NANOS)), handlers());
-    assertEquals(4, report().getJsonObject("handlers").getJsonArray("busiest").size());
   }
 
   @Test

@@ -13,19 +13,16 @@ import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.Simulated;
 import io.rafty.vertx.StateMachine;
 import io.rafty.vertx.scenario.Reminders.Event;
-import io.rafty.vertx.scenario.Reminders.Open;
 import io.rafty.vertx.scenario.Reminders.Remind;
 import io.rafty.vertx.scenario.Reminders.Ring;
 import io.rafty.vertx.scenario.Reminders.Time;
 import io.rafty.vertx.scenario.Reminders.Waiting;
-import io.rafty.vertx.service.Service;
 import io.rafty.vertx.service.ServiceNode;
 import io.rafty.vertx.sim.SimCluster;
 import io.rafty.vertx.sim.SimServer;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.streams.ReadStream;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -35,10 +32,9 @@ import org.junit.jupiter.api.Test;
 
 /** The leader advances the cluster time when a state machine's alarm is due, and every server streams the events. */
 @Simulated
-@SuppressWarnings("deprecation") // the deprecated Service.of must keep working
 class AlarmsAndChangesTest {
 
-  private final SimCluster cluster = SimCluster.of(3).machines(() -> SERVICE.keepChanges(2000).newMachine())
+  private final SimCluster cluster = SimCluster.of(3).unwrapped().machines(() -> SERVICE.keepChanges(2000).newMachine())
     .limits(options -> options.setSessionTimeout(60_000));
   private final List<NumberedChange<Event>> got = new ArrayList<>();
   private final List<Throwable> failures = new ArrayList<>();
@@ -67,7 +63,7 @@ class AlarmsAndChangesTest {
   }
 
   @Test
-  void anIdleClusterWritesOneEntryForADeadlineAndNoOther() {
+  void anIdleClusterWritesOnlyTheEntriesOfADeadline() {
     start();
     reader("c", 0);
     cluster.await(on("b").request(new Remind(20_000)));
@@ -76,7 +72,8 @@ class AlarmsAndChangesTest {
     assertEquals(index, cluster.server("a").state().lastIndex());
 
     cluster.run(30_000);
-    assertEquals(index + 1, cluster.server("a").state().lastIndex());
+    // one entry has the writes of the timer, and the other is the alarm that has triggered it
+    assertEquals(index + 2, cluster.server("a").state().lastIndex());
     Event rung = got.get(1).event();
     assertTrue(rung.rung() && rung.at() >= rung.due() && rung.at() < rung.due() + 10, rung::toString);
   }
@@ -92,26 +89,6 @@ class AlarmsAndChangesTest {
       cluster.servers().forEach(SimServer::kill);
       cluster.servers().forEach(SimServer::start);
     }
-  }
-
-  @Test
-  void anEntryIsNotSkippedForAScheduledCommandThatFails() {
-    Service<Open, Event> broken = Service.of("reminders", Open.class, Event.class)
-      .command(Remind.class, (open, remind, step) -> step.schedule("bell", Duration.ZERO, new Ring(7)) ? 1L : 0L)
-      .command(Ring.class, (open, ring, step) -> {
-        throw new IllegalStateException("cracked");
-      });
-    cluster.machines(broken::newMachine);
-    start();
-    long entry = cluster.server("a").state().lastIndex() + 2;
-    on("a").request(new Remind(0));
-    cluster.run(10_000);
-    String note = cluster.server("a").state().note();
-    assertTrue(note.contains("entry " + entry) && note.contains("'bell', {\"Ring\":{\"id\":7}}"), note);
-    Future<?> skip = cluster.server("a").node().skip(entry);
-    cluster.runUntil("an answer", 30_000, skip::isComplete);
-    assertTrue(skip.failed() && skip.cause().getMessage().contains("only triggered a scheduled command"),
-      skip::toString);
   }
 
   @Test

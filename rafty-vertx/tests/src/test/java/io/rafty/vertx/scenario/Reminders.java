@@ -8,7 +8,6 @@ import java.time.Duration;
 import java.util.Map;
 
 /** A service whose reminders ring after a delay. Each command and each ring is an event. */
-@SuppressWarnings("deprecation") // the deprecated Service.of must keep working
 final class Reminders {
 
   record Open(Map<Long, Long> deadlines) {
@@ -29,30 +28,25 @@ final class Reminders {
   record Waiting() implements Query<Integer> {
   }
 
-  static final Service<Open, Event> SERVICE = withHandlers(Service.of("reminders", Open.class, Event.class));
-  static final Service<Open, Event> TRANSACTIONS = withHandlers(Service.create("reminders", Open.class, Event.class));
+  static final Service<Open, Event> SERVICE = Service.create("reminders", Open.class, Event.class)
+    .command(Remind.class, (open, remind, step) -> {
+      long due = step.clusterMillis() + remind.millis();
+      long id = step.newId();
+      open.deadlines().put(id, due);
+      step.schedule("r" + id, Duration.ofMillis(remind.millis()), new Ring(id));
+      step.emit(new Event(id, false, due, step.clusterMillis()));
+      return id;
+    })
+    .command(Ring.class, (open, ring, step) -> {
+      if (!open.deadlines().containsKey(ring.id())) {
+        throw new CommandFailedException("UNKNOWN", "there is no reminder " + ring.id());
+      }
+      step.emit(new Event(ring.id(), true, open.deadlines().remove(ring.id()), step.clusterMillis()));
+      return null;
+    })
+    .query(Time.class, (open, time, now) -> now.clusterMillis())
+    .query(Waiting.class, (open, waiting, now) -> open.deadlines().size());
 
   private Reminders() {
-  }
-
-  private static Service<Open, Event> withHandlers(Service<Open, Event> service) {
-    return service
-      .command(Remind.class, (open, remind, step) -> {
-        long due = step.clusterMillis() + remind.millis();
-        long id = step.newId();
-        open.deadlines().put(id, due);
-        step.schedule("r" + id, Duration.ofMillis(remind.millis()), new Ring(id));
-        step.emit(new Event(id, false, due, step.clusterMillis()));
-        return id;
-      })
-      .command(Ring.class, (open, ring, step) -> {
-        if (!open.deadlines().containsKey(ring.id())) {
-          throw new CommandFailedException("UNKNOWN", "there is no reminder " + ring.id());
-        }
-        step.emit(new Event(ring.id(), true, open.deadlines().remove(ring.id()), step.clusterMillis()));
-        return null;
-      })
-      .query(Time.class, (open, time, now) -> now.clusterMillis())
-      .query(Waiting.class, (open, waiting, now) -> open.deadlines().size());
   }
 }

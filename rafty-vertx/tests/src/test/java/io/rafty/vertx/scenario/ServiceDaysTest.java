@@ -25,12 +25,6 @@ class ServiceDaysTest {
 
   @ParameterizedTest
   @MethodSource("transactionSeeds")
-  void transactionsKeepTheirGuaranteesAmongFaults(int seed) {
-    ServiceRun.runTransactions(seed);
-  }
-
-  @ParameterizedTest
-  @MethodSource("transactionSeeds")
   void noAcknowledgedOutcomeChanges(int seed) {
     TransactionRun.run(seed, Plant.NONE);
   }

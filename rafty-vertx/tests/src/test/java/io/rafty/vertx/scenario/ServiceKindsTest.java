@@ -1,5 +1,6 @@
 package io.rafty.vertx.scenario;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -19,21 +20,17 @@ import io.rafty.vertx.service.ServiceNode;
 import io.rafty.vertx.sim.SimCluster;
 import io.rafty.vertx.sim.SimServer;
 import io.rafty.vertx.testkit.StateMachineCheck;
-import io.rafty.vertx.testkit.StateMachineError;
 import io.rafty.vertx.testkit.TestCluster;
 import io.rafty.vertx.testkit.TestOptions;
-import io.rafty.vertx.transaction.LeaderExecutedStateMachine;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.UUID;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -41,15 +38,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * Tests how nodes run a service from {@link Service#create}, and how they tell it from a service from
- * {@code Service.of}.
- */
+/** Tests how nodes run a service, and how they tell it from another kind of state machine with the same name. */
 @Simulated
-@SuppressWarnings("deprecation") // the deprecated Service.of must keep working
 class ServiceKindsTest {
 
-  record Notes(List<String> all, Map<String, Set<String>> tags) {
+  record Notes(List<String> all) {
   }
 
   record Add(String text) implements Command<Integer> {
@@ -58,10 +51,21 @@ class ServiceKindsTest {
   record AddLater(String text) implements Command<Boolean> {
   }
 
-  record Label() implements Command<Boolean> {
+  record All() implements Query<List<String>> {
   }
 
-  record All() implements Query<List<String>> {
+  /** A state machine that has the name of the service, and whose commands run on every server. */
+  private static final class CustomNotes implements StateMachine {
+
+    @Override
+    public String application() {
+      return "notes";
+    }
+
+    @Override
+    public Future<Buffer> apply(long index, Buffer command) {
+      return Future.succeededFuture(Buffer.buffer());
+    }
   }
 
   private static final List<String> IDS = List.of("a", "b", "c");
@@ -69,20 +73,14 @@ class ServiceKindsTest {
   private final SimCluster cluster = SimCluster.of(3).unwrapped()
     .limits(options -> options.setSessionTimeout(60_000));
   private final List<String> handled = new ArrayList<>();
-  private final Service<Notes, Void> created = withHandlers(Service.create("notes", Notes.class));
-  private final Service<Notes, Void> replaying = withHandlers(Service.of("notes", Notes.class));
-
-  private Service<Notes, Void> withHandlers(Service<Notes, Void> service) {
-    return service
-      .command(Add.class, (notes, add, step) -> {
-        handled.add(add.text);
-        notes.all.add(add.text);
-        return notes.all.size() / add.text.length();
-      })
-      .command(AddLater.class, (notes, add, step) -> step.schedule("later", Duration.ofSeconds(1), new Add(add.text)))
-      .command(Label.class, (notes, label, step) -> notes.tags.put("a", new HashSet<>()) == null)
-      .query(All.class, (notes, all, now) -> notes.all);
-  }
+  private final Service<Notes, Void> created = Service.create("notes", Notes.class)
+    .command(Add.class, (notes, add, step) -> {
+      handled.add(add.text);
+      notes.all.add(add.text);
+      return notes.all.size() / add.text.length();
+    })
+    .command(AddLater.class, (notes, add, step) -> step.schedule("later", Duration.ofSeconds(1), new Add(add.text)))
+    .query(All.class, (notes, all, now) -> notes.all);
 
   private void start(Service<?, ?> service) {
     cluster.machines(service::newMachine).start("a", "b", "c").run(5_000);
@@ -180,9 +178,9 @@ class ServiceKindsTest {
 
   @Test
   @Tag("full")
-  void namedServicesOfBothKindsShareALog() {
+  void namedServicesShareALog() {
     try (TestCluster several = TestCluster.createWithMachines(new TestOptions(), server -> StateMachines
-      .of(replaying.newMachine()).with("first", created.newMachine()).with("second", created.newMachine()))) {
+      .of(created.newMachine()).with("first", created.newMachine()).with("second", created.newMachine()))) {
       List<String> names = List.of("", "first", "second");
       Function<String, ServiceNode<Void>> on = name -> created.on(several.node("s2").machine(name));
       names.forEach(name -> on.apply(name).request(new Add("before " + name)).await());
@@ -199,8 +197,10 @@ class ServiceKindsTest {
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void aServerOfTheOtherKindDoesNotJoin(boolean clusterUsesCreate) {
-    start(clusterUsesCreate ? created : replaying);
-    cluster.machines((clusterUsesCreate ? replaying : created)::newMachine).add("d", IDS).start();
+    Supplier<StateMachine> custom = CustomNotes::new;
+    Supplier<StateMachine> service = created::newMachine;
+    cluster.machines(clusterUsesCreate ? service : custom).start("a", "b", "c").run(5_000);
+    cluster.machines(clusterUsesCreate ? custom : service).add("d", IDS).start();
     cluster.run(10_000);
     assertEquals(Optional.empty(), cluster.server("a").state().configuration().member("d"));
     assertEquals(0, cluster.server("d").state().lastIndex());
@@ -224,31 +224,17 @@ class ServiceKindsTest {
   }
 
   @Test
-  void aStateOfServiceOfThatCannotBeSavedIsReportedWithinSeconds() {
-    start(replaying);
-    cluster.await(on("a").request(new Label()));
-    cluster.run(4_000);
-    assertEquals(List.of("snapshots-failing"), conditions());
-  }
-
-  @Test
   @Tag("full")
-  void theKitFindsARefusalThatChangesTheStateOfServiceOf() {
-    Function<Service<Notes, Void>, StateMachineCheck> check = empty -> {
-      Service<Notes, Void> service = empty.command(Add.class, (notes, add, step) -> {
-        notes.all.add(add.text + (empty.newMachine() instanceof LeaderExecutedStateMachine ? UUID.randomUUID() : ""));
-        if (add.text.equals("0")) {
-          throw new CommandFailedException("NO", "too late");
-        }
-        return notes.all.size();
-      });
-      return StateMachineCheck.create(server -> service.newMachine()).seeds(1).commandsPerSeed(50)
-        .commands(service.commands(), random -> new Add(String.valueOf(random.nextInt(3))));
-    };
-    String message = assertThrows(StateMachineError.class, check.apply(Service.of("notes", Notes.class))::run)
-      .getMessage();
-    assertTrue(message.contains("after it had changed the state"), message);
-    // a transaction may reject its command after making changes, and may draw random numbers
-    check.apply(Service.create("notes", Notes.class)).run();
+  void theKitAcceptsATransactionThatDrawsRandomNumbersAndRejectsAfterAChange() {
+    Service<Notes, Void> service = Service.create("notes", Notes.class).command(Add.class, (notes, add, step) -> {
+      notes.all.add(add.text + UUID.randomUUID());
+      if (add.text.equals("0")) {
+        throw new CommandFailedException("NO", "too late");
+      }
+      return notes.all.size();
+    });
+    StateMachineCheck check = StateMachineCheck.create(server -> service.newMachine()).seeds(1).commandsPerSeed(50)
+      .commands(service.commands(), random -> new Add(String.valueOf(random.nextInt(3))));
+    assertDoesNotThrow(() -> check.run());
   }
 }

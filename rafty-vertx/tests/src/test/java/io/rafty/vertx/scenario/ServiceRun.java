@@ -7,7 +7,6 @@ import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.scenario.Reminders.Event;
 import io.rafty.vertx.scenario.Reminders.Remind;
 import io.rafty.vertx.scenario.Reminders.Waiting;
-import io.rafty.vertx.service.Service;
 import io.rafty.vertx.service.ServiceNode;
 import io.rafty.vertx.sim.Network;
 import io.rafty.vertx.sim.Plant;
@@ -44,20 +43,15 @@ public final class ServiceRun {
   private final Map<Long, Long> earliest = new HashMap<>();
   private final Map<Long, Long> firstHeard = new HashMap<>();
 
-  private ServiceRun(SimCluster cluster, Service<?, ?> service) {
-    this.cluster = cluster.machines(service::newMachine).limits(options -> options.setSessionTimeout(600_000)
+  private ServiceRun(SimCluster cluster) {
+    this.cluster = cluster.machines(SERVICE::newMachine).limits(options -> options.setSessionTimeout(600_000)
       .setTailBytes(0).setSnapshots(options.getSnapshots().setLogBytes(1000)));
     dice = cluster.world().split("service");
   }
 
   /** Plays a seed; throws a {@link Violation} if a promise is broken. */
   public static void run(long seed, Plant plant) {
-    new ServiceRun(SimCluster.of(seed).plant(plant), SERVICE).play();
-  }
-
-  /** Plays a seed with a service from {@link Service#create}. */
-  static void runTransactions(long seed) {
-    new ServiceRun(SimCluster.of(seed).unwrapped(), Reminders.TRANSACTIONS).play();
+    new ServiceRun(SimCluster.of(seed).unwrapped().plant(plant)).play();
   }
 
   private void play() {

@@ -32,6 +32,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Rollbacks, downgrades, retries and deleted names, while the servers of a service run different code. */
 @Simulated
@@ -133,9 +134,8 @@ class ServiceUpgradesTest {
       .command(Refund.class, (state, refund, step) -> "done");
   }
 
-  @SuppressWarnings("deprecation")
-  private static Service<Notes, Void> notes(boolean replaying) {
-    return (replaying ? Service.of("notes", Notes.class) : Service.create("notes", Notes.class))
+  private static Service<Notes, Void> notes() {
+    return Service.create("notes", Notes.class)
       .query(Shops.Items.class, (notes, query, now) -> List.copyOf(notes.all))
       .command(Shops.Add.class, (notes, add, step) -> {
         notes.all.add(add.item());
@@ -190,10 +190,10 @@ class ServiceUpgradesTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"false,false", "false,true", "true,false", "true,true"})
+  @ValueSource(booleans = {false, true})
   @Tag("full")
-  void aRolledBackServerVotesWithASnapshotOfTheLaterVersion(boolean replaying, boolean fromLeader) {
-    Service<Notes, Void> first = notes(replaying);
+  void aRolledBackServerVotesWithASnapshotOfTheLaterVersion(boolean fromLeader) {
+    Service<Notes, Void> first = notes();
     Service<Notes, Void> second = first.version(1);
     start(first);
     add("tea");
@@ -254,11 +254,6 @@ class ServiceUpgradesTest {
   @Test
   void aCommandThatCameTooEarlyRunsWithTheSameKeyAfterTheUpgrade() {
     assertRetriesRunAfterTheUpgrade(OLD_TILL, TILL, PLACES.stream().<Command<String>>map(Store::new).toList());
-  }
-
-  @Test
-  void theSameHoldsIfEveryServerRunsTheHandlers() {
-    assertRetriesRunAfterTheUpgrade(notes(true), withNewCommands(notes(true)), List.of());
   }
 
   private void storeAndClear(String place, boolean inSnapshot) {

@@ -61,7 +61,7 @@ class ErasureTest {
   private static final List<String> IDS = List.of("a", "b", "c");
 
   enum Store {
-    SERVICE, REPLAYING_SERVICE, KEY_VALUE, DATABASE, SHARED_DATA
+    SERVICE, KEY_VALUE, DATABASE, SHARED_DATA
   }
 
   record People(Map<String, String> names) {
@@ -85,10 +85,8 @@ class ErasureTest {
   private UnaryOperator<Service<People, String>> deployment = UnaryOperator.identity();
 
   /** A service that puts a name into its state, into an event, and into the results of both commands. */
-  @SuppressWarnings("deprecation")
   private Service<People, String> service() {
-    Service<People, String> service = (store == Store.SERVICE ? Service.create("people", People.class, String.class)
-      : Service.of("people", People.class, String.class))
+    Service<People, String> service = Service.create("people", People.class, String.class)
       .command(Put.class, (people, put, step) -> {
         people.names.put(put.key, put.name);
         step.emit(put.name);
@@ -99,13 +97,13 @@ class ErasureTest {
         step.schedule(later.key, later.delay, new Remove(later.key));
         return null;
       });
-    return store != Store.SERVICE ? service : deployment.apply(service).consumer("mail", (event, key) ->
+    return deployment.apply(service).consumer("mail", (event, key) ->
       consumerFails ? Future.failedFuture("the mail server is down") : Future.succeededFuture(handled.add(event)));
   }
 
   private StateMachine newMachine() {
     return switch (store) {
-      case SERVICE, REPLAYING_SERVICE -> service().newMachine();
+      case SERVICE -> service().newMachine();
       case KEY_VALUE, DATABASE -> KeyValueStateMachine.create();
       case SHARED_DATA -> SharedStateMachine.create();
     };
@@ -146,7 +144,7 @@ class ErasureTest {
 
   private void put(String key, String name) {
     switch (store) {
-      case SERVICE, REPLAYING_SERVICE -> cluster.await(people().request("request" + requests++, new Put(key, name)));
+      case SERVICE -> cluster.await(people().request("request" + requests++, new Put(key, name)));
       case KEY_VALUE, DATABASE -> cluster.await(send(KvCommand.put(key, Buffer.buffer(name), KvCommand.ANY)));
       case SHARED_DATA -> onSharedMap(map -> map.put(key, Buffer.buffer(name)));
     }
@@ -159,7 +157,7 @@ class ErasureTest {
     cluster.run(LIMIT / 4);
     put(SECRET, SECRET);
     switch (store) {
-      case SERVICE, REPLAYING_SERVICE -> cluster.await(people().request(new Remove(SECRET)));
+      case SERVICE -> cluster.await(people().request(new Remove(SECRET)));
       case KEY_VALUE, DATABASE -> cluster.await(send(KvCommand.delete(SECRET, KvCommand.ANY)));
       case SHARED_DATA -> onSharedMap(map -> map.remove(SECRET));
     }
