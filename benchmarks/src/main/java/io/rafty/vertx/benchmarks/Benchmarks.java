@@ -24,7 +24,7 @@ public final class Benchmarks {
       publish      writes the results in that folder into the manual, README and benchmarks/results.md: out=...
       ratios       services and the raw node beside another commit, in JVMs that take turns (15 minutes)
                    baseline=FOLDER rounds=5 warm-up=30 seconds=2 rows=transfers-1024,transfers-64,transfers-1,
-                     half-reads,heap,shop-1024,shop-64,shop-1,distant,of-1024,raw-1024,raw-1
+                     half-reads,heap,shop-1024,shop-64,shop-1,distant,raw-1024,raw-1
       cluster      the cluster manager beside vertx-hazelcast (10 minutes); cuts need unshare, nsenter and ip
                    parts=faults,costs nodes=10 faults=restart,kill,freeze,cut rounds=3 registrations=100000 patience=60
                    contenders=rafty-vertx,vertx-hazelcast out=benchmarks/target/cluster-results

@@ -95,8 +95,7 @@ record LibraryParts(Timing timing, List<String> contenders, Optional<Baseline> b
   }
 
   void service() throws IOException, InterruptedException {
-    List<Subject> ours = Stream.of(ShopService.OF, ShopService.CREATE).map(Subject::of).toList();
-    for (Subject subject : withBaseline(Compare.inTurn(ours, round), ShopService.OF_BASELINE)) {
+    for (Subject subject : withBaseline(List.of(Subject.of(ShopService.SUBJECT)), ShopService.SUBJECT_OF_BASELINE)) {
       noteOptions(subject);
       LoadProcess.measure(results, subject, LibraryParts::onDisk,
         thenFewerCallers(List.of(timing.warmed(Names.callers(Names.SHOP, 1_024), MANY)), Names.SHOP, 64, 1));

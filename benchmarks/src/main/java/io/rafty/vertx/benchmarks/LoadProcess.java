@@ -99,8 +99,8 @@ record LoadProcess(Subject subject, Setup setup, List<Long> servers) {
       return always(Example.client(setup));
     } else if (groups.matches()) {
       return always(Groups.start(setup, Integer.parseInt(groups.group(1))));
-    } else if (ShopService.SUBJECTS.contains(name)) {
-      return ShopService.start(name, setup);
+    } else if (name.equals(ShopService.SUBJECT)) {
+      return ShopService.start(setup);
     } else if (name.equals(BankService.SUBJECT)) {
       return new BankService(setup);
     } else if (name.equals(DocumentService.SUBJECT)) {

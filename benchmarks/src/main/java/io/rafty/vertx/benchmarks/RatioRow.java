@@ -21,8 +21,7 @@ record RatioRow(String name, Servers servers, Work work, Metric metric) {
 
   private static final Servers BANK = new Servers(BankService.SUBJECT, 0);
   private static final Servers DISTANT_BANK = new Servers(BankService.SUBJECT, Names.ROUND_TRIP_MILLIS);
-  private static final Servers SHOP = new Servers(ShopService.CREATE, 0);
-  private static final Servers SHOP_OF = new Servers(ShopService.OF, 0);
+  private static final Servers SHOP = new Servers(ShopService.SUBJECT, 0);
   private static final Servers RAW = new Servers(Contender.OURS, 0);
 
   static final List<RatioRow> ALL = List.of(
@@ -35,7 +34,6 @@ record RatioRow(String name, Servers servers, Work work, Metric metric) {
     throughput("shop", SHOP, 64),
     throughput("shop", SHOP, 1),
     new RatioRow("distant", DISTANT_BANK, Work.writes(1_024).at(1_000), Metric.P50),
-    throughput("of", SHOP_OF, 1_024),
     throughput("raw", RAW, 1_024),
     throughput("raw", RAW, 1));
 

@@ -14,12 +14,8 @@ import java.util.stream.IntStream;
 /** A typical small service: each command updates a record in a map, emits an event, and returns the record. */
 public final class ShopService {
 
-  /** The names of the subjects. */
-  public static final String CREATE = "Service.create";
-  public static final String OF = "Service.of";
-  public static final String OF_BASELINE = OF + Baseline.SUFFIX;
-
-  public static final List<String> SUBJECTS = List.of(CREATE, OF);
+  public static final String SUBJECT = "Service.create";
+  public static final String SUBJECT_OF_BASELINE = SUBJECT + Baseline.SUFFIX;
 
   private static final int ITEMS = 1_000;
 
@@ -38,14 +34,6 @@ public final class ShopService {
   private ShopService() {
   }
 
-  /** Calls {@code Service.create} only for its own subject, because an old baseline lacks that method. */
-  @SuppressWarnings("deprecation") // Service.of is measured, too
-  static Service<Shop, Restocked> define(String subject) {
-    Service<Shop, Restocked> empty = subject.equals(CREATE) ? Service.create("shop", Shop.class, Restocked.class)
-      : Service.of("shop", Shop.class, Restocked.class);
-    return empty.command(Restock.class, ShopService::restock);
-  }
-
   private static Item restock(Shop shop, Restock command, Step<Restocked> step) {
     Item item = shop.items().merge(command.sku(), new Item(command.name(), command.amount()),
       (old, added) -> new Item(added.name(), old.stock() + added.stock()));
@@ -54,8 +42,9 @@ public final class ShopService {
   }
 
   /** Starts a cluster, whose requests restock random items. */
-  public static Workload start(String subject, Setup setup) throws InterruptedException {
-    Service<Shop, Restocked> service = define(subject);
+  public static Workload start(Setup setup) throws InterruptedException {
+    Service<Shop, Restocked> service =
+      Service.create("shop", Shop.class, Restocked.class).command(Restock.class, ShopService::restock);
     VerticleCluster cluster = VerticleCluster.start(setup, service::newMachine);
     List<Restock> commands = IntStream.range(0, ITEMS)
       .mapToObj(item -> new Restock("sku-" + item, "A thing with an ordinary name", 3)).toList();

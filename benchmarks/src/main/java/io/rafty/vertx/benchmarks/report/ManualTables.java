@@ -26,7 +26,7 @@ record ManualTables(Results results) {
     blocks.put("machine", results.machines());
     blocks.put("durable", durable().asciidoc() + coldOptions());
     blocks.put("slow-syncs", byCallers(Contender.NAMES, Names.SLOW_SYNCS).asciidoc());
-    blocks.put("service", byCallers(List.of(ShopService.CREATE), Names.SHOP).asciidoc() + transfers().asciidoc());
+    blocks.put("service", byCallers(List.of(ShopService.SUBJECT), Names.SHOP).asciidoc() + transfers().asciidoc());
     blocks.put("distant", byCallers(List.of(Contender.OURS), Names.DISTANT).asciidoc());
     blocks.put("overload", overload().asciidoc());
     blocks.put("failover", failover().asciidoc());
@@ -43,7 +43,7 @@ record ManualTables(Results results) {
       .row(throughput(1_024), Names.durable(1_024), Metric.PER_SECOND)
       .row(throughput(1_024) + ", first ten seconds", firstSeconds())
       .row(throughput(1_024) + ", `Service.create`", Contender.NAMES.stream().map(library -> new Figure(
-        library.equals(Contender.OURS) ? ShopService.CREATE : library, Names.callers(Names.SHOP, 1_024),
+        library.equals(Contender.OURS) ? ShopService.SUBJECT : library, Names.callers(Names.SHOP, 1_024),
         Metric.PER_SECOND)).toList())
       .row("Median latency, 1 caller, ms", Names.durable(1), Metric.P50)
       .row("Failover after the leader is killed, ms", Names.KILLED, Metric.MILLIS).markdown();
@@ -98,7 +98,7 @@ record ManualTables(Results results) {
   }
 
   private FigureTable transfers() {
-    FigureTable table = new FigureTable(results, List.of(ShopService.CREATE, Postgres.NAME));
+    FigureTable table = new FigureTable(results, List.of(ShopService.SUBJECT, Postgres.NAME));
     for (int callers : Names.TRANSFER_CALLERS) {
       String name = Names.callers(Names.TRANSFERS, callers);
       table.row("Transfers per second, " + Names.callers(callers), Stream.of(BankService.SUBJECT, Postgres.NAME)

@@ -50,7 +50,7 @@ record Rows(Results results) {
         alone(Names.independent(Names.DURABLE), Metric.HEAP),
         groups(Metric.PER_SECOND, Names.groups(1)),
         groups(Metric.CPU, Names.groups(1))),
-      byCallers(Names.SHOP, ShopService.CREATE, List.of(ShopService.OF)),
+      byCallers(Names.SHOP, ShopService.SUBJECT, List.of()),
       byCallers(Names.DISTANT, Contender.OURS, List.of())).flatMap(rows -> rows)
       .filter(row -> !row.rival().isEmpty() || compared.stream()
         .noneMatch(other -> other.name().equals(row.name()) && other.metric() == row.metric()))
@@ -69,8 +69,7 @@ record Rows(Results results) {
         before(Names.independent(Names.DURABLE), Metric.HEAP)),
       byCallers(Names.SLOW_SYNCS, Contender.OURS, baseline),
       byCallers(Names.DISTANT, Contender.OURS, baseline),
-      byCallers(Names.SHOP, ShopService.OF, List.of(ShopService.OF_BASELINE)),
-      byCallers(Names.SHOP, ShopService.CREATE, List.of(ShopService.OF_BASELINE)),
+      byCallers(Names.SHOP, ShopService.SUBJECT, List.of(ShopService.SUBJECT_OF_BASELINE)),
       Stream.of(
         groups(Metric.START, Names.groupsOfBaseline(GROUPS)),
         groups(Metric.COMPILERS, Names.groupsOfBaseline(GROUPS)),

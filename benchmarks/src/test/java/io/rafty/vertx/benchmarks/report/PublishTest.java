@@ -60,7 +60,7 @@ class PublishTest {
   void aCellHasTheMedianAndTheRawTableHasTheRange() throws IOException {
     measured(Contender.OURS, Names.durable(1_024), Metric.PER_SECOND, 150_000, 204_321, 211_000);
     measured(Contender.AERON, Names.durable(1_024), Metric.PER_SECOND, 231_000);
-    measured(ShopService.CREATE, Names.callers(Names.SHOP, 1_024), Metric.PER_SECOND, 55_555);
+    measured(ShopService.SUBJECT, Names.callers(Names.SHOP, 1_024), Metric.PER_SECOND, 55_555);
     new Report(results).publish(project);
     assertHas(Pages.PERFORMANCE, "|  | rafty-vertx | Aeron\n| Commands per second, 1,024 callers | 204,000 | 231,000");
     assertEquals(2, read(Pages.PERFORMANCE).split("204,000", -1).length);

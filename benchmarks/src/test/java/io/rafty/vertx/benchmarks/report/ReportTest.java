@@ -131,12 +131,11 @@ class ReportTest {
   }
 
   @Test
-  void bothServicesAreComparedWithTheServiceOfTheBaseline() {
+  void theServiceIsComparedWithTheServiceOfTheBaseline() {
     Results results = new Results();
-    Map.of(ShopService.CREATE, 300, ShopService.OF, 400, ShopService.OF_BASELINE, 200).forEach((subject, rate) ->
+    Map.of(ShopService.SUBJECT, 300, ShopService.SUBJECT_OF_BASELINE, 200).forEach((subject, rate) ->
       results.add(subject, Names.callers(Names.SHOP, 1_024), Sample.of(Metric.PER_SECOND, rate)));
-    assertHas(new Report(results).summary(), "300, Service.create | 200, Service.of of the baseline | 1.50 x",
-      "400, Service.of | 200, Service.of of the baseline | 2.00 x", "300, Service.create | 400, Service.of | 0.75 x");
+    assertHas(new Report(results).summary(), "300, Service.create | 200, Service.create of the baseline | 1.50 x");
   }
 
   @Test
