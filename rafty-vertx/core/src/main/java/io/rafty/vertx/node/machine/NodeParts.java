@@ -7,11 +7,9 @@ import io.rafty.vertx.node.commands.CommandRouter;
 import io.rafty.vertx.node.events.Inspection;
 import io.rafty.vertx.node.events.Instrumentation;
 import io.rafty.vertx.node.limits.StateQuota;
-import io.rafty.vertx.node.snapshots.SnapshotCoordinator;
 import io.rafty.vertx.protocol.RaftCore;
 
 /** The parts of a running node that a {@link StateMachineParticipant} may use. */
-public record NodeParts(NodeContext context, RaftCore core, CommandRouter commands, SnapshotCoordinator snapshots,
-                        StateQuota quota, HeapUsage heap, HealthConditions conditions,
-                        Instrumentation instrumentation, Inspection inspection) {
+public record NodeParts(NodeContext context, RaftCore core, CommandRouter commands, StateQuota quota, HeapUsage heap,
+                        HealthConditions conditions, Instrumentation instrumentation, Inspection inspection) {
 }

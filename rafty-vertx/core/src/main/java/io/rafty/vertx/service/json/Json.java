@@ -12,9 +12,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.SequenceInputStream;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayDeque;
 import java.util.Collections;
-import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.IntConsumer;
@@ -24,7 +22,6 @@ import org.jspecify.annotations.Nullable;
 public final class Json {
 
   private static final char REPLACEMENT_CHARACTER = 0xFFFD;
-  private static final int CHUNK_BYTES = 64 << 10;
 
   /**
    * The lengths of names and strings are unlimited, because whatever was written must be readable. Field names are not
@@ -151,26 +148,6 @@ public final class Json {
   /** Writes values. */
   public interface Writing {
     void to(JsonGenerator out) throws IOException;
-  }
-
-  /** Writes a document of any size into a series of buffers, so that no single array has to hold the whole document. */
-  public static Deque<Buffer> chunks(Writing writing) {
-    Deque<Buffer> chunks = new ArrayDeque<>(List.of(Buffer.buffer()));
-    write(new OutputStream() {
-      @Override
-      public void write(int one) {
-        write(new byte[] {(byte) one}, 0, 1);
-      }
-
-      @Override
-      public void write(byte[] bytes, int from, int length) {
-        if (chunks.getLast().length() + length > CHUNK_BYTES) {
-          chunks.add(Buffer.buffer(CHUNK_BYTES));
-        }
-        chunks.getLast().appendBytes(bytes, from, length);
-      }
-    }, writing);
-    return chunks;
   }
 
   static void write(OutputStream bytes, Writing writing) {
