@@ -10,6 +10,7 @@ import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.StateMachines;
 import io.rafty.vertx.Waiting;
 import io.rafty.vertx.cluster.internal.ClusterNode;
+import io.rafty.vertx.cluster.internal.MarkerFile;
 import io.rafty.vertx.cluster.internal.directory.View;
 import io.rafty.vertx.cluster.internal.group.ClusterId;
 import io.rafty.vertx.cluster.internal.group.Host;
@@ -19,6 +20,7 @@ import io.rafty.vertx.cluster.internal.group.Storage;
 import io.rafty.vertx.cluster.internal.vertx.ClusterData;
 import io.rafty.vertx.log.FileLog;
 import io.rafty.vertx.log.FileSnapshots;
+import io.rafty.vertx.log.FolderDisk;
 import io.rafty.vertx.node.Env;
 import io.rafty.vertx.node.loop.HostSettings;
 import io.rafty.vertx.node.loop.LocalNode;
@@ -213,13 +215,19 @@ public final class InProcessManagers implements AutoCloseable {
 
     @Override
     public Future<Optional<SavedMarkers>> readMarkers() {
-      return Future.succeededFuture(Optional.empty());
+      return vertx.executeBlocking(() -> markerFile().read());
     }
 
-    /** No data forks here, so the markers need not be kept. */
     @Override
     public Future<Void> writeMarkers(SavedMarkers markers) {
-      return Future.succeededFuture();
+      return vertx.executeBlocking(() -> {
+        markerFile().write(markers);
+        return null;
+      });
+    }
+
+    private MarkerFile markerFile() {
+      return new MarkerFile(FolderDisk.of(Path.of(options.getDataFolder())));
     }
   }
 

@@ -43,6 +43,9 @@ record DataRecorder(String release, Path scratch) {
     if (!present.contains("shared")) {
       sharedData();
     }
+    if (!present.contains("jobs")) {
+      jobs();
+    }
     if (!present.contains("cluster-manager")) {
       clusterManager();
     }
@@ -139,6 +142,18 @@ record DataRecorder(String release, Path scratch) {
     }
   }
 
+  /** Records two jobs with a schedule, one of which is paused. Server 3 has no snapshot. */
+  private void jobs() throws IOException {
+    try (StoredCluster cluster = cluster("jobs")) {
+      cluster.start();
+      JsonObject contents = StoredJobs.nothing();
+      new StoredJobs(cluster, contents).fill();
+      cluster.awaitAgreement();
+      List.of(0, 1).forEach(server -> cluster.snapshot(server, ""));
+      add("jobs", cluster, "jobs", contents);
+    }
+  }
+
   /**
    * Records a service with three voters and a read replica, each in its own zone. Timers, events and idempotency keys
    * are both in the snapshots and after them. Server 3 has no snapshot.
@@ -163,13 +178,14 @@ record DataRecorder(String release, Path scratch) {
 
   /**
    * Records a service in which a consumer and a migration are both in progress. Writes, timers, events and idempotency
-   * keys are both in the snapshots and after them. Server 3 has no snapshot.
+   * keys are both in the snapshots and after them. Server 3 has no snapshot, so it has the facts of the schema only in
+   * its log.
    */
   private void warehouseAndBackup() throws IOException {
     Path folder = scratch.resolve("warehouse");
     JsonObject contents = StoredWarehouse.nothing();
     Warehouse old = new Warehouse(Warehouse.Stage.OLD);
-    try (StoredCluster cluster = new StoredCluster(old, folder, new JsonArray(PORTS))) {
+    try (StoredCluster cluster = new StoredCluster(old::verticle, folder, new JsonArray(PORTS))) {
       cluster.start();
       StoredWarehouse warehouse = new StoredWarehouse(cluster, old, contents);
       warehouse.fillNumbers();
@@ -178,7 +194,7 @@ record DataRecorder(String release, Path scratch) {
       warehouse.awaitPosition(StoredWarehouse.RECORDED_POSITION);
     }
     Warehouse stuck = new Warehouse(Warehouse.Stage.STUCK);
-    try (StoredCluster cluster = new StoredCluster(stuck, folder, new JsonArray(PORTS))) {
+    try (StoredCluster cluster = new StoredCluster(stuck::verticle, folder, new JsonArray(PORTS))) {
       cluster.start();
       until("the last element of the migration", () -> stuck.visited().contains(Warehouse.NUMBERS - 1));
       StoredWarehouse warehouse = new StoredWarehouse(cluster, stuck, contents);
@@ -199,13 +215,13 @@ record DataRecorder(String release, Path scratch) {
   private void backfill() throws IOException {
     Path folder = scratch.resolve("backfill");
     Readings old = new Readings(Warehouse.Stage.OLD);
-    try (StoredCluster cluster = new StoredCluster(old, folder, new JsonArray(PORTS))) {
+    try (StoredCluster cluster = new StoredCluster(old::verticle, folder, new JsonArray(PORTS))) {
       cluster.start();
       old.fill(cluster);
       cluster.awaitAgreement();
     }
     Readings stuck = new Readings(Warehouse.Stage.STUCK);
-    try (StoredCluster cluster = new StoredCluster(stuck, folder, new JsonArray(PORTS))) {
+    try (StoredCluster cluster = new StoredCluster(stuck::verticle, folder, new JsonArray(PORTS))) {
       cluster.start();
       stuck.awaitLastEntry();
       cluster.awaitAgreement();
@@ -249,7 +265,8 @@ record DataRecorder(String release, Path scratch) {
   }
 
   /**
-   * Records the cluster manager's data. The "early" objects are in a snapshot, and the "late" objects are in the log.
+   * Records the cluster manager's data and its markers files. The "early" objects are in a snapshot, and the "late"
+   * objects are in the log.
    */
   private void clusterManager() throws IOException {
     Path folder = scratch.resolve("cluster-manager");
@@ -264,7 +281,8 @@ record DataRecorder(String release, Path scratch) {
       long token = nodes.get(0).tokenOf("first");
       JsonObject data = nodes.get(0).contents();
       nodes.forEach(node -> assertEquals(data, node.contents()));
-      Fixtures.add(release, "cluster-manager", folder, JsonObject.of("ports", PORTS, "token", token, "data", data));
+      Fixtures.add(release, "cluster-manager", folder, JsonObject.of("ports", PORTS, "token", token, "data", data,
+        "markers", new StoredMarkers(folder).awaitContents()));
     }
   }
 

@@ -48,6 +48,12 @@ public final class Fixtures {
     return namesIn(RELEASES);
   }
 
+  /** Returns the releases that have a fixture with this name. */
+  static List<String> releasesWith(String name) throws IOException {
+    return releases().stream().filter(release -> Files.exists(RELEASES.resolve(release).resolve(name + ARCHIVE)))
+      .toList();
+  }
+
   /**
    * Returns the names of a release's archives, without the file extension. The list is empty if the release has no
    * folder.

@@ -13,7 +13,6 @@ import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
@@ -30,13 +29,8 @@ class ReleasedBackupRehearsalTest {
   private Path folder;
 
   private static List<String> releasesWith(String fixture) throws IOException {
-    List<String> releases = new ArrayList<>();
-    for (String release : Fixtures.releases()) {
-      if (Fixtures.of(release).contains(fixture)) {
-        releases.add(release);
-      }
-    }
-    assertTrue(releases.containsAll(List.of("4a9f3a35", "080440d2", "c534df7c")), releases::toString);
+    List<String> releases = Fixtures.releasesWith(fixture);
+    assertTrue(releases.containsAll(List.of("4a9f3a35", "080440d2", "c534df7c", "f0f00534")), releases::toString);
     return releases;
   }
 

@@ -22,6 +22,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -45,10 +46,14 @@ class ReleasedDataTest {
   private static final int STARTS = 2;
 
   /** The fixtures that every build opens. They are from the latest release. */
-  private static final List<List<Object>> SAMPLE = List.of(List.of("c534df7c", "service"));
+  private static final List<List<Object>> SAMPLE = List.of(List.of("f0f00534", "transactions"));
 
-  /** The fixtures of the RocksDB example. {@code ReleasedStoreTest} in the examples opens them. */
-  private static final List<String> OF_EXAMPLES = List.of("rocks", "rocks-backup");
+  /** The fixtures that {@code ReleasedStoreTest} in the examples and {@code ReleasedHotelTest} open. */
+  private static final List<String> OF_OTHER_TESTS = List.of("rocks", "rocks-backup", "hotel", "hotel-backup");
+
+  /** The releases that have the fixture "warehouse", but have recorded no facts with its schema. */
+  private static final List<String> WITHOUT_FACTS = List.of("4a9f3a35", "080440d2", "c534df7c");
+  private static final String LATE_MIGRATION = "has the number 1, but the cluster has reached version 2 without it";
 
   @BeforeAll
   static void recordIfAsked(@TempDir Path scratch) throws IOException {
@@ -62,7 +67,7 @@ class ReleasedDataTest {
     List<Arguments> all = new ArrayList<>();
     for (String release : Fixtures.releases()) {
       assertFalse(Fixtures.of(release).isEmpty(), "the release " + release + " has no data");
-      Fixtures.of(release).stream().filter(name -> !OF_EXAMPLES.contains(name))
+      Fixtures.of(release).stream().filter(name -> !OF_OTHER_TESTS.contains(name))
         .forEach(name -> all.add(Arguments.of(release, name)));
     }
     return all;
@@ -76,6 +81,10 @@ class ReleasedDataTest {
     return fixtures().stream().filter(fixture -> !SAMPLE.contains(List.of(fixture.get()))).toList();
   }
 
+  static List<String> releasesWithFacts() throws IOException {
+    return Fixtures.releasesWith("warehouse").stream().filter(release -> !WITHOUT_FACTS.contains(release)).toList();
+  }
+
   @ParameterizedTest(name = "{1} of {0}")
   @MethodSource("sample")
   void theLastReleaseOpensWhole(String release, String name, @TempDir Path folder) throws IOException {
@@ -87,6 +96,21 @@ class ReleasedDataTest {
   @Tag("full")
   void dataOfAReleaseOpensWhole(String release, String name, @TempDir Path folder) throws IOException {
     assertOpensWhole(release, name, folder);
+  }
+
+  /** All servers start with the wrong code, so each can know the earlier migrations only from its own folder. */
+  @ParameterizedTest
+  @MethodSource("releasesWithFacts")
+  @Tag("full")
+  @ExpectSevere(LATE_MIGRATION)
+  void theRecordedMigrationsAreKnownFromASnapshotAndFromALog(String release, @TempDir Path folder) throws IOException {
+    Fixtures.unpack(release, "warehouse", folder);
+    Warehouse late = new Warehouse(Warehouse.Stage.LATE);
+    JsonArray ports = Fixtures.contents(release, "warehouse").getJsonArray("ports");
+    try (StoredCluster cluster = new StoredCluster(late::verticle, folder.resolve("warehouse"), ports)) {
+      cluster.assertRejection(LATE_MIGRATION, List.of(0, 1, 2));
+    }
+    assertEquals(Set.of(), late.visited(), "elements that the rejected code has visited");
   }
 
   @Test
@@ -164,6 +188,10 @@ class ReleasedDataTest {
         }
         if (contents.containsKey("service")) {
           assertWholeAndContinue(new StoredLoans(cluster, contents.getJsonObject("service")));
+        } else if (name.equals("jobs")) {
+          StoredJobs jobs = new StoredJobs(cluster, contents.getJsonObject("jobs"));
+          jobs.assertWhole();
+          jobs.assertRunsContinue(start == 0);
         } else if (name.equals("shared")) {
           assertWholeAndContinue(new StoredItems(cluster, contents.getJsonObject("shared")));
         } else {
@@ -198,7 +226,8 @@ class ReleasedDataTest {
     }
   }
 
-  private static void restore(Path backup, Path data) {
+  /** Restores a backup into the folder of server 1. */
+  static void restore(Path backup, Path data) {
     rafty("verify", backup);
     rafty("restore", backup, data.resolve("1"), "--id", "1", "--address", "localhost:1");
   }
@@ -218,7 +247,7 @@ class ReleasedDataTest {
     int position = StoredWarehouse.RECORDED_POSITION;
     for (int start = 0; start < STARTS; start++) {
       Warehouse deployment = new Warehouse(Warehouse.Stage.FIXED);
-      try (StoredCluster cluster = new StoredCluster(deployment, data, ports)) {
+      try (StoredCluster cluster = new StoredCluster(deployment::verticle, data, ports)) {
         cluster.start();
         StoredWarehouse warehouse = new StoredWarehouse(cluster, deployment, contents);
         warehouse.assertEachElementIsMigratedOnce();
@@ -245,7 +274,7 @@ class ReleasedDataTest {
   private static void backfillResumes(Path data, JsonArray ports) throws IOException {
     for (int start = 0; start < STARTS; start++) {
       Readings deployment = new Readings(Warehouse.Stage.FIXED);
-      try (StoredCluster cluster = new StoredCluster(deployment, data, ports)) {
+      try (StoredCluster cluster = new StoredCluster(deployment::verticle, data, ports)) {
         cluster.start();
         deployment.assertBackfillResumes(cluster);
       }
@@ -265,6 +294,8 @@ class ReleasedDataTest {
   private static void managersHaveTheirData(Path data, JsonObject contents) {
     List<Integer> ports = contents.getJsonArray("ports").stream().map(Integer.class::cast).toList();
     long token = contents.getLong("token");
+    Optional<JsonObject> markers = Optional.ofNullable(contents.getJsonObject("markers"));
+    markers.ifPresent(new StoredMarkers(data)::assertFilesHave);
     for (int start = 0; start < STARTS; start++) {
       try (InProcessManagers managers = new InProcessManagers()) {
         List<StoredObjects> nodes = managers.start(data, ports).stream().map(StoredObjects::new).toList();
@@ -272,6 +303,7 @@ class ReleasedDataTest {
         long next = nodes.get(0).tokenOf("start " + start);
         assertTrue(next > token, "the token of a lock is " + next + ", after " + token);
         token = next;
+        markers.ifPresent(new StoredMarkers(data)::assertHistoryContinues);
       }
     }
   }

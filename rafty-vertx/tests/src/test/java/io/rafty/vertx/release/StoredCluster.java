@@ -96,24 +96,31 @@ final class StoredCluster implements AutoCloseable {
     this.realPorts = fixture.equals("deleted-group") ? FreePorts.take(ports.size()) : List.of();
   }
 
-  /** Creates the cluster for a deployment of the fixture "warehouse", without starting a server. */
-  StoredCluster(Warehouse deployment, Path folder, JsonArray ports) throws IOException {
-    this("warehouse", folder, ports);
-    this.application = deployment::verticle;
-  }
-
-  /** Creates the cluster for a deployment of the fixture "backfill", without starting a server. */
-  StoredCluster(Readings deployment, Path folder, JsonArray ports) throws IOException {
-    this("backfill", folder, ports);
-    this.application = deployment::verticle;
+  /** Creates the cluster for a deployment of a service, without starting a server. */
+  StoredCluster(Function<RaftOptions, RaftVerticle> deployment, Path folder, JsonArray ports) throws IOException {
+    this("deployment", folder, ports);
+    this.application = deployment;
   }
 
   /** Starts all servers that do not run yet, and waits until they agree. */
   void start() {
+    startRemainingServers();
+    awaitAgreement();
+  }
+
+  private void startRemainingServers() {
     while (size() < addresses.size()) {
       startNextServer();
     }
-    awaitAgreement();
+  }
+
+  /** Starts all servers, and waits until each of the given servers has rejected its code for that reason. */
+  void assertRejection(String reason, List<Integer> rejecting) {
+    startRemainingServers();
+    for (int server : rejecting) {
+      until("server " + (server + 1) + " to reject its code with '" + reason + "'",
+        () -> node(server, "").state().note().contains(reason));
+    }
   }
 
   /** Makes servers that start from now on use the state machine of another fixture. */
@@ -152,6 +159,7 @@ final class StoredCluster implements AutoCloseable {
           router.route("/archive/*").subRouter(archive);
         });
       case "shared" -> RaftVerticle.create(withReusedFiles(options), SharedStateMachine.create());
+      case "jobs" -> RaftVerticle.create(options, SharedStateMachine.create());
       case "service", "service-backup" -> RaftVerticle.create(options, Lending.SERVICE.newMachine());
       case "transactions", "transactions-backup" ->
         RaftVerticle.create(options, Lending.Transactional.SERVICE.newMachine());

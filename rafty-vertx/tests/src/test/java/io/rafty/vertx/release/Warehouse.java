@@ -46,7 +46,7 @@ final class Warehouse {
   /** The number of elements that the migration visits. */
   static final long NUMBERS = 3_000;
   static final String CONSUMER = "mail";
-  /** Before the stage {@link Stage#FIXED}, the consumer handles only the items whose names start with this prefix. */
+  /** Except in {@link Stage#FIXED}, the consumer handles only the items whose names start with this prefix. */
   static final String FIRST = "first";
 
   /** The versions of the application, in the order of their deployment. */
@@ -56,7 +56,9 @@ final class Warehouse {
     /** The migration fails at its last element. */
     STUCK,
     /** Neither the migration nor the consumer fails. */
-    FIXED
+    FIXED,
+    /** Adds a migration whose version the cluster has passed, as the merge of an old branch would. */
+    LATE
   }
 
   /** An event that the consumer has handled. */
@@ -124,7 +126,15 @@ final class Warehouse {
         state.sorted, state.holds, state.total.get(), state.last.get()))
       .query(ReadProgress.class, (state, read, now) -> new Progress(state.numbers, state.visits))
       .consumer(CONSUMER, this::consume);
-    this.service = stage == Stage.OLD ? old : old.migration(2, state -> state.numbers.keySet(), this::migrate);
+    this.service = switch (stage) {
+      case OLD -> old;
+      case STUCK, FIXED -> withMigration(old, 2);
+      case LATE -> withMigration(withMigration(old, 1), 2);
+    };
+  }
+
+  private Service<State, Stored> withMigration(Service<State, Stored> without, int version) {
+    return without.migration(version, state -> state.numbers.keySet(), this::migrate);
   }
 
   private static UUID put(State state, Put put, Step<Stored> step) {
