@@ -215,7 +215,6 @@
             <version>${kotlin.version}</version>
             <executions>
               <execution>
-                <id>kotlin-tests</id>
                 <!-- after the tests in Java, whose helpers they use -->
                 <phase>process-test-classes</phase>
                 <goals>
@@ -223,38 +222,6 @@
                 </goals>
                 <configuration>
                   <sourceDirs>src/test/kotlin</sourceDirs>
-                  <jvmTarget>17</jvmTarget>
-                  <useDaemon>false</useDaemon>
-                  <args>
-                    <arg>-Xannotation-default-target=first-only</arg>
-                  </args>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-    <profile>
-      <!-- the Kotlin classes that a trial's servers run; the compiler is large and slow -->
-      <id>trials</id>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.jetbrains.kotlin</groupId>
-            <artifactId>kotlin-maven-plugin</artifactId>
-            <version>${kotlin.version}</version>
-            <executions>
-              <execution>
-                <!-- after the trials in Java, whose types they use -->
-                <phase>process-test-classes</phase>
-                <goals>
-                  <goal>test-compile</goal>
-                </goals>
-                <configuration>
-                  <sourceDirs>src/trials/kotlin</sourceDirs>
-                  <!-- a folder of their own, so that an old release can run them without the other test classes -->
-                  <testOutput>${project.build.directory}/kotlin-trials</testOutput>
                   <jvmTarget>17</jvmTarget>
                   <useDaemon>false</useDaemon>
                   <args>

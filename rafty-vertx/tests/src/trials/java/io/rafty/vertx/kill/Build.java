@@ -1,7 +1,6 @@
 package io.rafty.vertx.kill;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.SourceFile;
@@ -54,15 +53,6 @@ record Build(String name, Path library, String classPath) {
     assertEquals(0, ToolProvider.getSystemJavaCompiler().run(null, null, null, arguments),
       "the programs compile against " + commit);
     return new Build(commit, jar, server + File.pathSeparator + jar);
-  }
-
-  /** Returns this build with the Kotlin classes of the trials, and with Kotlin's own libraries. */
-  Build withKotlin() {
-    List<String> jars = Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
-      .filter(entry -> Path.of(entry).getFileName().toString().startsWith("kotlin-")).toList();
-    assertFalse(jars.isEmpty(), "Kotlin is not on the class path: run this trial with -Ptrials");
-    return new Build(name, library, String.join(File.pathSeparator, classPath,
-      TESTS.resolve("target/kotlin-trials").toString(), String.join(File.pathSeparator, jars)));
   }
 
   /** Returns a build that runs the programs compiled against this release on the library of the working tree. */

@@ -80,11 +80,10 @@ final class MixedCluster implements AutoCloseable {
   }
 
   /** Starts a server, and checks that each of its groups has the library of that build. */
-  void start(ServerProcess server, Build build, String... jvmOptions) throws IOException {
+  void start(ServerProcess server, Build build) throws IOException {
     builds.put(server, build);
-    List<String> arguments = new ArrayList<>(List.of(jvmOptions));
-    arguments.addAll(List.of("-cp", build.classPath(), program.getName(), server.id(), String.valueOf(server.port()),
-      String.join(",", addresses()), folder.resolve(server.id()).toString()));
+    List<String> arguments = new ArrayList<>(List.of("-cp", build.classPath(), program.getName(), server.id(),
+      String.valueOf(server.port()), String.join(",", addresses()), folder.resolve(server.id()).toString()));
     arguments.addAll(groups);
     server.start(arguments.toArray(String[]::new));
     loads.values().forEach(each -> build.assertIsAt(ask(each, server, "/process").getString("library")));
