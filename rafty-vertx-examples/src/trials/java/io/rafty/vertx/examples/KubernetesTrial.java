@@ -41,8 +41,8 @@ class KubernetesTrial {
   static final String HOOK_IMAGE = "rafty.kubernetes.hookImage";
   static final String NEXT_IMAGE = "rafty.kubernetes.nextImage";
 
-  /** The last release whose chart has no hook. */
-  private static final String RELEASE = "080440d2";
+  /** The release whose chart must be upgradable to this chart. */
+  private static final String RELEASE = "f0f00534";
   private static final String UPGRADE = "helm upgrade $NAME \"$CHART\" --reset-then-reuse-values --timeout 11m ";
   private static final String SERVERS = "pod -l app=$NAME";
   private static final String KEY = "-newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes";

@@ -11,7 +11,6 @@ import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
@@ -46,7 +45,7 @@ final class CatalogChecks {
     assertEachWriteIsAppliedOnce(state.journal(), acknowledged);
     Catalog.State model = replay(state.journal());
     assertEquals(model.boundedFields(), state.boundedFields(), "the state");
-    assertIterableEquals(renamedIgnoringCase(model), renamedIgnoringCase(state), "the renamed keys");
+    assertIterableEquals(renamedKeys(model), renamedKeys(state), "the renamed keys");
     List<Long> ids = LongStream.rangeClosed(1, acknowledged.size()).boxed().toList();
     for (ServerProcess server : members) {
       assertIterableEquals(ids, cluster.ask(server, "/events").getJsonArray("ids").stream()
@@ -117,13 +116,10 @@ final class CatalogChecks {
     return model;
   }
 
-  /**
-   * If one command removes a key and puts an equivalent key, a leader of 4a9f3a35 keeps the old key, unlike the JDK.
-   * The servers must still agree on that key, but the comparison with the JDK has to ignore its case.
-   */
-  private static List<String> renamedIgnoringCase(Catalog.State state) {
+  /** Compares as text, because keys that differ only in their case are equivalent. */
+  private static List<String> renamedKeys(Catalog.State state) {
     return Stream.of(state.renamedValues().entrySet(), state.renamedLists().entrySet(), state.renamedTags())
-      .flatMap(Set::stream).map(element -> element.toString().toLowerCase(Locale.ROOT)).toList();
+      .flatMap(Set::stream).map(Object::toString).toList();
   }
 
   private static void assertSameJson(JsonObject expected, JsonObject actual, String what) {

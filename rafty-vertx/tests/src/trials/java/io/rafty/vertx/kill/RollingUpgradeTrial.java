@@ -10,25 +10,18 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Upgrades three processes under load from each release to the working tree, one after the other, and downgrades them
- * again. No write may be lost or applied twice. The releases are built from the repository's history;
- * {@code -Drafty.upgrade.from=COMMIT,COMMIT} selects other commits.
+ * Upgrades three processes under load from f0f00534 to the working tree, one after the other, and downgrades them
+ * again. No write may be lost or applied twice. The release is built from the repository's history;
+ * {@code -Drafty.upgrade.from=COMMIT,COMMIT} selects later commits instead.
  */
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
 class RollingUpgradeTrial {
-
-  private static final List<String> BEFORE_SERVICE_CREATE = List.of("2da5714d", "590f2758", "fdcaaf62");
 
   @TempDir
   private Path folder;
 
   static List<String> releases() {
-    return List.of(System.getProperty("rafty.upgrade.from", "2da5714d,590f2758,fdcaaf62,4a9f3a35,080440d2,c534df7c")
-      .split(","));
-  }
-
-  static List<String> releasesWithServiceCreate() {
-    return releases().stream().filter(release -> !BEFORE_SERVICE_CREATE.contains(release)).toList();
+    return List.of(System.getProperty("rafty.upgrade.from", "f0f00534").split(","));
   }
 
   @ParameterizedTest
@@ -63,8 +56,8 @@ class RollingUpgradeTrial {
     }
   }
 
-  @ParameterizedTest(allowZeroInvocations = true)
-  @MethodSource("releasesWithServiceCreate")
+  @ParameterizedTest
+  @MethodSource("releases")
   @Timeout(value = 30, unit = TimeUnit.MINUTES)
   void aServiceKeepsEachAcknowledgedWriteThroughAnUpgradeAndBack(String release) throws IOException {
     try (ServiceUpgrade upgrade = new ServiceUpgrade(folder)) {

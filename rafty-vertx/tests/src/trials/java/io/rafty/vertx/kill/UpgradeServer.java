@@ -20,8 +20,8 @@ import java.util.function.Function;
 /**
  * An application whose state is the list of all commands, with small log files and frequent snapshots. It is compiled
  * against a release, so it uses no other class of the tests. Arguments: id, port, peers, data folder, and the names of
- * its groups if it has any. It stops properly on SIGTERM, and ends with its standard input. If the library supports
- * zones, each server is in its own zone, and the server with the id {@code replica} is a read replica.
+ * its groups if it has any. It stops properly on SIGTERM, and ends with its standard input. Each server is in its own
+ * zone.
  */
 public final class UpgradeServer implements StateMachine {
 
@@ -36,12 +36,9 @@ public final class UpgradeServer implements StateMachine {
   public static void main(String[] args) throws IOException {
     RaftOptions options = new RaftOptions().setNodeId(args[0]).setHost("127.0.0.1").setPort(Integer.parseInt(args[1]))
       .setPeers(List.of(args[2].split(","))).setDataFolder(args[3]).setSegmentBytes(SEGMENT_BYTES)
-      .setSnapshots(new SnapshotOptions().setLogBytes(2 * SEGMENT_BYTES).setChunkBytes(SEGMENT_BYTES));
-    if (options.toJson().containsKey("zone")) {
+      .setSnapshots(new SnapshotOptions().setLogBytes(2 * SEGMENT_BYTES).setChunkBytes(SEGMENT_BYTES))
       // turn leader balancing off, because the trial chooses the leaders itself
-      options = new RaftOptions(options.toJson().put("zone", "zone-" + args[0]).put("balanceLeaders", false)
-        .put("readReplica", args[0].equals("replica")));
-    }
+      .setZone("zone-" + args[0]).setBalanceLeaders(false);
     Vertx vertx = Vertx.vertx();
     deploy(vertx, options, List.of(args).subList(4, args.length)).onFailure(failure -> {
       failure.printStackTrace();
