@@ -32,7 +32,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class MemberReportTest {
 
   private static final Path GOLDEN = SourceFile.root().resolve("rafty-vertx/tests/src/test/resources/formats/reports");
-  private static final String LEADER = "080440d2-leader.txt";
+  private static final String LEADER = "f0f00534-leader.txt";
   /** Values for the fields that the golden report of a healthy leader lacks, or leaves empty. */
   private static final String RARE_FIELDS = """
     {"groups": {"led": 1, "all": 2}, "certificateExpiry": 1900000000, "witness": true,
@@ -79,16 +79,11 @@ class MemberReportTest {
   @MethodSource("goldenFiles")
   void aGoldenReportIsReadAndWrittenAgainWithTheSameBytes(String name) throws IOException {
     MemberReport report = MemberReport.read(golden(name));
-    // Only af37554 has the field "level", which no later release reads.
-    String expected = Files.readString(GOLDEN.resolve(name)).replaceFirst("\"level\":\\w+,", "");
-    String written = report.toJson().encode();
-    // The reader adds the impact of each condition, because reports of fdcaaf62 do not contain it.
-    assertEquals(expected, name.startsWith("fdcaaf62") ? written.replaceAll(",\"impact\":\"\\w+\"", "") : written);
+    assertEquals(Files.readString(GOLDEN.resolve(name)), rewritten(golden(name)).encode());
     assertEquals(name.contains("leader"), report.state().isLeader());
     assertEquals(Optional.of(!name.contains("stopped")), report.state().running());
     assertEquals(3, report.state().configuration().orElseThrow().members().size());
-    boolean ranAService = name.startsWith("4a9f3a35") || name.startsWith("080440d2");
-    assertEquals(ranAService ? 1 : 0, report.versions().ofMachine(""));
+    assertEquals(1, report.versions().ofMachine(""));
   }
 
   @Test
