@@ -52,10 +52,8 @@ record DataRecorder(String release, Path scratch) {
     if (!present.contains("migrated")) {
       migrated();
     }
-    for (String name : List.of("service", "transactions")) {
-      if (!present.contains(name)) {
-        serviceAndBackup(name);
-      }
+    if (!present.contains("transactions")) {
+      serviceAndBackup();
     }
     if (!present.contains("warehouse")) {
       warehouseAndBackup();
@@ -158,7 +156,8 @@ record DataRecorder(String release, Path scratch) {
    * Records a service with three voters and a read replica, each in its own zone. Timers, events and idempotency keys
    * are both in the snapshots and after them. Server 3 has no snapshot.
    */
-  private void serviceAndBackup(String name) throws IOException {
+  private void serviceAndBackup() throws IOException {
+    String name = "transactions";
     List<Integer> ports = List.of(1, 2, 3, 4);
     Path folder = scratch.resolve(name);
     try (StoredCluster cluster = new StoredCluster(name, folder, new JsonArray(ports))) {

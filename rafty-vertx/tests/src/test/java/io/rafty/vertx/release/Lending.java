@@ -10,20 +10,17 @@ import java.math.BigDecimal;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
-import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.UUID;
 
 /**
  * A service with every type of field, timers, events and a version. Released data contains the names of these types and
- * fields, so do not rename them.
+ * fields, so do not rename them. A trial also compiles it against a release, so it uses no other class of the tests.
  */
-@SuppressWarnings("deprecation") // the deprecated Service.of must keep working
 final class Lending {
 
   enum Cover { SOFT, HARD, @Since(1) NONE }
@@ -38,13 +35,8 @@ final class Lending {
               Duration period, Origin origin, List<String> authors, Set<Integer> years,
               @Since(1) Optional<String> remark) { }
 
-  static final class Shelves {
-    long loansEver;
-    final Map<String, Book> books = new TreeMap<>();
-    final Map<Long, String> loans = new TreeMap<>();
-    final Map<Cover, Integer> covers = new TreeMap<>();
-    final Deque<String> added = new ArrayDeque<>();
-  }
+  record Shelves(Cell<Long> loansEver, Map<String, Book> books, Map<Long, String> loans, Map<Cover, Integer> covers,
+                 Deque<String> added) { }
 
   sealed interface Event { }
 
@@ -62,7 +54,7 @@ final class Lending {
 
   record All() implements Query<Shelves> { }
 
-  static final Service<Shelves, Event> SERVICE = Service.of("lending", Shelves.class, Event.class)
+  static final Service<Shelves, Event> SERVICE = Service.create("lending", Shelves.class, Event.class)
     .command(Add.class, (shelves, add, step) -> {
       shelves.books.put(add.book().title(), add.book());
       shelves.covers.merge(add.book().cover(), 1, Integer::sum);
@@ -71,14 +63,14 @@ final class Lending {
       return shelves.books.size();
     })
     .command(Lend.class, (shelves, lend, step) -> {
-      if (!shelves.books.containsKey(lend.title())) {
-        throw new CommandFailedException("NO_BOOK", "there is no book '" + lend.title() + "'");
-      }
       long loan = step.newId();
-      shelves.loansEver++;
+      shelves.loansEver.update(count -> count + 1);
       shelves.loans.put(loan, lend.title());
       step.schedule("loan " + loan, lend.period(), new End(loan, true));
       step.emit(new Lent(loan, lend.title()));
+      if (!shelves.books.containsKey(lend.title())) {
+        throw new CommandFailedException("NO_BOOK", "there is no book '" + lend.title() + "'");
+      }
       return loan;
     })
     .command(End.class, (shelves, end, step) -> {
@@ -90,44 +82,5 @@ final class Lending {
     .query(All.class, (shelves, all, now) -> shelves);
 
   private Lending() {
-  }
-
-  /** The same service, built with {@link Service#create}. Its requests and responses have the same JSON. */
-  static final class Transactional {
-
-    record Shelves(Cell<Long> loansEver, Map<String, Book> books, Map<Long, String> loans, Map<Cover, Integer> covers,
-                   Deque<String> added) { }
-
-    record All() implements Query<Shelves> { }
-
-    static final Service<Shelves, Event> SERVICE = Service.create("lending", Shelves.class, Event.class)
-      .command(Add.class, (shelves, add, step) -> {
-        shelves.books.put(add.book().title(), add.book());
-        shelves.covers.merge(add.book().cover(), 1, Integer::sum);
-        shelves.added.addFirst(add.book().title());
-        step.emit(new Added(add.book().title()));
-        return shelves.books.size();
-      })
-      .command(Lend.class, (shelves, lend, step) -> {
-        long loan = step.newId();
-        shelves.loansEver.update(count -> count + 1);
-        shelves.loans.put(loan, lend.title());
-        step.schedule("loan " + loan, lend.period(), new End(loan, true));
-        step.emit(new Lent(loan, lend.title()));
-        if (!shelves.books.containsKey(lend.title())) {
-          throw new CommandFailedException("NO_BOOK", "there is no book '" + lend.title() + "'");
-        }
-        return loan;
-      })
-      .command(End.class, (shelves, end, step) -> {
-        shelves.loans.remove(end.loan());
-        step.cancel("loan " + end.loan());
-        step.emit(new Returned(end.loan(), end.expired()));
-        return null;
-      })
-      .query(All.class, (shelves, all, now) -> shelves);
-
-    private Transactional() {
-    }
   }
 }

@@ -71,7 +71,7 @@ class ReleasedBackupRehearsalTest {
   void theMoveFromServiceOfFailsAsARollingUpgradeDoes() {
     Fixtures.unpack("c534df7c", "service-backup", folder);
     StateMachineError error = assertThrows(StateMachineError.class, () ->
-      Rehearsal.create(folder.resolve("service.backup"), server -> Lending.Transactional.SERVICE.newMachine()));
+      Rehearsal.create(folder.resolve("service.backup"), server -> Lending.SERVICE.newMachine()));
     assertTrue(error.getMessage().contains("its data was not written by Service.create"), error::getMessage);
   }
 
@@ -81,7 +81,7 @@ class ReleasedBackupRehearsalTest {
     Fixtures.unpack(release, "transactions-backup", folder);
     long books = Fixtures.contents(release, "transactions-backup").getJsonObject("state").getJsonObject("books").size();
     try (Rehearsal rehearsal = Rehearsal.create(folder.resolve("transactions.backup"),
-      server -> Lending.Transactional.SERVICE.newMachine())) {
+      server -> Lending.SERVICE.newMachine())) {
       RehearsalReport report = rehearsal.report();
       assertEquals(new RehearsalReport.Entries(books, books), report.machine().collections().get("books"));
       assertEquals(report.bytesBefore(), report.bytesAfter());

@@ -11,7 +11,6 @@ import io.rafty.vertx.DeletedGroup;
 import io.rafty.vertx.ExpectSevere;
 import io.rafty.vertx.cluster.InProcessManagers;
 import io.rafty.vertx.tool.Program;
-import io.rafty.vertx.transaction.WrongStateMachineKindException;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.json.JsonArray;
@@ -30,7 +29,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
@@ -42,18 +40,23 @@ class ReleasedDataTest {
 
   /** The one release whose data needs {@code rafty migrate}. */
   static final String MIGRATED = "af37554";
+  static final int STARTS = 2;
   private static final List<String> SERVERS = List.of("1", "2", "3");
-  private static final int STARTS = 2;
 
   /** The fixtures that every build opens. They are from the latest release. */
   private static final List<List<Object>> SAMPLE = List.of(List.of("f0f00534", "transactions"));
 
-  /** The fixtures that {@code ReleasedStoreTest} in the examples and {@code ReleasedHotelTest} open. */
-  private static final List<String> OF_OTHER_TESTS = List.of("rocks", "rocks-backup", "hotel", "hotel-backup");
+  /**
+   * The fixtures that {@link ServiceOfDataTest}, {@code ReleasedHotelTest} and the examples' {@code ReleasedStoreTest}
+   * open.
+   */
+  private static final List<String> OF_OTHER_TESTS =
+    List.of("service", "service-backup", "hotel", "hotel-backup", "rocks", "rocks-backup");
 
   /** The releases that have the fixture "warehouse", but have recorded no facts with its schema. */
   private static final List<String> WITHOUT_FACTS = List.of("4a9f3a35", "080440d2", "c534df7c");
   private static final String LATE_MIGRATION = "has the number 1, but the cluster has reached version 2 without it";
+  private static final String OTHER_KIND = "was written by Service.create: start this server with Service.create";
 
   @BeforeAll
   static void recordIfAsked(@TempDir Path scratch) throws IOException {
@@ -113,39 +116,23 @@ class ReleasedDataTest {
     assertEquals(Set.of(), late.visited(), "elements that the rejected code has visited");
   }
 
+  /** Server 3 has no snapshot, and server 4 has a snapshot. */
   @Test
   @Tag("full")
-  void aBackupOfServiceOfOpensWithServiceCreateAndAdmitsMembers(@TempDir Path folder) throws IOException {
-    Fixtures.unpack("fdcaaf62", "service-backup", folder);
-    JsonObject contents = Fixtures.contents("fdcaaf62", "service-backup");
-    Path data = folder.resolve("data");
-    restore(folder.resolve("service.backup"), data);
-    for (int start = 0; start < STARTS; start++) {
-      try (StoredCluster cluster = new StoredCluster("transactions-backup", data, JsonArray.of(1, 2, 3))) {
-        cluster.start();
-        assertWholeAndContinue(new StoredLoans(cluster, contents));
-      }
-    }
-  }
-
-  /** Server 3 has no snapshot, and server 4 has a snapshot. */
-  @ParameterizedTest
-  @CsvSource({"fdcaaf62, service, transactions", "service-create, transactions, service"})
-  @Tag("full")
-  @ExpectSevere("rafty backup")
-  void aRollingDeployOfTheOtherKindIsRefusedAndCanBeTakenBack(String release, String kind, String other,
-                                                              @TempDir Path folder) throws IOException {
-    Fixtures.unpack(release, kind, folder);
-    JsonObject contents = Fixtures.contents(release, kind);
-    try (StoredCluster cluster = new StoredCluster(kind, folder.resolve(kind), contents.getJsonArray("ports"))) {
+  @ExpectSevere(OTHER_KIND)
+  void aRollingDeployOfAnotherKindIsRefusedAndCanBeTakenBack(@TempDir Path folder) throws IOException {
+    String name = "transactions";
+    Fixtures.unpack("service-create", name, folder);
+    JsonObject contents = Fixtures.contents("service-create", name);
+    try (StoredCluster cluster = new StoredCluster(name, folder.resolve(name), contents.getJsonArray("ports"))) {
       cluster.start();
       for (int stopped = 1; stopped <= 2; stopped++) {
         cluster.stopLastServer();
-        cluster.deployAs(other);
+        cluster.deployAs("kv");
         String message = assertThrows(RuntimeException.class, cluster::startNextServer).getMessage();
-        assertTrue(message.contains(WrongStateMachineKindException.MIGRATION), message);
+        assertTrue(message.contains(OTHER_KIND), message);
       }
-      cluster.deployAs(kind);
+      cluster.deployAs(name);
       cluster.start();
       assertWholeAndContinue(new StoredLoans(cluster, contents.getJsonObject("service")));
     }
@@ -162,8 +149,7 @@ class ReleasedDataTest {
     JsonObject contents = Fixtures.contents(release, name);
     switch (name) {
       case "backup" -> backupIsRestored(backup, data, contents);
-      case "service-backup", "transactions-backup" ->
-        serviceIsRestored(name, folder.resolve(name.replace('-', '.')), data, contents);
+      case "transactions-backup" -> serviceIsRestored(name, folder.resolve("transactions.backup"), data, contents);
       case "warehouse" -> warehouseResumesItsWork(data, contents.getJsonArray("ports"), contents);
       case "warehouse-backup" -> {
         restore(folder.resolve("warehouse.backup"), data);

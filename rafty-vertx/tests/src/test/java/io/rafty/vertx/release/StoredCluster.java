@@ -66,7 +66,7 @@ final class StoredCluster implements AutoCloseable {
   static final List<String> REMAINING_GROUPS = List.of("/groups/kept", "/groups/again");
 
   /** In these fixtures, each server has a zone. */
-  static final List<String> WITH_ZONES = List.of("service", "transactions", "deleted-group");
+  static final List<String> WITH_ZONES = List.of("transactions", "deleted-group");
 
   /** The number of voters. Any further server is a read replica. */
   private static final int VOTERS = 3;
@@ -129,11 +129,16 @@ final class StoredCluster implements AutoCloseable {
   }
 
   void startNextServer() {
-    String id = String.valueOf(size() + 1);
+    startServer(size());
+  }
+
+  /** Starts any server. If the start is expected to succeed, it must be the next server. */
+  void startServer(int server) {
+    String id = String.valueOf(server + 1);
     // Timeouts are short because every start waits for an election. Requests that a slow machine rejects are retried.
     RaftOptions options = new RaftOptions().setNodeId(id).setHost(HOST).setPort(0)
-      .setAddress(addresses.get(size())).setDataFolder(folder.resolve(id).toString())
-      .setZone(WITH_ZONES.contains(fixture) ? "zone-" + id : "").setReadReplica(size() >= VOTERS)
+      .setAddress(addresses.get(server)).setDataFolder(folder.resolve(id).toString())
+      .setZone(WITH_ZONES.contains(fixture) ? "zone-" + id : "").setReadReplica(server >= VOTERS)
       .setHeartbeatInterval(30).setMinElectionTimeout(200).setMaxElectionTimeout(400)
       .setRequestTimeout(Waiting.HANGS);
     switch (fixture) {
@@ -160,9 +165,7 @@ final class StoredCluster implements AutoCloseable {
         });
       case "shared" -> RaftVerticle.create(withReusedFiles(options), SharedStateMachine.create());
       case "jobs" -> RaftVerticle.create(options, SharedStateMachine.create());
-      case "service", "service-backup" -> RaftVerticle.create(options, Lending.SERVICE.newMachine());
-      case "transactions", "transactions-backup" ->
-        RaftVerticle.create(options, Lending.Transactional.SERVICE.newMachine());
+      case "transactions", "transactions-backup" -> RaftVerticle.create(options, Lending.SERVICE.newMachine());
       default -> throw new IllegalArgumentException("there are no servers for the fixture '" + fixture + "'");
     };
   }

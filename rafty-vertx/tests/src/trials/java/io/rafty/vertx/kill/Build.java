@@ -18,21 +18,29 @@ import javax.tools.ToolProvider;
  *
  * @param library the folder or jar from which the library's classes must come
  */
-record Build(String name, Path library, String classPath) {
+public record Build(String name, Path library, String classPath) {
 
   private static final Path TESTS = SourceFile.root().resolve("rafty-vertx/tests");
-  private static final Path PROGRAMS = TESTS.resolve("src/trials/java/io/rafty/vertx/kill");
+  private static final String PROGRAMS = "src/trials/java/io/rafty/vertx/kill/";
 
   /** Builds a release, together with the programs that every release can run. */
   static Build released(String commit) throws IOException {
     return released(commit, List.of(UpgradeServer.class, UpgradeNode.class));
   }
 
+  /** Builds a release, together with programs of this package. */
+  static Build released(String commit, List<Class<?>> programs) throws IOException {
+    return releasedWithSources(commit,
+      programs.stream().map(program -> PROGRAMS + program.getSimpleName() + ".java").toList());
+  }
+
   /**
    * Builds a commit from the history of the repository, once, under {@code target}, and compiles the programs against
    * it. Nothing is installed.
+   *
+   * @param programs the paths of their source files in this module
    */
-  static Build released(String commit, List<Class<?>> programs) throws IOException {
+  public static Build releasedWithSources(String commit, List<String> programs) throws IOException {
     Path folder = Files.createDirectories(TESTS.resolve("target/released"));
     Path sources = folder.resolve(commit);
     Path jar = folder.resolve(commit + ".jar");
@@ -48,7 +56,7 @@ record Build(String name, Path library, String classPath) {
     Path server = Files.createDirectories(folder.resolve(commit + "-server"));
     String[] arguments = Stream.concat(
       Stream.of("-proc:none", "-encoding", "UTF-8", "-cp", jar.toString(), "-d", server.toString()),
-      programs.stream().map(program -> PROGRAMS.resolve(program.getSimpleName() + ".java").toString()))
+      programs.stream().map(program -> TESTS.resolve(program).toString()))
       .toArray(String[]::new);
     assertEquals(0, ToolProvider.getSystemJavaCompiler().run(null, null, null, arguments),
       "the programs compile against " + commit);
