@@ -56,6 +56,11 @@
     </module>
     <module name="RegexpSinglelineJava">
       <property name="id" value="library"/>
+      <property name="format" value="@[Dd]eprecated\b"/>
+      <property name="message" value="Delete this instead, and put the upgrade step into the changelog."/>
+    </module>
+    <module name="RegexpSinglelineJava">
+      <property name="id" value="library"/>
       <property name="ignoreComments" value="true"/>
       <property name="format" value="catch \(RuntimeException \| Error\b"/>
       <property name="message" value="This misses the checked exceptions that Kotlin throws: use ExceptionSafeCalls."/>

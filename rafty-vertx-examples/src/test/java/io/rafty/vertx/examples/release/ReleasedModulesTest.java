@@ -41,8 +41,7 @@ class ReleasedModulesTest {
 
   /** Returns the packages that the module exports to every other module. */
   static Stream<String> exportsOf(ModuleDescriptor module) {
-    return module.exports().stream().filter(export -> !export.isQualified()).map(ModuleDescriptor.Exports::source)
-      .filter(name -> !name.equals("io.rafty.vertx.node")); // exported, but no user doc shows it
+    return module.exports().stream().filter(export -> !export.isQualified()).map(ModuleDescriptor.Exports::source);
   }
 
   private void list(ModuleDescriptor module) {

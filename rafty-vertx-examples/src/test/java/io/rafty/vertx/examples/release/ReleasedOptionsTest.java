@@ -41,8 +41,7 @@ class ReleasedOptionsTest {
 
   @Test
   void everyReleasedOptionIsReadAsBefore() throws IOException {
-    list("RaftOptions", json -> new RaftOptions(json).toJson(),
-      Map.of("memoryBudget", 64 << 20, "commandTimeout", 5000));
+    list("RaftOptions", json -> new RaftOptions(json).toJson(), Map.of("memoryBudget", 64 << 20));
     list("RaftClientOptions", json -> new RaftClientOptions(json).toJson(), Map.of());
     list("SharedDataOptions", json -> new SharedDataOptions(json).toJson(), Map.of());
     list("RaftClusterOptions", json -> new RaftClusterOptions(json).toJson(), Map.of());

@@ -12,8 +12,7 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * What the entry of an upgrade records for one service. Its JSON is that of the schema, with further fields that
- * earlier releases ignore.
+ * What the entry of an upgrade records for one service. Its JSON is that of the schema, with further fields.
  *
  * @param backfills the versions of the code's backfills
  * @param facts empty if an earlier release has written the entry

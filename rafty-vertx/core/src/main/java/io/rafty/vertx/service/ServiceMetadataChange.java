@@ -144,15 +144,9 @@ sealed interface ServiceMetadataChange {
   record Migrating(BackgroundProgress.Migration migration) implements ServiceMetadataChange {
 
     private static final String NAME = "migrating";
-    /**
-     * The name of the operation for a backfill. A backfill has its own operation, because earlier releases would ignore
-     * a new field in the position.
-     */
+    /** The name of the operation for a backfill. */
     private static final String BACKFILL_NAME = "backfilling";
-    /**
-     * The format number that is written before a backfill's position. Earlier releases read this number as the id of
-     * the root collection, and then stop with a message that names the unknown operation.
-     */
+    /** The format number that is written before a backfill's position. */
     private static final int BACKFILL_FORMAT = 1;
 
     private static Migrating readPosition(JsonParser in) throws IOException {

@@ -266,7 +266,7 @@ final class Survey {
       .collect(Collectors.joining("; "));
   }
 
-  /** The nearest of the released conditions. */
+  /** The constant that describes the member best. */
   Condition condition(String id) {
     return running(id).map(this::condition).orElseGet(() -> absence(id));
   }

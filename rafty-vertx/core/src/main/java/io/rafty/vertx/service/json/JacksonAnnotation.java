@@ -10,9 +10,8 @@ import java.util.stream.Stream;
 /**
  * One Jackson annotation. It is read by name, so that the library does not depend on Jackson's annotation classes.
  *
- * @param isDirect false if earlier releases overlooked the annotation. They overlooked annotations in a bundle, on a
- *     parameter of a secondary constructor or a factory, and in a shaded library. Programs written for those releases
- *     must still start, and their responses must keep the same field names
+ * @param isDirect false for an annotation in a bundle, on a parameter of a secondary constructor or a factory, or in a
+ *     shaded library. Such an annotation does not rename a field in responses
  */
 record JacksonAnnotation(Annotation annotation, boolean isDirect) {
 

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param fields the serializer of the stored form
  * @param jdk the serializer of the JDK's class
- * @param inResponses false if responses have the stored form, as they had in earlier releases
+ * @param inResponses false if responses have the stored form
  */
 record KotlinStringForm(ObjectSerializer fields, ScalarSerializer jdk, boolean inResponses)
   implements StringFormSerializer {

@@ -5,10 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * Finds the values that responses would show differently than their classes intend. These are only warnings, because
- * the responses of programs that were written for earlier releases must not change.
- */
+/** Finds the values that responses would show differently than their classes intend. */
 public final class ResponseWarnings {
 
   private ResponseWarnings() {
