@@ -26,7 +26,7 @@ class RouteMutationTrial {
       new Edit("client/ClientRequest", " && machine.equals(other.machine)", "")),
     new Bug("A lost command counts as not sent",
       client(RouteExchangeTest::aCommandWhoseExchangeBreaksIsUnknownIfItsNextAttemptIsRejected),
-      new Edit("http/RouteExchange", "caller.lost(why);", "caller.notTaken();")),
+      new Edit("http/exchange/RouteExchange", "caller.lost(why);", "caller.notTaken();")),
     new Bug("An unanswered command counts as not sent",
       client(RouteExchangeTest::aSilentExchangeLeavesItsCommandUnknownAndIsReplaced),
       new Edit("client/HttpTransport", "underWay = seat;\n      sending.run();", "underWay = seat;")),
