@@ -50,8 +50,8 @@ final class Circles extends ArchCondition<JavaClass> {
     new Forced(".(RaftVerticle|RaftGroups)", ".(node|log|http|server|input|groups).."),
     // This class also assembles such parts, and the ServiceLoader calls its constructor
     new Forced(".cluster.RaftClusterManager", ".cluster.internal.."),
-    // The default method backup() makes a Backup, which the released BackupStream.of returns
-    new Forced(".RaftNode", ".log.BackupStream"),
+    // The default method backup() makes its Backup with BackupStream.of
+    new Forced(".RaftNode", ".log.snapshots.BackupStream"),
     // The default method ReplicatedMachine.lowestVersion() reads the reports of the members
     new Forced(".StateMachineVersionReader", ".report.*"),
     // This released record must copy its List<LogEntry>, unless that list is an EncodedEntryList
