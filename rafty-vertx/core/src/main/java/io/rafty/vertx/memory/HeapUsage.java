@@ -62,16 +62,6 @@ public final class HeapUsage {
     return stateBytes.get();
   }
 
-  /** The counter behind {@link #stateBytes()}. */
-  public AtomicLong stateCounter() {
-    return stateBytes;
-  }
-
-  /** See {@link HeapMeter#survivedMajorCollection}. */
-  public long survivedMajorCollection() {
-    return meter.survivedMajorCollection();
-  }
-
   /** See {@link HeapMeter#pausedMillis}. */
   public long pausedMillis() {
     return meter.pausedMillis();
