@@ -30,20 +30,20 @@ import java.util.stream.Collectors;
 final class Circles extends ArchCondition<JavaClass> {
 
   /**
-   * The API packages, whose released signatures refer to each other. For example, RaftNode takes a Log, whose HardState
+   * The API packages, whose signatures refer to each other. For example, RaftNode takes a Log, whose HardState
    * has a Configuration.
    */
   private static final Predicate<String> API = names(".* .spi.* .message.*");
 
   /**
-   * Each of these packages counts as one package together with its subpackages, because a released type cannot move
+   * Each of these packages counts as one package together with its subpackages, because a type of the API cannot move
    * into a subpackage. {@link Layers} checks the order within them.
    */
   private static final Pattern FAMILY = Pattern.compile("io\\.rafty\\.vertx\\.(http|log|shared|tool)(?=\\.)");
 
   /**
-   * The dependencies that compatibility makes unavoidable: a released class cannot leave its package, and a default
-   * method cannot be removed.
+   * The dependencies that compatibility makes unavoidable: a documented class cannot leave its package, and a
+   * documented default method cannot be removed.
    */
   private static final List<Forced> FORCED = List.of(
     // These classes assemble a server from parts that use the options and types of the root package
@@ -54,7 +54,7 @@ final class Circles extends ArchCondition<JavaClass> {
     new Forced(".RaftNode", ".log.snapshots.BackupStream"),
     // The default method ReplicatedMachine.lowestVersion() reads the reports of the members
     new Forced(".StateMachineVersionReader", ".report.*"),
-    // This released record must copy its List<LogEntry>, unless that list is an EncodedEntryList
+    // This record of the API must copy its List<LogEntry>, unless that list is an EncodedEntryList
     new Forced(".message.AppendEntries", ".entries.EncodedEntryList"));
 
   private final Map<List<String>, String> uses = new HashMap<>();
