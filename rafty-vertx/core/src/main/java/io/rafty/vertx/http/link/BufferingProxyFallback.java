@@ -25,7 +25,7 @@ public final class BufferingProxyFallback {
     HELD_BACK
   }
 
-  /** A batch may reach any release. All releases with the batch route support this version, which has a checksum. */
+  /** A batch cannot negotiate its version. Every server supports this one, which has a checksum. */
   private static final int VERSION = 2;
 
   private static final int STATUS_TOO_LARGE = 413;
