@@ -118,7 +118,7 @@ internal class ReleasedHotelTest {
       val machines = mutableListOf<StateMachine>()
       cluster(service, ports, machines).use { cluster ->
         cluster.start()
-        until("the recorded facts") { machines.all { (it as TransactionalMachine).schemaStatus().isRecorded } }
+        until("the recorded schema") { machines.all { (it as TransactionalMachine).schemaStatus().isRecorded } }
         val nodes = List(cluster.size()) { service.on(cluster.node(it, "")) }
         for (node in nodes) {
           until("the end of the backfill") { answer { node.read(Hotel.All) }.backfilled }
