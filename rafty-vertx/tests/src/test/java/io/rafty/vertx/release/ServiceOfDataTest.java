@@ -49,7 +49,10 @@ class ServiceOfDataTest {
   @ExpectSevere(WrongStateMachineKindException.MIGRATION)
   void eachDataFolderIsRefusedUnchanged(String release) throws IOException {
     Fixtures.unpack(release, "service", folder);
-    assertRefusedUnchanged(folder.resolve("service"), Fixtures.contents(release, "service").getJsonArray("ports"));
+    Path data = folder.resolve("service");
+    Map<String, String> before = filesIn(data);
+    assertRefused(data, Fixtures.contents(release, "service").getJsonArray("ports"));
+    assertEquals(before, filesIn(data), "the refused folders");
   }
 
   /** Restores a backup for server 1, which two empty servers then join. The data must also survive a restart. */
@@ -66,8 +69,7 @@ class ServiceOfDataTest {
   }
 
   /** Starts each server with {@code Service.create}. */
-  static void assertRefusedUnchanged(Path data, JsonArray ports) throws IOException {
-    Map<String, String> before = filesIn(data);
+  static void assertRefused(Path data, JsonArray ports) throws IOException {
     try (StoredCluster cluster = new StoredCluster("transactions", data, ports)) {
       for (int server = 0; server < ports.size(); server++) {
         int refused = server;
@@ -76,7 +78,6 @@ class ServiceOfDataTest {
         assertTrue(message.contains(WrongStateMachineKindException.MIGRATION), message);
       }
     }
-    assertEquals(before, filesIn(data), "the refused folders");
   }
 
   /** Returns the size and the checksum of each file, by its path. */

@@ -39,7 +39,7 @@ class ServiceOfMigrationTrial {
     Fixtures.unpack(writer, "service", folder);
     Path data = folder.resolve("service");
     JsonObject contents = Fixtures.contents(writer, "service");
-    ServiceOfDataTest.assertRefusedUnchanged(data, contents.getJsonArray("ports"));
+    ServiceOfDataTest.assertRefused(data, contents.getJsonArray("ports"));
     Path backup = backUpWithOldProgram(data);
     ServiceOfDataTest.assertConverts(backup, folder.resolve("new"), contents.getJsonObject("service"));
   }
