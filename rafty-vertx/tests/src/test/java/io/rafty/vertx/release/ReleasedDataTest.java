@@ -56,6 +56,7 @@ class ReleasedDataTest {
   /** The releases that have the fixture "warehouse", but have recorded no facts with its schema. */
   private static final List<String> WITHOUT_FACTS = List.of("4a9f3a35", "080440d2", "c534df7c");
   private static final String LATE_MIGRATION = "has the number 1, but the cluster has reached version 2 without it";
+  private static final String OTHER_SNAPSHOT = "not a snapshot of a key-value store";
   private static final String OTHER_KIND = "was written by Service.create: start this server with Service.create";
 
   @BeforeAll
@@ -116,21 +117,21 @@ class ReleasedDataTest {
     assertEquals(Set.of(), late.visited(), "elements that the rejected code has visited");
   }
 
-  /** Server 3 has no snapshot, and server 4 has a snapshot. */
+  /** Server 4 is refused because of its snapshot. Server 3 has no snapshot, and is refused because of its log. */
   @Test
   @Tag("full")
-  @ExpectSevere(OTHER_KIND)
+  @ExpectSevere({OTHER_SNAPSHOT, OTHER_KIND})
   void aRollingDeployOfAnotherKindIsRefusedAndCanBeTakenBack(@TempDir Path folder) throws IOException {
     String name = "transactions";
     Fixtures.unpack("service-create", name, folder);
     JsonObject contents = Fixtures.contents("service-create", name);
     try (StoredCluster cluster = new StoredCluster(name, folder.resolve(name), contents.getJsonArray("ports"))) {
       cluster.start();
-      for (int stopped = 1; stopped <= 2; stopped++) {
+      for (String reason : List.of(OTHER_SNAPSHOT, OTHER_KIND)) {
         cluster.stopLastServer();
         cluster.deployAs("kv");
         String message = assertThrows(RuntimeException.class, cluster::startNextServer).getMessage();
-        assertTrue(message.contains(OTHER_KIND), message);
+        assertTrue(message.contains(reason), message);
       }
       cluster.deployAs(name);
       cluster.start();
