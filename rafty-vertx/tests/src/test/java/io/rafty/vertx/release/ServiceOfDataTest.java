@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.ExpectSevere;
+import io.rafty.vertx.log.FolderDisk;
+import io.rafty.vertx.log.verify.Verifier;
 import io.rafty.vertx.transaction.WrongStateMachineKindException;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -13,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
@@ -80,17 +83,29 @@ class ServiceOfDataTest {
     }
   }
 
-  /** Returns the size and the checksum of each file, by its path. */
+  /**
+   * Returns the size and the checksum of each file, by its path. For the hard state, it returns the content instead,
+   * because opening a log after a crash records in that file how far the entries are durable.
+   */
   private static Map<String, String> filesIn(Path data) throws IOException {
     Map<String, String> files = new TreeMap<>();
     try (Stream<Path> all = Files.walk(data)) {
       for (Path file : all.filter(Files::isRegularFile).toList()) {
-        byte[] bytes = Files.readAllBytes(file);
-        CRC32C crc = new CRC32C();
-        crc.update(bytes);
-        files.put(data.relativize(file).toString(), bytes.length + " bytes, CRC " + crc.getValue());
+        boolean isHardState = file.getFileName().toString().startsWith("hard-state");
+        files.put(data.relativize(file).toString(), isHardState ? hardStateIn(file.getParent()) : checksumOf(file));
       }
     }
     return files;
+  }
+
+  private static String hardStateIn(Path folder) throws IOException {
+    return Verifier.verify(FolderDisk.readOnly(folder, read -> { }), Optional.empty(), "").hardState().toString();
+  }
+
+  private static String checksumOf(Path file) throws IOException {
+    byte[] bytes = Files.readAllBytes(file);
+    CRC32C crc = new CRC32C();
+    crc.update(bytes);
+    return bytes.length + " bytes, CRC " + crc.getValue();
   }
 }

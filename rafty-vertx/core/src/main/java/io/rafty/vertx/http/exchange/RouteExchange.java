@@ -15,7 +15,7 @@ import io.vertx.core.http.RequestOptions;
 
 /**
  * A client's exchange with {@code /command} or {@code /query}: one POST that stands for many with the same path and
- * headers. So the handlers in front of a route guard its exchanges, too. {@link RouteService} is the server's end.
+ * headers. So the handlers in front of a route guard its exchanges, too. {@code RouteService} is the server's end.
  *
  * <p>It begins with a greeting in each direction, because a proxy may pass on the heads but hold back the bodies. All
  * state belongs to the context on which it was created.

@@ -20,8 +20,7 @@ import java.util.concurrent.Callable;
 
 /**
  * A key file or certificate file, for servers and for the command-line tool. Its methods block, and validate what they
- * return. On failure, an {@link IllegalArgumentException} names the file and the supported formats. Not for
- * applications.
+ * return. On failure, an {@link IllegalArgumentException} names the file and the supported formats.
  *
  * @param name    the file name, whose extension distinguishes a key store from PEM
  * @param content its bytes

@@ -3,9 +3,9 @@ package io.rafty.vertx.http.wire;
 import io.vertx.core.buffer.Buffer;
 
 /**
- * An answer in a {@link RouteExchange}: status and body of the response that the request would have had on its own.
+ * An answer in a {@code RouteExchange}: status and body of the response that the request would have had on its own.
  *
- * @param status  200, one of {@link Statuses}, or {@link #TOO_LARGE}
+ * @param status  200, one of {@code Statuses}, or {@link #TOO_LARGE}
  * @param applied an index that the server has applied
  */
 public record RouteAnswer(int status, long applied, Buffer body) {

@@ -3,7 +3,7 @@ package io.rafty.vertx.http.wire;
 import io.vertx.core.buffer.Buffer;
 
 /**
- * What differs between the requests of a {@link RouteExchange}. The numbers are those of {@link
+ * What differs between the requests of a {@code RouteExchange}. The numbers are those of {@link
  * io.rafty.vertx.message.ClientCommand}, and 0 for a query.
  *
  * @param key  the idempotency key; empty for a command of the exchange's session, and for a query

@@ -17,7 +17,7 @@ import java.util.function.Supplier;
 
 /**
  * The startup steps for data that {@code Service.create} has not written. A backup of {@code Service.of}, which existed
- * up to release f0f00534, is converted. Any other such data is refused before a file changes.
+ * up to release f0f00534, is converted. Any other such data is refused before an entry or a snapshot changes.
  */
 final class ServiceStartupSteps {
 
