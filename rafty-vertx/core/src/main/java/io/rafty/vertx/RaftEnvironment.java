@@ -31,8 +31,11 @@ import java.util.stream.Stream;
  * <tr><td>{@code RAFTY_ZONE}</td><td>The zone of the server</td><td>None</td></tr>
  * <tr><td>{@code RAFTY_TLS}</td><td>A folder with {@code key.pem}, {@code cert.pem} and {@code ca.pem}</td>
  * <td>None</td></tr>
+ * <tr><td>{@code RAFTY_SERVER_SECRET_FILE}</td><td>A file with one secret for servers, clients and operators</td>
+ * <td>None</td></tr>
  * <tr><td>{@code RAFTY_SECRETS_FOLDER}</td><td>A folder with the secrets {@code servers}, {@code clients} and
  * {@code operators}</td><td>None</td></tr>
+ * <tr><td>{@code RAFTY_INSECURE}</td><td>See {@link SecurityOptions#isInsecure()}</td><td>{@code false}</td></tr>
  * <tr><td>{@code RAFTY_WEB_PORT}</td><td>See {@link #webPort()}</td><td>8080</td></tr>
  * <tr><td>{@code RAFTY_OPTIONS}</td><td>Any option without a variable of its own, as the JSON of
  * {@link RaftOptions#RaftOptions(JsonObject)}</td><td>None</td></tr>
@@ -53,19 +56,21 @@ public final class RaftEnvironment {
   private static final String ZONE = "RAFTY_ZONE";
   private static final String TLS = "RAFTY_TLS";
   private static final String SECRETS = "RAFTY_SECRETS_FOLDER";
+  private static final String SECRET = "RAFTY_SERVER_SECRET_FILE";
+  private static final String INSECURE = "RAFTY_INSECURE";
   private static final String WEB_PORT = "RAFTY_WEB_PORT";
   private static final String OPTIONS = "RAFTY_OPTIONS";
 
   private static final List<String> NAMES =
-    List.of(ADDRESS, CLIENT_PORT, DATA, HOST, ID, OPTIONS, PEERS, PORT, SECRETS, TLS, WEB_PORT, ZONE);
+    List.of(ADDRESS, CLIENT_PORT, DATA, HOST, ID, INSECURE, OPTIONS, PEERS, PORT, SECRETS, SECRET, TLS, WEB_PORT, ZONE);
 
   /** The options that {@code RAFTY_OPTIONS} must not contain, each with the variable that sets it. */
   private static final Map<String, String> OWN_VARIABLES = Map.of("nodeId", ID, "host", HOST, "port", PORT,
     "address", ADDRESS, "peers", PEERS, "dataFolder", DATA, "zone", ZONE);
   /** The same for the options under {@code security}. */
   private static final Map<String, String> OWN_SECURITY_VARIABLES = Map.of("clientPort", CLIENT_PORT, "keyPath", TLS,
-    "certPath", TLS, "trustPath", TLS, "storePasswordPath", TLS, "secretPath", SECRETS, "clientSecretPath", SECRETS,
-    "operatorSecretPath", SECRETS);
+    "certPath", TLS, "trustPath", TLS, "storePasswordPath", TLS, "secretPath", SECRET + " or " + SECRETS,
+    "clientSecretPath", SECRETS, "operatorSecretPath", SECRETS, "insecure", INSECURE);
 
   private static final String PREFIX = "RAFTY_";
 
@@ -264,6 +269,10 @@ public final class RaftEnvironment {
   }
 
   private SecurityOptions security(JsonObject json) {
+    if (value(SECRET).isPresent() && value(SECRETS).isPresent()) {
+      throw new IllegalArgumentException(SECRET + " and " + SECRETS + " are both set: remove " + SECRET + ", and put"
+        + " its secret into the file 'servers' of that folder");
+    }
     SecurityOptions security = new SecurityOptions(json).setClientPort(clientPort());
     long reloadMillis = json.containsKey("reloadInterval") ? security.getReloadInterval() : RELOAD_MILLIS;
     value(TLS).map(Path::of).ifPresent(folder -> security
@@ -276,7 +285,16 @@ public final class RaftEnvironment {
       .setClientSecretPath(folder.resolve("clients").toString())
       .setOperatorSecretPath(folder.resolve("operators").toString())
       .setReloadInterval(reloadMillis));
-    return security;
+    value(SECRET).ifPresent(file -> security.setSecretPath(file).setReloadInterval(reloadMillis));
+    return security.setInsecure(flag(INSECURE));
+  }
+
+  private boolean flag(String name) {
+    String text = value(name).orElse("false");
+    if (!text.matches("(?i)true|false")) {
+      throw new IllegalArgumentException(name + " is '" + text + "'; allowed: true or false");
+    }
+    return Boolean.parseBoolean(text);
   }
 
   private Optional<Integer> port(String name, int min) {

@@ -12,9 +12,10 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * Access control, TLS, and limits of connections. Part of {@link RaftOptions}. By default there is no access control,
- * and connections are plain HTTP. Options name the files with keys and secrets, never the secrets themselves, so JSON
- * and logs cannot reveal them.
+ * Access control, TLS, and limits of connections. Part of {@link RaftOptions}. A server that listens beyond the loopback
+ * does not start without a credential, such as {@link #getSecretPath()}. Connections are plain HTTP by default.
+ *
+ * <p>Options name the files with keys and secrets, never the secrets themselves, so JSON and logs cannot reveal them.
  *
  * <p>A file whose name ends with {@code .p12} or {@code .pfx} is a PKCS #12 store, {@code .jks} a Java key store, and
  * any other file is PEM.
@@ -43,6 +44,9 @@ public final class SecurityOptions {
   /** Default of {@link #isVerifyHosts()}. */
   public static final boolean DEFAULT_VERIFY_HOSTS = true;
 
+  /** Default of {@link #isInsecure()}. */
+  public static final boolean DEFAULT_INSECURE = false;
+
   /** Default of {@link #getReloadInterval()}. */
   public static final long DEFAULT_RELOAD_INTERVAL = 0;
 
@@ -64,6 +68,7 @@ public final class SecurityOptions {
   private String secretPath = "";
   private String clientSecretPath = "";
   private String operatorSecretPath = "";
+  private boolean insecure = DEFAULT_INSECURE;
   private List<String> hostNames = List.of();
   private long reloadInterval = DEFAULT_RELOAD_INTERVAL;
   private String clientHost = "";
@@ -75,7 +80,7 @@ public final class SecurityOptions {
   private Optional<KeyCertOptions> keyCertOptions = Optional.empty();
   private Optional<TrustOptions> trustOptions = Optional.empty();
 
-  /** Options with every default: no access control, but limits of connections. */
+  /** Options with every default, which suit a server on the loopback. */
   public SecurityOptions() {
   }
 
@@ -127,6 +132,7 @@ public final class SecurityOptions {
     secretPath = table.text("secretPath", from.secretPath);
     clientSecretPath = table.text("clientSecretPath", from.clientSecretPath);
     operatorSecretPath = table.text("operatorSecretPath", from.operatorSecretPath);
+    insecure = table.flag("insecure", from.insecure);
     reloadInterval = table.millis("reloadInterval", from.reloadInterval, 0, 1L << 31);
     clientHost = table.text("clientHost", from.clientHost);
     clientPort = table.integer("clientPort", from.clientPort, SAME_PORT, 65_535);
@@ -238,8 +244,9 @@ public final class SecurityOptions {
 
   /**
    * The file with the secrets of the cluster, one per line, each at least 32 printable ASCII characters without spaces.
-   * Servers send the first one with their requests, and accept all of them. Without TLS, anyone who can read the
-   * traffic learns the secret. Empty for none.
+   * Servers send the first one with their requests, and accept all of them. Clients need one too, unless they have a
+   * secret, an authentication handler or certificates of their own. Without TLS, anyone who can read the traffic learns
+   * the secret. Empty for none.
    */
   public String getSecretPath() {
     return secretPath;
@@ -277,6 +284,21 @@ public final class SecurityOptions {
   /** Sets {@link #getOperatorSecretPath()}. */
   public SecurityOptions setOperatorSecretPath(String operatorSecretPath) {
     this.operatorSecretPath = Objects.requireNonNull(operatorSecretPath);
+    return this;
+  }
+
+  /**
+   * Whether the server accepts callers without the secret of {@link #getSecretPath()}, and may start without one.
+   * Anyone who can reach its port then controls the cluster. It still sends its secret, so that a running cluster can
+   * be closed in two rolling restarts. Other secrets, authentication handlers and certificates are still required.
+   */
+  public boolean isInsecure() {
+    return insecure;
+  }
+
+  /** Sets {@link #isInsecure()}. */
+  public SecurityOptions setInsecure(boolean insecure) {
+    this.insecure = insecure;
     return this;
   }
 
