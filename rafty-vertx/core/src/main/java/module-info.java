@@ -34,6 +34,7 @@ module io.rafty.vertx {
   exports io.rafty.vertx.conditions to io.rafty.vertx.shared, io.rafty.vertx.ops, io.rafty.vertx.testkit;
   exports io.rafty.vertx.safecalls to io.rafty.vertx.client, io.rafty.vertx.shared, io.rafty.vertx.cluster,
     io.rafty.vertx.ops;
+  exports io.rafty.vertx.http.access to io.rafty.vertx.cluster;
   exports io.rafty.vertx.http.events to io.rafty.vertx.ops;
   exports io.rafty.vertx.http.exchange to io.rafty.vertx.client;
   exports io.rafty.vertx.http.keys to io.rafty.vertx.client, io.rafty.vertx.ops;

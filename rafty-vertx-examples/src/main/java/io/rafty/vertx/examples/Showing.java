@@ -4,12 +4,9 @@ import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.http.Routes;
 import io.rafty.vertx.page.ClusterPage;
 import io.vertx.core.Vertx;
-import io.vertx.core.net.HostAndPort;
-import io.vertx.core.net.SocketAddress;
 import io.vertx.ext.auth.authentication.AuthenticationProvider;
 import io.vertx.ext.auth.authorization.PermissionBasedAuthorization;
 import io.vertx.ext.web.Router;
-import io.vertx.ext.web.RoutingContext;
 import io.vertx.ext.web.handler.BasicAuthHandler;
 
 /** The cluster as a page in the browser, at {@code /cluster}. */
@@ -18,20 +15,10 @@ final class Showing {
   private Showing() {
   }
 
-  /** Everybody may view the page, and local users may change the cluster: do not copy this. */
+  /** For the node's router, which demands the same credentials for the buttons as for {@code /members}. */
   static void mount(Vertx vertx, Router router, RaftNode node) {
-    ClusterPage.create(vertx, node).operators(Showing::isLocal).mount(router, "/cluster");
-    Routes.reading(router, "/").handler(context -> context.redirect("cluster/"));
-  }
-
-  /**
-   * Checks the address, and the name that the browser requested: another site can point its own name at this machine.
-   */
-  private static boolean isLocal(RoutingContext context) {
-    SocketAddress from = context.request().remoteAddress();
-    HostAndPort asked = context.request().authority();
-    return from.hostAddress() != null && from.hostAddress().matches("127\\..*|0:0:0:0:0:0:0:1(%.*)?|::1")
-      && asked != null && asked.host().matches("localhost|127\\.0\\.0\\.1|\\[?::1]?");
+    ClusterPage.create(vertx, node).operators(context -> true).mount(router, "/cluster");
+    Routes.page(router, "/").handler(context -> context.redirect("cluster/"));
   }
 
   /**

@@ -229,7 +229,7 @@ public final class RaftGroups extends VerticleBase {
     if (authentication.isPresent() && !options.getSecurity().guardsPeers()) {
       return Future.failedFuture(SecurityRules.unguarded(options));
     }
-    return ports.open(vertx).map(bound -> {
+    return ports.open(vertx, authentication.isPresent()).map(bound -> {
       GroupRouter router = GroupRouter.create(vertx, bound, ports.security());
       Env env = Env.of(vertx);
       Journal journal = Journal.create(threads("journal", 1), bound.getDataFolder() + "/" + Journal.FOLDER,
@@ -249,7 +249,7 @@ public final class RaftGroups extends VerticleBase {
       router.listAlso(roster::names, roster::servers);
       shared = Optional.of(new Shared(bound, router, peers, disks, journal, roster,
         RepairSpaceReservations.shared(env::now)));
-      ports.routers().mount(router::mountPeers, ports::guard, authentication, router::mountClients);
+      ports.mount(router, authentication);
       return bound;
     }).recover(failure -> ports.close().transform(ignored -> Future.failedFuture(failure)));
   }
@@ -326,7 +326,7 @@ public final class RaftGroups extends VerticleBase {
     }
 
     @Override
-    public Future<NodeResources> open(Vertx onVertx) {
+    public Future<NodeResources> open(Vertx onVertx, boolean authenticates) {
       Optional<Shared> open = shared;
       if (open.isEmpty()) {
         return Future.failedFuture(new IllegalStateException("group '" + name + "' has no server: deploy the RaftGroups"
@@ -345,7 +345,7 @@ public final class RaftGroups extends VerticleBase {
         .executeBlocking(() -> FolderTypoDetector.requireExactCase("the group's folder", bound.getDataFolder()),
           false));
       int segmentBytes = bound.getSegmentBytes();
-      return own.map(folder -> new NodeResources(bound, ports.security(), routers, guardedByTheServer -> { },
+      return own.map(folder -> new NodeResources(bound, ports.security(), routers,
         new StorageLocation<>(bound.getDataFolder(), path -> server.journal.log(name, server.disks, path,
           segmentBytes), segmentBytes),
         new StorageLocation<>(bound.getDataFolder() + "/" + RepairableFolder.SNAPSHOTS,

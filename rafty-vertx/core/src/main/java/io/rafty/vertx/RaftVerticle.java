@@ -27,8 +27,11 @@ import java.util.function.BiConsumer;
  *
  * <p>Deploy it once, as a single instance, on an event loop. Deploying fails with the cause if the port is in use
  * ({@link java.net.BindException}), the log cannot be used ({@link LogUnavailableException}), or the log is damaged
- * ({@link CorruptLogException}). Undeploying stops the node, which hands leadership over first; the server stays a
- * member of its cluster. Once it is deployed, the methods that configure it throw an {@link IllegalStateException}.
+ * ({@link CorruptLogException}). It fails with {@link IllegalArgumentException} if the server would listen beyond the
+ * loopback without a {@linkplain SecurityOptions credential}.
+ *
+ * <p>Undeploying stops the node, which hands leadership over first; the server stays a member of its cluster.
+ * Once it is deployed, the methods that configure it throw an {@link IllegalStateException}.
  */
 public final class RaftVerticle extends VerticleBase {
 
@@ -111,7 +114,8 @@ public final class RaftVerticle extends VerticleBase {
   /**
    * Serves the node on a router of the application's own HTTP server, instead of opening a port. The routes are mounted
    * below the path of {@link RaftOptions#getAddress()}, such as {@code 10.0.0.1:8080/raft}, ahead of all other handlers
-   * of that router. They are removed when the verticle is undeployed.
+   * of that router. They are removed when the verticle is undeployed. Deploying fails without a credential for servers,
+   * such as {@link SecurityOptions#getSecretPath()}, even on the loopback.
    *
    * <p>The routes for clients and operators are mounted only behind {@link SecurityOptions#getClientSecretPath()} or
    * {@link #authenticate}, because such a router is often public.
@@ -143,7 +147,8 @@ public final class RaftVerticle extends VerticleBase {
    * Adds routes of the application to the HTTP server, after those of the node. If clients have a separate port, the
    * routes are served there. Each function is called once, in the order of these calls, when the verticle starts.
    * Paths of {@link RaftRouter}, such as {@code /status} and {@code /members}, are answered by the node. With {@link
-   * #mountOn}, the routes are below the path of the node, too.
+   * #mountOn}, the routes are below the path of the node, too. They need the credential of a client, so serve public
+   * routes on your own HTTP server.
    */
   public RaftVerticle routes(BiConsumer<Router, RaftNode> mount) {
     checkNotDeployed("routes");
@@ -226,7 +231,7 @@ public final class RaftVerticle extends VerticleBase {
     }
     NodeHost server = group.orElseGet(() -> hostFor(options.orElseGet(() -> new RaftOptions(config()).validate())));
     host = Optional.of(server);
-    return server.open(vertx).compose(this::startNode)
+    return server.open(vertx, authentication.isPresent()).compose(this::startNode)
       .recover(failure -> stop().transform(ignored -> Future.failedFuture(failure)));
   }
 
@@ -249,9 +254,13 @@ public final class RaftVerticle extends VerticleBase {
     node = Optional.of(made);
     eventAddress.ifPresent(bus -> made.onEvent(event -> vertx.eventBus().publish(bus, event.toJson())));
     RaftRouter own = RaftRouter.create(vertx, made, bound, resources.security());
-    resources.routers().mount(own::mountPeers, resources.guard(), authentication,
-      servesClients ? own::mountClients : clients -> { });
-    routes.accept(resources.routers().clients(), made);
+    Routers routers = resources.routers();
+    own.mountPeers(routers.peers());
+    routers.guard(bound, resources.security(), authentication);
+    if (servesClients) {
+      own.mountClients(routers.clients());
+    }
+    routes.accept(routers.clients(), made);
     resources.serve().accept(made);
     return made.start();
   }

@@ -73,6 +73,7 @@ public enum HealthConditionKind {
   TIMERS_POSTPONED(Impact.NONE, Note.HEADLINE, Log.NONE),
   JOB_OVERDUE(Impact.NONE, Note.HEADLINE, Log.ADVICE),
   REPAIRED(Impact.NONE, Note.NONE, Log.NONE),
+  INSECURE(Impact.NONE, Note.NONE, Log.ADVICE),
   // the following kinds are derived from the reports of the members, so only a Diagnosis has them
   NO_REPORT(Impact.ATTENTION, Note.NONE, Log.NONE),
   FOLDER_LOST(Impact.FAULT_TOLERANCE, Note.NONE, Log.NONE),

@@ -1,6 +1,7 @@
 package io.rafty.vertx.http;
 
 import io.rafty.vertx.RaftNode;
+import io.rafty.vertx.conditions.HealthConditionKind;
 import io.rafty.vertx.node.Env;
 import io.rafty.vertx.node.LogLines;
 import io.rafty.vertx.node.loop.LocalNode;
@@ -73,7 +74,10 @@ final class KeyReloader {
   void register(RaftNode served) {
     if (served instanceof LocalNode node && nodes.add(node)) {
       node.hasRoutes();
-      node.whenStarted().onSuccess(running -> security.serverGate().warnIfUnchecked());
+      if (security.options().isInsecure()) {
+        node.tell(HealthConditionKind.INSECURE, "", "option 'security.insecure' is set, so this server accepts callers"
+          + " without the secret: remove the option once all servers and clients have the secret");
+      }
       certificates.repeat(status -> reportExpiry(node, status));
       if (!failure.isEmpty()) {
         node.keysFailing(failure);

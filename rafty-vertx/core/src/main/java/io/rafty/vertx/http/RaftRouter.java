@@ -8,6 +8,7 @@ import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.ReplicatedMachine;
 import io.rafty.vertx.conditions.HealthConditionKind;
+import io.rafty.vertx.http.access.AccessRule;
 import io.rafty.vertx.http.exchange.Dispatcher;
 import io.rafty.vertx.http.exchange.RaftCall;
 import io.rafty.vertx.http.exchange.RouteExchange;
@@ -77,9 +78,9 @@ import java.util.function.Supplier;
  * no method of the node.
  *
  * <p>Mount the routes under any path, but before any {@code BodyHandler}, which would wait for the end of an exchange.
- * Each route demands the secret that the {@link Security} has for its callers: servers, clients or operators. Other
- * routes of the same router are not affected. Without secrets, certificates or a handler in front of the routes, anyone
- * who can reach them can change the log, and read all of the state through a backup.
+ * Each route demands the {@linkplain SecretGate credential} of its callers: servers, clients or operators. Other routes
+ * of the same router are not affected. Mounting fails with {@link IllegalArgumentException} if routes would need no
+ * credential, unless {@link io.rafty.vertx.SecurityOptions#isInsecure()} is set.
  */
 public final class RaftRouter {
 
@@ -89,22 +90,22 @@ public final class RaftRouter {
     "/skip", "/repair", "/snapshot");
 
   private final RaftNode node;
-  private final String address;
+  private final RaftOptions options;
   private final WireLimits limits;
   private final Dispatcher dispatcher;
   private final Security security;
-  private final PeerAccessRule gate;
+  private final SecretGate gate;
   private final Vertx vertx;
   private final CoalescedCall<Buffer> survey;
 
   private RaftRouter(Vertx vertx, RaftNode node, RaftOptions options, Security security) {
     this.vertx = vertx;
     this.node = Objects.requireNonNull(node, "node");
-    this.address = options.getAddress();
-    this.limits = WireLimits.of(new RaftOptions(options).validate());
+    this.options = new RaftOptions(options).validate();
+    this.limits = WireLimits.of(this.options);
     this.dispatcher = new Dispatcher(node.endpoint());
     this.security = security;
-    this.gate = security.serverGate();
+    this.gate = SecretGate.servers(security);
     this.survey = new CoalescedCall<>(() -> Diagnosis.of(node).map(diagnosis -> diagnosis.toJson().toBuffer()));
   }
 
@@ -142,14 +143,14 @@ public final class RaftRouter {
 
   /** Mounts only the routes for other servers. */
   public void mountPeers(Router router) {
+    AccessRule.check(router, options, AccessRule.exposesServers(security.options()));
     mountExchanges(router, gate, dispatcher, limits);
     RaftCall.ALL.forEach(call -> post(router, call.path(), call));
     post(router, "/appendEntries", RaftCall.APPEND_ENTRIES);
   }
 
   /** Mounts the routes for the streams and batches of other servers. */
-  static void mountExchanges(Router router, PeerAccessRule gate, ServerExchange.Service service, WireLimits limits) {
-    gate.mountingServers(router);
+  static void mountExchanges(Router router, SecretGate gate, ServerExchange.Service service, WireLimits limits) {
     BiConsumer<String, ServerExchange.Kind> mount = (path, kind) -> withBody(router, path).handler(context -> {
       if (!isOfServer(context.request())) {
         Statuses.fail(context, wrongContentType(context));
@@ -163,7 +164,7 @@ public final class RaftRouter {
 
   /** Mounts only the routes for clients and operators. On a shared router, call {@link #mountPeers} first. */
   public void mountClients(Router router) {
-    gate.mountingClients(router);
+    AccessRule.check(router, options, AccessRule.exposesClients(security.options(), SecretGate.authenticates(router)));
     for (String path : CHANGING) {
       // before any route with a path parameter, because Vert.x parses the query there
       Route checks = router.route(path.replace(":id", "*")).handler(this::readable);
@@ -182,7 +183,7 @@ public final class RaftRouter {
       JsonObject status = state.toJson();
       if (state.configuration().members().stream().noneMatch(member -> member.id().equals(state.id()))) {
         // by this, a client knows whether it can use the addresses of the members
-        status.put("address", address);
+        status.put("address", options.getAddress());
       }
       List<NodeCondition> conditions = node.conditions();
       HealthConditionKind.retirement(conditions).ifPresent(why -> status.put(FixedLimits.RETIRED, true));

@@ -2,8 +2,10 @@ package io.rafty.vertx.http;
 
 import io.rafty.vertx.http.exchange.BodyReservations;
 import io.rafty.vertx.http.exchange.PausedBody;
+import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;
+import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.Route;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
@@ -14,12 +16,15 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
 /** Helpers for the rules of RFC 9110 and RFC 3986 that Vert.x Web leaves to each route. Applications may use them. */
 public final class Routes {
 
   private static final Pattern ALTERED = Pattern.compile("./$|//|/(\\.|%2[eE]){1,2}(/|$)");
+  /** Ordinary routes, which include the guard of a router, get orders from 0 on. */
+  private static final int AHEAD_OF_GUARD = -1;
 
   private Routes() {
   }
@@ -27,6 +32,33 @@ public final class Routes {
   /** A route for GET that also handles HEAD. */
   public static Route reading(Router router, String path) {
     return router.get(path).method(HttpMethod.HEAD);
+  }
+
+  /**
+   * A route for GET and HEAD that an operator may open from a link or the address bar, with the secret as the password
+   * of the browser's prompt. Other routes accept that login only from pages of the same origin. Any site can make the
+   * browser open this route, so it must change nothing, and return only a static page or a redirect.
+   */
+  public static Route page(Router router, String path) {
+    reading(router, path).order(AHEAD_OF_GUARD).handler(context -> context.put(BrowserLogin.PAGE, true).next());
+    return reading(router, path);
+  }
+
+  /**
+   * Lets probes use a path of the node's router without a credential. They get status 200 or 503, and no details.
+   * Callers with a credential go on to the ordinary route of that path.
+   */
+  public static void probe(Router router, String path, Supplier<Future<Boolean>> isUp) {
+    reading(router, path).order(AHEAD_OF_GUARD).handler(context -> {
+      if (!SecretGate.isStranger(router, context)) {
+        context.next();
+        return;
+      }
+      isUp.get().otherwise(false).onSuccess(up -> {
+        context.response().setStatusCode(up ? 200 : 503);
+        context.json(JsonObject.of("status", up ? "UP" : "DOWN"));
+      });
+    });
   }
 
   /**

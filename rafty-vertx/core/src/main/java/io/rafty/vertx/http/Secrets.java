@@ -8,7 +8,6 @@ import io.vertx.core.http.RequestOptions;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -69,11 +68,20 @@ final class Secrets {
       SCHEME + " " + new String(secret, StandardCharsets.US_ASCII)));
   }
 
-  /** True if a request has one of the secrets. */
-  boolean has(HttpServerRequest request) {
-    String header = Objects.requireNonNullElse(request.getHeader(HttpHeaderNames.AUTHORIZATION), "");
-    return header.regionMatches(true, 0, SCHEME + " ", 0, SCHEME.length() + 1)
-      && has(header.substring(SCHEME.length()).trim());
+  boolean isEmpty() {
+    return all.isEmpty();
+  }
+
+  /** The secret that a request has sent as a bearer token. */
+  static Optional<String> bearer(HttpServerRequest request) {
+    return credentials(request, SCHEME);
+  }
+
+  /** What follows the scheme in the header {@code Authorization}; empty for another scheme. */
+  static Optional<String> credentials(HttpServerRequest request, String scheme) {
+    return Optional.ofNullable(request.getHeader(HttpHeaderNames.AUTHORIZATION))
+      .filter(header -> header.regionMatches(true, 0, scheme + " ", 0, scheme.length() + 1))
+      .map(header -> header.substring(scheme.length()).trim());
   }
 
   /** True if the text is one of the secrets. The time this takes does not reveal how much is right. */

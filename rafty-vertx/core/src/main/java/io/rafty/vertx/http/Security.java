@@ -49,7 +49,6 @@ public final class Security {
 
   private final Vertx vertx;
   private final SecurityOptions options;
-  private final PeerAccessRule serverGate;
   private final KeyReloader watch;
   private final List<Supplier<Future<?>>> users = new CopyOnWriteArrayList<>();
   private volatile Material material = Material.NONE;
@@ -60,7 +59,6 @@ public final class Security {
   private Security(Vertx vertx, SecurityOptions options) {
     this.vertx = vertx;
     this.options = new SecurityOptions(options);
-    this.serverGate = new PeerAccessRule(this);
     this.watch = new KeyReloader(vertx, this);
   }
 
@@ -243,10 +241,6 @@ public final class Security {
     return options;
   }
 
-  PeerAccessRule serverGate() {
-    return serverGate;
-  }
-
   Secrets secrets() {
     return material.servers;
   }
@@ -265,9 +259,6 @@ public final class Security {
    * @param certificates whether clients must have a certificate
    */
   public Optional<ServerSSLOptions> server(boolean certificates) {
-    if (certificates) {
-      serverGate.serverChecksCertificates();
-    }
     return options.isTls() ? Optional.of(new ServerSSLOptions(ssl())
       .setKeyCertOptions(keyCert()).setTrustOptions(trust())
       .setClientAuth(certificates ? ClientAuth.REQUIRED : ClientAuth.NONE)

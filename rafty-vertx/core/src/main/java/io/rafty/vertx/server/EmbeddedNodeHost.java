@@ -5,7 +5,7 @@ import io.rafty.vertx.SecurityOptions;
 import io.rafty.vertx.http.HttpPeers;
 import io.rafty.vertx.http.PeerAddress;
 import io.rafty.vertx.http.Security;
-import io.rafty.vertx.http.exchange.MountedRouter;
+import io.rafty.vertx.http.access.AccessRule;
 import io.rafty.vertx.spi.PeersProvider;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -44,24 +44,22 @@ public final class EmbeddedNodeHost implements NodeHost {
   }
 
   @Override
-  public Future<NodeResources> open(Vertx vertx) {
+  public Future<NodeResources> open(Vertx vertx, boolean authenticates) {
     String path = PeerAddress.of(options.getAddress()).map(PeerAddress::path).orElse("");
     if (path.isEmpty()) {
       return Future.failedFuture(new IllegalArgumentException("option 'address' is '" + options.getAddress() + "';"
         + " allowed with mountOn: the host and port of the application's HTTP server, and a path for the node, such as"
         + " 10.0.0.1:8080/raft. Give all peers that path too"));
     }
+    SecurityOptions rules = options.getSecurity();
+    if (AccessRule.exposesServers(rules) || AccessRule.exposesClients(rules, authenticates)) {
+      return Future.failedFuture(AccessRule.refusal(options, path + " on the application's HTTP server"));
+    }
     Routers own = oneRouter ? Routers.together(vertx) : Routers.apart(vertx);
-    MountedRouter.mark(own.peers());
-    return Security.load(vertx, options.getSecurity()).map(loaded -> {
+    return Security.load(vertx, rules).map(loaded -> {
       security = Optional.of(loaded);
       return NodeResources.alone(vertx, options, loaded, own, () -> peers(vertx, loaded), node -> {
         IneffectiveOptionDetector.ofMountedNode(options, oneRouter).forEach(node::advise);
-        SecurityOptions rules = options.getSecurity();
-        if (oneRouter && rules.getSecretPath().isEmpty() && !(rules.isTls() && rules.isRequireCertificates())) {
-          node.advise("whoever can reach " + path + " on the application's HTTP server controls the cluster: set option"
-            + " 'security.secretPath'");
-        }
         mount(application.peers(), path, own.peers());
         if (!oneRouter) {
           mount(application.clients(), path, own.clients());

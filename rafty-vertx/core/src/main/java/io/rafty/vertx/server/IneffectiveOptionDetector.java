@@ -17,8 +17,7 @@ public final class IneffectiveOptionDetector {
 
   private static final RaftOptions DEFAULTS = new RaftOptions();
   /** These options configure a port that the library opens. */
-  private static final List<String> OF_PORTS =
-    List.of("clientHost", "maxHeaderBytes", "maxConnections", "idleTimeout", "requireClientCertificates");
+  private static final List<String> OF_PORTS = List.of("clientHost", "maxHeaderBytes", "maxConnections", "idleTimeout");
   private static final List<String> OF_ROUTES = List.of("keyPath", "secretPath", "clientSecretPath",
     "operatorSecretPath", "reloadInterval");
   /**
@@ -53,7 +52,7 @@ public final class IneffectiveOptionDetector {
   static List<String> ofEmbeddedNode(RaftOptions options) {
     return Stream.of(ofSecurity(options, OF_PORTS, OWN_SERVER), ofSecurity(options, List.of("hostNames"),
         "the application mounts the routes itself, unless it also mounts BrowserGate.hosts in front of them"),
-      // without a secret for servers, clientPort has an effect: it tells the routes that clients use a separate port
+      // without a secret for servers, clientPort has an effect: the servers' certificates then do not admit clients
       ofSecurity(options, options.getSecurity().getSecretPath().isEmpty() ? List.of() : List.of("clientPort"),
         "the node opens no port, unless the application serves mountClients there")).flatMap(each -> each).toList();
   }

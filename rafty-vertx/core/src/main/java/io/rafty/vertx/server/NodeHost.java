@@ -13,7 +13,6 @@ import io.rafty.vertx.spi.PeersProvider;
 import io.rafty.vertx.spi.SnapshotStore;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
-import io.vertx.ext.web.Router;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -25,13 +24,12 @@ public interface NodeHost {
    *
    * @param options   the node's options, with the actual port
    * @param routers   the routers for the node's routes
-   * @param guard     mounts the check of client secrets, if there are any
    * @param log       creates the log, unless the application has set its own
    * @param snapshots the same for the snapshots
    * @param peers     connects to other servers, unless the application has set a provider
    * @param serve     called after the routes are mounted: the node then receives requests
    */
-  record NodeResources(RaftOptions options, Security security, Routers routers, Consumer<Router> guard,
+  record NodeResources(RaftOptions options, Security security, Routers routers,
                        StorageLocation<Log> log, StorageLocation<SnapshotStore> snapshots,
                        Supplier<PeersProvider> peers, HostSettings hosting,
                        RepairSpaceReservations repairSpace, Consumer<LocalNode> serve) {
@@ -41,7 +39,7 @@ public interface NodeHost {
                                Supplier<PeersProvider> peers, Consumer<LocalNode> serve) {
       String folder = options.getDataFolder();
       int segmentBytes = options.getSegmentBytes();
-      return new NodeResources(options, security, routers, clients -> Routers.guard(clients, options, security),
+      return new NodeResources(options, security, routers,
         new StorageLocation<>(folder, path -> FileLog.create(vertx, path, segmentBytes), segmentBytes),
         new StorageLocation<>(folder + "/" + RepairableFolder.SNAPSHOTS,
           path -> FileSnapshots.create(vertx, path), 0),
@@ -49,8 +47,12 @@ public interface NodeHost {
     }
   }
 
-  /** Prepares the server for one node, on the current context. */
-  Future<NodeResources> open(Vertx vertx);
+  /**
+   * Prepares the server for one node, on the current context. Fails if strangers could use the node's routes.
+   *
+   * @param authenticates true if a handler of the application protects the routes for clients
+   */
+  Future<NodeResources> open(Vertx vertx, boolean authenticates);
 
   /**
    * Whether the routes for clients and operators are mounted. Throws if that would be unsafe.

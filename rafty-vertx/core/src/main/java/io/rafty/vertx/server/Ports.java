@@ -3,18 +3,26 @@ package io.rafty.vertx.server;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.SecurityOptions;
 import io.rafty.vertx.conditions.HealthConditionKind;
+import io.rafty.vertx.http.BrowserGate;
+import io.rafty.vertx.http.GroupRouter;
 import io.rafty.vertx.http.NameResolver;
 import io.rafty.vertx.http.RaftRouter;
+import io.rafty.vertx.http.SecretGate;
 import io.rafty.vertx.http.Security;
+import io.rafty.vertx.http.access.AccessRule;
+import io.rafty.vertx.http.access.OpenAccessException;
 import io.rafty.vertx.http.link.PeerLimits;
 import io.rafty.vertx.node.Env;
 import io.rafty.vertx.node.LogLines;
 import io.rafty.vertx.node.loop.LocalNode;
 import io.rafty.vertx.options.Addresses;
+import io.rafty.vertx.options.HostNames;
 import io.vertx.core.Future;
+import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServerRequest;
-import io.vertx.ext.web.Router;
+import io.vertx.ext.web.RoutingContext;
+import java.net.InetAddress;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -53,8 +61,14 @@ public final class Ports {
     return new ServerPort(options.getNodeId(), host, number, limits, connections, new EarlyTls(connections::arrived));
   }
 
-  /** Listens on the current context. Returns the options with the actual port. */
-  public Future<RaftOptions> open(Vertx onVertx) {
+  /**
+   * Listens on the current context, without any routes yet.
+   *
+   * @param authenticates true if a handler of the application will be in front of the routes for clients
+   * @return the options with the actual port. Fails with {@link OpenAccessException} if routes would need no credential
+   *     beyond the loopback
+   */
+  public Future<RaftOptions> open(Vertx onVertx, boolean authenticates) {
     vertx = onVertx;
     routers = clientPort.isPresent() ? Routers.apart(vertx) : Routers.together(vertx);
     process.advice(options).ifPresent(this::advise);
@@ -67,7 +81,19 @@ public final class Ports {
         .compose(listening -> clientPort.map(own ->
           own.listen(vertx, routers.clients(), loaded.server(limits.isRequireClientCertificates())))
           .orElse(Future.succeededFuture()));
-    }).map(listening -> new RaftOptions(options).setPort(port.actual()));
+    }).compose(listening -> refuseIfExposed(port, AccessRule.exposesServers(limits)))
+      .compose(closed -> refuseIfExposed(clientPort.orElse(port), AccessRule.exposesClients(limits, authenticates)))
+      .map(closed -> new RaftOptions(options).setPort(port.actual()));
+  }
+
+  private Future<Void> refuseIfExposed(ServerPort listening, boolean exposed) {
+    if (!exposed || listening.host().equals(RaftOptions.DEFAULT_HOST)) {
+      return Future.succeededFuture();
+    }
+    return NameResolver.create(vertx).lookUp(listening.host(), false)
+      .map(found -> found.stream().allMatch(InetAddress::isLoopbackAddress)).otherwise(false)
+      .compose(onLoopback -> onLoopback ? Future.succeededFuture()
+        : Future.failedFuture(AccessRule.refusal(options, HostNames.address(listening.host(), listening.actual()))));
   }
 
   /** A server that its peers list under another name would wait for itself to found the cluster. */
@@ -124,9 +150,15 @@ public final class Ports {
     return security.orElseThrow();
   }
 
-  /** Mounts the checks for clients: after the routes for servers, and before those for clients. */
-  public void guard(Router clients) {
-    Routers.guard(clients, options, security());
+  /**
+   * Mounts the routes of a server with groups. They demand their credentials themselves, and each group guards its own
+   * routes, since it may have its own authentication handler.
+   */
+  public void mount(GroupRouter groups, Optional<Handler<RoutingContext>> authentication) {
+    groups.mountPeers(routers.peers());
+    routers.clients().route().handler(BrowserGate.hosts(options));
+    authentication.ifPresent(handler -> SecretGate.guard(routers.clients(), security(), handler));
+    groups.mountClients(routers.clients());
   }
 
   public int actual() {

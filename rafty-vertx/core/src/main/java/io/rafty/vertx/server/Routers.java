@@ -7,7 +7,7 @@ import io.rafty.vertx.http.Routes;
 import io.rafty.vertx.http.SecretGate;
 import io.rafty.vertx.http.Security;
 import io.rafty.vertx.http.Statuses;
-import io.rafty.vertx.http.exchange.PausedBody;
+import io.rafty.vertx.http.access.AccessRule;
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
 import io.vertx.ext.web.Router;
@@ -15,7 +15,6 @@ import io.vertx.ext.web.RoutingContext;
 import io.vertx.ext.web.handler.HttpException;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Consumer;
 
 /**
  * The routers of one server.
@@ -38,29 +37,17 @@ public record Routers(Router peers, Router clients) {
   }
 
   /**
-   * Mounts the routes for servers first: with one port for all, the checks for clients would otherwise reject servers.
+   * Mounts the checks for clients. Mount the routes for servers first: with one port for all, these checks would
+   * otherwise reject servers.
    */
-  public void mount(Consumer<Router> ofServers, Consumer<Router> guard,
-                    Optional<Handler<RoutingContext>> authentication, Consumer<Router> ofClients) {
-    ofServers.accept(peers);
-    guard.accept(clients);
-    authentication.ifPresent(handler -> {
-      clients.route().handler(handler);
-      clients.route().handler(context -> PausedBody.proceed(context, context::next));
-    });
-    ofClients.accept(clients);
-  }
-
-  /** Mounts the checks for clients: after the routes for servers, and before those for clients. */
-  static void guard(Router clients, RaftOptions options, Security security) {
+  public void guard(RaftOptions options, Security security, Optional<Handler<RoutingContext>> authentication) {
     clients.route().handler(BrowserGate.hosts(options));
-    if (!options.getSecurity().getClientSecretPath().isEmpty()) {
-      clients.route().handler(SecretGate.clients(security));
-    }
+    authentication.ifPresentOrElse(handler -> SecretGate.guard(clients, security, handler),
+      () -> SecretGate.guard(clients, security));
   }
 
   private static Router router(Vertx vertx) {
-    Router router = Router.router(vertx);
+    Router router = AccessRule.markChecked(Router.router(vertx));
     MISTAKES_OF_CALLERS.forEach(status -> router.errorHandler(status, context -> {
       if (status == 405 && !context.response().headWritten()) {
         context.response().putHeader(HttpHeaderNames.ALLOW, Routes.allowed(router, context.normalizedPath()));

@@ -51,6 +51,10 @@ final class ServerPort {
     this.engine = engine;
   }
 
+  String host() {
+    return host;
+  }
+
   /** The port that the server listens on; the actual one if the option is 0. */
   int actual() {
     return server.map(HttpServer::actualPort).orElse(port);

@@ -21,9 +21,9 @@ public final class SingleNodeHost implements NodeHost {
   }
 
   @Override
-  public Future<NodeResources> open(Vertx vertx) {
-    return ports.open(vertx).map(bound -> NodeResources.alone(vertx, bound, ports.security(), ports.routers(),
-      () -> peers(vertx, bound), ports::register));
+  public Future<NodeResources> open(Vertx vertx, boolean authenticates) {
+    return ports.open(vertx, authenticates).map(bound -> NodeResources.alone(vertx, bound, ports.security(),
+      ports.routers(), () -> peers(vertx, bound), ports::register));
   }
 
   private PeersProvider peers(Vertx vertx, RaftOptions bound) {

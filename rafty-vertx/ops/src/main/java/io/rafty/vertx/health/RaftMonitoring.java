@@ -11,6 +11,7 @@ import io.vertx.core.Handler;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpHeaders;
+import io.vertx.ext.healthchecks.CheckResult;
 import io.vertx.ext.healthchecks.HealthChecks;
 import io.vertx.ext.healthchecks.Status;
 import io.vertx.ext.web.Router;
@@ -34,8 +35,9 @@ public final class RaftMonitoring {
    * Adds the routes. Call it once for a node, usually in {@link io.rafty.vertx.RaftVerticle#routes}. The two routers
    * may be the same.
    *
-   * @param probes    gets {@code /health/live} and {@code /health/ready}. Pass the router of the application's own
-   *                  port, because a probe cannot send a secret or a certificate
+   * @param probes    gets {@code /health/live} and {@code /health/ready}. On the node's router, they need no
+   *                  secret, and show details only to a caller with a credential. If that port demands certificates,
+   *                  pass the router of the application's own port
    * @param operators gets {@code /metrics} and {@code /health/cluster}, which should not be public
    * @return the registry behind {@code /metrics}, to which the application may add its own meters
    */
@@ -44,14 +46,19 @@ public final class RaftMonitoring {
     RaftMeters.create(node, registry, new RaftMetersOptions().setHistograms(true));
     Routes.reading(operators, "/metrics").handler(context ->
       context.response().putHeader(HttpHeaders.CONTENT_TYPE, PROMETHEUS_TEXT).end(registry.scrape()));
-    Routes.reading(probes, "/health/live").handler(check(vertx, PROBE_MILLIS, RaftHealth.liveness(node)));
-    Routes.reading(probes, "/health/ready").handler(check(vertx, PROBE_MILLIS, RaftHealth.readiness(node)));
-    Routes.reading(operators, "/health/cluster").handler(check(vertx, CLUSTER_CHECK_MILLIS, RaftHealth.cluster(node)));
+    probe(probes, "/health/live", checks(vertx, PROBE_MILLIS, RaftHealth.liveness(node)));
+    probe(probes, "/health/ready", checks(vertx, PROBE_MILLIS, RaftHealth.readiness(node)));
+    HealthChecks cluster = checks(vertx, CLUSTER_CHECK_MILLIS, RaftHealth.cluster(node));
+    Routes.reading(operators, "/health/cluster").handler(HealthCheckHandler.createWithHealthChecks(cluster));
     return registry;
   }
 
-  private static HealthCheckHandler check(Vertx vertx, long timeoutMillis, Handler<Promise<Status>> procedure) {
-    HealthChecks checks = HealthChecks.create(vertx).register("rafty", timeoutMillis, procedure);
-    return HealthCheckHandler.createWithHealthChecks(checks);
+  private static void probe(Router router, String path, HealthChecks checks) {
+    Routes.probe(router, path, () -> checks.checkStatus().map(CheckResult::getUp));
+    Routes.reading(router, path).handler(HealthCheckHandler.createWithHealthChecks(checks));
+  }
+
+  private static HealthChecks checks(Vertx vertx, long timeoutMillis, Handler<Promise<Status>> procedure) {
+    return HealthChecks.create(vertx).register("rafty", timeoutMillis, procedure);
   }
 }

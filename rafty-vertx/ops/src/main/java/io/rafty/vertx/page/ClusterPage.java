@@ -3,6 +3,7 @@ package io.rafty.vertx.page;
 import io.rafty.vertx.Member;
 import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.http.Routes;
+import io.rafty.vertx.http.SecretGate;
 import io.rafty.vertx.http.Statuses;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -38,9 +39,11 @@ import java.util.function.Predicate;
  * <p>The server that serves the page asks the others over the connections between servers, so a browser needs to reach
  * only one of them. It polls only while the page has viewers, and once for all of them.
  *
- * <p>The application decides who may see the page, with an {@link io.vertx.ext.web.handler.AuthenticationHandler} on
- * the same path, mounted before the page. Ids, addresses, terms, sizes and the names of handlers are shown; the
- * contents of commands and of the state never are.
+ * <p>On the node's router, viewers need the credential of a client. A browser asks for a secret as a password. On any
+ * other router, put an {@link io.vertx.ext.web.handler.AuthenticationHandler} on the same path, before the page.
+ *
+ * <p>Ids, addresses, terms, sizes and the names of handlers are shown; the contents of commands and of the state
+ * never are.
  *
  * <p><b>Threading.</b> Configure the page on any thread, before you mount it. Any number of event loops may serve its
  * routes.
@@ -78,10 +81,12 @@ public final class ClusterPage {
   /**
    * Sets who may change the cluster: transfer the leadership, add and remove servers, take snapshots. By default,
    * nobody may. The predicate is called once for each request, on the context of its connection, after all handlers
-   * that the application has mounted before the page; it must not block.
+   * that the application has mounted before the page; it must not block. On the node's router, a viewer also needs the
+   * operator secret, if there is one.
    */
   public ClusterPage operators(Predicate<RoutingContext> allowed) {
-    operators = Objects.requireNonNull(allowed, "allowed");
+    Objects.requireNonNull(allowed, "allowed");
+    operators = context -> !SecretGate.lacksOperatorSecret(context) && allowed.test(context);
     return this;
   }
 

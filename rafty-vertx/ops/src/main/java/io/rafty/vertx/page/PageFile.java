@@ -50,7 +50,8 @@ final class PageFile {
     }
     Router routes = Router.router(vertx);
     Routes.reading(routes, "/").handler(this::serve);
-    Routes.reading(router, path).handler(PageFile::withSlash);
+    // also matches the path with a trailing slash
+    Routes.page(router, path).handler(PageFile::withSlash);
     // on the parent, since its handlers run first
     withBodies.forEach(own -> Routes.withBody(router, HttpMethod.POST, path + own).handler(RoutingContext::next));
     router.route(path + "/*").subRouter(routes);
@@ -75,7 +76,8 @@ final class PageFile {
       guarded(context).putHeader(HttpHeaderNames.CONTENT_TYPE, "text/html; charset=utf-8")
         .putHeader(HttpHeaderNames.CONTENT_SECURITY_POLICY, page.policy())
         .putHeader(HttpHeaderNames.X_FRAME_OPTIONS, "DENY")
-        .putHeader("Referrer-Policy", "no-referrer")
+        // without HTTPS, only the referrer shows that a request with the login comes from this page
+        .putHeader("Referrer-Policy", "same-origin")
         .end(page.html());
     }, context::fail);
   }

@@ -29,7 +29,7 @@ final class Layers {
   private static final String WEB = "io.vertx.ext.web.. ";
   private static final String HEADERS = "io.netty..(HttpHeaderNames|HttpHeaderValues|AsciiString) ";
   private static final String PARTS = ".node.. .log.* .log.files.StorageLocation .log.snapshots.BackupStream "
-    + ".log.verify.* .http.* .http.wire.GroupName .server.* " + WEB;
+    + ".log.verify.* .http.* .http.access.* .http.wire.GroupName .server.* " + WEB;
   private static final String CLUSTER = BASE + ".cluster.* .shared.* .node.Env .log.InMemory* .options.* "
     + ".http.(PeerAddress|NameResolver) .http.wire.GroupName .cluster.internal.group.* ";
   private static final String HTTP = BASE + WEB + HEADERS + ".options.* io.netty.handler.codec.http.. ";
@@ -45,7 +45,7 @@ final class Layers {
    */
   private static final List<Row> CHILDREN = Stream.of(
     children(".http", HTTP + ".http.(MalformedMessageException|PeerAddress)",
-      "keys", "dns", "wire", "exchange", "link", "events"),
+      "access", "keys", "dns", "wire", "exchange", "link", "events"),
     children(".log", BASE + ".log.Disk", "files", "segments", "snapshots", "journal", "verify"),
     children(".shared", BASE + ".node.Env .log.InMemorySnapshots .options.* .shared.(Candidacy|Election|FencedLock"
         + "|Map(Change|State)|Raft(Map|Semaphore)|Registration|Service(Instance|Registry)"
@@ -110,7 +110,8 @@ final class Layers {
     new Row(".tool.migration.*", BASE + STORED_DATA + ".session.(MigratedCommand|SessionId)"),
     new Row(".metrics.*", API + VERTX + "java.util.. java.time.Duration io.micrometer.core.instrument.."),
     new Row(".health.*", API + VERTX + "java.util.. io.vertx.ext.healthchecks.."),
-    new Row(".page.*", BASE + WEB + HEADERS + ".http.(Routes|Bodies|BrowserGate|Statuses) .http.events.* .node.Env"),
+    new Row(".page.*", BASE + WEB + HEADERS + ".http.(Routes|Bodies|BrowserGate|SecretGate|Statuses) .http.events.* "
+      + ".node.Env"),
     new Row(".sim.*", BASE + ".sim.. .node.Env .log.Disk .http.wire.WireMessageType"),
     new Row(".sim.story.*", JDK),
     new Row(".testkit.*", BASE + ".sim.. .node..(Env|LocalNode) .log.(Disk|FolderDisk|FileLog|FileSnapshots) "
@@ -141,8 +142,6 @@ final class Layers {
     new Row(".service.UncommittedState .service.state.StorePhase", ".protocol.raft.Invariant"),
     // the only class that asks the JVM about its garbage collections
     new Row(".memory.JvmHeapMeter", "java.lang.management.*"),
-    // these classes prepare the routers of a node
-    new Row(".server.(Routers|EmbeddedNodeHost)", ".http.exchange.(PausedBody|MountedRouter)"),
     // the routes of a service may have their own error bodies
     new Row(".service.CustomErrorBody", ".http.exchange.ErrorBodyOverride"),
     // slow readers are counted by the routes, not by the node
