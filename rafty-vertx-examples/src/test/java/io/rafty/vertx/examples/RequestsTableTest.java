@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 import io.rafty.vertx.FreePorts;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RaftVerticle;
+import io.rafty.vertx.SecurityOptions;
 import io.rafty.vertx.examples.rocks.Stores;
 import io.rafty.vertx.examples.web.WebApplication;
 import io.rafty.vertx.http.Bodies;
@@ -62,8 +63,8 @@ class RequestsTableTest {
         router.put("/echo").handler(asked -> Bodies.readText(asked, 1000, said -> Bodies.answerText(asked, said)));
       })).await();
     VERTX.deployVerticle(new WebApplication(), new DeploymentOptions().setConfig(JsonObject.of("http",
-      JsonObject.of("port", web), "raft", options(web, folder).setAddress(HOST + ":" + web + "/raft").toJson())))
-      .await();
+      JsonObject.of("port", web), "raft", options(web, folder).setAddress(HOST + ":" + web + "/raft")
+      .setSecurity(new SecurityOptions().setInsecure(true)).toJson()))).await();
     Stores.serve(VERTX, options(ports.get(2), folder));
     json = Stream.concat(Stream.of("", "/page").flatMap(above -> Stream.of(
         new Route(kv, "POST", above + "/members", "{\"remove\":[\"x\"]}"),

@@ -61,6 +61,23 @@ class RaftEnvironmentTest {
     assertEquals(List.of(60_000L, 60_000L), List.of(keys.getReloadInterval(), secrets.getReloadInterval()));
   }
 
+  @Test
+  void oneFileIsACompleteSetup() {
+    SecurityOptions security = with("RAFTY_SERVER_SECRET_FILE", "secret").options().getSecurity();
+    assertEquals(new SecurityOptions().setSecretPath("secret").setReloadInterval(60_000).toJson(), security.toJson());
+    assertTrue(refusal(() -> RaftEnvironment.of(Map.of("RAFTY_ID", "a", "RAFTY_SERVER_SECRET_FILE", "secret",
+      "RAFTY_SECRETS_FOLDER", "secrets")).options()).contains("are both set"));
+  }
+
+  @Test
+  void onlyTheWordTrueMakesAServerInsecure() {
+    assertTrue(with("RAFTY_INSECURE", "True").options().getSecurity().isInsecure());
+    assertFalse(with("RAFTY_INSECURE", "false").options().getSecurity().isInsecure());
+    assertFalse(with("RAFTY_INSECURE", "").options().getSecurity().isInsecure());
+    assertEquals("RAFTY_INSECURE is 'no'; allowed: true or false",
+      refusal(() -> with("RAFTY_INSECURE", "no").options()));
+  }
+
   private static List<String> in(String folder, String... files) {
     return Stream.of(files).map(file -> Path.of(folder, file).toString()).toList();
   }

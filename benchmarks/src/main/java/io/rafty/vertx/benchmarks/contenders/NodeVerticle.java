@@ -4,6 +4,7 @@ import io.rafty.vertx.ChunkSource;
 import io.rafty.vertx.InProcessPeers;
 import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.RaftOptions;
+import io.rafty.vertx.SecurityOptions;
 import io.rafty.vertx.StateMachine;
 import io.rafty.vertx.http.HttpPeers;
 import io.rafty.vertx.http.RaftRouter;
@@ -73,7 +74,7 @@ final class NodeVerticle extends VerticleBase {
    * @param options with the id, and with the port to listen on
    */
   NodeVerticle(RaftOptions options, Store store, Optional<InProcessPeers> network) {
-    this.options = options;
+    this.options = new RaftOptions(options).setSecurity(new SecurityOptions().setInsecure(true));
     this.store = store;
     this.network = network;
     this.address = network.isPresent() ? options.getNodeId() : HOST + ":" + options.getPort();

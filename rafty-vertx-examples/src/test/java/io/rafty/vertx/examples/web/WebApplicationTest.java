@@ -81,10 +81,12 @@ class WebApplicationTest {
   }
 
   private Future<String> deploy(int i) {
+    String secret = folder.resolve("secret" + i).toString();
+    vertx.fileSystem().writeFileBlocking(secret, Buffer.buffer("s".repeat(32)));
     List<String> addresses = ports.stream().map(port -> HOST + ":" + port + "/raft").toList();
     JsonObject raft = new JsonObject().put("nodeId", "web" + i).put("address", addresses.get(i))
       .put("peers", new JsonArray(addresses)).put("dataFolder", folder.resolve("web" + i).toString())
-      .put("requestTimeout", "10m");
+      .put("requestTimeout", "10m").put("security", JsonObject.of("secretPath", secret));
     return vertx.deployVerticle(new WebApplication(), new DeploymentOptions().setConfig(new JsonObject()
       .put("http", new JsonObject().put("port", ports.get(i))).put("raft", raft)));
   }

@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RaftVerticle;
 import io.rafty.vertx.RejectedException;
+import io.rafty.vertx.SecurityOptions;
 import io.rafty.vertx.ServerId;
 import io.rafty.vertx.client.RaftClient;
 import io.rafty.vertx.client.RaftClientOptions;
@@ -52,7 +53,8 @@ class MovingNamesTest {
   private final NameServer dns = new NameServer();
   private final Vertx vertx = dns.pod();
   private final RaftOptions options = new RaftOptions().setNodeId("a").setHeartbeatInterval(10)
-    .setMinElectionTimeout(100).setMaxElectionTimeout(200);
+    .setMinElectionTimeout(100).setMaxElectionTimeout(200)
+    .setSecurity(new SecurityOptions().setInsecure(true));
   private int port;
 
   @TempDir

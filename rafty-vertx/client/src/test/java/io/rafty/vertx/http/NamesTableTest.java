@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import io.rafty.vertx.RaftOptions;
+import io.rafty.vertx.SecurityOptions;
 import io.rafty.vertx.ServerId;
 import io.rafty.vertx.client.RaftClient;
 import io.rafty.vertx.client.RaftClientOptions;
@@ -93,7 +94,8 @@ class NamesTableTest {
       dns.aliases.putAll(Map.of("db.shop.svc", "db.loop", "db.loop", "db.shop.svc"));
     });
 
-  private final RaftOptions options = new RaftOptions().setNodeId("a");
+  private final RaftOptions options = new RaftOptions().setNodeId("a")
+    .setSecurity(new SecurityOptions().setInsecure(true));
 
   private static void breaks(NameServer dns, int type, int code) {
     dns.brokenTypes = List.of(type);

@@ -3,10 +3,12 @@ package io.rafty.vertx.http;
 import static io.rafty.vertx.Waiting.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.SecurityOptions;
+import io.rafty.vertx.http.access.OpenAccessException;
 import io.rafty.vertx.http.exchange.RouteExchange;
 import io.rafty.vertx.http.wire.GroupName;
 import io.rafty.vertx.http.wire.WireMessageType;
@@ -148,44 +150,51 @@ class RouteAccessTest {
   }
 
   @ParameterizedTest
+  @EnumSource
+  void noRouteIsMountedWithoutACredential(Mounting mounting) {
+    assertThrows(OpenAccessException.class, () -> mount(mounting, new SecurityOptions()));
+
+    assertEquals(List.of(), application.getRoutes());
+  }
+
+  @ParameterizedTest
   @EnumSource(names = "CLIENTS_ONLY", mode = EnumSource.Mode.EXCLUDE)
+  void aClientPortDoesNotProtectTheRoutesForServers(Mounting mounting) throws IOException {
+    SecurityOptions onlyForClients = allSecrets().setSecretPath("").setClientPort(8081);
+
+    assertThrows(OpenAccessException.class, () -> mount(mounting, onlyForClients));
+  }
+
+  @ParameterizedTest
+  @EnumSource
   @Tag("full")
-  void aClientPortIsNoProtectionOnASharedRouter(Mounting mounting) throws IOException {
-    serve(mounting, allSecrets().setSecretPath("").setClientPort(8081));
+  void theSecretOfTheServersAloneClosesEveryRoute(Mounting mounting) throws IOException {
+    serve(mounting, allSecrets().setClientSecretPath("").setOperatorSecretPath(""));
 
     assertEquals(Set.of(), served(""));
-    assertEquals(0, node.calls.get());
+    assertTrue(served(SERVER_SECRET).stream().anyMatch(call -> call.contains("/status")));
   }
 
   @Test
-  void serversNeedNoSecretOnARouterOfTheirOwn() throws IOException {
+  void aGuardWithAHandlerReplacesTheSecretOnlyForClients() throws IOException {
     RaftOptions options = new RaftOptions(world.options)
-      .setSecurity(allSecrets().setSecretPath("").setClientPort(8081));
-    RaftRouter routes =
-      RaftRouter.create(world.vertx, node, options, await(Security.load(world.vertx, options.getSecurity())));
+      .setSecurity(new SecurityOptions().setSecretPath(file("servers", SERVER_SECRET)));
+    Security security = await(Security.load(world.vertx, options.getSecurity()));
+    RaftRouter routes = RaftRouter.create(world.vertx, node, options, security);
     routes.mountPeers(application);
-    Router ofClients = Router.router(world.vertx);
-    routes.mountClients(ofClients);
-    server = world.serve(ofClients);
-
-    assertEquals(200, call(HttpMethod.GET, "/status", "application/json", CLIENT_SECRET).status());
-    assertTrue(await(world.peer(world.serve(application).actualPort()).requestVote(HttpWorld.vote(3))).voteGranted());
-  }
-
-  @Test
-  void theRoutesForServersCloseOnAPortThatServesClients() throws IOException {
-    RaftOptions options = new RaftOptions(world.options)
-      .setSecurity(allSecrets().setSecretPath("").setClientPort(8081));
-    RaftRouter routes =
-      RaftRouter.create(world.vertx, node, options, await(Security.load(world.vertx, options.getSecurity())));
-    Router ofServers = Router.router(world.vertx);
-    routes.mountPeers(ofServers);
-    application.route("/raft/*").subRouter(ofServers);
+    SecretGate.guard(application, security, context -> {
+      if ("Bearer token".equals(context.request().getHeader("Authorization"))) {
+        context.next();
+      } else {
+        context.response().setStatusCode(401).end();
+      }
+    });
     routes.mountClients(application);
     server = world.serve(application);
 
-    assertEquals(200, call(HttpMethod.GET, "/status", "application/json", CLIENT_SECRET).status());
-    assertEquals(403, call(HttpMethod.POST, "/raft/command", WireCodec.CONTENT_TYPE, "").status());
+    assertEquals(200, call(HttpMethod.GET, "/status", "application/json", "token").status());
+    assertEquals(401, call(HttpMethod.GET, "/status", "application/json", "").status());
+    assertEquals(401, call(HttpMethod.POST, "/join", WireCodec.CONTENT_TYPE, "token").status());
   }
 
   @Test

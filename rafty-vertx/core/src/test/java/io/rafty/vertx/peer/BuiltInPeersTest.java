@@ -9,6 +9,7 @@ import io.rafty.vertx.InProcessPeers;
 import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RejectedException;
+import io.rafty.vertx.SecurityOptions;
 import io.rafty.vertx.Waiting;
 import io.rafty.vertx.http.HttpPeers;
 import io.rafty.vertx.http.RaftRouter;
@@ -135,7 +136,8 @@ class BuiltInPeersTest {
   class OverHttp extends PeerConformance {
 
     private final Vertx vertx = Vertx.vertx();
-    private final RaftOptions options = new RaftOptions().setNodeId("a").setMaxElectionTimeout(Waiting.HANGS);
+    private final RaftOptions options = new RaftOptions().setNodeId("a").setMaxElectionTimeout(Waiting.HANGS)
+      .setSecurity(new SecurityOptions().setInsecure(true));
     private final HttpPeers peers = HttpPeers.create(vertx, options);
 
     private HttpServer serve(RaftEndpoint endpoint) {

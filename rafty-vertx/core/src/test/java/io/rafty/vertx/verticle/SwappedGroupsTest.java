@@ -12,6 +12,7 @@ import io.rafty.vertx.Postmortem;
 import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RejectedException;
+import io.rafty.vertx.SecurityOptions;
 import io.rafty.vertx.ServerId;
 import io.rafty.vertx.TypedStateMachine;
 import io.rafty.vertx.http.GroupRouter;
@@ -61,7 +62,8 @@ class SwappedGroupsTest {
   }
 
   private void start(String... groups) {
-    RaftOptions any = new RaftOptions().setNodeId("any");
+    RaftOptions any = new RaftOptions().setNodeId("any")
+      .setSecurity(new SecurityOptions().setInsecure(true));
     for (int server = 0; server < SERVERS; server++) {
       routers.add(GroupRouter.create(vertx, any));
       Router all = Router.router(vertx);

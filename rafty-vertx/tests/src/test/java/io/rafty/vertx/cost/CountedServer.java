@@ -1,6 +1,7 @@
 package io.rafty.vertx.cost;
 
 import io.rafty.vertx.RaftOptions;
+import io.rafty.vertx.SecurityOptions;
 import io.rafty.vertx.StateMachine;
 import io.rafty.vertx.StateMachines;
 import io.rafty.vertx.http.GroupRouter;
@@ -40,13 +41,13 @@ final class CountedServer {
 
   CountedServer(SimProcess process, RaftOptions options, int groups, Supplier<Disk> disks) {
     this.process = process;
-    this.options = options;
+    this.options = new RaftOptions(options).setSecurity(new SecurityOptions().setInsecure(true));
     this.disks = disks;
     this.peers = HttpPeers.create(process.vertx(), options);
     if (groups == 1) {
       LocalNode node = start(options, FileLog.create(disks.get(), options.getSegmentBytes()), peers,
         HostSettings.standalone());
-      RaftRouter.create(process.vertx(), node, options).mountPeers(process.router());
+      RaftRouter.create(process.vertx(), node, this.options).mountPeers(process.router());
     } else {
       startGroups(groups);
     }

@@ -6,6 +6,7 @@ import static io.rafty.vertx.Waiting.until;
 import io.rafty.vertx.InProcessPeers;
 import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.RaftOptions;
+import io.rafty.vertx.SecurityOptions;
 import io.rafty.vertx.log.InMemoryLog;
 import io.rafty.vertx.sim.PeerRequestAdapter;
 import io.rafty.vertx.sim.PeerRequestType;
@@ -60,7 +61,8 @@ final class RouteCluster implements AutoCloseable {
   private Server create(String id, RouteLimits limits, BiConsumer<RaftNode, RoutingContext> observer) {
     RaftOptions options = new RaftOptions().setNodeId(id).setAddress(id).setHeartbeatInterval(30)
       .setMinElectionTimeout(150).setMaxElectionTimeout(300).setRequestTimeout(REQUEST_TIMEOUT)
-      .setMaxCommandBytes(limits.commandBytes()).setMaxPendingRequests(limits.pendingRequests());
+      .setMaxCommandBytes(limits.commandBytes()).setMaxPendingRequests(limits.pendingRequests())
+      .setSecurity(new SecurityOptions().setInsecure(true));
     InProcessPeers peers = InProcessPeers.create();
     IDS.forEach(other -> peers.register(other, new Link(id, other)));
     RouteApplication application = new RouteApplication(limits);

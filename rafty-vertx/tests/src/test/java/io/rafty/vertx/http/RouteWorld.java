@@ -68,7 +68,7 @@ final class RouteWorld implements AutoCloseable {
     secrets = folder.resolve("clients").toString();
     vertx.fileSystem().writeFileBlocking(secrets, Buffer.buffer(SECRET));
     options.setNodeId("a").setAddress("a:1").setRequestTimeout(Waiting.HANGS);
-    security = await(Security.load(vertx, limits.setClientSecretPath(secrets)));
+    security = await(Security.load(vertx, limits.setClientSecretPath(secrets).setInsecure(true)));
     node = RaftNode.create(vertx, options, InMemoryLog.create(), SnapshotStore.none(),
       StateMachines.of(new Echo("")).with("other", new Echo("other ")), InProcessPeers.create());
     await(node.start());

@@ -3,6 +3,7 @@ package io.rafty.vertx.sim;
 import io.rafty.vertx.Codec;
 import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.RaftOptions;
+import io.rafty.vertx.SecurityOptions;
 import io.rafty.vertx.StateMachine;
 import io.rafty.vertx.StateMachines;
 import io.rafty.vertx.http.HttpPeers;
@@ -111,7 +112,8 @@ public final class PlainNodes implements Nodes {
 
   @Override
   public void mount(Vertx vertx, RaftNode node, RaftOptions options, Router router) {
-    RaftRouter.create(vertx, node, options).mountPeers(router);
+    RaftOptions open = new RaftOptions(options).setSecurity(new SecurityOptions().setInsecure(true));
+    RaftRouter.create(vertx, node, open).mountPeers(router);
   }
 
   @Override

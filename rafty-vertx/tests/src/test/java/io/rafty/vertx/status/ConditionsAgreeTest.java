@@ -8,6 +8,7 @@ import io.rafty.vertx.InProcessPeers;
 import io.rafty.vertx.NodeCondition;
 import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.RaftOptions;
+import io.rafty.vertx.SecurityOptions;
 import io.rafty.vertx.conditions.HealthConditionKind;
 import io.rafty.vertx.health.RaftHealth;
 import io.rafty.vertx.http.RaftRouter;
@@ -65,7 +66,8 @@ class ConditionsAgreeTest {
     InProcessPeers peers = InProcessPeers.create();
     // with these long timeouts, only a long pause of the machine could cause a second election
     RaftOptions options = new RaftOptions().setMinElectionTimeout(4000).setMaxElectionTimeout(6000)
-      .setRequestTimeout(600_000);
+      .setRequestTimeout(600_000)
+      .setSecurity(new SecurityOptions().setInsecure(true));
     ids.forEach(id -> nodes.add(RaftNode.create(vertx, new RaftOptions(options).setNodeId(id).setAddress(id),
       InMemoryLog.create(), InMemorySnapshots.create(), new Journal(), peers)));
     nodes.forEach(node -> peers.register(node.state().id(), node));

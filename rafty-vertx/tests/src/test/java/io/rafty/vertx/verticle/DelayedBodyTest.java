@@ -477,7 +477,7 @@ class DelayedBodyTest {
         await(vertx.deployVerticle(groups));
         deploy(groups.verticle(GROUP, new Echo()), more);
       }
-      default -> await(vertx.deployVerticle(context -> Security.load(vertx, options.getSecurity())
+      default -> await(vertx.deployVerticle(context -> Security.load(vertx, options.getSecurity().setInsecure(true))
         .compose(security -> embed(host, security, more))));
     }
     await(node.request(Buffer.buffer("first")));

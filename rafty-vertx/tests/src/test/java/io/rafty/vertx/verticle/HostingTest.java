@@ -73,7 +73,6 @@ class HostingTest {
 
   private static final String HOST = "127.0.0.1";
   private static final String CLIENT = "c".repeat(40);
-  private static final String UNCHECKED = "'security.requireCertificates' has no effect";
 
   private enum Way { VERTICLE, MOUNTED, EMBEDDED, GROUP, CLUSTER_MANAGER }
 
@@ -87,6 +86,8 @@ class HostingTest {
   private static final List<Row> ROWS = List.of(
     new Row("security.secretPath", (server, options) -> { },
       server -> server.status(server.peers("/exchange").putHeader("Content-Type", WireCodec.CONTENT_TYPE)) == 401),
+    new Row("security.insecure", (server, options) -> options.getSecurity().setInsecure(true),
+      server -> server.status(server.peers("/batch").putHeader("Content-Type", WireCodec.CONTENT_TYPE)) == 200),
     new Row("security.clientSecretPath", (server, options) -> { },
       server -> server.status(server.get("/status").putHeader("Authorization", "")) == 401),
     new Row("security.operatorSecretPath",
@@ -259,20 +260,17 @@ class HostingTest {
 
   @Test
   @Tag("full")
-  void anExpiringCertificateIsAConditionAndAnUncheckedCertificateIsReported() throws Exception {
+  void anExpiringCertificateIsAConditionAndTheRoutesDemandCertificates() throws Exception {
     TestKeys keys = TestKeys.in(folder);
     for (Way way : List.of(Way.VERTICLE, Way.MOUNTED, Way.EMBEDDED, Way.GROUP)) {
-      try (WrittenLog log = WrittenLog.open(); Server server = new Server(way, folder.resolve(way.name()))) {
+      try (Server server = new Server(way, folder.resolve(way.name()))) {
         server.options.setSecurity(keys.options("ending"));
         server.start(verticle -> verticle);
         server.eventually(() -> server.node.conditions().stream()
           .anyMatch(HealthConditionKind.CERTIFICATE_EXPIRING::is));
-        int warnings = way == Way.EMBEDDED ? 1 : 0;
-        server.eventually(() -> log.with(UNCHECKED).size() >= warnings);
         if (way == Way.MOUNTED || way == Way.EMBEDDED) {
-          assertEquals(way == Way.MOUNTED ? 403 : 400, server.status(server.peers("/requestvote")));
+          assertEquals(403, server.status(server.peers("/requestvote")));
         }
-        assertEquals(warnings, log.with(UNCHECKED).size(), way::name);
       }
     }
   }
@@ -304,15 +302,13 @@ class HostingTest {
   }
 
   @Test
-  void aMountedNodeWithASecretLeavesCertificatesToAProxyAndSaysSoAtStartup() throws Exception {
-    try (WrittenLog log = WrittenLog.open(); Server server = new Server(Way.MOUNTED, folder.resolve("a"))) {
+  void aMountedNodeWithASecretLeavesCertificatesToAProxy() throws Exception {
+    try (Server server = new Server(Way.MOUNTED, folder.resolve("a"))) {
       server.options.setSecurity(TestKeys.in(folder).options("server")
         .setSecretPath(server.options.getSecurity().getSecretPath()));
       server.start(verticle -> verticle.log(InMemoryLog.create()));
-      server.eventually(() -> !log.with(UNCHECKED).isEmpty());
       assertEquals(200, server.status(server.peers("/batch").putHeader("Content-Type", WireCodec.CONTENT_TYPE)
         .putHeader("Authorization", "Bearer " + "s".repeat(40))));
-      assertEquals(1, log.with(UNCHECKED).size());
     }
   }
 
@@ -335,20 +331,22 @@ class HostingTest {
 
   @Test
   void aMountedNodeExposesNoOpenRoutesAndLeavesNoneBehind() throws IOException {
-    try (WrittenLog log = WrittenLog.open(); Server server = new Server(Way.MOUNTED, folder)) {
-      server.options.setSecurity(new SecurityOptions());
+    try (Server server = new Server(Way.MOUNTED, folder)) {
+      server.options.setSecurity(new SecurityOptions().setInsecure(true));
       AtomicReference<RaftVerticle> deployed = new AtomicReference<>();
       server.start(verticle -> deployed.updateAndGet(none -> verticle));
       assertEquals(404, server.status(server.get("/backup")));
-      assertEquals(1, log.with("whoever can reach /raft").size());
+      server.eventually(() -> server.node.conditions().stream().anyMatch(HealthConditionKind.INSECURE::is));
       assertEquals(400, server.status(server.peers("/exchange")));
       server.vertx.undeploy(deployed.get().deploymentID()).await();
       assertEquals(404, server.status(server.peers("/exchange")));
 
       Router router = Router.router(server.vertx);
       Stream.of(RaftVerticle.create(new RaftOptions(server.options).setAddress(HOST + ":1"), new Journal()),
-          RaftVerticle.create(new RaftOptions(server.options).setSecurity(new SecurityOptions().setClientPort(1)),
-            new Journal()).authenticate(RoutingContext::next))
+          RaftVerticle.create(new RaftOptions(server.options).setSecurity(new SecurityOptions()), new Journal()),
+          RaftVerticle.create(new RaftOptions(server.options)
+            .setSecurity(new SecurityOptions().setClientPort(1).setInsecure(true)), new Journal())
+            .authenticate(RoutingContext::next))
         .forEach(wrong -> assertThrows(IllegalArgumentException.class,
           () -> server.vertx.deployVerticle(wrong.mountOn(router)).await()));
       assertEquals(List.of(), router.getRoutes());
