@@ -104,9 +104,8 @@ record AccessSetup(Hosting hosting, Set<Caller> secrets, Tls tls, boolean client
 
   /** {@code isOwnRoute} is true for a route of the application, which is mounted even if those of clients are not. */
   boolean admits(Caller caller, Right right, boolean isOwnRoute) {
-    boolean usesServersPort = right == Right.SERVER || !clientPort;
-    boolean needsCertificate = usesServersPort ? serversHaveCertificates() : tls == Tls.CERTIFICATES_OF_ALL;
-    if (needsCertificate && !caller.hasCertificate && !isMounted()) {
+    boolean needsCertificate = needsCertificate(right);
+    if (failsHandshake(caller, right)) {
       return false;
     } else if (right == Right.SERVER) {
       return passesAsServer(caller, needsCertificate);
@@ -114,6 +113,15 @@ record AccessSetup(Hosting hosting, Set<Caller> secrets, Tls tls, boolean client
     boolean isServed = isOwnRoute || !isMounted() || clientPort || handler || has(Caller.CLIENT);
     return isServed && passesAsClient(caller, needsCertificate) && (!handler || caller.isUser())
       && (right == Right.CLIENT || !has(Caller.OPERATOR) || caller == Caller.OPERATOR);
+  }
+
+  private boolean needsCertificate(Right right) {
+    return right == Right.SERVER || !clientPort ? serversHaveCertificates() : tls == Tls.CERTIFICATES_OF_ALL;
+  }
+
+  /** True if the library's port does not even let the caller connect. */
+  boolean failsHandshake(Caller caller, Right right) {
+    return needsCertificate(right) && !caller.hasCertificate && !isMounted();
   }
 
   private boolean passesAsServer(Caller caller, boolean needsCertificate) {

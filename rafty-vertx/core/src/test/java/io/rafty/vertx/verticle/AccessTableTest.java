@@ -28,6 +28,7 @@ import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerOptions;
+import io.vertx.core.http.PoolOptions;
 import io.vertx.core.net.PemKeyCertOptions;
 import io.vertx.core.net.PemTrustOptions;
 import io.vertx.ext.web.Router;
@@ -108,8 +109,7 @@ class AccessTableTest {
   }
 
   private static HttpClient client(HttpClientOptions options) {
-    // no connection is kept, because a later server may get the same port
-    return vertx.httpClientBuilder().with(options.setKeepAlive(false))
+    return vertx.httpClientBuilder().with(options).with(new PoolOptions().setHttp1MaxSize(1))
       .withConnectHandler(connection -> connection.exceptionHandler(refused -> { })).build();
   }
 
@@ -172,8 +172,11 @@ class AccessTableTest {
     assertNull(refusal);
     Map<String, Future<Boolean>> admitted = new TreeMap<>();
     Map<String, Boolean> expected = new TreeMap<>();
-    for (Route route : setup.tls() == Tls.NONE || setup.isUsual() ? ROUTES : oneRouteForEachRight()) {
+    for (Route route : ROUTES) {
       for (Caller caller : setup.callers()) {
+        if (setup.failsHandshake(caller, route.right) && !List.of("/join", "/status").contains(route.path)) {
+          continue; // one handshake for each port is enough
+        }
         String call = route + " by " + caller;
         admitted.put(call, isAdmitted(setup, route, caller));
         expected.put(call, setup.admits(caller, route.right, route.path.equals("/own")));
@@ -181,12 +184,6 @@ class AccessTableTest {
     }
     admitted.forEach((call, result) -> assertEquals(expected.get(call), await(result), call));
     assertTrue(expected.containsValue(true));
-  }
-
-  /** A TLS handshake for each route would take minutes, and no route looks at the connection itself. */
-  private static List<Route> oneRouteForEachRight() {
-    List<String> paths = List.of("/join", "/status", "/own", "/backup");
-    return ROUTES.stream().filter(route -> paths.contains(route.path)).toList();
   }
 
   private Future<Boolean> isAdmitted(AccessSetup setup, Route route, Caller caller) {
@@ -215,10 +212,11 @@ class AccessTableTest {
 
   private void start(AccessSetup setup) {
     prefix = setup.isMounted() ? "/raft" : "";
-    // The only peer is the server itself, so nothing connects to this address.
+    // The only peer is the server itself, so nothing connects to this address. A timeout shows admission too.
     String address = LOOPBACK + ":1" + prefix;
     RaftOptions options = new RaftOptions().setNodeId("a").setHost(setup.host()).setPort(0).setAddress(address)
-      .setPeers(List.of(address)).setDataFolder(folder.resolve("data").toString()).setSecurity(security(setup));
+      .setPeers(List.of(address)).setDataFolder(folder.resolve("data").toString()).setSecurity(security(setup))
+      .setHeartbeatInterval(1).setRequestTimeout(1);
     if (setup.hosting() == Hosting.GROUPS) {
       RaftGroups groups = RaftGroups.create(options);
       deploy(setup.handler() ? groups.authenticate(AccessTableTest::authenticate) : groups);
