@@ -12,6 +12,7 @@ module io.rafty.vertx {
   requires io.netty.handler;
   requires io.netty.resolver;
   requires io.netty.transport;
+  requires io.vertx.auth.common;
   requires io.vertx.core.logging;
   requires java.logging;
   requires java.management;

@@ -249,7 +249,7 @@ public final class RaftRouter {
     ReplicatedMachine machine = MachineName.of(context, node);
     return CommandNumber.of(context, command).map(numbered -> {
       IdempotencyKey.tellApplied(context, node);
-      return node.endpoint().request(machine.name(), numbered);
+      return IdempotencyKey.request(context, node.endpoint(), machine.name(), numbered);
     }).orElseGet(() -> IdempotencyKey.request(context, machine, command));
   }
 

@@ -69,7 +69,7 @@ final class RouteService implements ServerExchange.Service {
     String session = Objects.requireNonNullElse(post.request().getHeader(CommandNumber.HEADER), "");
     RaftEndpoint endpoint = node.endpoint();
     return new RouteService(post, node, security, Optional.empty(),
-      asked -> endpoint.request(machine, command(session, asked)));
+      asked -> IdempotencyKey.request(post, endpoint, machine, command(session, asked)));
   }
 
   private static ClientCommand command(String session, RouteRequest asked) {

@@ -93,7 +93,8 @@ public final class Answer {
     return read(FORGOTTEN.toBuffer().appendString(why));
   }
 
-  static Answer expired(long index) {
+  /** The answer to a command that was first sent before that entry, and may have been applied since. */
+  public static Answer expired(long index) {
     return read(of(Kind.EXPIRED).toBuffer().appendLong(index));
   }
 

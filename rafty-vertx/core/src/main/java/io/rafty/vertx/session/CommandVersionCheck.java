@@ -31,6 +31,7 @@ public final class CommandVersionCheck {
   /** The state machines that provide a command codec. */
   private final List<String> checked;
   private final EnvelopeHead head = new EnvelopeHead();
+  private final KeyScopes keyScopes;
   private long openedTerm;
   private long openedIndex;
 
@@ -38,6 +39,11 @@ public final class CommandVersionCheck {
     this.machines = machines;
     this.sessions = sessions;
     this.checked = machines.names().stream().filter(name -> machines.get(name).checks()).toList();
+    this.keyScopes = new KeyScopes(sessions, machines.isStateless());
+  }
+
+  public KeyScopes keyScopes() {
+    return keyScopes;
   }
 
   /** The data for the first entry of each term that this server leads. */
@@ -67,6 +73,7 @@ public final class CommandVersionCheck {
     openedTerm = first.term();
     openedIndex = first.index();
     JsonObject entryData = read(first.data());
+    keyScopes.onEntryWithoutCommand(first.index(), entryData);
     JsonArray byLeader = entryData.getValue(CHECKED) instanceof JsonArray names ? names : new JsonArray();
     machines.names().forEach(name -> machines.get(name).checked(byLeader.contains(name)));
     boolean distinctKeys = Boolean.TRUE.equals(entryData.getValue(DISTINCT_KEYS));

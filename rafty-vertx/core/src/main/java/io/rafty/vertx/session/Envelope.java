@@ -44,6 +44,13 @@ public final class Envelope implements EntryPayload {
   /** The highest number and index. No log has so many entries. */
   static final long LARGEST = (1L << 48) - 1;
 
+  /**
+   * Until the leader stamps an envelope with a key, its time says how the sender has chosen the key: see {@link
+   * KeyScopes}. A release without these marks sends 0, and overwrites them as a leader.
+   */
+  private static final long FINAL_KEY = 1;
+  private static final long KEY_UNTIL_SCOPED = 2;
+
   /** U+FFFD in UTF-8. */
   private static final int REPLACEMENT_CHARACTER = 0xEFBFBD;
 
@@ -110,7 +117,12 @@ public final class Envelope implements EntryPayload {
 
     /** As {@link #numbered}, for the single command of an idempotency key. */
     public Envelope keyed(SessionId key, long since, long timeout, Buffer command) {
-      return new Envelope(KEYED, address, key, 1, 1, since, timeout, command);
+      return new Envelope(KEYED, address, key, 1, 1, since, timeout, command).stamp(FINAL_KEY);
+    }
+
+    /** As {@link #keyed}, for the unscoped form of a key, which is valid only until the cluster scopes keys. */
+    Envelope keyedUntilScoped(SessionId key, long since, long timeout, Buffer command) {
+      return keyed(key, since, timeout, command).stamp(KEY_UNTIL_SCOPED);
     }
   }
 
@@ -176,6 +188,16 @@ public final class Envelope implements EntryPayload {
     return kind == KEYED;
   }
 
+  /** True if the key of this envelope, which no leader has stamped yet, may be a user's key without its scope. */
+  public boolean mayLackScope() {
+    return kind == KEYED && time != FINAL_KEY;
+  }
+
+  /** True if the sender has chosen the unscoped key because it does not know that the cluster scopes keys. */
+  public boolean isKeyedUntilScoped() {
+    return kind == KEYED && time == KEY_UNTIL_SCOPED;
+  }
+
   public SessionId session() {
     return session;
   }
@@ -185,7 +207,8 @@ public final class Envelope implements EntryPayload {
     return number;
   }
 
-  long since() {
+  /** An entry that was applied before the command was first sent. */
+  public long since() {
     return since;
   }
 

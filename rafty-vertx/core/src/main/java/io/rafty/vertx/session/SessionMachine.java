@@ -463,6 +463,7 @@ public final class SessionMachine implements StateMachine {
     restoredWhole = true;
     restoredNotes = new SnapshotAttributes(0);
     outcomes.restored(restoredNotes);
+    commandCheck.keyScopes().restored(restoredNotes);
     machines.forget();
   }
 
@@ -511,6 +512,7 @@ public final class SessionMachine implements StateMachine {
     skips.forEach(skip -> notes.put(SnapshotAttributes.SKIPS + skip, commitIndex));
     machines.note(notes);
     outcomes.note(notes);
+    commandCheck.keyScopes().note(notes);
     return snapshot(notes, whole);
   }
 
@@ -530,6 +532,7 @@ public final class SessionMachine implements StateMachine {
         unrecorded = Optional.of(() -> {
           machines.restored(found.notes());
           outcomes.restored(found.notes());
+          commandCheck.keyScopes().restored(found.notes());
           restoredWhole = found.whole();
           restoredNotes = found.notes();
         });

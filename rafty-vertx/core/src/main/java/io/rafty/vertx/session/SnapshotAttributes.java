@@ -48,6 +48,9 @@ record SnapshotAttributes(long index, Map<Long, Long> byKey) {
    */
   static final String SKIPS = "skips/";
 
+  /** The value is {@link KeyScopes#from}; absent while keys are not scoped. */
+  static final String SCOPED_FROM = "scoped from";
+
   private static final String ORIGIN = "origin";
   private static final String SUM = "sum";
   private static final String BRANCH_INDEX = "branch index";

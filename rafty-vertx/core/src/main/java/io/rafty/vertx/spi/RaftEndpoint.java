@@ -2,6 +2,7 @@ package io.rafty.vertx.spi;
 
 import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.message.ClientCommand;
+import io.rafty.vertx.message.ScopedCommand;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 
@@ -18,6 +19,14 @@ public interface RaftEndpoint extends RaftRequests {
    * @return as {@link RaftNode#request(String, long, Buffer)}, but fails at once if no leader is known
    */
   Future<Buffer> request(String machine, ClientCommand command);
+
+  /**
+   * Applies a command whose idempotency key belongs to one caller.
+   *
+   * @param machine the name of the state machine; empty for the one without a name
+   * @return as {@link RaftNode#request(String, long, Buffer)}
+   */
+  Future<Buffer> request(String machine, ScopedCommand command);
 
   /**
    * Answers a query of a client that finds the leader itself.

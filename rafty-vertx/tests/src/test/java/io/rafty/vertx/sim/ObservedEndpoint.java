@@ -2,6 +2,7 @@ package io.rafty.vertx.sim;
 
 import io.rafty.vertx.message.ClientCommand;
 import io.rafty.vertx.message.JoinRequest;
+import io.rafty.vertx.message.ScopedCommand;
 import io.rafty.vertx.spi.RaftEndpoint;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -52,6 +53,11 @@ record ObservedEndpoint(SimServer server, RaftEndpoint node, BooleanSupplier end
 
   @Override
   public Future<Buffer> request(String machine, ClientCommand command) {
+    return node.request(machine, command);
+  }
+
+  @Override
+  public Future<Buffer> request(String machine, ScopedCommand command) {
     return node.request(machine, command);
   }
 

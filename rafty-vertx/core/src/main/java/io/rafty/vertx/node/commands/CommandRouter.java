@@ -34,6 +34,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -280,6 +281,11 @@ public final class CommandRouter implements NodeLoopParticipant, RequestTable.Pe
    */
   public void postponeWhile(BooleanSupplier starting) {
     batch.postponeWhile(starting);
+  }
+
+  /** Sets the check with which this leader refuses or rejects a command that {@link Envelope#mayLackScope}. */
+  public void checkUnscopedKeysWith(Function<Envelope, Optional<Answer>> check) {
+    batch.checkUnscopedKeysWith(check);
   }
 
   /** Carries out a request other than a command, here or on the leader. {@code handler} also receives rejections. */

@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 
 /**
  * The commands that a leader appends to its log in one turn. Whether a command is admitted depends on the commands that
@@ -33,6 +34,7 @@ public final class LeaderAppendBatch {
   private final Proposals proposals;
   private final StateQuota quota;
   private BooleanSupplier postponed = () -> false;
+  private Function<Envelope, Optional<Answer>> unscopedKeyCheck = any -> Optional.empty();
   private List<Envelope> admitted = List.of();
   /**
    * The rejections, which are delivered only after the batch has ended, because a caller may react to a rejection at
@@ -58,6 +60,10 @@ public final class LeaderAppendBatch {
 
   void postponeWhile(BooleanSupplier starting) {
     postponed = starting;
+  }
+
+  void checkUnscopedKeysWith(Function<Envelope, Optional<Answer>> check) {
+    unscopedKeyCheck = check;
   }
 
   /** Begins a batch whose entries get that cluster time. */
@@ -140,6 +146,10 @@ public final class LeaderAppendBatch {
     if (postponed.getAsBoolean()) {
       throw new RejectedException(Reason.NO_LEADER, "the leader is still asking the members for their versions: retry"
         + " a little later");
+    }
+    Optional<Answer> unscoped = envelope.mayLackScope() ? unscopedKeyCheck.apply(envelope) : Optional.empty();
+    if (unscoped.isPresent()) {
+      return unscoped;
     }
     Optional<Answer> refusal = machine.commandCheck().refusal(envelope);
     if (refusal.isPresent() && core.appliedState().failedAt() > 0) {

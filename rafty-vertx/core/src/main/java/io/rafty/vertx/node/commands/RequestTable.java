@@ -7,6 +7,7 @@ import io.rafty.vertx.RejectedException.Reason;
 import io.rafty.vertx.UnknownOutcomeException;
 import io.rafty.vertx.message.ClientCommand;
 import io.rafty.vertx.message.CommandRequest.Kind;
+import io.rafty.vertx.message.ScopedCommand;
 import io.rafty.vertx.node.BulkWork;
 import io.rafty.vertx.node.Env;
 import io.rafty.vertx.node.NodeContext;
@@ -15,6 +16,7 @@ import io.rafty.vertx.node.admission.RequestLimits;
 import io.rafty.vertx.node.admission.RequestLimits.Load;
 import io.rafty.vertx.session.Answer;
 import io.rafty.vertx.session.Envelope;
+import io.rafty.vertx.session.KeyScopes;
 import io.rafty.vertx.session.SessionId;
 import io.vertx.core.Completable;
 import io.vertx.core.Future;
@@ -83,8 +85,14 @@ public final class RequestTable {
    *
    * @param number 0 to use the command's place in the table, so that many commands can share this object
    * @param own    true if the command is first made here; false if the caller has named the index applied before it
+   * @param unscoped the other form of a key that has a scope: see {@link KeyScopes}
    */
-  private record Identity(SessionId session, long number, long lowest, boolean keyed, boolean own) {
+  private record Identity(SessionId session, long number, long lowest, boolean keyed, boolean own,
+                          Optional<SessionId> unscoped) {
+
+    Identity(SessionId session, long number, long lowest, boolean keyed, boolean own) {
+      this(session, number, lowest, keyed, own, Optional.empty());
+    }
   }
 
   private static final int SMALLEST = 16;
@@ -179,6 +187,22 @@ public final class RequestTable {
       : new Identity(clients.computeIfAbsent(command.session(), SessionId::ofClient), command.number(),
         command.lowest(), false, false);
     make(now, deadline, Kind.COMMAND, command.command(), Optional.of(identity), false, command.since(), caller);
+  }
+
+  /** A command whose idempotency key has a scope. */
+  public void request(long now, long deadline, ScopedCommand command, Completable<Buffer> caller) {
+    if (!keyScopes().canChoose()) {
+      throw new RejectedException(Reason.NOT_CONFIRMED, "server '" + options.getNodeId() + "' is a witness, and does"
+        + " not know the idempotency keys of users: ask another server");
+    }
+    Identity identity = new Identity(SessionId.ofKey(command.scopedKey()), 1, 1, true, command.since().isEmpty(),
+      Optional.of(SessionId.ofKey(command.key())));
+    make(now, deadline, Kind.COMMAND, command.command(), Optional.of(identity), command.waits(),
+      command.since().orElse(performer.lastApplied()), caller);
+  }
+
+  private KeyScopes keyScopes() {
+    return context.machine().commandCheck().keyScopes();
   }
 
   private Attempts make(long now, long deadline, Kind kind, Buffer body, Optional<Identity> identity, boolean waits,
@@ -550,7 +574,8 @@ public final class RequestTable {
       }
       Identity known = identity.get();
       if (known.keyed()) {
-        return writer.keyed(known.session(), since, sessionTimeout, body);
+        return known.unscoped().isEmpty() ? writer.keyed(known.session(), since, sessionTimeout, body)
+          : keyScopes().envelope(writer, known.session(), known.unscoped().get(), since, sessionTimeout, body);
       }
       long lowestOpen = known.own() ? Math.max(known.lowest(), lowest) : known.lowest();
       long number = known.number() == 0 ? place : known.number();

@@ -13,6 +13,7 @@ import io.rafty.vertx.message.JoinRequest;
 import io.rafty.vertx.message.JoinResponse;
 import io.rafty.vertx.message.RequestVote;
 import io.rafty.vertx.message.RequestVoteResponse;
+import io.rafty.vertx.message.ScopedCommand;
 import io.rafty.vertx.node.events.Inspection;
 import io.rafty.vertx.spi.RaftEndpoint;
 import io.rafty.vertx.spi.RaftMeasurements.RequestKind;
@@ -100,6 +101,13 @@ record NodeEndpoint(LocalNode node, NodeThreadInbox inbox, Inspection inspection
     return inbox.request(RequestKind.COMMAND, 0,
       (loop, now, deadline, caller) ->
         loop.commands().admit(machine, command.command()).request(now, deadline, command, caller));
+  }
+
+  @Override
+  public Future<Buffer> request(String machine, ScopedCommand command) {
+    return inbox.requestWithCopy(RequestKind.COMMAND, machine, command.command(),
+      own -> (loop, now, deadline, caller) -> loop.commands().admit(machine, own).request(now, deadline,
+        new ScopedCommand(command.key(), command.scopedKey(), command.since(), command.waits(), own), caller));
   }
 
   @Override
