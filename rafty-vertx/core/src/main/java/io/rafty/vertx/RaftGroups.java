@@ -18,6 +18,7 @@ import io.rafty.vertx.options.FixedLimits;
 import io.rafty.vertx.safecalls.ExceptionSafeCalls;
 import io.rafty.vertx.server.DamagedJournalHandler;
 import io.rafty.vertx.server.IneffectiveOptionDetector;
+import io.rafty.vertx.server.LoneBootstrapRule;
 import io.rafty.vertx.server.NodeHost;
 import io.rafty.vertx.server.Ports;
 import io.rafty.vertx.server.RepairSpaceReservations;
@@ -357,9 +358,16 @@ public final class RaftGroups extends VerticleBase {
     /** A limit that was chosen holds as it is, so only the groups with the default share one. */
     private HostSettings hosting(Shared server) {
       HostSettings among = HostSettings.forGroup(busyLeaders, () -> mayBeCalled(server))
-        .withRegistry(() -> server.roster.registeredClusters(name)).withAdvised(advised);
+        .withRegistry(() -> server.roster.registeredClusters(name)).withAdvised(advised)
+        .withLoneObjection(() -> loneObjection(server));
       return groupOptions.getMaxPendingBytes() == RaftOptions.DEFAULT_MAX_PENDING_BYTES
         ? among.withSharedMemory(memory.join(HeapShare.heap())) : among;
+    }
+
+    /** The request to bootstrap alone may be in the options of the server or of the group. */
+    private String loneObjection(Shared server) {
+      return server.roster.knowsAnyCluster() || LoneBootstrapRule.isRequested(bound(server.bound)) ? ""
+        : LoneBootstrapRule.objection(server.bound);
     }
 
     private RaftOptions bound(RaftOptions server) {

@@ -148,6 +148,11 @@ public final class GroupCoordinator {
     return lifecycle.registry().living(name);
   }
 
+  /** True if this server knows of a group that has been bootstrapped, even a deleted one. A new server knows none. */
+  public boolean knowsAnyCluster() {
+    return lifecycle.registry().knowsAnyCluster();
+  }
+
   private boolean isOther(String server) {
     return !Addresses.same(server, options.getAddress());
   }

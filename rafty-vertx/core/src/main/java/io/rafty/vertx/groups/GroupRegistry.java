@@ -91,9 +91,14 @@ final class GroupRegistry {
     return about(group).stream().anyMatch(entry -> entry.kind().deletes());
   }
 
-  /** The ids of the group's clusters that are not deleted. This is the only thread-safe method. */
+  /** The ids of the group's clusters that are not deleted. Thread-safe, unlike most other methods. */
   List<String> living(String group) {
     return living.getOrDefault(group, List.of());
+  }
+
+  /** True if any group has a cluster, or has had one. Thread-safe. */
+  boolean knowsAnyCluster() {
+    return !living.isEmpty();
   }
 
   /** The names of the groups that have a live cluster. */

@@ -18,7 +18,8 @@ import java.util.Objects;
 
 /**
  * Finds servers through DNS: every address that a name has at the moment is a server, all on the same port. This suits
- * names such as those of headless services, whose servers come and go. DNS never affects the quorum.
+ * names such as those of headless services, whose servers come and go. DNS never affects the quorum, and a new server
+ * that finds only its own address waits for others.
  */
 public final class DnsPeersProvider implements PeersProvider, BuiltInMarker {
 
@@ -66,8 +67,7 @@ public final class DnsPeersProvider implements PeersProvider, BuiltInMarker {
    * Looks up the addresses of the name. If it has both kinds, these are the IPv4 addresses, unless this server's own is
    * an IPv6 address: otherwise each server would count twice.
    *
-   * @return the sorted addresses. Fails if there are none, because an empty list would mean "found a cluster of your
-   *     own"
+   * @return the sorted addresses. Fails if there are none
    */
   @Override
   public Future<List<String>> addresses() {

@@ -12,6 +12,8 @@ public final class Addresses {
   private static final Pattern HERE = Pattern.compile(
     "(localhost|127\\.[0-9.]+|0\\.0\\.0\\.0|\\[::1?]|\\[(0:){7}[01]])(:[0-9]+)?(/.*)?", Pattern.CASE_INSENSITIVE);
 
+  private static final Pattern LOOPBACK = Pattern.compile("localhost|127(\\.[0-9]+){3}|\\[(0:){7}1]");
+
   private static final Pattern ADDRESS =
     Pattern.compile("(\\[[^]/]+]|[\\w.~!$&'()*+,;=%-]+):0*([0-9]{1,5})((?:/[!-~]*?)??)/*");
 
@@ -74,6 +76,11 @@ public final class Addresses {
     }
     String name = written.endsWith(".") ? written.substring(0, written.length() - 1) : written;
     return name.equals("127.0.0.1") ? "localhost" : name;
+  }
+
+  /** True if the host of the address is {@code localhost}, or an IP address of the loopback. Resolves no names. */
+  public static boolean isLoopback(String address) {
+    return parse(address).map(parts -> host(parts.host())).filter(host -> LOOPBACK.matcher(host).matches()).isPresent();
   }
 
   /** True if the address means the local machine on every server. */

@@ -54,17 +54,23 @@ public final class NodeFactory {
           path -> none, 0)))
       .map(stores -> RepairableFolder.of(vertx, files, stores, space)));
     LocalNode node = LocalNode.create(Env.of(vertx), options, log.instance, snapshots.instance, machines, peers,
-      folder.map(hostContext::in).orElse(hostContext));
+      LoneBootstrapRule.withProvider(folder.map(hostContext::in).orElse(hostContext), peers));
     IneffectiveOptionDetector.ofLog(options, log).forEach(node::advise);
     IneffectiveOptionDetector.ofSnapshots(options, snapshots.instance).forEach(node::advise);
     return node;
+  }
+
+  /** The settings for the only node of a server. */
+  static HostSettings standalone(RaftOptions options) {
+    String objection = LoneBootstrapRule.objection(options);
+    return HostSettings.standalone().withLoneObjection(() -> objection);
   }
 
   /** Creates a node that the application serves itself. */
   public static RaftNode createEmbedded(Vertx vertx, RaftOptions options, Log log, SnapshotStore snapshots,
                                         StateMachines machines, PeersProvider peers) {
     LocalNode node = create(vertx, options, Part.of(log), Part.of(snapshots), machines, peers,
-      HostSettings.standalone(), RepairSpaceReservations.UNSHARED);
+      standalone(options), RepairSpaceReservations.UNSHARED);
     IneffectiveOptionDetector.ofEmbeddedNode(options).forEach(node::advise);
     node.adviseUnlessRouted(IneffectiveOptionDetector.withoutRoutes(options));
     return node;

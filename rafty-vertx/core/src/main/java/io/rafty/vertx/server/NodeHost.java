@@ -43,7 +43,7 @@ public interface NodeHost {
         new StorageLocation<>(folder, path -> FileLog.create(vertx, path, segmentBytes), segmentBytes),
         new StorageLocation<>(folder + "/" + RepairableFolder.SNAPSHOTS,
           path -> FileSnapshots.create(vertx, path), 0),
-        peers, HostSettings.standalone(), RepairSpaceReservations.UNSHARED, serve);
+        peers, NodeFactory.standalone(options), RepairSpaceReservations.UNSHARED, serve);
     }
   }
 

@@ -12,8 +12,8 @@ public interface PeersProvider {
 
   /**
    * The addresses of servers to contact first. The node calls this repeatedly while it belongs to no cluster, and later
-   * from time to time if members cannot be reached. The node's own address may be among them. If the list is empty, a
-   * new node founds a cluster of its own, unless a cluster calls it as a member within five heartbeats.
+   * from time to time if members cannot be reached. The node's own address may be among them. If there is no other
+   * address, a new node bootstraps alone only as {@link io.rafty.vertx.RaftOptions#getPeers()} describes.
    *
    * @return the addresses known now. After a failure, the node continues with those it knows
    */

@@ -26,10 +26,13 @@ import java.util.function.Supplier;
  * @param registeredClusters supplies the ids of the clusters that are registered under this group's name. It is called
  *   on the node's thread
  * @param advised the warnings about the application's code that the nodes of the server have logged
+ * @param loneObjection supplies the reason why a new node that knows no other server must not bootstrap a cluster, or
+ *   an empty text. It is called on the node's thread
  */
 public record HostSettings(AtomicInteger busyLeaders, Optional<BooleanSupplier> idleLeaders, boolean quiet,
                                     SharedHeapBudgets.Parts memory, Optional<DataFolderRepairOperations> folder,
-                                    Supplier<List<String>> registeredClusters, Set<String> advised) {
+                                    Supplier<List<String>> registeredClusters, Set<String> advised,
+                                    Supplier<String> loneObjection) {
 
   /** The settings for the only node of a server. */
   public static HostSettings standalone() {
@@ -39,41 +42,49 @@ public record HostSettings(AtomicInteger busyLeaders, Optional<BooleanSupplier> 
   /** The settings for one of the groups of a server. */
   public static HostSettings forGroup(AtomicInteger busyLeaders, BooleanSupplier idleLeaders) {
     return new HostSettings(busyLeaders, Optional.of(idleLeaders), false, SharedHeapBudgets.Parts.ALONE,
-      Optional.empty(), List::of, new HashSet<>());
+      Optional.empty(), List::of, new HashSet<>(), () -> "");
   }
 
   /** The settings for a node whose owner decides when to bootstrap a cluster, and how to resolve a split brain. */
   public static HostSettings managed() {
     return new HostSettings(new AtomicInteger(), Optional.empty(), true, SharedHeapBudgets.Parts.ALONE,
-      Optional.empty(), List::of, new HashSet<>());
+      Optional.empty(), List::of, new HashSet<>(), () -> "");
   }
 
   /** A copy for a group that shares its memory with other groups. */
   public HostSettings withSharedMemory(SharedHeapBudgets.Parts parts) {
-    return new HostSettings(busyLeaders, idleLeaders, quiet, parts, folder, registeredClusters, advised);
+    return new HostSettings(busyLeaders, idleLeaders, quiet, parts, folder, registeredClusters, advised, loneObjection);
   }
 
   /** A copy for a node whose log and snapshots are in this folder. */
   public HostSettings in(DataFolderRepairOperations own) {
-    return new HostSettings(busyLeaders, idleLeaders, quiet, memory, Optional.of(own), registeredClusters, advised);
+    return new HostSettings(busyLeaders, idleLeaders, quiet, memory, Optional.of(own), registeredClusters, advised,
+      loneObjection);
   }
 
   /** A copy for a group whose server has a registry. */
   public HostSettings withRegistry(Supplier<List<String>> clusters) {
-    return new HostSettings(busyLeaders, idleLeaders, quiet, memory, folder, clusters, advised);
+    return new HostSettings(busyLeaders, idleLeaders, quiet, memory, folder, clusters, advised, loneObjection);
   }
 
   /** A copy for a group that does not repeat the warnings of the other groups. The set must be thread-safe. */
   public HostSettings withAdvised(Set<String> ofServer) {
-    return new HostSettings(busyLeaders, idleLeaders, quiet, memory, folder, registeredClusters, ofServer);
+    return new HostSettings(busyLeaders, idleLeaders, quiet, memory, folder, registeredClusters, ofServer,
+      loneObjection);
+  }
+
+  /** A copy for a node that bootstraps alone only while the objection is empty. */
+  public HostSettings withLoneObjection(Supplier<String> objection) {
+    return new HostSettings(busyLeaders, idleLeaders, quiet, memory, folder, registeredClusters, advised, objection);
   }
 
   /**
    * Adapts these settings to the node's peers. If all peers are in this process, no cluster outside the process can
-   * know the node, so the node need not listen for such a cluster.
+   * know the node, so the node need not listen for such a cluster, and may bootstrap alone at any address.
    */
   HostSettings reaching(PeersProvider peers) {
     return peers instanceof InProcessPeers
-      ? new HostSettings(busyLeaders, Optional.empty(), quiet, memory, folder, registeredClusters, advised) : this;
+      ? new HostSettings(busyLeaders, Optional.empty(), quiet, memory, folder, registeredClusters, advised, () -> "")
+      : this;
   }
 }

@@ -20,6 +20,7 @@ import io.rafty.vertx.spi.RecoveredLog;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -128,6 +129,11 @@ public final class MemberManager {
   /** Listens for another cluster. {@code idleLeaders} is true while an idle leader may not have made contact yet. */
   public void listen(boolean idleLeaders) {
     singleNode.listen(idleLeaders);
+  }
+
+  /** Keeps this server from bootstrapping alone while the supplier returns a reason. */
+  public void objectToLoneBootstrap(Supplier<String> objection) {
+    singleNode.objectWith(objection);
   }
 
   /** See {@link Founding#vouch}. */

@@ -14,6 +14,7 @@ import io.rafty.vertx.protocol.raft.Replica;
 import io.rafty.vertx.spi.HardState;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -47,6 +48,7 @@ final class SingleNodeBootstrap {
   private final ServerIdentityProber probes;
   private final long began;
   private State state = State.NOT_LISTENING;
+  private Supplier<String> ownersObjection = () -> "";
   private boolean idleLeaders;
   private boolean rejoins;
   private List<String> discovered = List.of();
@@ -76,6 +78,11 @@ final class SingleNodeBootstrap {
     idleLeaders = idle;
   }
 
+  /** Sets the source of the owner's reason against bootstrapping alone. A cluster can still claim this server. */
+  void objectWith(Supplier<String> objection) {
+    ownersObjection = objection;
+  }
+
   /** Why this new server must not bootstrap a cluster alone; empty if it may. */
   String objection() {
     if (rejoins) {
@@ -84,6 +91,10 @@ final class SingleNodeBootstrap {
     if (state == State.CLAIMED) {
       return "cluster " + calling + " is contacting this server as a member, but has not sent its addresses: if this"
         + " lasts, restart this server with the other servers in its peers";
+    }
+    String ofOwner = ownersObjection.get();
+    if (!ofOwner.isEmpty()) {
+      return ofOwner;
     }
     long heartbeats = (replica.now() - began) / options.getHeartbeatInterval();
     boolean mayBeCalled = heartbeats < WAIT_HEARTBEATS + (idleLeaders ? options.getIdleSlowdown() : 0)
