@@ -88,6 +88,7 @@ class ManagerLifecycleTest {
   @ExpectSevere("Failed to initialize clustered Vert.x")
   void aJoinEndsWhenItTimesOutOrTheNodeLeavesOrThePortIsTaken() throws IOException {
     RaftClusterOptions lonely = new HaNodes(NODE_TIMEOUT).options().setExpectedNodes(2);
+    lonely.setPeers(List.of(lonely.getPeers().get(0), "127.0.0.1:" + FreePorts.take(1).get(0)));
     RaftClusterManager manager = RaftClusterManager.create(lonely);
     Future<Vertx> joining = Vertx.builder().withClusterManager(manager).buildClustered();
     await(Future.<Void>future(manager::leave));

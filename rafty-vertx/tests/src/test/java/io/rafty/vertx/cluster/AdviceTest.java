@@ -51,17 +51,14 @@ class AdviceTest {
   }
 
   @Test
-  void aStrangerThatDeniesAccessKeepsOnlyTheSharedDataWaiting() {
-    fleet.data.unusedUntil(Long.MAX_VALUE);
+  void aStrangerThatDeniesAccessKeepsNewNodesWaitingUntilItLeavesDns() {
     fleet.startDenying("stranger:7700");
     List<SimNode> two = fleet.start(2);
-    fleet.settle();
     String log = logAfterAWhile();
-    assertTrue(log.contains("dead: [stranger:7700]"), log);
-    assertTrue(two.get(0).manager.cluster().isEmpty());
+    assertTrue(log.contains("stranger:7700 denies access") && log.contains("out of 'dns' and 'peers'"), log);
+    assertTrue(two.stream().noneMatch(SimNode::joined));
 
     fleet.unlist("stranger:7700");
-    fleet.data.unusedUntil(fleet.now());
 
     fleet.settle();
   }

@@ -62,7 +62,11 @@ class ClusterDataTest {
   @BeforeEach
   void takeNewAddresses() throws IOException {
     ports = FreePorts.take(3);
-    options.setPeers(ports.stream().map(port -> "127.0.0.1:" + port).toList());
+  }
+
+  /** Lists only the nodes that a test starts, because new nodes wait for a listed node that is missing. */
+  private void listPeers(int from, int to) {
+    options.setPeers(ports.subList(from, to).stream().map(port -> "127.0.0.1:" + port).toList());
   }
 
   @AfterEach
@@ -78,6 +82,7 @@ class ClusterDataTest {
   }
 
   private void start(Object... folders) {
+    listPeers(0, folders.length);
     IntStream.range(0, folders.length).mapToObj(i -> node(i, folders[i].toString())).toList()
       .forEach(starting -> running.add(await(starting)));
   }
@@ -191,8 +196,10 @@ class ClusterDataTest {
         Files.copy(file, clone.resolve(original.relativize(file)));
       }
     }
+    listPeers(1, 2);
     running.add(await(node(1, clone.toString())));
     await(map(0).put("key", "clone"));
+    listPeers(0, 2);
 
     // A clone that responds too late for the roll call is no rival, so the original must outwait a stalled machine.
     long usualTimeout = options.getNodeTimeout();

@@ -28,6 +28,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiFunction;
+import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -65,6 +66,8 @@ final class Fleet {
   Predicate<PeerRequestType<?, ?>> lostDataRequests = kind -> false;
   /** The machine that a caller reaches at an address. */
   BiFunction<SimNode, String, String> resolver = (caller, address) -> address;
+  /** Whether the second node responds to the roll calls of the first with status 401. Raft messages still pass. */
+  BiPredicate<SimNode, SimNode> unauthorized = (caller, there) -> false;
   /** How many milliseconds the wall clock of the machine at an address is ahead; negative if it is behind. */
   final Map<String, Long> clockErrors = new HashMap<>();
   /** The addresses of nodes that neither send nor read clocks. */

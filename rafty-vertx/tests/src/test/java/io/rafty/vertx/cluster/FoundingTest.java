@@ -204,12 +204,15 @@ class FoundingTest {
   }
 
   @Test
-  void onTheLoopbackARefusedConnectionProvesThatNoNodeIsThere() {
-    List<SimNode> two = startTwoOf("127.0.0.1:7700", "127.0.0.2:7700", "127.0.0.3:7700");
+  void oneOfThreePeersOnTheLoopbackWaitsAndNamesExpectedNodes() {
+    fleet.options.setDns("").setPeers(List.of("127.0.0.1:7700", "127.0.0.1:7701", "127.0.0.1:7702"));
+    SimNode node = fleet.startAt("127.0.0.1:7700");
 
-    fleet.run(NODE_TIMEOUT);
+    fleet.run(DEFAULT_JOIN_TIMEOUT - 2 * NODE_TIMEOUT);
 
-    assertTrue(two.stream().allMatch(SimNode::joined));
+    String trouble = node.manager.overview().trouble();
+    assertFalse(node.joined());
+    assertTrue(trouble.contains("[127.0.0.1:7701, 127.0.0.1:7702]") && trouble.contains("'expectedNodes'"), trouble);
   }
 
   @Test

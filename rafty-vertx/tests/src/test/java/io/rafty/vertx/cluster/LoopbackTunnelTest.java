@@ -10,7 +10,6 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** A new node reaches a running node only through a tunnel on the loopback, and that tunnel is broken. */
 @Simulated
@@ -24,8 +23,8 @@ class LoopbackTunnelTest {
   private final Fleet fleet = new Fleet(1);
 
   @ParameterizedTest
-  @EnumSource(names = "REFUSED", mode = EnumSource.Mode.EXCLUDE)
-  void withPeersNoErrorButARefusalLetsTheNewNodeBootstrap(PeerError error) {
+  @EnumSource
+  void withPeersNoErrorLetsTheNewNodeBootstrap(PeerError error) {
     usePeers();
     fleet.errors.failCutLinksWith(error);
 
@@ -33,28 +32,16 @@ class LoopbackTunnelTest {
   }
 
   @ParameterizedTest
-  @EnumSource(names = "REFUSED", mode = EnumSource.Mode.EXCLUDE)
-  void withDnsNoErrorButARefusalLetsTheNewNodeBootstrap(PeerError error) {
+  @EnumSource
+  void withDnsNoErrorLetsTheNewNodeBootstrap(PeerError error) {
     fleet.errors.failCutLinksWith(error);
 
     assertWaitsForTheTunnel();
   }
 
   @Test
-  void expectedNodesProtectsFromAStoppedTunnelWhichRefuses() {
-    usePeers();
-    fleet.errors.failCutLinksWith(PeerError.REFUSED);
-    SimNode first = startFirstNode();
-    fleet.options.setExpectedNodes(2);
-
-    assertWaitsFor(first);
-  }
-
-  @ParameterizedTest(name = "with peers: {0}")
-  @ValueSource(booleans = {false, true})
-  void aTimeoutOfTheKernelIsNoRefusalEvenIfARollCallLastsLonger(boolean peers) {
-    fleet.options.setDns("").setPeers(peers ? List.of(BEHIND_TUNNEL, NEWCOMER) : List.of())
-      .setNodeTimeout(4 * NODE_TIMEOUT);
+  void withoutDiscoveryATimeoutOfTheKernelIsNoRefusalEvenIfARollCallLastsLonger() {
+    fleet.options.setDns("").setNodeTimeout(4 * NODE_TIMEOUT);
     fleet.errors.failCutLinksWith(PeerError.REFUSED, KERNEL_TIMEOUT_MILLIS);
 
     assertWaitsForTheTunnel();
@@ -64,19 +51,17 @@ class LoopbackTunnelTest {
     fleet.options.setDns("").setPeers(List.of(BEHIND_TUNNEL, NEWCOMER));
   }
 
-  /** The other address refuses connections, so this node bootstraps a cluster on its own. */
   private SimNode startFirstNode() {
     fleet.data.neverApart();
+    fleet.options.setExpectedNodes(1);
     SimNode first = fleet.startAt(BEHIND_TUNNEL);
+    fleet.options.setExpectedNodes(0);
     fleet.awaitJoins();
     return first;
   }
 
   private void assertWaitsForTheTunnel() {
-    assertWaitsFor(startFirstNode());
-  }
-
-  private void assertWaitsFor(SimNode first) {
+    SimNode first = startFirstNode();
     SimNode newcomer = fleet.startAt(NEWCOMER);
     fleet.isolate(List.of(newcomer));
     fleet.run(8 * NODE_TIMEOUT);

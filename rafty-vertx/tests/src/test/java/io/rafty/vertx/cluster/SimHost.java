@@ -111,8 +111,7 @@ final class SimHost implements Host {
   @Override
   public Future<RollCallResponse> ask(String address) {
     if (fleet.denies(address)) {
-      return Future.future(answer -> env.schedule(1,
-        () -> answer.fail(new RejectedException(RejectedException.Reason.NOT_ALLOWED, address + " denies access"))));
+      return Future.future(answer -> env.schedule(1, () -> answer.fail(denial(address))));
     }
     if (fleet.isForeign(address)) {
       return Future.future(answer -> env.schedule(1,
@@ -168,7 +167,12 @@ final class SimHost implements Host {
   }
 
   private <A> Future<A> call(String target, Function<SimNode, Future<A>> handler) {
-    return fleet.errors.sendRollCall(owner, target, () -> send(target, handler));
+    return fleet.errors.sendRollCall(owner, target, () -> send(target,
+      there -> fleet.unauthorized.test(owner, there) ? Future.failedFuture(denial(target)) : handler.apply(there)));
+  }
+
+  private static RejectedException denial(String address) {
+    return new RejectedException(RejectedException.Reason.NOT_ALLOWED, address + " denies access");
   }
 
   private <A> Future<A> send(String target, Function<SimNode, Future<A>> handler) {

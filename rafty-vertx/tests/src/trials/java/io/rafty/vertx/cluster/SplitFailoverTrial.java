@@ -157,6 +157,7 @@ class SplitFailoverTrial {
     List<Integer> ports = FreePorts.take(2);
     Node stray = nodes.start(nodes.options().setPort(ports.get(0))
       .setPeers(ports.stream().map(port -> "127.0.0.1:" + port).toList()), new VertxOptions());
+    await(stray.manager.declareDead(List.of("127.0.0.1:" + ports.get(1))));
     await(Future.all(heir.deploy("a"), stray.deploy("b")));
     assertEquals(1, stray.manager.getNodes().size());
     nodes.start(nodes.options().setPort(ports.get(1)), new VertxOptions());

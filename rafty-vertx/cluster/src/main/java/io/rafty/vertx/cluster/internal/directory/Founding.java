@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 /**
  * Decides whether a node that has found no cluster founds one: only the new node with the smallest address does, once
  * each address has answered that it is in none, or has been silent for a while. Behind a silent one may be a cluster,
- * which is left to {@link SplitBrainGuard}.
+ * which is left to {@link SplitBrainGuard}. An address that denies access is not silent: a node is running there.
  */
 public final class Founding {
 
@@ -44,9 +44,11 @@ public final class Founding {
     if (roll.seats(Directory.GROUP).findAny().isPresent()) {
       return Optional.of("the cluster at " + roll.answers().keySet() + " has no quorum: see the logs of its nodes");
     }
-    // A node that most others refuse probably has the wrong keys. A few that refuse count as silent.
-    if (!roll.refusals().isEmpty() && roll.refusals().size() >= present.size()) {
-      return Optional.of(roll.refusals().values().iterator().next() + ". If that is another application, "
+    // Without discovery, other applications share the ports, so only many denials show that this node has wrong keys.
+    if (!roll.refusals().isEmpty() && (self.binding().waitsForEveryDenial()
+      || self.binding().onLoopback() && roll.refusals().size() >= present.size())) {
+      return Optional.of(roll.refusals().values().iterator().next() + ". If that node has no secret yet, first restart"
+        + " all nodes with option 'security.insecure' and without a secret. If that is another application, "
         + (options.getSecurity().isTls() ? "" : "set a different 'clusterName' on this node; if this message"
         + " persists, ") + "keep its nodes out of 'dns' and 'peers', and off this node's ports");
     }

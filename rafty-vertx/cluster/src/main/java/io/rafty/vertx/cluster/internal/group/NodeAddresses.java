@@ -21,6 +21,11 @@ public record NodeAddresses(RaftClusterOptions options) {
     return options.getDns().isEmpty() && options.getPeers().isEmpty();
   }
 
+  /** True if a single address that denies access keeps new nodes from starting a cluster, however many they are. */
+  public boolean waitsForEveryDenial() {
+    return !onLoopback() && options.getExpectedNodes() != 1;
+  }
+
   public String bindHost() {
     return !options.getHost().isEmpty() ? options.getHost() : onLoopback() ? LOOPBACK : "0.0.0.0";
   }

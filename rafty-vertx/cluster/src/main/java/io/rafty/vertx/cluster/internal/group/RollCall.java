@@ -22,9 +22,9 @@ import java.util.stream.Stream;
  * @param answers   by address; only those of nodes of the same application
  * @param strangers the addresses at which a node of another application has answered
  * @param refusals  by address: why nodes have denied access
- * @param silent    the addresses at which a node may be, but has not answered. A firewall can refuse connections, and a
- *                  tunnel on the loopback can fail in any way, so only a refusal on the loopback means that no node is
- *                  there. Without discovery, so does any other failure but a timeout: another program has that port
+ * @param silent    the addresses at which a node may be, but has not answered. With discovery, no failure means that no
+ *                  node is there, because a firewall or a stopped tunnel refuses connections too. Without discovery,
+ *                  any failure but a timeout does: the port is free, or another program has it
  * @param closed    the addresses that have refused the connection. No other failure shows that a port is closed
  */
 public record RollCall(long begin, Set<String> asked, Map<String, RollCallResponse> answers,
@@ -52,12 +52,13 @@ public record RollCall(long begin, Set<String> asked, Map<String, RollCallRespon
       boolean timedOut = failure instanceof ConnectTimeoutException
         || (failure instanceof ConnectException && host.env().now() - begin > SLOWEST_REFUSAL_MILLIS);
       boolean refused = failure instanceof ConnectException && !timedOut;
-      boolean noNode = self.binding().onLoopback() ? !timedOut : refused && NodeAddresses.isLoopback(address);
+      boolean noNode = self.binding().onLoopback() && !timedOut;
       if (failure == null || failure instanceof RejectedException || noNode) {
         roll.silent.remove(address);
       }
       if (failure instanceof RejectedException) {
         roll.refusals.put(address, failure.getMessage());
+        self.fates().onDenial(address);
       } else if (refused) {
         roll.closed.add(address);
       } else if (failure == null && presence.reasonToIgnore(self.options()).isPresent()) {
