@@ -2,6 +2,7 @@ package io.rafty.vertx.benchmarks.bus;
 
 import com.hazelcast.config.Config;
 import com.hazelcast.config.JoinConfig;
+import io.rafty.vertx.SecurityOptions;
 import io.rafty.vertx.benchmarks.contenders.Contender;
 import io.rafty.vertx.cluster.RaftClusterManager;
 import io.rafty.vertx.cluster.RaftClusterOptions;
@@ -33,10 +34,11 @@ public sealed interface Manager {
   static Manager create(String name, String address, List<String> all) {
     URI own = URI.create("http://" + address);
     return name.equals(HAZELCAST) ? Hazelcast.create(own, all) : new Raft(own, RaftClusterManager.create(
-      new RaftClusterOptions().setHost(own.getHost()).setPort(own.getPort()).setPeers(all)));
+      new RaftClusterOptions().setHost(own.getHost()).setPort(own.getPort()).setPeers(all)
+        .setSecurity(new SecurityOptions().setInsecure(true))));
   }
 
-  /** With its defaults. */
+  /** With its defaults, and without a secret, like the other manager. */
   record Raft(URI own, RaftClusterManager spi) implements Manager {
 
     @Override

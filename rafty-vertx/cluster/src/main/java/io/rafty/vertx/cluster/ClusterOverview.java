@@ -13,9 +13,10 @@ import java.util.Optional;
  * @param nodes      in the order in which they joined
  * @param addresses  the number of event bus addresses with a consumer; may be a second old
  * @param isolations how often that node has been isolated, or taken for dead
+ * @param insecure   true if that node has the option {@code security.insecure}. That does not affect its readiness
  */
 public record ClusterOverview(String clusterName, String nodeId, String trouble, List<Node> nodes, int addresses,
-                              int isolations) {
+                              int isolations, boolean insecure) {
 
   /**
    * A Vert.x node.

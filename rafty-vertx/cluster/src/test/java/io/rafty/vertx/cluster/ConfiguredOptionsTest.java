@@ -29,6 +29,26 @@ class ConfiguredOptionsTest {
   private final List<String> warnings = new ArrayList<>();
 
   @Test
+  void insecureComesFromTheFileAVariableOrAProperty(@TempDir Path folder) throws IOException {
+    Path file = Files.writeString(folder.resolve("cluster.json"), "{\"security\": {\"insecure\": true}}");
+    environment.put("RAFTY_CLUSTER_CONFIG", file.toString());
+    assertTrue(read().getSecurity().isInsecure());
+    environment.put("RAFTY_CLUSTER_SECURITY_INSECURE", "false");
+    assertFalse(read().getSecurity().isInsecure());
+    properties.setProperty("rafty.cluster.security.insecure", "true");
+    assertTrue(read().getSecurity().isInsecure());
+  }
+
+  @Test
+  void aMisspeltSecretIsRejectedBesideInsecure() {
+    environment.putAll(Map.of("RAFTY_CLUSTER_SECURITY_INSECURE", "true", "RAFTY_SECURITY_SECRET_PATH", "secret"));
+
+    String message = assertThrows(IllegalArgumentException.class, this::read).getMessage();
+
+    assertTrue(message.contains("unknown setting RAFTY_SECURITY_SECRET_PATH"), message);
+  }
+
+  @Test
   void propertiesOverrideTheEnvironmentWhichOverridesTheFile(@TempDir Path folder) throws IOException {
     Path file = Files.writeString(folder.resolve("cluster.json"),
       "{\"port\": 1, \"maxVoters\": 1, \"dns\": \"file\", \"sharedData\": {\"maxItems\": 9}}");

@@ -26,6 +26,7 @@ import io.vertx.core.datagram.DatagramSocket;
 import io.vertx.core.dns.AddressResolverOptions;
 import io.vertx.core.http.HttpClient;
 import io.vertx.core.http.HttpMethod;
+import io.vertx.core.json.JsonObject;
 import io.vertx.core.net.NetClient;
 import io.vertx.core.shareddata.Counter;
 import java.io.IOException;
@@ -85,7 +86,8 @@ class HttpHostTest {
   @Test
   void aNodeOutsideTheListLearnsItsAddressFromAMember() throws IOException {
     List<Integer> ports = FreePorts.take(2);
-    RaftClusterOptions options = new RaftClusterOptions().setPeers(List.of("localhost:" + ports.get(0)));
+    RaftClusterOptions options = new RaftClusterOptions().setPeers(List.of("localhost:" + ports.get(0)))
+      .setSecurity(secret("right"));
     refused(options.setPort(ports.get(1)), "only a node at one of these addresses can bootstrap a cluster");
     Vertx listed = nodes.start(options.setPort(ports.get(0)));
     talk(listed, nodes.start(options.setPort(ports.get(1))), HERE + ":" + ports.get(1));
@@ -130,7 +132,7 @@ class HttpHostTest {
   @Test
   @EnabledOnOs(OS.LINUX)
   void aNodeOnAllInterfacesFindsItsOwnAddressInDns() throws IOException {
-    RaftClusterOptions options = loopback(1).setExpectedNodes(1);
+    RaftClusterOptions options = loopback(1).setExpectedNodes(1).setSecurity(secret("right"));
     VertxOptions pod = withDns(7);
     refused(options.setDns("ap"), pod, "DNS has no address for 'ap'");
     assertEquals("127.0.0.7", RaftClusterManager.of(await(nodes.starting(options.setDns("app"), pod))).clusterHost());
@@ -164,6 +166,7 @@ class HttpHostTest {
     Vertx older = nodes.start(at.apply(0));
     List<String> apart = List.of(HERE + ":" + ports.get(1), HERE + ":" + ports.get(3));
     Vertx younger = nodes.start(at.apply(1).setPeers(apart));
+    await(RaftClusterManager.of(younger).declareDead(List.of(apart.get(1))));
     nodes.start(at.apply(2).setPeers(apart));
     await(older.sharedData().getCounter("visits").compose(visits -> visits.addAndGet(1)));
     await(younger.sharedData().getCounter("visits").compose(visits -> visits.addAndGet(1000)));
@@ -226,6 +229,52 @@ class HttpHostTest {
     refused(options.setSecurity(new SecurityOptions().setSecretPath("no-such-file")), "no-such-file");
     talk(first, nodes.start(options.setSecurity(secret("right"))), HERE + ":" + (options.getPort() + 1));
     assertEquals(List.of(), log.with("rightright"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"{\"peers\": [\"localhost:1\"]}", "{\"dns\": \"localhost\"}", "{\"host\": \"0.0.0.0\"}"})
+  void withoutASecretANodeBeyondTheLoopbackDoesNotStartAndLeavesNoFiles(String json) throws IOException {
+    Path data = folder.resolve("data");
+    RaftClusterOptions options = new RaftClusterOptions(new JsonObject(json)).setPort(FreePorts.take(1).get(0))
+      .setLoopbackPorts(1).setDataFolder(data.toString());
+
+    String message = failure(nodes.starting(options, new VertxOptions()));
+
+    for (String part : List.of("0.0.0.0:" + options.getPort(), "RAFTY_CLUSTER_SECURITY_SECRET_PATH",
+      "RAFTY_CLUSTER_SECURITY_INSECURE", "three rolling restarts", "event bus")) {
+      assertTrue(message.contains(part), message);
+    }
+    assertFalse(Files.exists(data));
+  }
+
+  @Test
+  void nodesOfNeighbouringStepsTowardsASecretFormOneCluster() throws IOException {
+    RaftClusterOptions options = loopback(2);
+    String second = HERE + ":" + (options.getPort() + 1);
+    Vertx open = nodes.start(options.setSecurity(new SecurityOptions().setInsecure(true)));
+    Vertx both = nodes.start(options.setSecurity(secret("right").setInsecure(true)));
+    talk(open, both, second);
+    await(open.close());
+    refused(options.setSecurity(secret("wrong").setInsecure(true)), "denies access (status 401)");
+
+    Vertx closed = nodes.start(options.setSecurity(secret("right")));
+
+    assertEquals("hello", await(closed.eventBus().request("echo", "hello")).body());
+    assertEquals(List.of(true, false), List.of(overview(both).insecure(), overview(closed).insecure()));
+    assertTrue(overview(both).ready());
+    assertEquals(List.of(), await(RaftClusterManager.of(both).warnings()));
+  }
+
+  @ParameterizedTest(name = "insecure: {0}")
+  @ValueSource(booleans = {true, false})
+  void theServersSecretMountsNoRoutesForOperators(boolean insecure) throws IOException {
+    RaftClusterOptions options = loopback(1).setSecurity(secret("right").setInsecure(insecure));
+    nodes.start(options);
+
+    for (String path : List.of("/groups", "/groups/nodes/status", "/groups/nodes/backup")) {
+      assertEquals(404, await(http.request(HttpMethod.GET, options.getPort(), HERE, path)
+        .compose(get -> get.putHeader("Authorization", "Bearer " + "right".repeat(8)).send())).statusCode(), path);
+    }
   }
 
   @Test
@@ -292,7 +341,7 @@ class HttpHostTest {
     int web = await(plain.createHttpServer().requestHandler(request -> request.response().setStatusCode(404).end())
       .listen(0, HERE)).actualPort();
     int own = options.getPort() + 1;
-    await(nodes.starting(options.setClusterName("shpo").setPort(own).setNodeTimeout(1000)
+    await(nodes.starting(options.setClusterName("shpo").setPort(own).setNodeTimeout(1000).setSecurity(secret("right"))
       .setOnLostMajority(OnLostMajority.CONTINUE)
       .setPeers(List.of(HERE + ":" + (own - 1), HERE + ":" + own, HERE + ":" + web, "typo:7700")), withDns()));
     for (String warning : List.of("the node at " + HERE + ":" + (own - 1) + " is ignored: its option 'clusterName'",

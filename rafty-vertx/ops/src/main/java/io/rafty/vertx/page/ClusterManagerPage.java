@@ -109,7 +109,7 @@ public final class ClusterManagerPage {
 
   private static JsonObject json(ClusterOverview cluster, List<ClusterOverview.Address> listed) {
     return JsonObject.of("clusterName", cluster.clusterName(), "node", cluster.nodeId(), "trouble", cluster.trouble(),
-      "addresses", cluster.addresses(), "registrations", cluster.registrations(),
+      "insecure", cluster.insecure(), "addresses", cluster.addresses(), "registrations", cluster.registrations(),
       "nodes", cluster.nodes().stream().map(ClusterManagerPage::node).toList(),
       "listed", listed.stream().map(ClusterManagerPage::address).toList());
   }

@@ -112,6 +112,7 @@ class ClusterManagerPageTest {
     assertTrue(all.length() < 12_000, all::toString);
     assertEquals(100_000, all.toJsonObject().getInteger("addresses"));
     assertTrue(all.toJsonObject().getJsonArray("warnings").isEmpty());
+    assertEquals(false, all.toJsonObject().getBoolean("insecure"));
     assertEquals(100, all.toJsonObject().getJsonArray("listed").size());
     assertEquals(11, await(web.get(port, "127.0.0.1", "/cluster/state?prefix=user.7777").send()).bodyAsJsonObject()
       .getJsonArray("listed").size());

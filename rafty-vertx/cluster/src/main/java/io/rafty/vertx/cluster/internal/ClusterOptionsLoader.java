@@ -16,6 +16,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -92,8 +93,10 @@ public final class ClusterOptionsLoader {
       JsonObject defaults = new RaftClusterOptions().toJson();
       empty.forEach(setting -> setting.warning(file.isEmpty() ? RESOURCE : file, json, defaults).ifPresent(warn));
       single.forEach((name, setting) -> put(json, defaults, name, setting.text()));
+      boolean open = !(json.getValue("security") instanceof JsonObject security)
+        || Set.of("insecure").containsAll(security.fieldNames());
       Stream.concat(unset("", json, defaults), Stream.of(FILE).filter(name -> file.isEmpty()))
-        .forEach(option -> rejectMisspelt(option, !json.containsKey("security")));
+        .forEach(option -> rejectMisspelt(option, open));
       return new RaftClusterOptions(json).validate();
     } catch (IOException | RuntimeException e) {
       List<String> places = Stream.concat(Stream.of(file.isEmpty() ? RESOURCE : file),
