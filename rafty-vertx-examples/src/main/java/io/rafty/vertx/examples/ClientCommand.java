@@ -29,7 +29,7 @@ abstract class ClientCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     RaftClientOptions options = new RaftClientOptions().setServers(top.servers()).setRequestTimeout(top.timeout())
-      .setMaxConcurrentRequests(outstanding()).setHttp(top.http());
+      .setMaxConcurrentRequests(outstanding()).setHttp(top.http()).setBearerToken(top.secret());
     try {
       options.validate();
     } catch (IllegalArgumentException e) {

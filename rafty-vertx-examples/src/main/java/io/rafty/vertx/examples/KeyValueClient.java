@@ -7,9 +7,11 @@ import io.rafty.vertx.input.WrittenText;
 import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.net.PemKeyCertOptions;
 import io.vertx.core.net.PemTrustOptions;
+import java.io.IOException;
 import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -133,6 +135,27 @@ public final class KeyValueClient {
     @Option(names = "--tls", paramLabel = "FOLDER", scope = ScopeType.INHERIT,
       description = "with key.pem, cert.pem and ca.pem, for servers that were given --tls, too")
     private Optional<Path> tls = Optional.empty();
+
+    @Option(names = "--secret-file", paramLabel = "FILE", scope = ScopeType.INHERIT,
+      description = "send the first secret in this file")
+    private Optional<Path> secretFile = Optional.empty();
+
+    /** The secret for the servers, or an empty text. */
+    String secret() {
+      return secretFile.map(Top::firstSecret).orElse("");
+    }
+
+    private static String firstSecret(Path file) {
+      try {
+        return WrittenText.ofFile(file.toString(), Files.readAllBytes(file)).lines().map(WrittenText::visible)
+          .filter(line -> !line.isEmpty()).findFirst()
+          .orElseThrow(() -> new UsageException("--secret-file " + file + " is empty: copy the servers' secret to it"));
+      } catch (IOException e) {
+        throw new UsageException("cannot read --secret-file " + file + ": check its name and permissions");
+      } catch (IllegalArgumentException e) {
+        throw new UsageException(e.getMessage());
+      }
+    }
 
     List<String> servers() {
       return Settings.list(String.join(",", servers));

@@ -129,6 +129,8 @@ public final class KeyValueExample {
     SecurityOptions tls = options.get(0).getSecurity();
     String own = tls.isClientPortOwn() ? "" : " --cert " + tls.getCertPath() + " --key " + tls.getKeyPath();
     String keys = tls.isTls() ? " --cacert " + tls.getTrustPath() + own : "";
+    String secretFile = tls.getClientSecretPath().isEmpty() ? tls.getSecretPath() : tls.getClientSecretPath();
+    String secret = secretFile.isEmpty() ? "" : " -H \"Authorization: Bearer $(head -1 " + secretFile + ")\"";
     return String.format(Locale.ROOT, """
       Try, in another terminal:
         curl -i%3$s -X PUT -d hello %1$s/kv/greeting
@@ -136,7 +138,7 @@ public final class KeyValueExample {
         curl%3$s %1$s/status
       The cluster as a page: %1$s/cluster/
       Ctrl-C stops. The data stays in %2$s.
-      """, (tls.isTls() ? "https://" : "http://") + forClients(options.get(0)), folders, keys);
+      """, (tls.isTls() ? "https://" : "http://") + forClients(options.get(0)), folders, keys + secret);
   }
 
   private static String forClients(RaftOptions options) {

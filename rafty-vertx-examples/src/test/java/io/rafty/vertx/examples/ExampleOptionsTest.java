@@ -60,6 +60,13 @@ class ExampleOptionsTest {
   }
 
   @Test
+  void aSecretIsNotIgnoredForLackOfAnId() {
+    assertEquals("RAFTY_SERVER_SECRET_FILE is for a server of its own: give it an --id, too",
+      assertThrows(UsageException.class, () -> ExampleOptions.parse(List.of(), Map.of("RAFTY_SERVER_SECRET_FILE", "s")))
+        .getMessage());
+  }
+
+  @Test
   void theEnvironmentStartsOneServer() {
     Map<String, String> environment = Map.of("RAFTY_ID", "b", "RAFTY_PORT", "9002", "RAFTY_PEERS", "localhost:9001",
       "RAFTY_DATA", "b-data", "RAFTY_HOST", "127.0.0.1", "RAFTY_ADDRESS", "outside:9002");

@@ -13,6 +13,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -141,10 +142,24 @@ class KeyValueClientTest {
   }
 
   @Test
+  void aClosedServerNeedsTheSecretFile() throws IOException {
+    Path secret = Files.writeString(folder.resolve("secret"), "\nmade-up-secret-of-the-test-of-the-client\r\n");
+    RaftOptions server = new RaftOptions().setNodeId("a").setPort(FreePorts.take(1).get(0))
+      .setDataFolder(folder.resolve("a").toString());
+    server.getSecurity().setSecretPath(secret.toString());
+    vertxes.add(Vertx.vertx());
+    ExampleServers.start(vertxes.get(0), List.of(server)).await();
+    String at = "--servers=" + server.getAddress();
+
+    assertEquals(0, run("put", "key", "value", at, "--timeout=60000", "--secret-file=" + secret), () -> text(err));
+    assertEquals(KeyValueClient.REJECTED, run("get", "key", at), () -> text(err));
+  }
+
+  @Test
   void aWrongCommandLineIsReportedWithExitCodeTwo() {
     for (String wrong : List.of("", "gett key", "get", "put key", "get key --stale soon", "get key --servers nowhere",
       "watch key --interval 0", "bench --seconds 0", "bench --outstanding 0", "bench --value-bytes 1000000",
-      "get key --timeout 0")) {
+      "get key --timeout 0", "get key --secret-file no-such-file")) {
       assertEquals(2, run(wrong.isEmpty() ? new String[0] : wrong.split(" ")), wrong);
       assertTrue(!text(err).isBlank() && !text(err).contains("Exception"), text(err));
     }
