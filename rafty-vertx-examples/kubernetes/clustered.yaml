@@ -1,3 +1,5 @@
+# First create the secret of the nodes:
+#   openssl rand -hex 32 | kubectl create secret generic greetings-secret --from-file=servers=/dev/stdin
 apiVersion: v1
 kind: ConfigMap
 metadata:
@@ -53,6 +55,7 @@ spec:
         runAsNonRoot: true
         runAsUser: 10001
         runAsGroup: 10001
+        fsGroup: 10001
         seccompProfile: {type: RuntimeDefault}
       # pods that share a machine die together
       topologySpreadConstraints:
@@ -80,6 +83,7 @@ spec:
           env:
             - {name: HTTP_HOST, value: 0.0.0.0}
             - {name: HTTP_PORT, value: "8080"}
+            - {name: RAFTY_CLUSTER_SECURITY_SECRET_PATH, value: /secrets/servers}
             # To be able to declare nodes dead, create this Secret before an outage, and remove the comment sign:
             # - {name: OPERATOR_TOKEN, valueFrom: {secretKeyRef: {name: greetings, key: operator-token}}}
           ports:
@@ -88,6 +92,7 @@ spec:
           volumeMounts:
             - {name: config, mountPath: /config}
             - {name: scratch, mountPath: /scratch}
+            - {name: secrets, mountPath: /secrets, readOnly: true}
           resources:
             requests: {cpu: 500m, memory: 512Mi}
             limits: {memory: 512Mi}
@@ -108,6 +113,7 @@ spec:
       volumes:
         - {name: config, configMap: {name: greetings}}
         - {name: scratch, emptyDir: {}}
+        - {name: secrets, secret: {secretName: greetings-secret, defaultMode: 0440}}
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget
@@ -131,7 +137,7 @@ spec:
   ingress:
     - ports:
         - {port: 8080}
-    # only these pods reach the cluster manager, and the random port of the event bus
+    # only these pods reach the cluster manager, and the random port of the event bus, which the secret does not protect
     - from:
         - podSelector:
             matchLabels: {app: greetings}

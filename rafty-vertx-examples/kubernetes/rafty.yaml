@@ -1,4 +1,6 @@
 # Three servers of the key-value example. Their 512Mi of memory is enough for about 19 MiB of keys and values.
+# First create their secret:
+#   openssl rand -hex 32 | kubectl create secret generic rafty-secret --from-file=servers=/dev/stdin
 # With keys in a Secret: sed 's/# with keys: //' rafty.yaml | kubectl apply -f -
 # The script 'generate' makes this file from the chart.
 ---
@@ -7,7 +9,6 @@ kind: NetworkPolicy
 metadata:
   name: rafty
 spec:
-  # without keys or secrets, whoever reaches the port for servers or for clients controls the cluster
   podSelector:
     matchLabels: {app: "rafty"}
   policyTypes: [Ingress]
@@ -135,6 +136,7 @@ spec:
             - {name: RAFTY_SERVERS, value: "rafty-0.$(DOMAIN):8080,rafty-1.$(DOMAIN):8080,rafty-2.$(DOMAIN):8080"}
             - {name: TMPDIR, value: /scratch}
             # with keys: - {name: RAFTY_CA, value: /keys/ca.pem}
+            - {name: RAFTY_SECRET_FILE, value: /secrets/servers}
             # the name of the pod is the id: it stays with the data
             - name: RAFTY_ID
               valueFrom:
@@ -149,6 +151,7 @@ spec:
             # clients and probes have no certificates, so their port asks for none
             - {name: RAFTY_CLIENT_PORT, value: "8080"}
             # with keys: - {name: RAFTY_TLS, value: /keys}
+            - {name: RAFTY_SERVER_SECRET_FILE, value: /secrets/servers}
           ports:
             - {name: servers, containerPort: 8081}
             - {name: clients, containerPort: 8080}
@@ -156,6 +159,7 @@ spec:
             - {name: data, mountPath: /data}
             - {name: scratch, mountPath: /scratch}
             # with keys: - {name: keys, mountPath: /keys, readOnly: true}
+            - {name: secrets, mountPath: /secrets, readOnly: true}
           # the heap is half of the limit: see "Choose the heap size" in the manual
           resources:
             requests: {cpu: 500m, memory: 512Mi}
@@ -194,6 +198,7 @@ spec:
         # for the temporary files of Vert.x, and for backups that rafty reads from or writes to a pipe
         - {name: scratch, emptyDir: {}}
         # with keys: - {name: keys, secret: {secretName: "rafty-keys", defaultMode: 0440}}
+        - {name: secrets, secret: {secretName: "rafty-secret", defaultMode: 0440}}
   volumeClaimTemplates:
     - metadata:
         name: data

@@ -31,13 +31,20 @@ storage:
 # memory: 2Gi
 cpu: 500m
 
+# Required, unless insecure is true. The name of an existing Secret with the entry servers, which clients and operators
+# then send too, or with the entries servers, clients and operators.
+# authSecret: ""
+# With true, only the entry servers is used. Helm recognizes a Secret that lacks the other two by itself, but only if it
+# exists already, and never for "helm template" or Argo CD.
+singleSecret: false
+# With true, servers accept callers without the secret in the entry servers. See "Close an open cluster" in the manual.
+insecure: false
+
 # The name of an existing Secret with key.pem, cert.pem and ca.pem, or with tls.key, tls.crt and ca.crt.
 # tlsSecret: ""
 # The names of those entries, such as {key: tls.key, cert: tls.crt, ca: ca.crt}. Helm finds the standard names by itself,
 # but only in a Secret that exists already, and never for "helm template" or Argo CD.
 # tlsEntries: {}
-# The name of an existing Secret with the entries servers, clients and operators.
-# authSecret: ""
 
 # While fewer nodes than this are usable, no two pods share a node. Set it to 1 for a test cluster with one node.
 minNodes: 3
@@ -83,8 +90,8 @@ clusterDomain: cluster.local
 # options: {}
 
 # More variables for the servers, in the format of a container's "env". Backups and the hook do not get them.
-# An entry replaces the chart's RAFTY_HOST, RAFTY_ZONE, RAFTY_SERVERS, RAFTY_CA, RAFTY_SECRET_FILE or TMPDIR.
-# The chart's other variables follow from its values, and are rejected here.
+# An entry replaces the chart's RAFTY_HOST, RAFTY_ZONE, RAFTY_SERVERS, RAFTY_CA, RAFTY_SECRET_FILE or TMPDIR, and may
+# refer to the replaced value, as in $(TMPDIR)/app. The chart's other variables are rejected here.
 env: []
 # For the pods of the servers. Put a version such as 1.10 in quotes, or YAML reads it as 1.1.
 podAnnotations: {}

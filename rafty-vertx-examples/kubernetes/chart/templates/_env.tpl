@@ -22,8 +22,13 @@ The chart's own variables of a server. Write each variable that "rafty.check" al
 - {name: RAFTY_WEB_PORT, value: "{{ $ports.web }}"}
 {{- end }}
 {{ include "rafty.withKeys" . }}- {name: RAFTY_TLS, value: /keys}
-{{- if .Values.authSecret }}
+{{- if include "rafty.isSingleSecret" . }}
+- {name: RAFTY_SERVER_SECRET_FILE, value: /secrets/servers}
+{{- else if .Values.authSecret }}
 - {name: RAFTY_SECRETS_FOLDER, value: /secrets}
+{{- end }}
+{{- if .Values.insecure }}
+- {name: RAFTY_INSECURE, value: "true"}
 {{- end }}
 {{- if .Values.minZones }}
 # Kubernetes 1.35 and newer copy this label from the node

@@ -10,9 +10,6 @@
 {{- if ne 3 (list (int $ports.web) (int $ports.servers) (int $ports.clients) | uniq | len) }}
 {{- fail (printf "ports.web, ports.servers and ports.clients are %v, %v and %v: choose three different ports, because only the first may be public" $ports.web $ports.servers $ports.clients) }}
 {{- end }}
-{{- if and .Values.authSecret (not $ports.web) }}
-{{- fail "authSecret needs ports.web, because the probes cannot send a secret: serve them on a port of the application, or use tlsSecret alone" }}
-{{- end }}
 {{- if and .Values.backup.schedule (not .Values.backup.claim) }}
 {{- fail "backup.schedule needs backup.claim: set it to the name of an existing PersistentVolumeClaim" }}
 {{- end }}
@@ -25,7 +22,7 @@
 {{- end }}
 {{- end }}
 {{- range .Values.env }}
-{{- if regexMatch "^(RAFTY_(ID|ADDRESS|PEERS|DATA|PORT|CLIENT_PORT|WEB_PORT|TLS|SECRETS_FOLDER)|MAINTENANCE|DOMAIN|NAMESPACE)$" (toString .name) }}
+{{- if regexMatch "^(RAFTY_(ID|ADDRESS|PEERS|DATA|PORT|CLIENT_PORT|WEB_PORT|TLS|SECRETS_FOLDER|SERVER_SECRET_FILE|INSECURE)|MAINTENANCE|DOMAIN|NAMESPACE)$" (toString .name) }}
 {{- fail (printf "env sets %s, which the chart sets itself: remove it from env" .name) }}
 {{- end }}
 {{- end }}
@@ -71,7 +68,7 @@
 - {name: TMPDIR, value: /scratch}
 {{ include "rafty.withKeys" . }}- {name: RAFTY_CA, value: /keys/ca.pem}
 {{- if .Values.authSecret }}
-- {name: RAFTY_SECRET_FILE, value: /secrets/operators}
+- {name: RAFTY_SECRET_FILE, value: /secrets/{{ include "rafty.operatorEntry" . }}}
 {{- end }}
 {{- end }}
 

@@ -41,14 +41,15 @@ spec:
           volumes:
             - {name: backups, persistentVolumeClaim: {claimName: {{ quote .Values.backup.claim }}}}
             - {name: scratch, emptyDir: {}}
-            # only the entries that rafty needs, without those of a server
+            # only the entries that rafty needs
             {{- with .Values.tlsSecret }}
             - name: keys
               secret: {secretName: {{ quote . }}, items: [{key: {{ include "rafty.tlsEntries" $ | fromJson | dig "ca" "ca.pem" | quote }}, path: ca.pem}]}
             {{- end }}
             {{- with .Values.authSecret }}
+            {{- $entry := include "rafty.operatorEntry" $ }}
             - name: secrets
-              secret: {secretName: {{ quote . }}, defaultMode: 0440, items: [{key: operators, path: operators}]}
+              secret: {secretName: {{ quote . }}, defaultMode: 0440, items: [{key: {{ $entry }}, path: {{ $entry }}}]}
             {{- end }}
 {{- end }}
 {{- if and .Values.maintenance .Values.backup.claim }}

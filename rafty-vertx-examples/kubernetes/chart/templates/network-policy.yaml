@@ -7,7 +7,6 @@ metadata:
   name: {{ $name }}
   {{- include "rafty.labels" (list . 2) }}
 spec:
-  # without keys or secrets, whoever reaches the port for servers or for clients controls the cluster
   podSelector:
     matchLabels: {app: {{ quote $name }}}
   policyTypes: [Ingress]

@@ -1,7 +1,8 @@
 # Without peers, this is a cluster of one server. For three servers, give each its own id and the same peers:
 #   java -jar target/bookings.jar --server.port=8001 --rafty.node-id=a --rafty.port=9001 \
 #     --rafty.peers=localhost:9001,localhost:9002,localhost:9003
-# Between machines, also set rafty.host, and rafty.security.secret-path or TLS.
+# Between machines, also set rafty.host, and rafty.security.secret-path to a file with the same secret on all servers.
+# A single server with such a host lists its own address in rafty.peers.
 
 # tag::options[]
 rafty:

@@ -47,6 +47,7 @@ final class Chart {
     Files.writeString(templates.resolve("_notes.tpl"),
       "{{ define \"notes\" }}" + Files.readString(templates.resolve("NOTES.txt")) + "{{ end }}");
     Files.writeString(templates.resolve("notes.yaml"), NOTES);
+    chart.putSecret("usual", "servers");
     return chart;
   }
 
@@ -55,12 +56,18 @@ final class Chart {
     return Shell.run(folder, Map.of("KUBECONFIG", folder.resolve("none").toString()), List.of(command));
   }
 
-  /** Takes values as {@code --set} does, or the text of a values file in braces. */
+  /**
+   * Takes values as {@code --set} does, or the text of a values file in braces. Unless they name {@code authSecret} or
+   * {@code insecure}, the release gets a Secret with one secret.
+   */
   Shell.End template(String values) throws IOException {
     Path file = Files.writeString(folder.resolve("values.yaml"), values.startsWith("{") ? values : "{}");
     List<String> command = new ArrayList<>(List.of("helm", "template", "shop", copy.toString(), "--namespace", "live",
       "--kube-version", "1.34.0", "--values", file.toString(),
       "--set", "image=shop:1" + (values.startsWith("{") ? "" : "," + values)));
+    if (!values.contains("authSecret") && !values.contains("insecure")) {
+      command.addAll(List.of("--set", "authSecret=usual"));
+    }
     if (Files.exists(copy.resolve("StatefulSet shop"))) {
       command.add("--is-upgrade");
     }

@@ -113,7 +113,7 @@ class ChartPlatformTest {
 
   @ParameterizedTest
   @CsvSource({"tlsSecret, tls.key tls.crt, ca.crt", "tlsSecret, key.pem ca.pem, cert.pem",
-    "authSecret, servers clients, operators"})
+    "authSecret, servers clients, operators", "authSecret, servers operators, clients", "authSecret, secret, servers"})
   void aSecretThatLacksAnEntryIsRejected(String value, String entries, String missing) throws IOException {
     chart.putSecret("partial", entries);
     String message = chart.rejection(value + "=partial");
@@ -187,6 +187,7 @@ class ChartPlatformTest {
     Files.writeString(charts.resolveSibling("Chart.yaml"), "{apiVersion: v2, name: parent, version: 1.0.0,"
       + " dependencies: [{name: rafty, version: '>=0.0.0-0', condition: rafty.enabled}]}");
     Shell.End end = chart.run("helm", "template", "shop", charts.getParent().toString(), "--kube-version", "1.34.0",
+      "--set", "rafty.authSecret=s",
       "--set", "rafty.image=a:1,rafty.hook.enabled=true,rafty.hook.image=b:1,rafty.enabled=" + enabled);
     assertEquals(0, end.code(), end::printed);
     assertEquals(enabled, end.printed().contains("kind: StatefulSet"));

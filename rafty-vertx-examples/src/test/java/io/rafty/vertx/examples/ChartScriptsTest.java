@@ -314,6 +314,13 @@ class ChartScriptsTest {
   }
 
   @Test
+  void theManualClosesAClusterInTwoRolls() throws IOException {
+    List<String> steps = followTheManual("insecure=true").printed().lines()
+      .map(line -> line.replaceFirst("helm .*insecure=", "")).toList();
+    assertEquals(List.of("true", "roll warehouse", "false", "roll warehouse"), steps);
+  }
+
+  @Test
   void theCommandThatRaisesIdsReachesNoOtherKindOfStateMachine() throws IOException {
     Shell.standIn(bin, "kubectl", "shift 3; exec \"$@\"");
     Shell.standIn(bin, "rafty", "echo \"$@\" >&2; exit 3");

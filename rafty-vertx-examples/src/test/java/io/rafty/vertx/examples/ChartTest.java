@@ -52,7 +52,7 @@ class ChartTest {
   }
 
   /** The variables as the kubelet expands them for the pod shop-4. Like server-side apply, it fails for a duplicate. */
-  private static Map<String, String> variables(JsonObject container) {
+  static Map<String, String> variables(JsonObject container) {
     Map<String, String> fields = Map.of("metadata.name", "shop-4", "metadata.namespace", "live",
       "metadata.labels['topology.kubernetes.io/zone']", "east");
     Map<String, String> variables = new HashMap<>();
@@ -67,7 +67,7 @@ class ChartTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"replicas=3", EVERYTHING, EVERYTHING + ",maintenance=true"})
+  @ValueSource(strings = {"insecure=true", EVERYTHING, EVERYTHING + ",maintenance=true"})
   void theLinterFindsNothing(String values) throws IOException {
     Shell.End end = chart.run("helm", "lint", "--strict", CHART, "--kube-version", "1.34.0", "--set",
       "image=a:1," + values);
@@ -136,7 +136,7 @@ class ChartTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"witness", "readReplica", "nodeId", "zone", "security.clientPort", "security.clientHost",
-    "security.requireClientCertificates"})
+    "security.requireClientCertificates", "security.insecure"})
   @Tag("full")
   void anOptionThatCannotHoldForAllPodsIsRejected(String option) throws IOException {
     String rejection = chart.rejection("options." + option + "=true");
@@ -231,7 +231,7 @@ class ChartTest {
   @CsvSource(delimiter = '|', textBlock = """
     image=                        | image is not set
     ports.web=8082                | choose three different ports
-    ports.web=0,authSecret=s      | authSecret needs ports.web
+    env[0].name=RAFTY_INSECURE    | env sets RAFTY_INSECURE
     backup.schedule=@daily        | backup.schedule needs backup.claim
     tlsSecrets=keys               | tlsSecrets
     env[0].name=RAFTY_PEERS       | env sets RAFTY_PEERS

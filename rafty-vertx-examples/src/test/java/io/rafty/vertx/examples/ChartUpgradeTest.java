@@ -45,7 +45,7 @@ class ChartUpgradeTest {
   @ParameterizedTest
   @CsvSource(delimiter = '|', textBlock = """
     replicas=5                            | would reset replicas:
-    tlsSecret=k,authSecret=s              | would reset authSecret, tlsSecret:
+    tlsSecret=k                           | would reset tlsSecret:
     maintenance=true                      | would reset maintenance:
     backup.schedule=@daily,backup.claim=c | would reset backup.schedule:
     ports.web=0,ports.clients=8080        | would become public
@@ -88,7 +88,8 @@ class ChartUpgradeTest {
   @ParameterizedTest
   @CsvSource(delimiter = '|', value = {"replicas=3|memory=3Gi", ChartTest.EVERYTHING + "|" + ChartTest.EVERYTHING,
     "replicas=5,tlsSecret=k,authSecret=s,backup.schedule=@daily,backup.claim=c,maintenance=true,webClosed=true," + HOOK
-      + "|replicas=3,tlsSecret=,authSecret=,backup.schedule=,maintenance=false,webClosed=false,hook.enabled=false",
+      + "|replicas=3,tlsSecret=,authSecret=,backup.schedule=,maintenance=false,webClosed=false,hook.enabled=false"
+      + ",insecure=true",
     "replicas=3|replicas=2", "replicas=3|replicas=1,confirm.replicas=1", "replicas=1|replicas=1",
     "replicas=1,confirm.replicas=1|replicas=3,confirm.replicas=1", "memory=8Gi|memory=2Gi",
     "replicas=3|clusterDomain=a,confirm.clusterDomain=a", "storage.size=1536Mi|storage.size=1.5Gi",
@@ -153,8 +154,7 @@ class ChartUpgradeTest {
     tlsSecret=        | tlsSecret=k       | true
     tlsSecret=k       | tlsSecret=        | true
     tlsSecret=k       | tlsSecret=other   | true
-    authSecret=       | authSecret=s      | true
-    authSecret=s      | authSecret=       | true
+    authSecret=s      | authSecret=other  | true
     tlsSecret=k       | tlsSecret=k,cpu=1 | false
     maintenance=true  | maintenance=true  | false
     """)

@@ -17,6 +17,7 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -65,6 +66,8 @@ class ClusteredApplicationTest {
     }
   }
 
+  private static final String SECRET_VARIABLE = "RAFTY_CLUSTER_SECURITY_SECRET_PATH";
+
   private final Map<String, JsonObject> file;
   private final JsonObject deployment;
   private final JsonObject container;
@@ -105,8 +108,9 @@ class ClusteredApplicationTest {
         at(file.get("PodDisruptionBudget greetings"), "spec.selector.matchLabels"))
       .forEach(selector -> assertEquals(at(deployment, "template.metadata.labels"), selector));
     int http = at(container, "ports").getInteger("containerPort");
-    assertEquals(Map.of("HTTP_HOST", "0.0.0.0", "HTTP_PORT", "" + http), container.getJsonArray("env").stream()
-      .map(JsonObject.class::cast).collect(Collectors.toMap(is -> is.getString("name"), is -> is.getString("value"))));
+    String secrets = container.getJsonArray("volumeMounts").getJsonObject(2).getString("mountPath");
+    assertEquals(Map.of("HTTP_HOST", "0.0.0.0", "HTTP_PORT", "" + http, SECRET_VARIABLE, secrets + "/servers"),
+      Chart.list(container, "env").collect(Collectors.toMap(is -> is.getString("name"), is -> is.getString("value"))));
     assertEquals(http, at(file.get("Service greetings"), "spec.ports").getInteger("port"));
     assertEquals(http, at(policy, "ingress.ports").getInteger("port"));
     assertFalse(container.containsKey("livenessProbe"), "a restart may discard data");
@@ -123,6 +127,8 @@ class ClusteredApplicationTest {
     Files.writeString(folder.resolve(config.getKey()), options().setDns("").setPort(port).setLoopbackPorts(2)
       .setNodeTimeout(20_000).setLeaveTimeout(60_000).setSecurity(new SecurityOptions().setMaxConnections(100))
       .toJson().encode());
+    Files.setPosixFilePermissions(Files.writeString(folder.resolve("servers"), "made-up-secret-of-the-clustered-test"),
+      PosixFilePermissions.fromString("rw-------"));
     Pod first = start(port + 2);
     Pod second = start(port + 2);
     first.prints("Try ");
@@ -159,6 +165,7 @@ class ClusteredApplicationTest {
     ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
     builder.environment().put("HTTP_PORT", String.valueOf(httpPort));
     builder.environment().put("OPERATOR_TOKEN", "made-up");
+    builder.environment().put(SECRET_VARIABLE, folder.resolve("servers").toString());
     Process process = builder.start();
     started.add(process);
     // The time limit of tests cannot interrupt a read from a pipe.

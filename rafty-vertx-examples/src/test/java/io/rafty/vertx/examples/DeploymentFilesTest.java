@@ -2,6 +2,8 @@ package io.rafty.vertx.examples;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.FreePorts;
@@ -20,8 +22,10 @@ import io.vertx.core.http.HttpMethod;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -34,6 +38,8 @@ import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.yaml.snakeyaml.Yaml;
 
@@ -44,7 +50,9 @@ class DeploymentFilesTest {
   private static final Path COMPOSE = Path.of("compose.yaml");
   private static final Path KUBERNETES = Path.of("kubernetes", "rafty.yaml");
   private static final String WITH_KEYS = "# with keys: ";
-  private static final List<String> OF_THE_TOOL = List.of("RAFTY_SERVERS", "RAFTY_CA", "RAFTY_JAVA_OPTIONS");
+  private static final List<String> OF_THE_TOOL = List.of("RAFTY_SERVERS", "RAFTY_CA", "RAFTY_JAVA_OPTIONS",
+    "RAFTY_SECRET_FILE");
+  private static final String SECRET = "made-up-secret-of-the-deployment-test";
   private static final long POLL_MILLIS = 20;
 
   private final Vertx vertx = Vertx.vertx();
@@ -133,7 +141,9 @@ class DeploymentFilesTest {
   /** The options of the servers of Compose, by their names. */
   private static Map<String, RaftOptions> composed() throws IOException {
     Map<String, RaftOptions> all = new TreeMap<>();
-    for (Map.Entry<String, Object> service : compose().getJsonObject("services")) {
+    JsonObject services = compose().getJsonObject("services");
+    services.remove("secret");
+    for (Map.Entry<String, Object> service : services) {
       Map<String, String> environment = ofTheImage();
       ((JsonObject) service.getValue()).getJsonObject("environment")
         .forEach(pair -> environment.put(pair.getKey(), String.valueOf(pair.getValue())));
@@ -171,16 +181,93 @@ class DeploymentFilesTest {
   }
 
   @Test
+  void composeServersWaitForTheSecretAndShareItsVolume() throws IOException {
+    JsonObject services = compose().getJsonObject("services");
+    String directory = services.getJsonObject("secret").getString("working_dir");
+    String mount = services.getJsonObject("secret").getJsonArray("volumes").getString(0);
+    assertEquals("secrets:" + directory, mount);
+    assertTrue(Files.readAllLines(CONTAINER).stream().anyMatch(line -> line.matches(".* chown 10001:.* " + directory)),
+      "a new volume gets its owner from the image");
+    composed().forEach((name, options) -> {
+      JsonObject service = services.getJsonObject(name);
+      assertEquals("service_completed_successfully", at(service, "depends_on.secret").getString("condition"));
+      assertTrue(service.getJsonArray("volumes").contains(mount + ":ro"), name);
+      assertEquals(directory + "/servers", options.getSecurity().getSecretPath());
+      assertEquals(directory + "/servers", at(service, "environment").getString("RAFTY_SECRET_FILE"));
+      assertFalse(options.getSecurity().isInsecure());
+    });
+  }
+
+  @Test
+  @DisabledOnOs(OS.WINDOWS)
+  void composeCreatesAPrivateSecretForEachInstallationAndKeepsIt() throws Exception {
+    Path first = secretOfCompose("first");
+    String secret = Files.readString(first);
+    assertTrue(secret.matches("[!-~]{32,}\n"), "one line that is long enough");
+    assertEquals("rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(first)));
+    assertEquals(secret, Files.readString(secretOfCompose("first")));
+    assertNotEquals(secret, Files.readString(secretOfCompose("second")));
+  }
+
+  /** Runs the service that creates the secret, with a folder as its volume. */
+  private Path secretOfCompose(String volume) throws IOException, InterruptedException {
+    Path directory = Files.createDirectories(folder.resolve(volume));
+    List<String> command = at(compose(), "services.secret").getJsonArray("entrypoint").stream().map(String::valueOf)
+      .toList();
+    assertEquals(0, new ProcessBuilder(command).directory(directory.toFile()).start().waitFor());
+    return directory.resolve("servers");
+  }
+
+  @Test
   @Tag("full")
+  @DisabledOnOs(OS.WINDOWS)
   void serversWithTheOptionsOfComposeFoundACluster() throws Exception {
     List<Integer> ports = FreePorts.take(3);
     List<String> addresses = ports.stream().map(port -> "localhost:" + port).toList();
     List<RaftOptions> moved = new ArrayList<>();
     composed().forEach((name, options) -> moved.add(options.setHost("localhost").setPort(ports.get(moved.size()))
       .setAddress(addresses.get(moved.size())).setPeers(addresses).setDataFolder(folder.resolve(name).toString())));
+    String secret = secretOfCompose("volume").toString();
+    moved.forEach(options -> options.getSecurity().setSecretPath(secret));
     ExampleServers running = ExampleServers.start(vertx, moved, true).await();
     await(() -> running.states().stream().anyMatch(NodeState::isLeader));
     await(() -> running.states().stream().allMatch(state -> state.configuration().voters().size() == 3));
+  }
+
+  @Test
+  @Tag("full")
+  void aSingleContainerListsItselfAndOnlyItsHealthCheckNeedsNoSecret() throws Exception {
+    int port = FreePorts.take(1).get(0);
+    Map<String, String> environment = ofTheImage();
+    environment.putAll(Map.of("RAFTY_ID", "a", "RAFTY_PORT", "" + port, "RAFTY_ADDRESS", "localhost:" + port,
+      "RAFTY_PEERS", "localhost:" + port, "RAFTY_DATA", folder.resolve("data").toString()));
+    assertThrows(ExampleServers.StartFailure.class,
+      () -> ExampleServers.start(vertx, List.of(options(environment)), true).await());
+
+    environment.put("RAFTY_SERVER_SECRET_FILE", Files.writeString(folder.resolve("secret"), SECRET).toString());
+    ExampleServers running = ExampleServers.start(vertx, List.of(options(environment)), true).await();
+    await(() -> running.states().get(0).isLeader());
+    HttpClient http = vertx.createHttpClient();
+    URI healthCheck = URI.create(at(compose(), "services.rafty1.healthcheck").getJsonArray("test").getString(3));
+    assertNotEquals(401, probe(http, port, healthCheck.getPath()).await());
+    for (String path : List.of("/metrics", "/backup", "/kv/greeting")) {
+      assertEquals(401, probe(http, port, path).await(), path);
+    }
+    assertEquals(200, http.request(HttpMethod.GET, port, "localhost", "/metrics")
+      .compose(request -> request.putHeader("Authorization", "Bearer " + SECRET).send()).await().statusCode());
+  }
+
+  @Test
+  void thePlainManifestMountsTheSecretThatTheManualCreates() throws IOException {
+    JsonObject pod = at(kubernetes().get("StatefulSet rafty"), "spec.template.spec");
+    String name = at(named(pod.getJsonArray("volumes"), "secrets"), "secret").getString("secretName");
+    String mounted = named(at(pod, "containers").getJsonArray("volumeMounts"), "secrets").getString("mountPath");
+    assertTrue(Files.readString(Path.of("../src-docs/deployment.adoc"))
+      .contains("kubectl create secret generic " + name + " --from-file=servers="), name);
+    for (RaftOptions server : serversKnowEachOther(kubernetes())) {
+      assertEquals(mounted + "/servers", server.getSecurity().getSecretPath());
+      assertFalse(server.getSecurity().isInsecure());
+    }
   }
 
   private void await(BooleanSupplier condition) {
@@ -311,7 +398,7 @@ class DeploymentFilesTest {
 
   @Test
   @Tag("full")
-  void withKeysAProbeNeedsNoCertificate() throws Exception {
+  void withKeysAProbeNeedsNeitherACertificateNorTheSecret() throws Exception {
     SecurityPage.assumeOpenssl();
     Path home = Files.createDirectory(folder.resolve("home"));
     SecurityPage.run(home, SecurityPage.steps("-keyout ca.key", "for server in"));
@@ -322,7 +409,8 @@ class DeploymentFilesTest {
     String keys = home.resolve("a").toString();
     security.setKeyPath(security.getKeyPath().replace(mounted, keys)).setClientPort(ports.get(1))
       .setCertPath(security.getCertPath().replace(mounted, keys))
-      .setTrustPath(security.getTrustPath().replace(mounted, keys));
+      .setTrustPath(security.getTrustPath().replace(mounted, keys))
+      .setSecretPath(Files.writeString(folder.resolve("secret"), SECRET).toString());
     ExampleServers running = ExampleServers.start(vertx, List.of(told.setHost("localhost").setPort(ports.get(0))
       .setAddress("localhost:" + ports.get(0)).setPeers(List.of()).setDataFolder(folder.resolve("data").toString())),
       true).await();

@@ -48,9 +48,12 @@ class RollScriptTest {
   private static final Map<String, String> STATES = Map.of("ready", "True,true,", "unready", "False,true,",
     "crashing", "False,false,", "pending", ",,", "stopping", "True,true,2030-01-01T00:00:00Z");
 
-  /** For each mode of a pod: the values of its variables for maintenance, TLS and secrets. */
-  private static final Map<String, String> MODES = Map.of("plain", ",,,", "idle", "true,,,", "tls", ",/keys,,",
-    "secrets", ",,/secrets,");
+  private static final String PLAIN = ",,,,,";
+
+  /** For each mode of a pod: the values of its variables for maintenance, TLS, three secrets, one, and insecure. */
+  private static final Map<String, String> MODES = Map.of("plain", PLAIN, "idle", "true,,,,,", "tls", ",/keys,,,,",
+    "secrets", ",,/secrets,,,", "secret", ",,,/secrets/servers,,", "strict", ",,,/secrets/servers,false,",
+    "insecure", ",,,,true,", "both", ",,,/secrets/servers,true,", "both-tls", ",/keys,/secrets,,true,");
 
   private final Map<String, String> variables = new HashMap<>();
 
@@ -72,7 +75,7 @@ class RollScriptTest {
   }
 
   private String firstRound(String set, String states) throws IOException {
-    return roll(set, ",,,rafty", states).printed().strip();
+    return roll(set, PLAIN + "rafty", states).printed().strip();
   }
 
   private String requests() throws IOException {
@@ -101,7 +104,7 @@ class RollScriptTest {
     """)
   void noRunningServerIsStoppedWhileAnotherIsBeingReplaced(String states, String expected) throws IOException {
     assertEquals(expected, firstRound("a", states));
-    assertEquals(expected, roll("a", ",,,rafty", states, "--hook", "86400").printed().strip());
+    assertEquals(expected, roll("a", PLAIN + "rafty", states, "--hook", "86400").printed().strip());
   }
 
   @ParameterizedTest
@@ -116,6 +119,8 @@ class RollScriptTest {
     plain   | old ready tls, old ready tls, old ready tls
     secrets | old ready, old ready, old ready
     plain   | old ready secrets, old ready secrets, new unready
+    secret  | old ready, old ready, old ready
+    both-tls | old ready, old ready, old ready
     """)
   @Tag("full")
   void afterASwitchOfMaintenanceOrSecurityNothingIsEvictedAndOnlyTheHookSucceeds(String mode, String states)
@@ -127,6 +132,37 @@ class RollScriptTest {
     assertTrue(hook.printed().contains("restart all pods at once, run: kubectl -n default delete pod -l app=a"));
     assertEquals(hook.printed(), byHand.printed());
     assertFalse(requests().contains("eviction"));
+  }
+
+  @ParameterizedTest
+  @CsvSource(delimiter = '|', textBlock = """
+    secret   | old ready, old ready, old ready
+    strict   | old ready insecure, old ready insecure, old ready insecure
+    secrets  | old ready, old ready, old ready both
+    insecure | old ready secret, old ready secret, old ready secret
+    """)
+  void theSecretIsNotSwitchedWithoutInsecure(String mode, String states) throws IOException {
+    Shell.End end = roll("a", MODES.get(mode) + "rafty", states);
+    assertEquals(1, end.code());
+    assertTrue(end.printed().contains("First roll out the secret together with \"insecure\""), end::printed);
+    assertFalse(requests().contains("eviction"));
+  }
+
+  @ParameterizedTest
+  @CsvSource(delimiter = '|', textBlock = """
+    both     | old ready, old ready, old ready                      | replacing a-2
+    both     | old ready, new ready both, new ready both            | replacing a-0
+    secret   | old ready both, old ready both, old ready both       | replacing a-2
+    secret   | old ready both, old ready both, new ready secret     | replacing a-1
+    secret   | old ready, old ready both, old ready both            | replacing a-0
+    both     | old ready secret, old ready secret, old ready secret | replacing a-2
+    insecure | old ready both, old ready both, old ready both       | replacing a-2
+    insecure | old ready, old ready, old ready                      | replacing a-2
+    secrets  | old ready secret, old ready secret, old ready secret | replacing a-2
+    """)
+  void withInsecureTheSecretIsSwitchedOnePodAtATime(String mode, String states, String expected) throws IOException {
+    assertEquals(expected, roll("a", MODES.get(mode) + "rafty", states).printed().strip());
+    assertEquals(expected, roll("a", MODES.get(mode) + "rafty", states, "--hook", "86400").printed().strip());
   }
 
   @ParameterizedTest
@@ -150,7 +186,7 @@ class RollScriptTest {
   @Tag("full")
   void aSingleIdlePodBesideARunningMajorityIsReplacedFirst(String states, String expected) throws IOException {
     assertEquals(expected, firstRound("a", states));
-    assertEquals(expected, roll("a", ",,,rafty", states, "--hook", "86400").printed().strip());
+    assertEquals(expected, roll("a", PLAIN + "rafty", states, "--hook", "86400").printed().strip());
   }
 
   @ParameterizedTest
@@ -166,14 +202,14 @@ class RollScriptTest {
   @Tag("full")
   void theHookGivesAnUnprovenTemplateToASecondPodOnlyIfNoOldServerRuns(String states, String expected)
     throws IOException {
-    assertEquals(expected, roll("a", ",,,rafty", states, "--hook", "86400").printed().strip());
+    assertEquals(expected, roll("a", PLAIN + "rafty", states, "--hook", "86400").printed().strip());
   }
 
   /** All remaining pods are old and ready. The claims of the former pods still exist. */
   private Shell.End rollAfterScaling(int before, int after, String members, String... options) throws IOException {
     variables.putAll(Map.of("REPLICAS", String.valueOf(after), "MEMBERS", members, "CLAIMS",
       IntStream.range(1, before).mapToObj(i -> "data-a-" + i + ",Bound,").collect(Collectors.joining(" "))));
-    return roll("a", ",,,rafty", String.join(", ", Collections.nCopies(after, "old ready")), options);
+    return roll("a", PLAIN + "rafty", String.join(", ", Collections.nCopies(after, "old ready")), options);
   }
 
   @ParameterizedTest
@@ -227,14 +263,14 @@ class RollScriptTest {
   @Test
   void ifAllServersCrashOnlyAPersonMayRollOutASwitchOfSecurity() throws IOException {
     String states = "old crashing tls, old crashing tls, old crashing tls";
-    assertEquals(0, roll("a", ",,,rafty", states, "--hook", "86400").code());
+    assertEquals(0, roll("a", PLAIN + "rafty", states, "--hook", "86400").code());
     assertFalse(requests().contains("eviction"));
     assertEquals("replacing a-2", firstRound("a", states));
   }
 
   @Test
   void withABrokenImageTheHookFailsAtItsDeadlineAndEvictsNoSecondServer() throws IOException {
-    Shell.End end = roll("a", ",,,rafty", "old ready, old ready, new pending", "--hook", "0");
+    Shell.End end = roll("a", PLAIN + "rafty", "old ready, old ready, new pending", "--hook", "0");
     assertEquals(3, end.code());
     assertTrue(end.printed().contains("new down a-2"), end::printed);
     assertFalse(requests().contains("eviction"));
@@ -243,7 +279,7 @@ class RollScriptTest {
   @ParameterizedTest
   @CsvSource({"rafty, rafty", "proxy rafty, rafty", "own proxy, own"})
   void onlyTheContainerOfTheServerCountsAsStarted(String containers, String server) throws IOException {
-    roll("a", ",,," + containers, "new ready, new ready, new ready");
+    roll("a", PLAIN + containers, "new ready, new ready, new ready");
     assertTrue(requests().contains(".containerStatuses[?(@.name==\"" + server + "\")].started"), requests());
   }
 }

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Runs the script {@code raise-ids} against the starter project, with secrets and a key in the format of cert-manager.
+ * Runs the script {@code raise-ids} against the starter project, with a secret and a key in the format of cert-manager.
  */
 @EnabledOnOs(OS.LINUX)
 @Tag("full")
@@ -24,8 +24,8 @@ class StarterTlsPodTest {
 
   private static final String COMMANDS = """
     PATH=$PWD/bin:$PATH
-    mkdir keys secrets
-    for who in servers clients operators; do echo "made-up-secret-of-this-test-for-$who" > secrets/$who; done
+    mkdir keys
+    openssl rand -hex 32 > secret
     openssl genrsa -traditional -out keys/key.pem 2048 2> /dev/null
     openssl req -x509 -key keys/key.pem -subj /CN=a -addext subjectAltName=DNS:localhost -out keys/cert.pem
     cp keys/cert.pem keys/ca.pem
@@ -63,8 +63,8 @@ class StarterTlsPodTest {
     List<String> ports = FreePorts.take(3).stream().map(String::valueOf).toList();
     Map<String, String> variables = new HashMap<>(Map.of("RAFTY_ID", "a", "RAFTY_WEB_PORT", ports.get(0),
       "RAFTY_PORT", ports.get(1), "RAFTY_ADDRESS", "localhost:" + ports.get(1), "RAFTY_CLIENT_PORT", ports.get(2),
-      "RAFTY_TLS", "keys", "RAFTY_CA", "keys/ca.pem", "RAFTY_SECRETS_FOLDER", "secrets",
-      "RAFTY_SECRET_FILE", "secrets/operators"));
+      "RAFTY_TLS", "keys", "RAFTY_CA", "keys/ca.pem", "RAFTY_SERVER_SECRET_FILE", "secret",
+      "RAFTY_SECRET_FILE", "secret"));
     variables.put("CLASSPATH", System.getProperty("java.class.path"));
     variables.put("CHART", Path.of("kubernetes", "chart").toAbsolutePath().toString());
     Typist.in(folder, variables).run(List.of(new Step("", false, COMMANDS, SHOWN)), Duration.ofMinutes(4));

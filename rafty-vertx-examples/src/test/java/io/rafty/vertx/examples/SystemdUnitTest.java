@@ -69,6 +69,14 @@ class SystemdUnitTest {
   }
 
   @Test
+  void theManualInstallsTheSecretWhereTheServerReadsIt() throws IOException {
+    RaftOptions server = ExampleOptions.parse(List.of(), variables("Environment")).servers().get(0);
+    String install = "install -D -m 400 -o " + words("User").get(0) + " ~/secret "
+      + server.getSecurity().getSecretPath();
+    assertTrue(Files.readString(Path.of("../src-docs/deployment.adoc")).contains(install + "\n"), install);
+  }
+
+  @Test
   @Tag("full")
   void aFailedStartIsRetriedAndSigtermIsACleanStop() throws Exception {
     int port = FreePorts.take(1).get(0);
@@ -103,6 +111,8 @@ class SystemdUnitTest {
     builder.environment().putAll(variables("Environment"));
     builder.environment().putAll(Map.of("RAFTY_HOST", "localhost", "RAFTY_PORT", "" + port, "RAFTY_PEERS", "",
       "RAFTY_ADDRESS", "localhost:" + port, "RAFTY_DATA", folder.resolve("data").toString()));
+    builder.environment().replace("RAFTY_SERVER_SECRET_FILE",
+      Files.writeString(folder.resolve("secret"), "made-up-secret-of-the-test-of-the-unit").toString());
     Process process = builder.start();
     started.add(process);
     return process;

@@ -31,13 +31,15 @@ import org.junit.jupiter.api.io.TempDir;
  * pod writes. It cordons one node for a moment. It runs only with {@code -Drafty.kubernetes.image=IMAGE}, which names
  * an image of the starter project that the cluster can use. The trials of the hook also need
  * {@code -Drafty.kubernetes.hookImage=IMAGE}, which names an image with kubectl and a shell, and
- * {@code -Drafty.kubernetes.nextImage=IMAGE}, which names a second image of the starter project.
+ * {@code -Drafty.kubernetes.nextImage=IMAGE}, which names a second image of the starter project. The upgrade from
+ * the previous chart needs {@code -Drafty.kubernetes.releasedImage=IMAGE}, which names an image of that release.
  */
 @EnabledIfSystemProperty(named = KubernetesTrial.IMAGE, matches = ".+")
 @Timeout(value = 1, unit = TimeUnit.HOURS)
 class KubernetesTrial {
 
   static final String IMAGE = "rafty.kubernetes.image";
+  static final String RELEASED_IMAGE = "rafty.kubernetes.releasedImage";
   static final String HOOK_IMAGE = "rafty.kubernetes.hookImage";
   static final String NEXT_IMAGE = "rafty.kubernetes.nextImage";
 
@@ -81,12 +83,21 @@ class KubernetesTrial {
   }
 
   private void install() throws IOException, InterruptedException {
-    install("\"$CHART\"");
+    install(commands("Install").get(0));
+    assertEquals("401", backupWithoutASecret());
   }
 
-  private void install(String chart) throws IOException, InterruptedException {
-    assertTrue(namespace.run("CHART=" + chart + "\n" + String.join("\n", commands("Install")))
-      .contains("{\"article\":\"screws\",\"pieces\":100}\n"));
+  /** The manual's command that creates the secret. */
+  private String newSecret() throws IOException {
+    return commands("Install").get(0).lines().findFirst().orElseThrow();
+  }
+
+  private String backupWithoutASecret() throws IOException, InterruptedException {
+    return namespace.run("kubectl exec $NAME-0 -- curl -s -o /dev/null -w '%{http_code}' $NAME-client:8082/backup");
+  }
+
+  private void install(String commands) throws IOException, InterruptedException {
+    assertTrue(namespace.run(commands).contains("{\"article\":\"screws\",\"pieces\":100}\n"));
     assertEquals("404", namespace.run("kubectl exec $NAME-0 -- curl -s -o /dev/null -w '%{http_code}'"
       + " $NAME-web:8080/backup"));
     writer = PodWriter.start(namespace);
@@ -123,12 +134,13 @@ class KubernetesTrial {
   }
 
   @Test
-  void withTlsAndSecretsARestoreBringsBackWhatWasAcknowledgedBeforeTheBackup()
+  void withTlsAndThreeSecretsARestoreBringsBackWhatWasAcknowledgedBeforeTheBackup()
     throws IOException, InterruptedException {
-    install();
-    namespace.run(NEW_CA + NEW_CERTIFICATE
-      + "for file in servers clients operators; do openssl rand -hex 32 > $file; done");
-    follow("Add TLS and secrets", 3);
+    install(commands("Install").get(0).replace(newSecret(), """
+      for file in servers clients operators; do openssl rand -hex 32 > $file; done
+      kubectl create secret generic $NAME-secret --from-file=servers --from-file=clients --from-file=operators"""));
+    namespace.run(NEW_CA + NEW_CERTIFICATE);
+    follow("Add TLS", 3);
     assertEquals("401", namespace.run("kubectl exec $NAME-0 -- curl -s -o /dev/null -w '%{http_code}' --cacert"
       + " /keys/ca.pem https://$NAME-client:8082/backup"));
 
@@ -158,6 +170,7 @@ class KubernetesTrial {
 
     namespace.run("kubectl delete namespace $NAME --timeout=15m");
     namespace.create();
+    namespace.run(newSecret());
     restore(RestoreStep.REINSTALL, RestoreStep.FROM_THIS_MACHINE);
     startAndRaiseIds();
 
@@ -282,7 +295,7 @@ class KubernetesTrial {
     perform("Renew the certificate", NEW_CERTIFICATE + STANDARD_SECRET + """
       pin=$(openssl pkey -in key.pem -pubout -outform der | openssl dgst -sha256 -binary | openssl base64)
       for pod in $NAME-0 $NAME-1 $NAME-2; do
-        until kubectl exec $pod -- curl -fsS -o /dev/null --cacert /keys/ca.pem --pinnedpubkey "sha256//$pin" \\
+        until kubectl exec $pod -- curl -sS -o /dev/null --cacert /keys/ca.pem --pinnedpubkey "sha256//$pin" \\
           https://$pod.$NAME.$NAME.svc.cluster.local:8082/status; do sleep 5; done
       done""", 3);
     assertEquals(before, namespace.run(restarts));
@@ -293,12 +306,31 @@ class KubernetesTrial {
   }
 
   @Test
-  void aReleaseOfTheEarlierChartUpgradesToThisChart() throws IOException, InterruptedException {
+  void aSingleServerStartsAndGrowsToACluster() throws IOException, InterruptedException {
+    install(commands("Install").get(0).replace("authSecret=", "replicas=1,authSecret="));
+    assertHealthy(1);
+    follow("Scale up", 5);
+    writer.assertStock(writer.writes(), 1);
+  }
+
+  @Test
+  @EnabledIfSystemProperty(named = RELEASED_IMAGE, matches = ".+")
+  void anOpenReleaseOfTheEarlierChartIsClosedByThisChart() throws IOException, InterruptedException {
     namespace.run("git -C \"$PROJECT\" archive " + RELEASE + " rafty-vertx-examples/kubernetes/chart | tar -xf -");
-    install("rafty-vertx-examples/kubernetes/chart");
+    install("CHART=rafty-vertx-examples/kubernetes/chart IMAGE=" + System.getProperty(RELEASED_IMAGE)
+      + commands("Install").get(0).replace(newSecret(), "").replace(",authSecret=" + name + "-secret", ""));
+    assertEquals("200", backupWithoutASecret());
     List<String> before = uids(SERVERS);
-    perform("Upgrade the chart", UPGRADE + "\n\"$CHART\"/roll $NAME", 3);
-    assertEquals(before, uids(SERVERS), "the same values render the same pods");
+    String advice = namespace.run(failing(UPGRADE + "2>&1"));
+    namespace.run(advice.lines().filter(line -> line.contains(" create secret ")).findFirst().orElseThrow());
+    String shortcut = UPGRADE + "--set image=$IMAGE,authSecret=$NAME-secret\n" + failing("\"$CHART\"/roll $NAME");
+    assertTrue(namespace.run(shortcut).contains("First roll out the secret together with \"insecure\""));
+    assertEquals(before, uids(SERVERS), "no pod is replaced without insecure");
+
+    follow("Close an open cluster", 3);
+    assertEquals("401", backupWithoutASecret());
+    follow("Schedule backups", 3);
+    before = uids(SERVERS);
 
     for (String value : List.of("replicas=1", "clusterDomain=cluster.lokal", "storage.size=8Gi")) {
       String printed = namespace.run("! " + UPGRADE + "--set " + value + " 2>&1");
