@@ -12,8 +12,8 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * Access control, TLS, and limits of connections. Part of {@link RaftOptions}. A server that listens beyond the loopback
- * does not start without a credential, such as {@link #getSecretPath()}. Connections are plain HTTP by default.
+ * Access control, TLS, and limits of connections. Part of {@link RaftOptions}. A server that listens beyond the
+ * loopback does not start without a credential, such as {@link #getSecretPath()}. By default, there is no TLS.
  *
  * <p>Options name the files with keys and secrets, never the secrets themselves, so JSON and logs cannot reveal them.
  *

@@ -294,8 +294,8 @@ public final class RaftClientOptions {
   }
 
   /**
-   * The token that is sent to every server as {@code Authorization: Bearer}; none if empty. Servers with a {@link
-   * io.rafty.vertx.SecurityOptions#getClientSecretPath()} require it.
+   * The token that is sent to every server as {@code Authorization: Bearer}; none if empty. Set it to a secret from
+   * {@link io.rafty.vertx.SecurityOptions#getClientSecretPath()}, or to the servers' secret if they have only that one.
    */
   public String getBearerToken() {
     return bearerToken;
