@@ -2,6 +2,7 @@ package io.rafty.vertx.examples.capabilities;
 
 import io.rafty.vertx.RaftGroups;
 import io.rafty.vertx.RaftOptions;
+import io.rafty.vertx.SecurityOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
@@ -16,7 +17,8 @@ final class GroupsInUse {
   static RaftOptions server() {
     // tag::options[]
     RaftOptions server = new RaftOptions().setNodeId("1").setHost("0.0.0.0").setPort(8080).setAddress("host1:8080")
-      .setPeers(List.of("host1:8080", "host2:8080", "host3:8080")).setDataFolder("data");
+      .setPeers(List.of("host1:8080", "host2:8080", "host3:8080")).setDataFolder("data")
+      .setSecurity(new SecurityOptions().setSecretPath("secret"));
     // end::options[]
     return server;
   }

@@ -173,9 +173,13 @@ class CapabilitiesTest {
   }
 
   @Test
+  void theServerWithGroupsHasTheSecretThatItsHostRequires() {
+    assertEquals("secret", GroupsInUse.server().validate().getSecurity().getSecretPath());
+  }
+
+  @Test
   @Tag("full")
   void eachGroupHasItsOwnLog() {
-    GroupsInUse.server().validate();
     RaftGroups groups = GroupsInUse.start(vertx, server()).await();
     groups.nodes().values().forEach(CapabilitiesTest::awaitLeader);
     assertEquals("1", GroupsInUse.order(groups, ANN).await().toString());
