@@ -41,6 +41,7 @@ class DeniedAccessTest {
     for (SimNode node : fresh) {
       String trouble = node.manager.overview().trouble();
       assertTrue(!node.joined() && trouble.startsWith(old.address + " denies access"), trouble);
+      assertTrue(trouble.contains("restart the nodes one at a time"), trouble);
     }
     assertOneClusterOnceAdmitted();
   }

@@ -48,7 +48,8 @@ public final class Founding {
     if (!roll.refusals().isEmpty() && (self.binding().waitsForEveryDenial()
       || self.binding().onLoopback() && roll.refusals().size() >= present.size())) {
       return Optional.of(roll.refusals().values().iterator().next() + ". If that node has no secret yet, first restart"
-        + " all nodes with option 'security.insecure' and without a secret. If that is another application, "
+        + " the nodes one at a time with option 'security.insecure' and without a secret. If that is another"
+        + " application, "
         + (options.getSecurity().isTls() ? "" : "set a different 'clusterName' on this node; if this message"
         + " persists, ") + "keep its nodes out of 'dns' and 'peers', and off this node's ports");
     }
