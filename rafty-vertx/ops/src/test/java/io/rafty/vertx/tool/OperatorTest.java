@@ -212,7 +212,7 @@ class OperatorTest {
       shell.run("status", "--wait").fails(ExitCode.DENIED, "--secret-file");
       shell.run("status", "--wait", "--secret-file", client).ends(ExitCode.OK);
       shell.run("remove", "b", "--secret-file", client).fails(ExitCode.DENIED, "an operator's secret");
-      shell.run("snapshot", "a", "--secret-file", client).fails(ExitCode.DENIED, "an operator's secret");
+      shell.run("snapshot", "a", "--secret-file", client).fails(ExitCode.DENIED, "or the servers' only secret");
       variables.put("RAFTY_SECRET_FILE", "" + operator);
       shell.run("status", "-s", servers.address("a")).fails(ExitCode.UNAVAILABLE, "the port for clients");
       shell.run("snapshot", "b").fails(ExitCode.UNAVAILABLE, "reaches its port for clients to --servers");
