@@ -125,8 +125,8 @@ class ManualTest {
       "rafty-vertx/ops", "rafty-vertx/testkit", "rafty-vertx/tests", "rafty-vertx/tck", "rafty-vertx-examples",
       "benchmarks")) {
       try (Stream<Path> files = Files.walk(Path.of("..", module, "src"))) {
-        files.map(file -> file.getFileName().toString()).filter(name -> name.matches("\\w+(Test|Trial)\\.java"))
-          .forEach(name -> tests.add(name.replace(".java", "")));
+        files.map(file -> file.getFileName().toString()).filter(name -> name.matches("\\w+(Test|Trial)\\.(java|kt)"))
+          .forEach(name -> tests.add(name.substring(0, name.indexOf('.'))));
       }
     }
     TreeMap<String, String> pages = pages();
