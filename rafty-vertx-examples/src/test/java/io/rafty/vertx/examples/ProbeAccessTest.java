@@ -31,6 +31,9 @@ class ProbeAccessTest {
   private static final String SECRET = "s".repeat(32);
   private static final String TOKEN = "of-a-user";
 
+  /** Who has an authentication handler. */
+  private enum Handler { NOBODY, NODE, SERVER_OF_GROUPS }
+
   private final Vertx vertx = Vertx.vertx();
   private final WebClient web = WebClient.create(vertx);
   private RaftVerticle verticle;
@@ -44,23 +47,24 @@ class ProbeAccessTest {
     vertx.close().await();
   }
 
-  private void start(boolean isGroup, boolean hasHandler) throws IOException {
+  private void start(boolean isGroup, Handler handler) throws IOException {
     RaftOptions options = new RaftOptions().setNodeId("a").setHost(HOST).setPort(0)
       .setDataFolder(folder.resolve("data").toString())
       .setSecurity(new SecurityOptions().setSecretPath(Files.writeString(folder.resolve("secret"), SECRET).toString()));
     if (isGroup) {
       RaftGroups groups = RaftGroups.create(options);
-      vertx.deployVerticle(groups).await();
+      vertx.deployVerticle(handler == Handler.SERVER_OF_GROUPS ? groups.authenticate(ProbeAccessTest::admit) : groups)
+        .await();
       verticle = groups.verticle("orders", KeyValueStateMachine.create());
       prefix = "/groups/orders";
     } else {
       verticle = RaftVerticle.create(options, KeyValueStateMachine.create());
     }
     verticle.routes((router, node) -> RaftMonitoring.mount(vertx, node, router, router));
-    vertx.deployVerticle(hasHandler ? verticle.authenticate(ProbeAccessTest::admitToken) : verticle).await();
+    vertx.deployVerticle(handler == Handler.NODE ? verticle.authenticate(ProbeAccessTest::admit) : verticle).await();
   }
 
-  private static void admitToken(RoutingContext context) {
+  private static void admit(RoutingContext context) {
     if (("Bearer " + TOKEN).equals(context.request().getHeader("Authorization"))) {
       context.next();
     } else {
@@ -81,17 +85,17 @@ class ProbeAccessTest {
     return response.bodyAsString();
   }
 
-  @ParameterizedTest(name = "a group: {0}, with a handler: {1}")
-  @CsvSource({"false, false", "false, true", "true, false", "true, true"})
-  void probesGetOnlyTheStatus(boolean isGroup, boolean hasHandler) throws IOException {
-    start(isGroup, hasHandler);
-    String credential = hasHandler ? TOKEN : SECRET;
+  @ParameterizedTest(name = "a group: {0}, a handler: {1}")
+  @CsvSource({"false, NOBODY", "false, NODE", "true, NOBODY", "true, NODE", "true, SERVER_OF_GROUPS"})
+  void probesGetOnlyTheStatus(boolean isGroup, Handler handler) throws IOException {
+    start(isGroup, handler);
+    String credential = handler == Handler.NOBODY ? SECRET : TOKEN;
 
     for (String path : List.of("/health/live", "/health/ready")) {
       assertEquals("{\"status\":\"UP\"}", probeUntil(path, 200));
       assertTrue(get(path).bearerTokenAuthentication(credential).send().await().bodyAsString().contains("checks"));
     }
-    for (String path : List.of("/metrics", "/health/cluster", "/status")) {
+    for (String path : List.of("/metrics", "/health/cluster", "/status", "")) {
       assertEquals(401, get(path).send().await().statusCode(), path);
     }
     assertEquals(200, get("/metrics").bearerTokenAuthentication(credential).send().await().statusCode());

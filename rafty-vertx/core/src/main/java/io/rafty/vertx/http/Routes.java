@@ -3,6 +3,7 @@ package io.rafty.vertx.http;
 import io.rafty.vertx.http.exchange.BodyReservations;
 import io.rafty.vertx.http.exchange.PausedBody;
 import io.vertx.core.Future;
+import io.vertx.core.Handler;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.json.JsonObject;
@@ -13,9 +14,11 @@ import io.vertx.ext.web.handler.PlatformHandler;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
@@ -25,6 +28,8 @@ public final class Routes {
   private static final Pattern ALTERED = Pattern.compile("./$|//|/(\\.|%2[eE]){1,2}(/|$)");
   /** Ordinary routes, which include the guard of a router, get orders from 0 on. */
   private static final int AHEAD_OF_GUARD = -1;
+  /** The prefix of the keys under which a router's metadata has its probes. */
+  private static final String PROBE = "io.rafty.vertx.probe:";
 
   private Routes() {
   }
@@ -49,16 +54,24 @@ public final class Routes {
    * Callers with a credential go on to the ordinary route of that path.
    */
   public static void probe(Router router, String path, Supplier<Future<Boolean>> isUp) {
-    reading(router, path).order(AHEAD_OF_GUARD).handler(context -> {
-      if (!SecretGate.isStranger(router, context)) {
-        context.next();
-        return;
-      }
-      isUp.get().otherwise(false).onSuccess(up -> {
-        context.response().setStatusCode(up ? 200 : 503);
-        context.json(JsonObject.of("status", up ? "UP" : "DOWN"));
-      });
+    Handler<RoutingContext> probe = context -> isUp.get().otherwise(false).onSuccess(up -> {
+      context.response().setStatusCode(up ? 200 : 503);
+      context.json(JsonObject.of("status", up ? "UP" : "DOWN"));
     });
+    router.putMetadata(PROBE + path, probe);
+    probes(router, path, context -> Optional.of(probe));
+  }
+
+  /** Lets a probe, if there is one for the request, respond to the callers that the router's guard would reject. */
+  static void probes(Router router, String path, Function<RoutingContext, Optional<Handler<RoutingContext>>> find) {
+    reading(router, path).order(AHEAD_OF_GUARD).handler(context -> find.apply(context)
+      .filter(probe -> SecretGate.isStranger(router, context))
+      .ifPresentOrElse(probe -> probe.handle(context), context::next));
+  }
+
+  /** The handler that {@link #probe} has created for a path. */
+  static Optional<Handler<RoutingContext>> probeAt(Router router, String path) {
+    return Optional.ofNullable(router.getMetadata(PROBE + path));
   }
 
   /**

@@ -184,11 +184,16 @@ public final class SecretGate implements Handler<RoutingContext> {
 
   /**
    * The secret alone is enough, because a proxy may end TLS in front of an application's HTTP server. An insecure
-   * server still rejects a wrong secret, so that the mistake shows before the cluster depends on the secret.
+   * server still rejects the wrong secret of another server, so that the mistake shows before the cluster depends on
+   * it. The header of a client may be meant for a gateway or for a route of the application.
    */
   private Missing missingForServer(RoutingContext context, boolean demandsCertificate) {
-    if (!security.secrets().isEmpty() && (!options.isInsecure() || hasAuthorization(context))) {
-      return has(context, security.secrets()) ? Missing.NOTHING : Missing.SERVER_SECRET;
+    if (has(context, security.secrets())) {
+      return Missing.NOTHING;
+    }
+    boolean isWaived = options.isInsecure() && (caller != Caller.SERVER || !hasAuthorization(context));
+    if (!security.secrets().isEmpty() && !isWaived) {
+      return Missing.SERVER_SECRET;
     }
     return demandsCertificate && !hasCertificate(context.request()) ? Missing.CERTIFICATE : Missing.NOTHING;
   }

@@ -108,7 +108,8 @@ record AccessSetup(Hosting hosting, Set<Caller> secrets, Tls tls, boolean client
     if (failsHandshake(caller, right)) {
       return false;
     } else if (right == Right.SERVER) {
-      return passesAsServer(caller, needsCertificate);
+      boolean hasWrongSecret = has(Caller.SERVER) && caller.sendsSecret && caller != Caller.SERVER;
+      return !hasWrongSecret && passesAsServer(caller, needsCertificate);
     }
     boolean isServed = isOwnRoute || !isMounted() || clientPort || handler || has(Caller.CLIENT);
     return isServed && passesAsClient(caller, needsCertificate) && (!handler || caller.isUser())
@@ -125,10 +126,8 @@ record AccessSetup(Hosting hosting, Set<Caller> secrets, Tls tls, boolean client
   }
 
   private boolean passesAsServer(Caller caller, boolean needsCertificate) {
-    if (has(Caller.SERVER) && caller.sendsSecret) {
-      return caller == Caller.SERVER;
-    }
-    return (!has(Caller.SERVER) || insecure) && (!needsCertificate || caller.hasCertificate);
+    return (has(Caller.SERVER) && caller == Caller.SERVER)
+      || ((!has(Caller.SERVER) || insecure) && (!needsCertificate || caller.hasCertificate));
   }
 
   private boolean passesAsClient(Caller caller, boolean needsCertificate) {
