@@ -117,7 +117,12 @@ public final class Envelope implements EntryPayload {
 
     /** As {@link #numbered}, for the single command of an idempotency key. */
     public Envelope keyed(SessionId key, long since, long timeout, Buffer command) {
-      return new Envelope(KEYED, address, key, 1, 1, since, timeout, command).stamp(FINAL_KEY);
+      return new Envelope(KEYED, address, key, 1, 1, since, timeout, command);
+    }
+
+    /** As {@link #keyed}, marked for the leader as a key that needs no scope, or has it already. */
+    public Envelope keyedFinally(SessionId key, long since, long timeout, Buffer command) {
+      return keyed(key, since, timeout, command).stamp(FINAL_KEY);
     }
 
     /** As {@link #keyed}, for the unscoped form of a key, which is valid only until the cluster scopes keys. */

@@ -76,9 +76,9 @@ public final class KeyScopes {
     // and also for later ones until the table has forgotten a session that was used after the entry.
     Optional<Session> earlier = sessions.get().peek(unscoped).filter(key -> key.floor() < from.getAsLong());
     if (earlier.isEmpty() || sessions.get().peek(scoped).isPresent()) {
-      return writer.keyed(scoped, since, timeout, command);
+      return writer.keyedFinally(scoped, since, timeout, command);
     }
     // with this index, the command is not applied if the key expires in the meantime
-    return writer.keyed(unscoped, Math.min(since, earlier.get().floor()), timeout, command);
+    return writer.keyedFinally(unscoped, Math.min(since, earlier.get().floor()), timeout, command);
   }
 }

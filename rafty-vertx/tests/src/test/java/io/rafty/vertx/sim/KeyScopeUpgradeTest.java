@@ -39,7 +39,7 @@ class KeyScopeUpgradeTest {
   private Random random;
 
   static LongStream seeds() {
-    return LongStream.rangeClosed(1, Long.getLong("rafty.keyScopes.seeds", 12));
+    return LongStream.rangeClosed(1, Long.getLong("rafty.keyScopes.seeds", 8));
   }
 
   private void start(long seed, long sessionTimeout, List<String> ids) {

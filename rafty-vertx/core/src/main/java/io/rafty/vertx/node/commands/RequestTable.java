@@ -574,7 +574,7 @@ public final class RequestTable {
       }
       Identity known = identity.get();
       if (known.keyed()) {
-        return known.unscoped().isEmpty() ? writer.keyed(known.session(), since, sessionTimeout, body)
+        return known.unscoped().isEmpty() ? writer.keyedFinally(known.session(), since, sessionTimeout, body)
           : keyScopes().envelope(writer, known.session(), known.unscoped().get(), since, sessionTimeout, body);
       }
       long lowestOpen = known.own() ? Math.max(known.lowest(), lowest) : known.lowest();
