@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.rafty.vertx.Depth;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.Simulated;
 import io.rafty.vertx.message.CommandRequest;
@@ -19,6 +20,7 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Random;
 import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -39,13 +41,14 @@ class KeyScopeUpgradeTest {
   private Random random;
 
   static LongStream seeds() {
-    return LongStream.rangeClosed(1, Long.getLong("rafty.keyScopes.seeds", 8));
+    return Depth.seeds(Depth.of("rafty.keyScopes.seeds", 8, 300)).asLongStream();
   }
 
   private void start(long seed, long sessionTimeout, List<String> ids) {
     upgrade = new KeyScopeUpgrade(seed, sessionTimeout, ids);
     cluster = upgrade.cluster();
-    random = new Random(seed);
+    SplittableRandom seeds = new SplittableRandom(seed).split();
+    random = new Random(seeds.nextLong());
   }
 
   @ParameterizedTest
