@@ -31,6 +31,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** {@code GET /status/cluster} of a real server without the page. */
 class StatusRouteTest {
 
+  private static final String SECRET = "0123456789abcdef".repeat(4);
+
   @TempDir
   private Path folder;
   private final Vertx vertx = Vertx.vertx();
@@ -39,7 +41,7 @@ class StatusRouteTest {
 
   @BeforeEach
   void create() throws IOException {
-    Path secret = Files.writeString(folder.resolve("secret"), "0123456789abcdef".repeat(4));
+    Path secret = Files.writeString(folder.resolve("secret"), SECRET);
     server = RaftVerticle.create(new RaftOptions().setNodeId("a").setHost("127.0.0.1").setPort(0)
       .setSecurity(new SecurityOptions().setSecretPath(secret.toString()))
       .setDataFolder(folder.resolve("data").toString()), (index, command) -> Future.succeededFuture(command));
@@ -51,7 +53,8 @@ class StatusRouteTest {
   }
 
   private HttpResponse<Buffer> get() {
-    return await(client.get(server.actualPort(), "127.0.0.1", "/status/cluster").send());
+    return await(client.get(server.actualPort(), "127.0.0.1", "/status/cluster").bearerTokenAuthentication(SECRET)
+      .send());
   }
 
   private JsonObject statusWith(String text) {
