@@ -205,7 +205,7 @@ public final class SecretGate implements Handler<RoutingContext> {
   }
 
   private static boolean hasAuthorization(RoutingContext context) {
-    return context.request().headers().contains(HttpHeaderNames.AUTHORIZATION);
+    return context.request().getHeader(HttpHeaderNames.AUTHORIZATION) != null;
   }
 
   private static boolean hasCertificate(HttpServerRequest request) {
