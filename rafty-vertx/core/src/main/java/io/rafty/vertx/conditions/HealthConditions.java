@@ -112,6 +112,11 @@ public final class HealthConditions {
     return details.containsKey(kind);
   }
 
+  /** True if no condition is active, except the one that only reports the option {@code insecure}. */
+  public boolean isNormal() {
+    return details.size() == (has(HealthConditionKind.INSECURE) ? 1 : 0);
+  }
+
   /** Returns the detail of a condition; empty if the condition is not active. */
   public String detail(HealthConditionKind kind, String subject) {
     return details.getOrDefault(kind, Map.of()).getOrDefault(subject, "");
@@ -128,7 +133,7 @@ public final class HealthConditions {
 
   /** What an operator should know first, in one sentence; empty if there is nothing. */
   public String note(boolean knowsLeader) {
-    if (details.isEmpty()) {
+    if (isNormal()) {
       return "";
     }
     List<String> parts = new ArrayList<>();

@@ -28,6 +28,7 @@ final class Access {
   private final Vertx vertx;
   private final HttpClient client;
   private final String prefix;
+  private volatile Optional<String> secret = Optional.empty();
 
   Access(Vertx vertx) {
     this(vertx, "");
@@ -41,6 +42,11 @@ final class Access {
       .with(new PoolOptions().setHttp1MaxSize(32))
       .withConnectHandler(connection -> connection.exceptionHandler(this::broken))
       .build();
+  }
+
+  /** Sends this secret with all later requests. */
+  void sendSecret(String text) {
+    secret = Optional.of(text);
   }
 
   /** Connections to killed servers break all the time; the requests on them fail and are counted. */
@@ -93,6 +99,7 @@ final class Access {
   }
 
   private Future<Answer> call(RequestOptions options, Buffer body) {
+    secret.ifPresent(text -> options.putHeader("Authorization", "Bearer " + text));
     Promise<Answer> answer = Promise.promise();
     // All on one context: on the thread of the test, an answer could arrive before its body has a handler.
     vertx.getOrCreateContext().runOnContext(begin -> client.request(options)

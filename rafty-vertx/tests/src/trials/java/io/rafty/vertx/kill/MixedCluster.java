@@ -47,6 +47,7 @@ final class MixedCluster implements AutoCloseable {
   private final Path folder;
   private final Class<?> program;
   private final List<String> groups;
+  private List<String> secretArguments = List.of();
 
   MixedCluster(Path folder, List<String> groups) throws IOException {
     this(folder, UpgradeServer.class, groups);
@@ -75,18 +76,30 @@ final class MixedCluster implements AutoCloseable {
     return "127.0.0.1:" + server.port();
   }
 
-  private static String pathOf(String group) {
+  static String pathOf(String group) {
     return group.isEmpty() ? "" : "/groups/" + group;
   }
 
   /** Starts a server, and checks that each of its groups has the library of that build. */
   void start(ServerProcess server, Build build) throws IOException {
+    start(server, build, JsonObject.of());
+  }
+
+  /** The same with the JSON of {@code SecurityOptions}. */
+  void start(ServerProcess server, Build build, JsonObject security) throws IOException {
     builds.put(server, build);
-    List<String> arguments = new ArrayList<>(List.of("-cp", build.classPath(), program.getName(), server.id(),
-      String.valueOf(server.port()), String.join(",", addresses()), folder.resolve(server.id()).toString()));
+    List<String> arguments = new ArrayList<>(List.of("-Dsecurity=" + security.encode(), "-cp", build.classPath(),
+      program.getName(), server.id(), String.valueOf(server.port()), String.join(",", addresses()),
+      folder.resolve(server.id()).toString()));
     arguments.addAll(groups);
     server.start(arguments.toArray(String[]::new));
     loads.values().forEach(each -> build.assertIsAt(ask(each, server, "/process").getString("library")));
+  }
+
+  /** Makes all clients, and the command line, send the secret in this file. */
+  void sendSecret(String path, String secret) {
+    secretArguments = List.of("--secret-file", path);
+    loads.values().forEach(each -> each.access().sendSecret(secret));
   }
 
   Build buildOf(ServerProcess server) {
@@ -139,9 +152,10 @@ final class MixedCluster implements AutoCloseable {
     rafty("snapshot", server, group);
   }
 
-  private static void rafty(String command, ServerProcess server, String group) {
+  private void rafty(String command, ServerProcess server, String group) {
     List<String> line = new ArrayList<>(List.of(command, server.id(), "--servers", address(server)));
     line.addAll(group.isEmpty() ? List.of() : List.of("--group", group));
+    line.addAll(secretArguments);
     until("rafty " + line, () -> Program.run(line.toArray()).code() == 0);
   }
 

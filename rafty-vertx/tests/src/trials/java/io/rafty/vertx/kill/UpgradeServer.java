@@ -5,6 +5,7 @@ import io.rafty.vertx.RaftEvent;
 import io.rafty.vertx.RaftGroups;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RaftVerticle;
+import io.rafty.vertx.SecurityOptions;
 import io.rafty.vertx.SnapshotOptions;
 import io.rafty.vertx.StateMachine;
 import io.vertx.core.Future;
@@ -37,6 +38,7 @@ public final class UpgradeServer implements StateMachine {
     RaftOptions options = new RaftOptions().setNodeId(args[0]).setHost("127.0.0.1").setPort(Integer.parseInt(args[1]))
       .setPeers(List.of(args[2].split(","))).setDataFolder(args[3]).setSegmentBytes(SEGMENT_BYTES)
       .setSnapshots(new SnapshotOptions().setLogBytes(2 * SEGMENT_BYTES).setChunkBytes(SEGMENT_BYTES))
+      .setSecurity(new SecurityOptions(new JsonObject(System.getProperty("security", "{}"))))
       // turn leader balancing off, because the trial chooses the leaders itself
       .setZone("zone-" + args[0]).setBalanceLeaders(false);
     Vertx vertx = Vertx.vertx();

@@ -52,9 +52,9 @@ public final class NodeEventPublisher implements NodeLoopParticipant {
     announcer.publish(core.state(conditions.note(!core.leaderId().isEmpty())));
   }
 
-  /** True if the node has no condition, and nothing but its indexes has changed since it was last published. */
+  /** True if the node is in its normal state, and nothing but its indexes has changed since it was last published. */
   public boolean isSteady() {
-    return conditions.all().isEmpty() && announcer.latest().note().isEmpty() && core.isAsIn(announcer.latest());
+    return conditions.isNormal() && announcer.latest().note().isEmpty() && core.isAsIn(announcer.latest());
   }
 
   /** The fast path for a turn while the node is steady. A new condition is noticed at the next heartbeat or tick. */

@@ -223,7 +223,7 @@ public final class MemberManager {
 
   /** Sets the conditions that say what this server waits for. */
   public void describe(HealthConditions conditions) {
-    if (!resting() || !conditions.all().isEmpty()) {
+    if (!resting() || !conditions.isNormal()) {
       joinClient.describe(conditions);
     }
   }
