@@ -87,7 +87,10 @@ public final class SecretGate implements Handler<RoutingContext> {
   public static void guard(Router router, Security security) {
     SecretGate clients = clients(security);
     Predicate<RoutingContext> strangers = context -> !clients.accepts(context);
-    router.putMetadata(STRANGERS, strangers).route().handler(clients);
+    router.putMetadata(STRANGERS, strangers);
+    if (clients.mayReject()) {
+      router.route().handler(clients);
+    }
     if (!security.options().getOperatorSecretPath().isEmpty()) {
       SecretGate operators = operators(security);
       router.route().handler(context -> context.put(OPERATORS, operators).next());
@@ -158,6 +161,12 @@ public final class SecretGate implements Handler<RoutingContext> {
   /** True if the request has the credential, or none is needed. */
   boolean accepts(RoutingContext context) {
     return missing(context) == Missing.NOTHING;
+  }
+
+  /** False if the options have no credential for clients or servers, so that a route for this gate would only cost. */
+  private boolean mayReject() {
+    return !options.getSecretPath().isEmpty() || !options.getClientSecretPath().isEmpty() || options.isTls()
+      || options.isRequireClientCertificates();
   }
 
   private Missing missing(RoutingContext context) {
