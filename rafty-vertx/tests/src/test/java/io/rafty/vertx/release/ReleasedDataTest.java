@@ -117,7 +117,7 @@ class ReleasedDataTest {
     assertEquals(Set.of(), late.visited(), "elements that the rejected code has visited");
   }
 
-  /** Server 4 is refused because of its snapshot. Server 3 has no snapshot, and is refused because of its log. */
+  /** Server 4 does not start because of its snapshot. Server 3 has none, and stops at the first transaction. */
   @Test
   @Tag("full")
   @ExpectSevere({OTHER_SNAPSHOT, OTHER_KIND})
@@ -127,12 +127,16 @@ class ReleasedDataTest {
     JsonObject contents = Fixtures.contents("service-create", name);
     try (StoredCluster cluster = new StoredCluster(name, folder.resolve(name), contents.getJsonArray("ports"))) {
       cluster.start();
-      for (String reason : List.of(OTHER_SNAPSHOT, OTHER_KIND)) {
-        cluster.stopLastServer();
-        cluster.deployAs("kv");
-        String message = assertThrows(RuntimeException.class, cluster::startNextServer).getMessage();
-        assertTrue(message.contains(reason), message);
-      }
+      cluster.deployAs("kv");
+      cluster.stopLastServer();
+      String message = assertThrows(RuntimeException.class, cluster::startNextServer).getMessage();
+      assertTrue(message.contains(OTHER_SNAPSHOT), message);
+
+      cluster.stopLastServer();
+      cluster.startNextServer();
+      cluster.awaitRejection(OTHER_KIND, 2);
+      cluster.stopLastServer();
+
       cluster.deployAs(name);
       cluster.start();
       assertWholeAndContinue(new StoredLoans(cluster, contents.getJsonObject("service")));

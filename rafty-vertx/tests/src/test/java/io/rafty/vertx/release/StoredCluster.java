@@ -117,10 +117,12 @@ final class StoredCluster implements AutoCloseable {
   /** Starts all servers, and waits until each of the given servers has rejected its code for that reason. */
   void assertRejection(String reason, List<Integer> rejecting) {
     startRemainingServers();
-    for (int server : rejecting) {
-      until("server " + (server + 1) + " to reject its code with '" + reason + "'",
-        () -> node(server, "").state().note().contains(reason));
-    }
+    rejecting.forEach(server -> awaitRejection(reason, server));
+  }
+
+  void awaitRejection(String reason, int server) {
+    until("server " + (server + 1) + " to reject its code with '" + reason + "'",
+      () -> node(server, "").state().note().contains(reason));
   }
 
   /** Makes servers that start from now on use the state machine of another fixture. */
