@@ -42,7 +42,7 @@ class ModulePathTest {
   @Test
   void onlyTheApiIsExportedToAll() {
     assertEquals(Stream.of("", ".client", ".cluster", ".health", ".http", ".input", ".kv", ".log", ".message",
-        ".metrics", ".node", ".page", ".service", ".shared", ".spi", ".status", ".testkit", ".tool")
+        ".metrics", ".page", ".service", ".shared", ".spi", ".status", ".testkit", ".tool")
         .map("io.rafty.vertx"::concat).toList(),
       NamedModules.ours().stream().flatMap(module -> module.descriptor().exports().stream())
         .filter(export -> !export.isQualified()).map(ModuleDescriptor.Exports::source).sorted().toList());
