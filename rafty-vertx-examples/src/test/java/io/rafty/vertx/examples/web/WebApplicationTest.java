@@ -32,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 class WebApplicationTest {
 
   private static final String HOST = "localhost";
+  private static final String SECRET = "s".repeat(32);
   private static final long POLL_MILLIS = 20;
 
   private final Vertx vertx = Vertx.vertx();
@@ -82,7 +83,7 @@ class WebApplicationTest {
 
   private Future<String> deploy(int i) {
     String secret = folder.resolve("secret" + i).toString();
-    vertx.fileSystem().writeFileBlocking(secret, Buffer.buffer("s".repeat(32)));
+    vertx.fileSystem().writeFileBlocking(secret, Buffer.buffer(SECRET));
     List<String> addresses = ports.stream().map(port -> HOST + ":" + port + "/raft").toList();
     JsonObject raft = new JsonObject().put("nodeId", "web" + i).put("address", addresses.get(i))
       .put("peers", new JsonArray(addresses)).put("dataFolder", folder.resolve("web" + i).toString())
@@ -158,6 +159,8 @@ class WebApplicationTest {
     put(413, 0, "x", "{\"on\": true, \"by\": \"" + "x".repeat(2000) + "\"}");
     assertEquals("{}", ask(HttpMethod.GET, 0, "/flags", "").bodyAsString());
     assertEquals(200, ask(HttpMethod.GET, 0, "/", "").statusCode());
-    assertEquals(404, ask(HttpMethod.POST, 0, "/raft/command", "").statusCode(), "not for clients");
+    assertEquals(401, ask(HttpMethod.POST, 0, "/raft/command", "").statusCode(), "only for servers");
+    assertEquals(404, client.post(ports.get(0), HOST, "/raft/command").bearerTokenAuthentication(SECRET).send().await()
+      .statusCode(), "not for clients");
   }
 }
