@@ -306,7 +306,7 @@ class RequestVerdictsTest {
     assertEquals(new Envelope.Writer().numbered(SessionId.ofClient("client"), 9, 5, 3, options.getSessionTimeout(),
       BODY).toBuffer(), lastSent().toBuffer());
     ofClient(0, 0);
-    assertEquals(new Envelope.Writer().keyed(SessionId.ofKey("client"), 3, options.getSessionTimeout(), BODY)
+    assertEquals(new Envelope.Writer().keyedFinally(SessionId.ofKey("client"), 3, options.getSessionTimeout(), BODY)
       .toBuffer(), lastSent().toBuffer());
   }
 
