@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
+import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -75,6 +76,7 @@ class GroupsTest {
   @Test
   @Tag("full")
   void fiftyGroupsShareThreeServers() throws IOException {
+    Set<Thread> ofEarlierTests = Thread.getAllStackTraces().keySet();
     String[] names = IntStream.range(0, MANY).mapToObj(number -> "group-" + number).toArray(String[]::new);
     world.deploy(names);
     for (int i = 0; i < MANY; i++) {
@@ -88,7 +90,7 @@ class GroupsTest {
     until("one connection from each other server",
       () -> world.wires.stream().allMatch(wire -> wire.connections() == SERVERS - 1));
     long disks = Thread.getAllStackTraces().keySet().stream()
-      .filter(thread -> thread.getName().startsWith("rafty-")).count();
+      .filter(thread -> thread.getName().startsWith("rafty-") && !ofEarlierTests.contains(thread)).count();
     assertTrue(disks <= SERVERS * 8, () -> disks + " threads for disks");
     for (int server = 0; server < SERVERS; server++) {
       JsonObject listed = world.get(server, "/groups").bodyAsJsonObject();
