@@ -172,7 +172,8 @@ class RouteAccessTest {
     serve(mounting, allSecrets().setClientSecretPath("").setOperatorSecretPath(""));
 
     assertEquals(Set.of(), served(""));
-    assertTrue(served(SERVER_SECRET).stream().anyMatch(call -> call.contains("/status")));
+    assertTrue(paths.stream().filter(path -> path.endsWith("/status"))
+      .anyMatch(path -> call(HttpMethod.GET, path, "application/json", SERVER_SECRET).status() == 200));
   }
 
   @Test

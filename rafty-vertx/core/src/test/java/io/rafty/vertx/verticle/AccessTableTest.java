@@ -197,8 +197,10 @@ class AccessTableTest {
         request.putHeader("X-User", "ann");
       }
       return request.putHeader("Content-Type", route.right == Right.SERVER ? WireCodec.CONTENT_TYPE : "text/plain")
-        .exceptionHandler(lost -> { }).send("?");
-    }).map(response -> !List.of(401, 403, 404, 405).contains(response.exceptionHandler(lost -> { }).statusCode()))
+        .exceptionHandler(lost -> { }).send("?")
+        // on the event loop, because a response that has ended accepts no handler
+        .map(response -> response.exceptionHandler(lost -> { }).statusCode());
+    }).map(status -> !List.of(401, 403, 404, 405).contains(status))
       .recover(failure -> setup.tls() == Tls.NONE ? Future.failedFuture(failure) : Future.succeededFuture(false));
   }
 
