@@ -26,7 +26,7 @@ class FieldTest {
    */
   @ParameterizedTest
   @CsvSource(delimiter = '|', value = {"518 | each has links of 1[0-3].*",
-    "83 | each has links of 1[0-3].*leader . hangs.*", "629 | leader . has links.*old image.*leader . hangs.*",
+    "1112 | each has links of 1[0-3].*leader . hangs.*", "629 | leader . has links.*old image.*leader . hangs.*",
     "215 | . hangs.*, . hangs.*", "599 | each has links.*leader . has disks that stall.*",
     "8 | each takes .. ms to apply.*leader . hangs.*"})
   void theInvariantsHoldInRareCombinationsOfProblems(long seed, String troubles) {
