@@ -31,6 +31,7 @@ final class KeyScopeUpgrade implements Plant {
 
   private final SimCluster cluster;
   private final Set<String> old = new HashSet<>();
+  private final Set<String> uninformed = new HashSet<>();
   private final long sessionTimeout;
   private final Promise<SimServer> announcer = Promise.promise();
 
@@ -86,6 +87,11 @@ final class KeyScopeUpgrade implements Plant {
       envelope.stamp(0).toBuffer(), 1);
   }
 
+  /** From now on, the server stores new entries, but no leader tells it that they are committed. */
+  void hideCommitsFrom(SimServer server) {
+    uninformed.add(server.id());
+  }
+
   /** Leaves the server as if it had restored a snapshot that the old release has taken after a rollback. */
   void forgetAnnouncement(SimServer server) {
     KeyScopes scopes = ((NodeContext) field(server.node(), "context")).machine().commandCheck().keyScopes();
@@ -102,6 +108,10 @@ final class KeyScopeUpgrade implements Plant {
     if (message instanceof AppendEntries append
       && append.entries().stream().anyMatch(entry -> entry.data().toString().contains("scopedFrom"))) {
       announcer.tryComplete(cluster.server(from));
+    }
+    if (uninformed.contains(to) && message instanceof AppendEntries append) {
+      return (T) new AppendEntries(append.clusterId(), append.to(), append.term(), append.leaderId(),
+        append.prevLogIndex(), append.prevLogTerm(), append.entries(), 0, append.timeoutNow(), append.timeoutFactor());
     }
     if (old.contains(from) && message instanceof RequestVote && cluster.server(from).running()) {
       ((Optional<?>) field(cluster.server(from).node(), "loop"))

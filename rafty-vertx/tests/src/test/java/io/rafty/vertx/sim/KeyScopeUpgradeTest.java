@@ -209,6 +209,28 @@ class KeyScopeUpgradeTest {
   }
 
   @Test
+  void aNewLeaderAppliesItsLogBeforeItAcceptsAnUnscopedKey() {
+    start(1, TEN_MINUTES, THREE);
+    upgrade.restart(cluster.server("1"), false);
+    upgrade.restart(cluster.server("2"), false);
+    cluster.server("3").kill();
+    cluster.run(10_000);
+    SimServer leader = cluster.leader().orElseThrow();
+    SimServer successor = cluster.server(leader.id().equals("1") ? "2" : "1");
+    upgrade.hideCommitsFrom(successor);
+    upgrade.restart(cluster.server("3"), false);
+    cluster.run(10_000);
+    assertTrue(upgrade.announcer().succeeded());
+    Buffer first = cluster.await(upgrade.send(leader, "ann", "k", NO_INDEX, "pay"));
+
+    leader.node().transferLeadership(successor.id());
+    cluster.runUntil("the handover", 10_000, () -> successor.state().isLeader());
+
+    assertEquals(first, cluster.await(upgrade.send(successor, "ann", "k", NO_INDEX, "pay")));
+    assertEquals(List.of("pay"), cluster.journal(successor.id()));
+  }
+
+  @Test
   void aNewClusterScopesKeysAlthoughAMemberIsDown() {
     cluster = SimCluster.of(1).limits(options -> options.setSessionTimeout(TEN_MINUTES)).start("1", "2", "3");
     cluster.runUntil("a leader", 10_000, () -> cluster.leader().isPresent());
