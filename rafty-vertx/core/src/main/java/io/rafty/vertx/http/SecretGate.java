@@ -5,6 +5,7 @@ import io.rafty.vertx.SecurityOptions;
 import io.rafty.vertx.http.access.AccessRule;
 import io.rafty.vertx.http.exchange.PausedBody;
 import io.vertx.core.Handler;
+import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
@@ -107,7 +108,18 @@ public final class SecretGate implements Handler<RoutingContext> {
     // only the handler can tell whether a credential is valid
     Predicate<RoutingContext> strangers = context -> !hasAuthorization(context);
     router.putMetadata(STRANGERS, strangers).route().handler(authentication);
-    router.route().handler(context -> PausedBody.proceed(context, context::next));
+    router.route().handler(SecretGate::afterAuthentication);
+  }
+
+  /** The handlers of Vert.x pass a CORS preflight on unchecked, and a route without a method would then serve it. */
+  private static void afterAuthentication(RoutingContext context) {
+    if (HttpMethod.OPTIONS.equals(context.request().method()) && context.user() == null
+      && context.request().headers().contains(HttpHeaderNames.ACCESS_CONTROL_REQUEST_HEADERS)) {
+      Statuses.fail(context, new HttpException(401, "a CORS preflight has no credential: to answer it, mount a"
+        + " CorsHandler in front of the authentication, with order(-1)"));
+    } else {
+      PausedBody.proceed(context, context::next);
+    }
   }
 
   /** True if a request has passed a {@link #guard}, but lacks the operator secret that {@code /members} demands. */

@@ -15,12 +15,15 @@ import io.rafty.vertx.http.wire.WireMessageType;
 import io.rafty.vertx.options.FixedLimits;
 import io.rafty.vertx.spi.Peer;
 import io.rafty.vertx.verticle.TestKeys;
+import io.vertx.core.Future;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.net.ServerSSLOptions;
 import io.vertx.ext.web.Route;
 import io.vertx.ext.web.Router;
+import io.vertx.ext.web.handler.BasicAuthHandler;
+import io.vertx.ext.web.handler.CorsHandler;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -196,6 +199,25 @@ class RouteAccessTest {
     assertEquals(200, call(HttpMethod.GET, "/status", "application/json", "token").status());
     assertEquals(401, call(HttpMethod.GET, "/status", "application/json", "").status());
     assertEquals(401, call(HttpMethod.POST, "/join", WireCodec.CONTENT_TYPE, "token").status());
+  }
+
+  @Test
+  void aPreflightDoesNotPassAnAuthenticationHandlerOfVertx() throws IOException {
+    Security security = await(Security.load(world.vertx,
+      new SecurityOptions().setSecretPath(file("servers", SERVER_SECRET))));
+    SecretGate.guard(application, security, BasicAuthHandler.create(login -> Future.failedFuture("unknown user")));
+    application.route("/orders").handler(context -> context.end("all orders"));
+    application.route("/shop").order(-1).handler(CorsHandler.create().addOrigin("https://shop.example"));
+    server = world.serve(application);
+
+    assertEquals(401, preflight("/orders"));
+    assertEquals(204, preflight("/shop"));
+  }
+
+  private int preflight(String path) {
+    return world.request(server, HttpMethod.OPTIONS, path, request -> request
+      .putHeader("Origin", "https://shop.example").putHeader("Access-Control-Request-Method", "GET")
+      .putHeader("Access-Control-Request-Headers", "authorization").end()).status();
   }
 
   @Test
