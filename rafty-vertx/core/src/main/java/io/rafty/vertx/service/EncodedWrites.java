@@ -129,6 +129,12 @@ final class EncodedWrites {
       && ExceptionSafeCalls.value(() -> writes.toJsonArray().stream().anyMatch(end::equals), false);
   }
 
+  /** False if the writes are empty, or only end a migration that had no element to visit. */
+  static boolean storeData(byte[] writes) {
+    return writes.length > 0 && !ExceptionSafeCalls.value(() -> Buffer.buffer(writes).toJsonArray().stream()
+      .allMatch(operation -> ServiceMetadataChange.Migrated.NAME.equals(((JsonArray) operation).getValue(0))), false);
+  }
+
   static String text(JsonParser in) throws IOException {
     in.nextToken();
     TypeSerializer.expect(in, JsonToken.VALUE_STRING, "a text");

@@ -5,17 +5,20 @@ import io.rafty.vertx.service.json.OldDataDefaults;
 import io.rafty.vertx.service.json.SchemaComparison;
 import io.rafty.vertx.service.loop.SchemaStatus;
 import io.rafty.vertx.transaction.IncompatibleCodeException;
+import io.rafty.vertx.transaction.RemovedNames;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Compares the code of a service with the schemas that the log and the snapshots have recorded.
  *
  * <p>The types are compared with each schema, because they decide how the entries after it are decoded. The
- * {@link SchemaFacts} are compared only once this server has caught up. They reject a change, and only the cluster's
- * latest schema tells whether this code is a change.
+ * {@link SchemaFacts} and the required version are judged only once this server has caught up. They reject a change,
+ * and only the cluster's latest state tells whether this code is a change.
  */
 final class SchemaCheck {
 
@@ -59,34 +62,65 @@ final class SchemaCheck {
 
   /** Throws if the types of this code do not fit a snapshot. May be called on any thread. */
   void requireReadable(ServiceMetadata ofSnapshot) {
-    ofSnapshot.schema().flatMap(schema -> new SchemaComparison(schema, List.of(), declared).conflict())
-      .ifPresent(difference -> {
-        throw incompatible(difference);
-      });
+    ofSnapshot.schema().flatMap(any -> compareTypes(ofSnapshot).conflict()).ifPresent(difference -> {
+      throw unreadable(difference, null, ofSnapshot);
+    });
   }
 
   private IncompatibleCodeException incompatible(String difference) {
     return new IncompatibleCodeException(service, difference, null);
   }
 
-  /** Must be called whenever the recorded schema or the reached version has changed. */
-  SchemaStatus compare(ServiceMetadata metadata) {
+  /** Returns the exception for stored data that this code cannot read, and that later entries may have replaced. */
+  IncompatibleCodeException unreadable(String difference, @Nullable Throwable cause, ServiceMetadata metadata) {
+    return tooOld(difference, cause, metadata)
+      .orElseGet(() -> new IncompatibleCodeException(service, difference + ". " + RemovedNames.ADVICE, cause));
+  }
+
+  /** Explains a failure to read stored data, if that data is older than this code requires. */
+  Optional<IncompatibleCodeException> tooOld(String difference, @Nullable Throwable cause, ServiceMetadata metadata) {
+    return migrations.unmetRequirement(metadata).map(why -> new IncompatibleCodeException(service,
+      why + ". Then also run 'rafty snapshot', because this code cannot read the older data (" + difference + ")",
+      cause));
+  }
+
+  /**
+   * Must be called whenever the recorded schema or the reached version has changed, and before the first write.
+   *
+   * @param dropped the removed fields in which this server has found values
+   */
+  SchemaStatus compare(ServiceMetadata metadata, Set<String> dropped) {
     if (metadata.schema().isEmpty()) {
-      return SchemaStatus.withoutSchema(id, Optional.empty(), hasCaughtUp);
+      Optional<String> missed = missedMigration(metadata, dropped);
+      return SchemaStatus.withoutSchema(id, missed.filter(any -> hasCaughtUp).map(this::incompatible),
+        new SchemaStatus.Facts(hasCaughtUp, !hasCaughtUp && missed.isPresent(), missed.isPresent(), Optional.empty(),
+          List.of()));
     }
     SchemaRecord recorded = new SchemaRecord(metadata.schema().get(), metadata.backfills(), metadata.facts(),
       metadata.pastMigrations());
-    SchemaComparison comparison = new SchemaComparison(recorded.schema(),
-      recorded.facts().map(SchemaFacts::fields).orElse(List.of()), declared);
+    SchemaComparison comparison = compareTypes(metadata);
     defaults.observe(comparison, recorded.schema().version() <= metadata.version());
-    Optional<String> change = recorded.facts().flatMap(any -> rejectedChange(comparison, metadata));
-    Optional<String> conflict = comparison.conflict().or(() -> !hasCaughtUp ? Optional.empty()
-      : change.or(() -> recorded.facts().flatMap(any -> migrations.lacked(metadata))));
+    Optional<String> missed = missedMigration(metadata, comparison.removedFields().keySet());
+    Optional<String> change = recorded.facts().flatMap(any -> rejectedChange(comparison, metadata)).or(() -> missed);
+    Optional<IncompatibleCodeException> conflict = comparison.conflict().map(types -> unreadable(types, null, metadata))
+      .or(() -> change.filter(any -> hasCaughtUp).map(this::incompatible));
     List<String> warnings = !hasCaughtUp || conflict.isPresent() ? List.of()
       : Stream.concat(defaults.problems().stream(), migrations.warnings(metadata).stream()).toList();
-    return new SchemaStatus(id, recorded.id(), conflict.map(this::incompatible), comparison.unversioned(),
-      comparison.changesSnapshots(),
-      new SchemaStatus.Facts(hasCaughtUp, !hasCaughtUp && change.isPresent(), defaults.changedDefault(), warnings));
+    return new SchemaStatus(id, recorded.id(), conflict, comparison.unversioned(), comparison.changesSnapshots(),
+      new SchemaStatus.Facts(hasCaughtUp, !hasCaughtUp && change.isPresent(), missed.isPresent(),
+        defaults.changedDefault(), warnings));
+  }
+
+  /** The metadata must have a schema. */
+  private SchemaComparison compareTypes(ServiceMetadata metadata) {
+    return new SchemaComparison(metadata.schema().orElseThrow(),
+      metadata.facts().map(SchemaFacts::fields).orElse(List.of()), declared);
+  }
+
+  /** Describes why this code could run on data that still needs a migration of an earlier release. */
+  private Optional<String> missedMigration(ServiceMetadata metadata, Set<String> removedFields) {
+    return migrations.unmetRequirement(metadata).or(() -> migrations.lacked(metadata))
+      .or(() -> removedFields.stream().findFirst().flatMap(field -> migrations.skipped(metadata, field)));
   }
 
   private Optional<String> rejectedChange(SchemaComparison comparison, ServiceMetadata metadata) {
@@ -99,6 +133,7 @@ final class SchemaCheck {
 
   /** Returns the status for a restore that has found a conflict. */
   SchemaStatus refused(IncompatibleCodeException conflict) {
-    return SchemaStatus.withoutSchema(id, Optional.of(conflict), false);
+    return SchemaStatus.withoutSchema(id, Optional.of(conflict),
+      new SchemaStatus.Facts(false, false, false, Optional.empty(), List.of()));
   }
 }

@@ -179,7 +179,7 @@ sealed interface ServiceMetadataChange {
   /** Records that the migration of a version has finished. */
   record Migrated(int version) implements ServiceMetadataChange {
 
-    private static final String NAME = "migrated";
+    static final String NAME = "migrated";
 
     @Override
     public void applyTo(ServiceMetadata metadata, long keptBytes) {

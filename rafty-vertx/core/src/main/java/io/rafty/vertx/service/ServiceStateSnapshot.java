@@ -87,11 +87,6 @@ final class ServiceStateSnapshot implements ChunkSource {
     metadata.release(frozen);
   }
 
-  /** Reads the values that follow the metadata, in any snapshot format. */
-  static void read(JsonParser in, ServiceMetadata metadata, StateStore store) throws IOException {
-    store.restore(in, readUpToState(in, metadata), metadata.stateRules());
-  }
-
   /** Reads the values between the metadata and the state, and returns the id of the next collection. */
   static long readUpToState(JsonParser in, ServiceMetadata metadata) throws IOException {
     SnapshotLayout layout = SnapshotLayout.of(metadata.format()).orElseThrow();

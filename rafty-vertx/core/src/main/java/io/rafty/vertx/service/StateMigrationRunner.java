@@ -1,7 +1,6 @@
 package io.rafty.vertx.service;
 
 import io.rafty.vertx.CommandFailedException;
-import io.rafty.vertx.OverloadCause;
 import io.rafty.vertx.safecalls.ExceptionSafeCalls;
 import io.rafty.vertx.service.loop.PendingBackgroundWork;
 import io.rafty.vertx.service.state.CollectionTraversal;
@@ -264,9 +263,6 @@ final class StateMigrationRunner<S, E> {
     int version = current(metadata);
     Optional<BackgroundProgress.Migration> running = metadata.positions().running();
     boolean isBackfill = isBackfill(metadata);
-    if (isBackfill && running.filter(begun -> !store.locks().exists(begun.source())).isPresent()) {
-      return abandonBackfill(metadata);
-    }
     MigrationCursor<S, E> cursor = open(store, version, running);
     lastCursor = Optional.of(cursor);
     int maxElements = isBackfill ? Math.min(stepElements, MAX_BACKFILL_STEP_ELEMENTS) : stepElements;
@@ -302,14 +298,6 @@ final class StateMigrationRunner<S, E> {
     return new MigrationCursor<>(store, migration, elements, running);
   }
 
-  /** Ends a backfill whose map this code has removed, as soon as no rollback can bring that map back. */
-  private ServiceMetadataChange abandonBackfill(ServiceMetadata metadata) {
-    if (metadata.version() < service.version()) {
-      throw new RetryLater(OverloadCause.UPGRADE, "this code has removed its map, and not all members are upgraded");
-    }
-    return new ServiceMetadataChange.Migrated(current(metadata));
-  }
-
   /**
    * Turns on the checks of backfills. Steps are then checked with {@link #repeat}, and commands with
    * {@link #visitsOfWrittenEntries}.
@@ -330,12 +318,10 @@ final class StateMigrationRunner<S, E> {
    */
   void repeat(StateStore store, int version, Optional<BackgroundProgress.Migration> before,
               Optional<BackgroundProgress.Migration> after, Step<E> step) {
-    if (before.filter(begun -> !store.locks().exists(begun.source())).isEmpty()) {
-      MigrationCursor<S, E> cursor = open(store, version, before);
-      after.ifPresent(cursor::endAt);
-      while (cursor.hasNext()) {
-        cursor.visitNext(service.cast(store.state()), step);
-      }
+    MigrationCursor<S, E> cursor = open(store, version, before);
+    after.ifPresent(cursor::endAt);
+    while (cursor.hasNext()) {
+      cursor.visitNext(service.cast(store.state()), step);
     }
   }
 

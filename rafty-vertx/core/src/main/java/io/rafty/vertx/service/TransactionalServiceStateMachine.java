@@ -68,7 +68,7 @@ final class TransactionalServiceStateMachine<S, E> implements TransactionalMachi
   private final HandlerRunner handlers;
   private final CrossServiceReads reads;
   private final SchemaCheck schemaCheck;
-  ServiceMetadata metadata = new ServiceMetadata();
+  ServiceMetadata metadata = ServiceMetadata.unused();
   /** The reason why the last snapshot was left unread; empty if the snapshot was read. */
   private Optional<LaterVersionException> unreadSnapshot = Optional.empty();
   private HandlerTimer handlerTimer = HandlerTimer.NONE;
@@ -99,7 +99,7 @@ final class TransactionalServiceStateMachine<S, E> implements TransactionalMachi
     this.migrations = new StateMigrationRunner<>(service, new MigrationHistory(() -> handlers.limits().now()));
     this.reads = new CrossServiceReads(service.name(), handlers, this::settle);
     this.schemaCheck = new SchemaCheck(service);
-    this.schemaStatus = schemaCheck.compare(metadata);
+    this.schemaStatus = schemaCheck.compare(metadata, Set.of());
     this.pendingWork = new PendingWorkCheck(service, metadata, consumers);
     StateStore store = service.newStore();
     this.uncommitted = new UncommittedState(store, metadata, service.keptBytes());
@@ -419,6 +419,9 @@ final class TransactionalServiceStateMachine<S, E> implements TransactionalMachi
     evaluator.advance(clusterMillis);
     if (command.isPresent() ? NOTHING.equals(command.get()) : migrations.isFirstStepDue(metadata, metadata.time())) {
       return evaluator.background(maxBytes, hasTime);
+    } else if (command.isPresent() && metadata.version() < service.requiredVersion()) {
+      return evaluator.retryLater(null, new RetryLater(OverloadCause.UPGRADE, "this code requires version "
+        + service.requiredVersion() + ", which not all members have yet: retry when the upgrade is finished"));
     } else if (command.isPresent()) {
       return evaluator.command(() -> takeDecoded(command.get()), command::get, null, maxBytes, handlerTimer);
     }
@@ -512,7 +515,7 @@ final class TransactionalServiceStateMachine<S, E> implements TransactionalMachi
   /** A conflict lasts until the server restarts, or restores a snapshot. */
   private void compareSchema() {
     if (schemaStatus.conflict().isEmpty()) {
-      schemaStatus = schemaCheck.compare(metadata);
+      schemaStatus = schemaCheck.compare(metadata, uncommitted.droppedValues().keySet());
     }
   }
 
@@ -581,15 +584,25 @@ final class TransactionalServiceStateMachine<S, E> implements TransactionalMachi
   @Override
   public void applyWrites(long clusterMillis, byte[] writes, boolean distinctKeys) {
     requireSnapshotRead();
+    if (metadata.isUnused() && EncodedWrites.storeData(writes)) {
+      metadata.markUsed();
+      compareSchema();
+      if (schemaStatus.conflict().isPresent()) {
+        throw schemaStatus.conflict().get();
+      }
+    }
     try {
       uncommitted.apply(clusterMillis, writes, distinctKeys);
-    } catch (BrokenKeyException e) {
-      throw incompatible(e);
+    } catch (IllegalArgumentException e) {
+      throw explained(e, metadata);
     }
   }
 
-  private IncompatibleCodeException incompatible(BrokenKeyException broken) {
-    return new IncompatibleCodeException(service.name(), String.valueOf(broken.getMessage()), broken.getCause());
+  /** Returns the exception for data that cannot be read. May be called on any thread. */
+  private RuntimeException explained(RuntimeException failure, ServiceMetadata ofData) {
+    String why = String.valueOf(failure.getMessage());
+    return failure instanceof BrokenKeyException ? schemaCheck.unreadable(why, failure.getCause(), ofData)
+      : schemaCheck.tooOld(why, failure, ofData).map(RuntimeException.class::cast).orElse(failure);
   }
 
   @Override
@@ -633,17 +646,25 @@ final class TransactionalServiceStateMachine<S, E> implements TransactionalMachi
       } else if (read.format() == SnapshotLayout.REPLAYING.format() && !mayConvert) {
         throw new WrongStateMachineKindException(service.name(), true);
       }
+      long nextCollection = ServiceStateSnapshot.readUpToState(in, read);
       schemaCheck.requireReadable(read);
-      ServiceStateSnapshot.read(in, read, next);
+      try {
+        next.restore(in, nextCollection, read.stateRules());
+      } catch (IllegalArgumentException e) {
+        throw explained(e, read);
+      }
       return read;
     }).map(read -> {
       replaceState(next, (ServiceMetadata) read);
       converted = metadata.format() == SnapshotLayout.REPLAYING.format();
-      schemaStatus = schemaCheck.compare(metadata);
+      if (converted) {
+        // no entry follows a converted backup, and it is about to be replaced
+        schemaCheck.caughtUp();
+      }
+      schemaStatus = schemaCheck.compare(metadata, uncommitted.droppedValues().keySet());
       restoring = false;
       return true;
-    }).<Void>mapEmpty().recover(failure -> {
-      Throwable cause = failure instanceof BrokenKeyException broken ? incompatible(broken) : failure;
+    }).<Void>mapEmpty().recover(cause -> {
       if (mayConvert) {
         return Future.failedFuture(cause);
       } else if (cause instanceof IncompatibleCodeException conflict) {

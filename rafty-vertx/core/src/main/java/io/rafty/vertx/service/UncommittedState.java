@@ -7,6 +7,7 @@ import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -181,6 +182,10 @@ final class UncommittedState {
 
   long heapBytes() {
     return store.heapBytes() + metadata.timerBytes();
+  }
+
+  Map<String, Long> droppedValues() {
+    return store.removedFields().dropped();
   }
 
   boolean releaseRemoved() {

@@ -6,9 +6,9 @@ package io.rafty.vertx.transaction;
  */
 public final class RemovedNames {
 
-  /** What to do if old data has a constant, subtype, field or command that the code no longer has. */
-  public static final String ADVICE = "If you have deleted it because no stored value has it any more, start this"
-    + " server with code that still has it, run 'rafty snapshot', and then deploy again";
+  /** What to do if old data has a name, type or key that the code no longer accepts. */
+  public static final String ADVICE = "If only this server's older data has it, because it has been deleted since,"
+    + " start this server with the previous code, run 'rafty snapshot', and then deploy again";
 
   private RemovedNames() {
   }

@@ -436,16 +436,14 @@ class BackfillTest {
   }
 
   @Test
-  void removingTheMapEndsTheBackfillOnceThatCannotBeRolledBack() {
+  void removingTheMapOfAnUnfinishedBackfillIsRejected() {
     Replica<Db> begun = upgraded(filling, 3);
     begun.commitBackground(0);
     Replica<WithoutUsers> replica =
       new Replica<>(Service.create("users", WithoutUsers.class, String.class).version(2)).restore(begun.snapshot());
-    replica.machine.detectLikelyMistakes();
-    assertPauses(replica, "has removed its map");
-    upgrade(replica).pass(1000);
-    assertEquals(List.of(), replica.commitBackground(0).warnings());
-    assertEquals(Optional.empty(), replica.work().migration());
+    replica.machine.caughtUp();
+    String why = replica.machine.incompatibility().orElseThrow().getMessage();
+    assertTrue(why.contains("in version 1 has not finished, but the code lacks it"), why);
   }
 
   record Seat(int row) {

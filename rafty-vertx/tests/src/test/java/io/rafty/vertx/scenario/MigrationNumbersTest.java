@@ -75,7 +75,7 @@ class MigrationNumbersTest {
   @ValueSource(booleans = {false, true})
   void aNumberKeepsItsMeaningAfterItsMigrationWasDeleted(boolean snapshots) {
     startAndRoll(CENTS);
-    Service<Shop, Void> deleted = handlers(List.of(CENTS)).version(1);
+    Service<Shop, Void> deleted = handlers(List.of(CENTS)).requiresVersion(1);
     shop.roll(deleted);
     IDS.stream().filter(any -> snapshots).forEach(shop::snapshot);
     assertRejected(shop.release(TRIM.inVersion(1)), "version 1 stands for the migration of 'prices'", "of 'names'");
@@ -114,7 +114,9 @@ class MigrationNumbersTest {
     shop.isStuck = true;
     startAndRoll(CENTS);
     Service<Shop, Void> deleted = handlers(List.of(CENTS)).version(1);
-    assertRejected(deleted, "has not finished");
+    assertRejected(deleted, "has not finished", "After that, you can replace it with .requiresVersion(1)");
+    assertRejected(deleted.requiresVersion(1), "'prices' in version 1 has not finished", "Run an earlier release");
+    assertRejected(shop.release(CENTS).requiresVersion(1), "has not finished", "Run an earlier release");
     shop.cluster.server("c").kill();
     shop.isStuck = false;
     shop.cluster.run(30_000);
@@ -138,6 +140,7 @@ class MigrationNumbersTest {
     shop.cluster.run(30_000);
     assertContains(shop.note("c"), "upgrade this server", "Service.version(1)", "Never add that to code from before");
     assertContains(shop.status().next(), "Upgrade c");
+    assertFalse(shop.status().toString().contains("requiresVersion"), shop.status()::toString);
 
     shop.deploy(shop.release(CENTS), "c");
     IDS.stream().filter(any -> snapshots).forEach(shop::snapshot);
@@ -152,6 +155,40 @@ class MigrationNumbersTest {
     shop.deploy(shop.release(CENTS), "c");
     assertContains(shop.status().next(), "Upgrade c");
     assertFalse(shop.status().toString().contains("Service.version"), shop.status()::toString);
+  }
+
+  @Test
+  void codeThatLacksFinishedMigrationsMustRequireTheLatestOfThem() {
+    startAndRoll(CENTS, TRIM);
+    Service<Shop, Void> deleted = handlers(List.of(CENTS, TRIM)).version(3);
+    assertRejected(deleted, "lacks the migration of 'names' in version 2", "add .requiresVersion(2)");
+    assertRejected(deleted.requiresVersion(1), "add .requiresVersion(2)");
+    assertRejected(shop.with(deleted, List.of(TRIM)), "add .requiresVersion(1)");
+    shop.roll(shop.with(deleted, List.of(CENTS)).requiresVersion(2));
+    shop.assertConverted(List.of(CENTS, TRIM));
+  }
+
+  @Test
+  void aRollbackIsNotAdvisedToRequireTheBackfillOfALaterRelease() {
+    startAndRoll(TRIM);
+    shop.roll(shop.release(TRIM).backfill(1, Shop::prices, (state, entry, step) -> { }).version(3));
+    shop.roll(shop.release(TRIM).requiresVersion(1).version(4));
+    shop.deploy(shop.release(TRIM), "c");
+    assertContains(shop.status().next(), "Upgrade c");
+    assertFalse(shop.status().toString().contains("requiresVersion"), shop.status()::toString);
+  }
+
+  @Test
+  void aLateBackfillThatTheCodeRequiresStopsTheFirstServer() {
+    startAndRoll(TRIM);
+    assertRejected(handlers(List.of(TRIM)).requiresVersion(2).backfill(1, Shop::prices, (state, entry, step) -> { }),
+      "the backfill of 'prices' has the number 1", "above 2");
+  }
+
+  @Test
+  void aNewClusterRunsTheMigrationsThatItsCodeHasAndRequires() {
+    shop.start(shop.release(CENTS, TRIM).requiresVersion(2));
+    shop.assertConverted(List.of(CENTS, TRIM));
   }
 
   @Test

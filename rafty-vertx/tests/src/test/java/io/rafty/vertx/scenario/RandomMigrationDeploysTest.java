@@ -64,9 +64,8 @@ class RandomMigrationDeploysTest {
       case NEW -> addMigration();
       case OVERTAKEN -> {
         // another branch has reached some servers when the next release is rolled out
-        List<Conversion> other = new ArrayList<>(inCode);
-        other.add(new Conversion(2 * made.size() + 1, "O", dice.nextBoolean(), false));
-        String canary = roll(shop.with(handlers(List.copyOf(made)), other), 1).get(0);
+        List<Conversion> other = List.of(new Conversion(2 * made.size() + 1, "O", dice.nextBoolean(), false));
+        String canary = roll(shop.with(current(), other), 1).get(0);
         made.add(next());
         inCode.add(made.get(made.size() - 1));
         IDS.stream().filter(id -> !id.equals(canary)).forEach(id -> shop.deploy(current(), id));
@@ -107,7 +106,8 @@ class RandomMigrationDeploysTest {
   }
 
   private Service<Shop, Void> current() {
-    return shop.with(handlers(List.copyOf(made)).version(2 * made.size()), inCode);
+    int deleted = made.stream().filter(each -> !inCode.contains(each)).mapToInt(Conversion::version).max().orElse(0);
+    return shop.with(handlers(List.copyOf(made)).requiresVersion(deleted), inCode);
   }
 
   private void assertRejected(List<Conversion> removed, Conversion... added) {

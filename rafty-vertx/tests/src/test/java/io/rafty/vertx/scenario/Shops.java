@@ -99,8 +99,14 @@ final class Shops {
     })
     .query(Items.class, (shop, query, now) ->
       now.version() == 0 ? items(shop.lines) : List.copyOf(shop.items.values()));
-  static final Service<Moved, Void> WITHOUT_LINES = Service.create("shop", Moved.class).version(2)
+  /** The release after {@link #MIGRATING}, whose authors have not heard of {@link Service#requiresVersion}. */
+  static final Service<Moved, Void> WITHOUT_REQUIREMENT = Service.create("shop", Moved.class).version(2)
+    .command(Add.class, (shop, add, step) -> {
+      shop.items.put(step.newId(), add.item);
+      return null;
+    })
     .query(Items.class, (shop, query, now) -> List.copyOf(shop.items.values()));
+  static final Service<Moved, Void> WITHOUT_LINES = WITHOUT_REQUIREMENT.requiresVersion(1);
 
   private Shops() {
   }

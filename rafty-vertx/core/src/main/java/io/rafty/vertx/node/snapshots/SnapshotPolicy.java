@@ -34,7 +34,7 @@ public final class SnapshotPolicy {
 
   /** What speaks against a snapshot now, with the reasons that are urgent enough to pass anyway. */
   public enum Veto {
-    /** The cluster has reached a version that this code lacks. */
+    /** The cluster has reached a version that this code lacks, or the data is too old for this code. */
     OUTDATED_CODE,
     /** A database already contains later entries than the snapshot would claim to end with. */
     DATABASE_AHEAD,

@@ -20,6 +20,7 @@ public final class DeclaredSchema {
   private final IdentityHashMap<TypeSerializer, Integer> indexes = new IdentityHashMap<>();
   private final Map<String, Integer> scalars = new HashMap<>();
   private final Map<Position, String> labels = new HashMap<>();
+  private final Map<Integer, String> recordNames = new HashMap<>();
   private final Map<Position, DeclaredField> fields = new LinkedHashMap<>();
   /** The sets and maps whose keys are {@code Comparable}. */
   private final Set<Integer> naturallyOrdered = new HashSet<>();
@@ -39,6 +40,11 @@ public final class DeclaredSchema {
   /** Returns the name of a type's member for use in messages; empty if the member is a type argument. */
   Optional<String> label(int type, int member) {
     return Optional.ofNullable(labels.get(new Position(type, member)));
+  }
+
+  /** Returns the name of a record's class; empty for any other type. */
+  Optional<String> recordName(int type) {
+    return Optional.ofNullable(recordNames.get(type));
   }
 
   /** Returns a member of a record; empty for a member of any other type. */
@@ -69,6 +75,7 @@ public final class DeclaredSchema {
     types.add(new Schema.Node(kindOf(serializer), members));
     indexes.put(serializer, index);
     if (serializer instanceof ObjectSerializer record) {
+      recordNames.put(index, record.type().getSimpleName());
       record.parts().forEach(part -> addMember(index, part.label(), part.storedName(), part.since(), add(part)));
       for (int i = 0; i < members.size(); i++) {
         fields.put(new Position(index, i), new DeclaredField(index, i, record));

@@ -11,7 +11,7 @@ import java.util.Set;
 
 /**
  * Compares the types of this server's code with the recorded types. A field, subtype or constant that the code lacks is
- * not reported here, because reading fails if the data contains it.
+ * no conflict, because reading fails if the data contains it.
  */
 public final class SchemaComparison {
 
@@ -67,6 +67,7 @@ public final class SchemaComparison {
   private Optional<String> changedMeaning = Optional.empty();
   private final Map<DeclaredField, Optional<String>> addedFields = new LinkedHashMap<>();
   private final Map<DeclaredField, String> recordedDefaults = new LinkedHashMap<>();
+  private final Map<String, Integer> removedFields = new LinkedHashMap<>();
 
   /** Compares a schema. {@code storedFacts} is empty if the schema was recorded without facts. */
   public SchemaComparison(Schema stored, List<FieldFacts> storedFacts, DeclaredSchema code) {
@@ -106,6 +107,11 @@ public final class SchemaComparison {
    */
   public Optional<String> changedMeaning() {
     return changedMeaning.or(() -> addedFields.values().stream().flatMap(Optional::stream).findFirst());
+  }
+
+  /** The recorded fields of the state that the code lacks, such as {@code Customer.street}, with their stored types. */
+  public Map<String, Integer> removedFields() {
+    return removedFields;
   }
 
   /** The fields that the code has added to a recorded type, each with the reason, if any, why it must not. */
@@ -195,6 +201,11 @@ public final class SchemaComparison {
       FieldFacts recorded = facts.get(List.of(storedType, position));
       if (recorded != null && declared.isPresent()) {
         compareFacts(recorded, declared.get(), place, field);
+      }
+    }
+    for (Schema.Member member : before.members()) {
+      if (!kept.contains(member.name()) && place != Place.EVENT) {
+        code.recordName(declaredType).ifPresent(owner -> removedFields.put(owner + "." + member.name(), member.type()));
       }
     }
     if (place.isKey()) {

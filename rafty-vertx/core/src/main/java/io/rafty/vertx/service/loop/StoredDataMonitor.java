@@ -14,6 +14,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.function.Predicate;
 
 /**
  * Reports mismatches between the code of this server's services and their stored data that do not stop the server from
@@ -66,8 +67,16 @@ final class StoredDataMonitor {
 
   /** True while this code may be misreading the data, and will be rejected unless a later entry records it. */
   boolean mayRejectCode() {
+    return anyService(SchemaStatus.Facts::areInDoubt);
+  }
+
+  boolean missesMigration() {
+    return anyService(SchemaStatus.Facts::missesMigration);
+  }
+
+  private boolean anyService(Predicate<SchemaStatus.Facts> test) {
     for (int i = 0; i < names.size(); i++) {
-      if (own(names.get(i)).facts().areInDoubt()) {
+      if (test.test(own(names.get(i)).facts())) {
         return true;
       }
     }

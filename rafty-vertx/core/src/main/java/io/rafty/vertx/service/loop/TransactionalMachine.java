@@ -75,8 +75,8 @@ public interface TransactionalMachine extends LeaderExecutedStateMachine, Measur
 
   /**
    * Returns how this code relates to the recorded schema. The status changes only in {@link #applyUpgradeRecord},
-   * {@link #versionReached}, {@link #caughtUp} and {@link #restore}. A restore succeeds even if there is a conflict.
-   * This method may also be called during a batch.
+   * {@link #versionReached}, {@link #caughtUp}, {@link #restore} and at the service's first write. A restore succeeds
+   * even if there is a conflict. This method may also be called during a batch.
    */
   SchemaStatus schemaStatus();
 

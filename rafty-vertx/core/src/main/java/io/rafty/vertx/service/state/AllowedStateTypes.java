@@ -55,12 +55,8 @@ record AllowedStateTypes(StateStore store) implements TypeSerializers.Extension 
   }
 
   @Override
-  public void skipRemoved(JsonParser in) throws IOException {
-    if (store.isConverting()) {
-      in.skipChildren();
-    } else {
-      store.removedFields().skip(in);
-    }
+  public void skipRemoved(JsonParser in, Class<?> owner, String name) throws IOException {
+    store.removedFields().drop(in, owner.getSimpleName() + "." + name, !store.isConverting());
   }
 
   /** The serializer of the cell that contains the state. */

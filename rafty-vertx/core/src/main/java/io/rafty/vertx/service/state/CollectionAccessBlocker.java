@@ -86,11 +86,6 @@ public final class CollectionAccessBlocker {
       .collect(Collectors.toCollection(TreeSet::new));
   }
 
-  /** True if the state has a top-level collection with that path. */
-  public boolean exists(String path) {
-    return outermost().stream().anyMatch(each -> each.path.equals(path));
-  }
-
   /** The paths of the collections that are new in a version. */
   public List<String> newIn(int version) {
     return outermost().stream().filter(each -> each.since == version).map(Outermost::path).toList();

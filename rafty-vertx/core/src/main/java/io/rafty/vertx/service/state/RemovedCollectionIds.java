@@ -3,6 +3,7 @@ package io.rafty.vertx.service.state;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import java.io.IOException;
+import java.util.Collections;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -14,8 +15,40 @@ public final class RemovedCollectionIds {
 
   /** A sparse bit set of the ids: each value holds the bits of 64 consecutive ids. */
   private final Map<Long, Long> ids = new TreeMap<>();
+  private final Map<String, Long> dropped = new TreeMap<>();
 
   RemovedCollectionIds() {
+  }
+
+  /** Skips the value of a removed field, and counts it in {@link #dropped}. */
+  void drop(JsonParser in, String field, boolean hasIds) throws IOException {
+    if (in.hasToken(JsonToken.VALUE_NULL)) {
+      return;
+    }
+    long values = 1;
+    if (!hasIds) {
+      in.skipChildren();
+    } else if (in.hasToken(JsonToken.START_ARRAY)) {
+      addId(in);
+      for (values = 0; in.nextToken() != JsonToken.END_ARRAY; values++) {
+        skip(in);
+      }
+    } else if (in.hasToken(JsonToken.START_OBJECT)) {
+      while (in.nextToken() != JsonToken.END_OBJECT) {
+        if (in.nextToken().isStructStart()) {
+          drop(in, field + "." + in.currentName(), true);
+        }
+      }
+    }
+    dropped.merge(field, values, Long::sum);
+  }
+
+  /**
+   * The number of values that were read for each removed field, such as {@code Customer.street}, and for the records
+   * and collections in a removed record. A collection counts with its elements, and a map with its keys too.
+   */
+  public Map<String, Long> dropped() {
+    return Collections.unmodifiableMap(dropped);
   }
 
   /** Skips the current value. Each array in it is a collection, and begins with its id. */
@@ -24,12 +57,16 @@ public final class RemovedCollectionIds {
     for (JsonToken token = in.currentToken(); token != null; token = in.nextToken()) {
       depth += token.isStructStart() ? 1 : token.isStructEnd() ? -1 : 0;
       if (token == JsonToken.START_ARRAY) {
-        long id = in.nextLongValue(StoredCollection.NO_ID);
-        ids.merge(id / Long.SIZE, 1L << id, (old, added) -> old | added);
+        addId(in);
       } else if (depth == 0) {
         return;
       }
     }
+  }
+
+  private void addId(JsonParser in) throws IOException {
+    long id = in.nextLongValue(StoredCollection.NO_ID);
+    ids.merge(id / Long.SIZE, 1L << id, (old, added) -> old | added);
   }
 
   boolean contains(long id) {
