@@ -2,14 +2,18 @@ package io.rafty.vertx.service;
 
 import io.rafty.vertx.service.json.DeclaredSchema;
 import io.rafty.vertx.service.json.OldDataDefaults;
+import io.rafty.vertx.service.json.Schema;
 import io.rafty.vertx.service.json.SchemaComparison;
 import io.rafty.vertx.service.loop.SchemaStatus;
+import io.rafty.vertx.service.loop.ServiceSummary;
 import io.rafty.vertx.transaction.IncompatibleCodeException;
 import io.rafty.vertx.transaction.RemovedNames;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -129,6 +133,18 @@ final class SchemaCheck {
       .or(() -> defaults.changedDefault().filter(any -> raisesVersion).map(difference -> difference + ". Keep that"
         + " default, and set the new value in the handlers. Or run 'rafty snapshot' while all servers have the previous"
         + " code, which stores the field in every record, and then deploy again"));
+  }
+
+  /** Describes what this code removes. The counts are those of {@code RemovedCollectionIds.dropped}. */
+  ServiceSummary.Removals removals(ServiceMetadata metadata, Map<String, Long> counts) {
+    if (metadata.schema().isEmpty()) {
+      return new ServiceSummary.Removals(new TreeMap<>(counts), List.copyOf(counts.keySet()));
+    }
+    SchemaComparison comparison = compareTypes(metadata);
+    Map<String, Long> dropped = new TreeMap<>();
+    comparison.removedFields().forEach((field, kind) ->
+      dropped.put(field, counts.getOrDefault(field, 0L) / (kind.equals(Schema.MAP) ? 2 : 1)));
+    return new ServiceSummary.Removals(dropped, comparison.lacked());
   }
 
   /** Returns the status for a restore that has found a conflict. */

@@ -68,7 +68,7 @@ final class TransactionalServiceStateMachine<S, E> implements TransactionalMachi
   private final HandlerRunner handlers;
   private final CrossServiceReads reads;
   private final SchemaCheck schemaCheck;
-  ServiceMetadata metadata = ServiceMetadata.unused();
+  ServiceMetadata metadata = new ServiceMetadata();
   /** The reason why the last snapshot was left unread; empty if the snapshot was read. */
   private Optional<LaterVersionException> unreadSnapshot = Optional.empty();
   private HandlerTimer handlerTimer = HandlerTimer.NONE;
@@ -99,6 +99,7 @@ final class TransactionalServiceStateMachine<S, E> implements TransactionalMachi
     this.migrations = new StateMigrationRunner<>(service, new MigrationHistory(() -> handlers.limits().now()));
     this.reads = new CrossServiceReads(service.name(), handlers, this::settle);
     this.schemaCheck = new SchemaCheck(service);
+    metadata.unused(true);
     this.schemaStatus = schemaCheck.compare(metadata, Set.of());
     this.pendingWork = new PendingWorkCheck(service, metadata, consumers);
     StateStore store = service.newStore();
@@ -334,7 +335,10 @@ final class TransactionalServiceStateMachine<S, E> implements TransactionalMachi
 
   private long checksumOfState() {
     requireState();
-    StateStore store = uncommitted.committedState();
+    return checksumOf(uncommitted.committedState());
+  }
+
+  private long checksumOf(StateStore store) {
     TypeSerializer.Rules rules = metadata.stateRules().in(TypeSerializer.View.DIGEST);
     return store.serialize(state -> JsonPrefixChecksum.of(store.stateSerializer(), state, rules, DIGEST_BYTES));
   }
@@ -555,7 +559,7 @@ final class TransactionalServiceStateMachine<S, E> implements TransactionalMachi
   public ServiceSummary summary() {
     CollectionAccessBlocker collections = uncommitted.committedState().locks();
     return new ServiceSummary(collections.sizesByName(), metadata.lastChange(),
-      migrations.history().runs(collections::namesOf));
+      migrations.history().runs(collections::namesOf), schemaCheck.removals(metadata, uncommitted.droppedValues()));
   }
 
   @Override
@@ -585,7 +589,7 @@ final class TransactionalServiceStateMachine<S, E> implements TransactionalMachi
   public void applyWrites(long clusterMillis, byte[] writes, boolean distinctKeys) {
     requireSnapshotRead();
     if (metadata.isUnused() && EncodedWrites.storeData(writes)) {
-      metadata.markUsed();
+      metadata.unused(false);
       compareSchema();
       if (schemaStatus.conflict().isPresent()) {
         throw schemaStatus.conflict().get();
@@ -657,6 +661,7 @@ final class TransactionalServiceStateMachine<S, E> implements TransactionalMachi
     }).map(read -> {
       replaceState(next, (ServiceMetadata) read);
       converted = metadata.format() == SnapshotLayout.REPLAYING.format();
+      metadata.unused(service.requiredVersion() > 0 && isBlank(next));
       if (converted) {
         // no entry follows a converted backup, and it is about to be replaced
         schemaCheck.caughtUp();
@@ -673,6 +678,13 @@ final class TransactionalServiceStateMachine<S, E> implements TransactionalMachi
       }
       return restoreFailed(cause);
     });
+  }
+
+  /** True if a restored snapshot shows no trace of a command, not even in the fields that this code has removed. */
+  private boolean isBlank(StateStore restored) {
+    return metadata.lastId() == 0 && metadata.lastChange() == 0 && metadata.timerAfter(null).isEmpty()
+      && restored.removedFields().dropped().values().stream().allMatch(values -> values == 0)
+      && checksumOf(restored) == checksumOf(service.newStore());
   }
 
   /** Reads the first value of a snapshot. The caller must check its version. */

@@ -16,13 +16,13 @@ import java.util.stream.IntStream;
  *
  * @param tasks its migrations and backfills, in the order of their versions
  */
-record DepotRelease(int version, List<Task> tasks, List<String> consumers) {
+record DepotRelease(int version, int requiredVersion, List<Task> tasks, List<String> consumers) {
 
   /** Draws the release with which a run begins. The cluster has not reached its version yet. */
   static DepotRelease first(RandomGenerator random) {
     List<Task> tasks = IntStream.rangeClosed(1, Depot.ARCHIVE_VERSION).filter(any -> random.nextInt(3) > 0)
       .mapToObj(version -> task(random, version, random.nextInt(3) == 0)).toList();
-    return new DepotRelease(Depot.ARCHIVE_VERSION, tasks, consumers(random));
+    return new DepotRelease(Depot.ARCHIVE_VERSION, 0, tasks, consumers(random));
   }
 
   private static List<String> consumers(RandomGenerator random) {
@@ -35,8 +35,12 @@ record DepotRelease(int version, List<Task> tasks, List<String> consumers) {
    */
   DepotRelease next(RandomGenerator random, Set<Integer> finished) {
     List<Task> next = new ArrayList<>(tasks);
-    next.removeIf(task -> finished.contains(task.version()) && random.nextInt(3) == 0);
-    int[] unused = IntStream.rangeClosed(1, version)
+    int firstUnfinished = tasks.stream().mapToInt(Task::version).filter(each -> !finished.contains(each)).min()
+      .orElse(Integer.MAX_VALUE);
+    next.removeIf(task -> task.version() < firstUnfinished && random.nextInt(3) == 0);
+    int required = tasks.stream().filter(task -> !next.contains(task)).mapToInt(Task::version)
+      .reduce(requiredVersion, Math::max);
+    int[] unused = IntStream.rangeClosed(required + 1, version)
       .filter(each -> !finished.contains(each) && tasks.stream().noneMatch(task -> task.version() == each)).toArray();
     boolean addsLateBackfill = unused.length > 0 && random.nextInt(3) > 0;
     if (addsLateBackfill) {
@@ -51,7 +55,7 @@ record DepotRelease(int version, List<Task> tasks, List<String> consumers) {
       raised += raised == version ? 1 : random.nextInt(2);
     }
     next.sort(Comparator.comparing(Task::version));
-    return new DepotRelease(raised, next, random.nextInt(3) == 0 ? consumers(random) : consumers);
+    return new DepotRelease(raised, required, next, random.nextInt(3) == 0 ? consumers(random) : consumers);
   }
 
   private static Task task(RandomGenerator random, int version, boolean isBackfill) {

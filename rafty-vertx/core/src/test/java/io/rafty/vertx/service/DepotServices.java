@@ -52,7 +52,7 @@ final class DepotServices {
 
   private Service<State, String> define(DepotRelease release) {
     Service<State, String> service = Service.create("depot", State.class, String.class).version(release.version())
-      .keepChanges(limits.keptBytes).index(BY_TAG)
+      .requiresVersion(release.requiredVersion()).keepChanges(limits.keptBytes).index(BY_TAG)
       .command(Work.class, (state, work, step) -> handle(state, work, new Context(release, state, step)))
       .query(Look.class, (state, look, now) -> Depot.act(state, look.work(), new Context(release, state, null)));
     service = hasUniqueCodes ? service.index(BY_CODE) : service;

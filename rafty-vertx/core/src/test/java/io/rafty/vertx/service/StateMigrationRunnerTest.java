@@ -202,7 +202,9 @@ class StateMigrationRunnerTest {
     Replica<Shop> without = new Replica<>(plain).restore(replica.snapshot());
     runUntilIdle(without);
     assertTrue(without.work().migration().orElseThrow().failure().orElseThrow().contains("no such migration"));
-    assertEquals(List.of(), available(without));
+    assertEquals(List.of(), readable(without));
+    Stream.of("orders", "index", "total").forEach(name -> assertTrue(without.commit(new Run(name)).rejection()
+      .isPresent(), name));
 
     poisoned.clear();
     Replica<Shop> corrected = new Replica<>(indexing).restore(without.snapshot());

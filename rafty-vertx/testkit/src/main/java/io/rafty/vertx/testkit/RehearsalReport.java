@@ -42,14 +42,23 @@ public record RehearsalReport(List<Machine> machines, long bytesBefore, long byt
    *     Collections within the entries of another collection are not listed
    * @param migrations those that the deployment has run or resumed, in version order
    * @param events the number of events that the migrations have emitted
+   * @param unhandledEvents the largest number of events that waited for the end of a migration with locks
+   * @param dropped for each field of the state that the code removes, such as {@code Customer.street}, the number of
+   *     its values that are not null. A collection counts with its entries. If an early release has written the backup
+   *     without a schema, only fields with values are listed, and the keys of a map count too
+   * @param lacked the fields, subtypes, constants and defaults of the backup's schema that the code lacks. Unless it is
+   *     empty, run {@code rafty snapshot} before the deployment, because other servers have older data than the backup
    */
   public record Machine(String name, int versionBefore, int versionAfter, Map<String, Entries> collections,
-                        List<Migration> migrations, long events) {
+                        List<Migration> migrations, long events, long unhandledEvents, Map<String, Long> dropped,
+                        List<String> lacked) {
 
     /** Copies the collections. */
     public Machine {
       collections = Collections.unmodifiableMap(new LinkedHashMap<>(collections));
       migrations = List.copyOf(migrations);
+      dropped = Collections.unmodifiableMap(new LinkedHashMap<>(dropped));
+      lacked = List.copyOf(lacked);
     }
   }
 
@@ -116,7 +125,14 @@ public record RehearsalReport(List<Machine> machines, long bytesBefore, long byt
       String prefix = machine.name.isEmpty() ? "" : machine.name + ": ";
       machine.migrations.forEach(migration -> lines.add(prefix + describe(migration)));
       if (!machine.migrations.isEmpty()) {
-        lines.add(prefix + "events emitted: " + count(machine.events));
+        lines.add(prefix + "events emitted: " + count(machine.events) + (machine.unhandledEvents == 0 ? ""
+          : ", unhandled until the locks end: " + count(machine.unhandledEvents)));
+      }
+      machine.dropped.forEach((field, values) ->
+        lines.add(prefix + "removed " + field + ", values dropped: " + count(values)));
+      if (!machine.lacked.isEmpty()) {
+        lines.add(prefix + "Run 'rafty snapshot' before you deploy, because the servers' older data may have what this"
+          + " code lacks: " + String.join(", ", machine.lacked));
       }
     }
     conditions.forEach(condition -> lines.add("NEEDS ATTENTION: " + describe(condition)));

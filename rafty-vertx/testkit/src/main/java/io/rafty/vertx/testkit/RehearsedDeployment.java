@@ -60,7 +60,7 @@ final class RehearsedDeployment implements RaftMeasurements {
     long migratedBytes = measure();
     List<ServiceSummary> after = summaries();
     List<RehearsalReport.Machine> changes = IntStream.range(0, after.size())
-      .mapToObj(i -> describe(server.machines().get(i).machine(), versionsBefore.get(i), before.get(i), after.get(i)))
+      .mapToObj(i -> describe(server.machines().get(i), versionsBefore.get(i), before.get(i), after.get(i)))
       .toList();
     return new RehearsalReport(changes, machines().mapToLong(StateMachineUnderTest::restoredBytes).sum(), migratedBytes,
       Math.max(indexedBytes, migratedBytes), hasQuota() ? OptionalLong.of(quotaBytes) : OptionalLong.empty(),
@@ -125,7 +125,7 @@ final class RehearsedDeployment implements RaftMeasurements {
       + services().filter(service -> service.machine().name().equals(condition.subject()))
         .flatMap(service -> service.locateUnreadableValue().stream())
         .map(place -> "\nThe first unreadable value is at " + place + ".").collect(Collectors.joining())
-      + quotaAdvice();
+      + unhandledEventsNote() + quotaAdvice();
     throw rehearsed.lastException().map(cause -> DetectedBug.of(message, cause))
       .orElseGet(() -> DetectedBug.of(message));
   }
@@ -133,6 +133,12 @@ final class RehearsedDeployment implements RaftMeasurements {
   private void failAsStuck() {
     throw DetectedBug.of("The deployment would never end. The servers would report:" + server.node().conditions()
       .stream().map(each -> "\n  " + RehearsalReport.describe(each)).collect(Collectors.joining()) + quotaAdvice());
+  }
+
+  private String unhandledEventsNote() {
+    long events = services().mapToLong(RehearsedService::unhandledEvents).sum();
+    return events == 0 ? "" : "\nThe migrations have left " + events + " events unhandled, because a consumer may have"
+      + " to wait for their locks. If the events do not fit, emit them in a backfill, which waits for the consumers.";
   }
 
   private String quotaAdvice() {
@@ -168,10 +174,10 @@ final class RehearsedDeployment implements RaftMeasurements {
 
   private List<ServiceSummary> summaries() {
     return simulation.result(() -> server.machines().stream().map(each -> each instanceof RehearsedService service
-      ? service.summary() : new ServiceSummary(Map.of(), 0, List.of())).toList());
+      ? service.summary() : new ServiceSummary(Map.of(), 0, List.of(), ServiceSummary.Removals.NONE)).toList());
   }
 
-  private RehearsalReport.Machine describe(StateMachineUnderTest machine, int versionBefore, ServiceSummary before,
+  private RehearsalReport.Machine describe(SimulatedStateMachine simulated, int versionBefore, ServiceSummary before,
                                            ServiceSummary after) {
     Map<String, RehearsalReport.Entries> collections = new LinkedHashMap<>();
     after.entries().forEach((name, count) ->
@@ -184,7 +190,10 @@ final class RehearsedDeployment implements RaftMeasurements {
       migrations.add(new RehearsalReport.Migration(run.version(), run.name(), run.isBackfill(), run.visited(),
         Duration.ofMillis(run.millis()), List.copyOf(run.locked()), run.isBackfill() ? Duration.ZERO : sinceVersion));
     }
-    return new RehearsalReport.Machine(machine.name(), versionBefore, machine.reached(), collections, migrations,
-      after.lastEvent() - before.lastEvent());
+    Optional<RehearsedService> service = services().filter(simulated::equals).findFirst();
+    ServiceSummary.Removals removals = service.map(RehearsedService::removals).orElse(ServiceSummary.Removals.NONE);
+    return new RehearsalReport.Machine(simulated.machine().name(), versionBefore, simulated.machine().reached(),
+      collections, migrations, after.lastEvent() - before.lastEvent(),
+      service.map(RehearsedService::unhandledEvents).orElse(0L), removals.dropped(), removals.lacked());
   }
 }

@@ -1,11 +1,14 @@
 package io.rafty.vertx.testkit;
 
+import io.rafty.vertx.ChunkSource;
 import io.rafty.vertx.service.loop.IndexStatus;
 import io.rafty.vertx.service.loop.PendingBackgroundWork;
+import io.rafty.vertx.service.loop.ServiceSummary;
 import io.rafty.vertx.service.loop.TimerStatus;
 import io.rafty.vertx.service.loop.UnreadableData;
 import io.rafty.vertx.sim.SimEnv;
 import io.vertx.core.Future;
+import java.util.List;
 import java.util.random.RandomGenerator;
 
 /** Stands in for a service in a rehearsal. It never calls a consumer, and hides the work that is held from the node. */
@@ -14,6 +17,9 @@ final class RehearsedService extends SimulatedService {
   private static final TimerStatus NO_TIMERS = new TimerStatus(0, 0, "");
 
   private final RehearsedServer server;
+  private ServiceSummary.Removals removals = ServiceSummary.Removals.NONE;
+  private boolean isLocked;
+  private long unhandledEvents;
 
   RehearsedService(Simulation simulation, RehearsedServer server, SimEnv env, StateMachineUnderTest machine,
                    RandomGenerator random) {
@@ -35,9 +41,36 @@ final class RehearsedService extends SimulatedService {
     return server.holdsTimers() ? NO_TIMERS : super.timerStatus(clusterMillis);
   }
 
+  /** Hides the consumers while a migration holds locks, because a real consumer may have to wait for those locks. */
   @Override
   public PendingBackgroundWork backgroundWork(long clusterMillis) {
-    return server.holdsMigrationsAndEvents() ? PendingBackgroundWork.NONE : super.backgroundWork(clusterMillis);
+    if (server.holdsMigrationsAndEvents()) {
+      return PendingBackgroundWork.NONE;
+    }
+    PendingBackgroundWork work = super.backgroundWork(clusterMillis);
+    boolean wasLocked = isLocked;
+    isLocked = work.migration().filter(migration -> migration.backfill()
+      .map(backfill -> backfill.lockingVersion() > 0).orElse(true)).isPresent();
+    if (wasLocked || isLocked) {
+      unhandledEvents = work.consumers().stream().mapToLong(PendingBackgroundWork.ConsumerState::lag)
+        .reduce(unhandledEvents, Math::max);
+    }
+    return isLocked ? new PendingBackgroundWork(List.of(), work.migration(), work.needsEntry()) : work;
+  }
+
+  /** The largest number of events that a consumer had to leave unhandled while a migration held locks. */
+  long unhandledEvents() {
+    return unhandledEvents;
+  }
+
+  /** The server soon records the schema of the new code, so the backup must be compared with the code now. */
+  @Override
+  public Future<Void> restore(long index, ChunkSource chunks) {
+    return super.restore(index, chunks).onSuccess(restored -> removals = summary().removals());
+  }
+
+  ServiceSummary.Removals removals() {
+    return removals;
   }
 
   @Override

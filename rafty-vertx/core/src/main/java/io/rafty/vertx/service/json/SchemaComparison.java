@@ -4,10 +4,12 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Compares the types of this server's code with the recorded types. A field, subtype or constant that the code lacks is
@@ -30,6 +32,7 @@ public final class SchemaComparison {
   /** The wider types whose JSON for a value differs from the JSON that the narrower type has written. */
   private static final Set<String> REFORMATTING = Set.of("BigInteger", "BigDecimal", "Float", "Double");
   private static final Set<String> BYTES = Set.of("byte[]", "Buffer");
+  private static final Set<String> COLLECTIONS = Set.of(Schema.MAP, Schema.SET, Schema.LIST, Schema.DEQUE);
   private static final String VOID = "Void";
   private static final String CHANGE_OF_TYPE =
     "To change its type, add a new field with @Since, and migrate the values";
@@ -67,7 +70,8 @@ public final class SchemaComparison {
   private Optional<String> changedMeaning = Optional.empty();
   private final Map<DeclaredField, Optional<String>> addedFields = new LinkedHashMap<>();
   private final Map<DeclaredField, String> recordedDefaults = new LinkedHashMap<>();
-  private final Map<String, Integer> removedFields = new LinkedHashMap<>();
+  private final Map<String, String> removedFields = new LinkedHashMap<>();
+  private final Set<String> lackedNames = new LinkedHashSet<>();
 
   /** Compares a schema. {@code storedFacts} is empty if the schema was recorded without facts. */
   public SchemaComparison(Schema stored, List<FieldFacts> storedFacts, DeclaredSchema code) {
@@ -109,9 +113,19 @@ public final class SchemaComparison {
     return changedMeaning.or(() -> addedFields.values().stream().flatMap(Optional::stream).findFirst());
   }
 
-  /** The recorded fields of the state that the code lacks, such as {@code Customer.street}, with their stored types. */
-  public Map<String, Integer> removedFields() {
+  /**
+   * The recorded fields of the state that the code lacks, such as {@code Customer.street}, with the kinds of their
+   * types. A removed record is followed by its collections.
+   */
+  public Map<String, String> removedFields() {
     return removedFields;
+  }
+
+  /** Describes each recorded field, subtype, constant and default that the code lacks. This evaluates defaults. */
+  public List<String> lacked() {
+    return Stream.concat(lackedNames.stream(), recordedDefaults.entrySet().stream()
+      .filter(each -> each.getKey().ifMissing().differsFrom(each.getValue(), each.getKey().part.serializer()))
+      .map(each -> "the earlier default of " + each.getKey().part.label())).toList();
   }
 
   /** The fields that the code has added to a recorded type, each with the reason, if any, why it must not. */
@@ -204,12 +218,28 @@ public final class SchemaComparison {
       }
     }
     for (Schema.Member member : before.members()) {
-      if (!kept.contains(member.name()) && place != Place.EVENT) {
-        code.recordName(declaredType).ifPresent(owner -> removedFields.put(owner + "." + member.name(), member.type()));
+      if (!kept.contains(member.name())) {
+        Optional<String> label = code.recordName(declaredType).map(owner -> owner + "." + member.name());
+        lackedNames.add(label.orElse(member.name() + " in " + field.label));
+        label.filter(any -> place != Place.EVENT).ifPresent(name -> addRemoved(name, member.type(), new HashSet<>()));
       }
     }
     if (place.isKey()) {
       compareKeyLayout(after.kind(), storedNames, kept, place, field);
+    }
+  }
+
+  /** {@code enclosing} has the removed records around this type, because a record may contain itself. */
+  private void addRemoved(String label, int storedType, Set<Integer> enclosing) {
+    Schema.Node type = stored.types().get(storedType);
+    if (type.kind().equals(Schema.OPTIONAL)) {
+      addRemoved(label, type.members().get(0).type(), enclosing);
+    } else if (enclosing.isEmpty() || COLLECTIONS.contains(type.kind())) {
+      removedFields.put(label, type.kind());
+    }
+    if (type.kind().equals(Schema.RECORD) && enclosing.add(storedType)) {
+      type.members().forEach(member -> addRemoved(label + "." + member.name(), member.type(), enclosing));
+      enclosing.remove(storedType);
     }
   }
 

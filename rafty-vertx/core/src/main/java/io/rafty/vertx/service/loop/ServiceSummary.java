@@ -11,7 +11,19 @@ import java.util.Set;
  * @param entries the number of entries of each top-level collection, in the order of their fields
  * @param lastEvent the number of the latest event
  */
-public record ServiceSummary(Map<String, Long> entries, long lastEvent, List<MigrationRun> migrations) {
+public record ServiceSummary(Map<String, Long> entries, long lastEvent, List<MigrationRun> migrations,
+                             Removals removals) {
+
+  /**
+   * What the code lacks of the recorded schema.
+   *
+   * @param dropped for each removed field of the state, the number of its values that this server has read
+   * @param lacked describes each recorded field, subtype, constant and default that the code lacks
+   */
+  public record Removals(Map<String, Long> dropped, List<String> lacked) {
+
+    public static final Removals NONE = new Removals(Map.of(), List.of());
+  }
 
   /**
    * The steps of a migration or backfill that this server has evaluated as the leader.

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** The command {@code rafty snapshot}. */
@@ -24,6 +25,10 @@ public final class SnapshotCommand implements Callable<Integer> {
 
   @Parameters(paramLabel = "ID", description = "a member; default: all but witnesses")
   private List<String> ids = List.of();
+
+  @Option(names = "--if-same-code", description = "only if the cluster is healthy, and all servers have the same"
+    + " versions and stored types, so that the snapshot cannot block a rollback")
+  private boolean needsSameCode;
 
   @Mixin
   private Format format = new Format();
@@ -53,6 +58,7 @@ public final class SnapshotCommand implements Callable<Integer> {
 
   /** A server that is down keeps no other from its snapshot. */
   private boolean takeInGroup(Cluster cluster) {
+    checkCode(cluster);
     List<Member> members = cluster.withState().stream().filter(each -> ids.isEmpty() || ids.contains(each.id()))
       .toList();
     List<ToolException> failures = new ArrayList<>();
@@ -70,6 +76,7 @@ public final class SnapshotCommand implements Callable<Integer> {
   }
 
   private int takeIn(Cluster cluster) {
+    checkCode(cluster);
     List<Member> members = ids.isEmpty() ? cluster.withState() : ids.stream().distinct().map(cluster::member).toList();
     Table table = new Table("SERVER", "ENTRY", "TERM", "SIZE");
     JsonArray results = new JsonArray();
@@ -93,6 +100,18 @@ public final class SnapshotCommand implements Callable<Integer> {
     format.print(context.out(), new JsonObject().put("snapshots", results), table::print);
     failures.forEach(failure -> context.err().println("rafty: " + failure.getMessage()));
     return failures.stream().map(ToolException::code).findFirst().orElse(ExitCode.OK).number();
+  }
+
+  private void checkCode(Cluster cluster) {
+    if (!needsSameCode) {
+      return;
+    }
+    Overview status = cluster.read("/status/cluster", Overview::of);
+    if (status.code() != ExitCode.OK) {
+      throw new ToolException(ExitCode.REFUSED, "no snapshot was taken, because the cluster is not healthy");
+    } else if (!status.hasSameCode()) {
+      throw new ToolException(ExitCode.REFUSED, "no snapshot was taken, because the servers run different code");
+    }
   }
 
   private record Taken(long index, long term, long bytes) {
