@@ -40,6 +40,7 @@ class RollScriptTest {
         echo "$PODS"; echo 'StatefulSet/other,other-0,old,False,false,,true,,,' ;;
       'get persistentvolumeclaims '*) printf '%s\\n' data-a-0,Bound, data-a-b-7,Bound, data-b-7,Bound, $CLAIMS ;;
       exec*'rafty members') [ -n "$MEMBERS" ] && printf '%s  address  voter  1\\n' SERVER $MEMBERS ;;
+      exec*"rafty ${FAILING:-nothing}") exit 1 ;;
       create*) cat ;;
     esac
     """;
@@ -105,6 +106,23 @@ class RollScriptTest {
   void noRunningServerIsStoppedWhileAnotherIsBeingReplaced(String states, String expected) throws IOException {
     assertEquals(expected, firstRound("a", states));
     assertEquals(expected, roll("a", PLAIN + "rafty", states, "--hook", "86400").printed().strip());
+  }
+
+  @ParameterizedTest
+  @CsvSource(delimiter = '|', textBlock = """
+    old ready, old ready, old ready   | nothing  | true
+    old ready, old ready, old ready   | snapshot | true
+    old ready, old ready, old ready   | status   | false
+    old ready, old ready, new ready   | nothing  | false
+    old ready, older ready, old ready | nothing  | false
+    old ready, old unready, old ready | nothing  | false
+    """)
+  void onlyHealthyPodsOfOneRevisionTakeASnapshotAndTheRollGoesOnAnyway(String states, String failing, boolean isAsked)
+    throws IOException {
+    variables.put("FAILING", failing);
+    firstRound("a", states);
+    String beforeEviction = requests().substring(0, requests().indexOf("/eviction"));
+    assertEquals(isAsked, beforeEviction.contains("rafty snapshot"), beforeEviction);
   }
 
   @ParameterizedTest

@@ -9,7 +9,8 @@ import java.lang.annotation.Target;
 /**
  * Lists the fields that have been removed from a class, so that their values in old commands and snapshots are
  * discarded. Any other unknown field there is rejected. Remove a field only when no running version uses it, and raise
- * {@link Service#version(int)} in the same change.
+ * {@link Service#version(int)} in the same change. If a migration has copied the field, replace that migration with
+ * {@link Service#requiresVersion}.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)

@@ -122,6 +122,7 @@ class OperatorTest {
       for (Object each : servers.rafty("w", "snapshot", "--json").ends(ExitCode.OK).json().getJsonArray("snapshots")) {
         assertTrue(((JsonObject) each).getLong("bytes") > 800, each::toString);
       }
+      until("all are healthy", () -> servers.rafty("w", "snapshot", "--if-same-code").code() == 0);
       ByteArrayOutputStream pipe = new ByteArrayOutputStream();
       assertEquals("", new Program.Shell(Map.of(), InputStream.nullInputStream(), pipe)
         .run("backup", "-", "--servers", servers.address("w"), "--timeout", "10m").ends(ExitCode.OK).out());
@@ -135,6 +136,7 @@ class OperatorTest {
       Program.run("verify", servers.data("a")).prints("  snapshot  of entry .*");
       servers.put("b", 1);
       servers.rafty("w", "snapshot").fails(ExitCode.UNAVAILABLE, "cannot reach a").prints("a( +-){3}", "b +\\d+ .*");
+      servers.rafty("w", "snapshot", "--if-same-code").fails(ExitCode.REFUSED, "is not healthy");
       servers.stopAll();
       String survivor = Program.run("recover", servers.data("b"), "--dry-run", "--offline", "--json").json()
         .getString("survivor");

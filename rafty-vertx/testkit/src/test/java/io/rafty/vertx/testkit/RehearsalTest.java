@@ -20,6 +20,7 @@ import io.rafty.vertx.kv.KvCommand;
 import io.rafty.vertx.service.Cell;
 import io.rafty.vertx.service.Command;
 import io.rafty.vertx.service.Query;
+import io.rafty.vertx.service.Removed;
 import io.rafty.vertx.service.Service;
 import io.rafty.vertx.service.ServiceNode;
 import io.rafty.vertx.testkit.RehearsalReport.Entries;
@@ -91,6 +92,7 @@ class RehearsalTest {
       assertTrue(report.bytesBefore() > 0 && report.bytesAfter() > 2 * report.bytesBefore(), report::toString);
       assertTrue(report.quotaUsed().isEmpty());
       assertEquals(List.of(), report.conditions());
+      assertFalse(report.toString().contains("rafty snapshot"), report::toString);
       assertContains(report.toString().replaceAll(" +", " "), "version 0 2", "byCustomer 0 100", "sales 3,000 3,000",
         "migration 1 'customers': visited 3,000 in", "locked byCustomer, sales for", "events emitted: 3,000");
       assertEquals(1, next.on(rehearsal.node()).read(new Next.Find("code2999")).await());
@@ -201,6 +203,59 @@ class RehearsalTest {
       .backfill(2, Next.Shop::sales, Next::addCode);
     assertContains(assertThrows(StateMachineError.class, () -> rehearse(withoutConsumer)).getMessage(),
       "would never end", "the consumer 'mail', which this version lacks");
+  }
+
+  private Service<Next.Shop, Mail> emitting(int length) {
+    return Next.handlers().consumer("mail", (mail, key) -> Future.succeededFuture())
+      .migration(2, shop -> shop.sales().keySet(), (shop, id, step) -> step.emit(new Mail("x".repeat(length))));
+  }
+
+  @Test
+  void theEventsOfAMigrationStayUnhandledUntilItsLocksEnd() {
+    try (Rehearsal rehearsal = rehearse(emitting(1))) {
+      assertEquals(ORDERS + 1, rehearsal.report().machine().unhandledEvents(), "with the event in the backup");
+      assertContains(rehearsal.report().toString(), "unhandled until the locks end: 3,001");
+    }
+    assertContains(assertThrows(StateMachineError.class, () -> Rehearsal.create(backup, quotaOf(1 << 20),
+        server -> emitting(1000).keepChanges(1000).newMachine())).getMessage(),
+      "migration-failed", "events unhandled", "emit them in a backfill");
+  }
+
+  @Removed("customer")
+  record Anonymous(long cents) { }
+
+  @Removed("notes")
+  record WithoutCustomers(Map<Long, Anonymous> orders, Cell<Long> expired) { }
+
+  @Removed("orders")
+  record WithoutOrders(List<String> notes, Cell<Long> expired) { }
+
+  private static <S> Service<S, Mail> removing(Class<S> state) {
+    return Service.create("shop", state, Mail.class).version(1)
+      .command(Shops.Expire.class, (shop, expire, step) -> null)
+      .consumer("mail", (mail, key) -> Future.succeededFuture());
+  }
+
+  @Test
+  void removedFieldsAndCollectionsAreListedWithTheirValuesAndAskForASnapshot() {
+    try (Rehearsal rehearsal = rehearse(removing(WithoutCustomers.class))) {
+      RehearsalReport report = rehearsal.report();
+      assertEquals(Map.of("Anonymous.customer", (long) ORDERS, "WithoutCustomers.notes", 1L),
+        report.machine().dropped());
+      assertContains(report.toString(), "removed Anonymous.customer, values dropped: 3,000", "Run 'rafty snapshot'");
+      assertEquals(List.of(), report.conditions());
+    }
+    try (Rehearsal rehearsal = rehearse(removing(WithoutOrders.class))) {
+      assertEquals(Map.of("WithoutOrders.orders", (long) ORDERS), rehearsal.report().machine().dropped());
+    }
+  }
+
+  @Test
+  void aBackupThatIsTooOldForTheCodeIsRejected() {
+    assertContains(failureOf(backup, removing(WithoutOrders.class).requiresVersion(1).newMachine()),
+      "Run an earlier release first");
+    assertContains(failureOf(backup, removing(WithoutOrders.class).version(2).newMachine()),
+      "Add .requiresVersion(1)");
   }
 
   record UnversionedOrder(String customer, long cents, Optional<String> code) { }

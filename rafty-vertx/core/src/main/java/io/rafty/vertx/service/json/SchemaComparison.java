@@ -32,7 +32,8 @@ public final class SchemaComparison {
   /** The wider types whose JSON for a value differs from the JSON that the narrower type has written. */
   private static final Set<String> REFORMATTING = Set.of("BigInteger", "BigDecimal", "Float", "Double");
   private static final Set<String> BYTES = Set.of("byte[]", "Buffer");
-  private static final Set<String> COLLECTIONS = Set.of(Schema.MAP, Schema.SET, Schema.LIST, Schema.DEQUE);
+  private static final Set<String> COLLECTIONS =
+    Set.of(Schema.MAP, Schema.SET, Schema.LIST, Schema.DEQUE, Schema.CELL);
   private static final String VOID = "Void";
   private static final String CHANGE_OF_TYPE =
     "To change its type, add a new field with @Since, and migrate the values";

@@ -20,27 +20,32 @@ public final class RemovedCollectionIds {
   RemovedCollectionIds() {
   }
 
-  /** Skips the value of a removed field, and counts it in {@link #dropped}. */
-  void drop(JsonParser in, String field, boolean hasIds) throws IOException {
+  /**
+   * Skips the value of a removed field, and counts it in {@link #dropped}.
+   *
+   * @return true if the value is a collection, or a record of nothing but collections, and so is no value by itself
+   */
+  boolean drop(JsonParser in, String field, boolean hasIds) throws IOException {
+    boolean isContainer = false;
+    long elements = 0;
     if (in.hasToken(JsonToken.VALUE_NULL)) {
-      return;
-    }
-    long values = 1;
-    if (!hasIds) {
+      return false;
+    } else if (!hasIds) {
       in.skipChildren();
     } else if (in.hasToken(JsonToken.START_ARRAY)) {
+      isContainer = true;
       addId(in);
-      for (values = 0; in.nextToken() != JsonToken.END_ARRAY; values++) {
+      for (; in.nextToken() != JsonToken.END_ARRAY; elements++) {
         skip(in);
       }
     } else if (in.hasToken(JsonToken.START_OBJECT)) {
-      while (in.nextToken() != JsonToken.END_OBJECT) {
-        if (in.nextToken().isStructStart()) {
-          drop(in, field + "." + in.currentName(), true);
-        }
+      isContainer = in.nextToken() != JsonToken.END_OBJECT;
+      for (; !in.hasToken(JsonToken.END_OBJECT); in.nextToken()) {
+        isContainer &= in.nextToken().isStructStart() && drop(in, field + "." + in.currentName(), true);
       }
     }
-    dropped.merge(field, values, Long::sum);
+    dropped.merge(field, isContainer ? elements : 1, Long::sum);
+    return isContainer;
   }
 
   /**
