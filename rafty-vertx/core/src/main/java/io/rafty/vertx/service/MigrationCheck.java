@@ -128,9 +128,9 @@ final class MigrationCheck {
     boolean mayWait = own.backfill() && own.version() > service.requiredVersion();
     return mayWait || !isNewInReachedVersion(own, metadata) || hasRun(own, metadata) ? Optional.empty()
       : Optional.of(own.describe() + " has the number " + own.version() + ", but the cluster has reached version "
-        + metadata.version() + " without it. Give it a number above " + metadata.version() + ", and use that number in"
-        + " its checks of step.version() and in the @Since of its fields. Raising only the version of the service does"
-        + " not help, because those checks would take effect before the migration has run");
+        + metadata.version() + " without it. Unless this is a rollback, give it a number above " + metadata.version()
+        + ", and use that number in its checks of step.version() and in the @Since of its fields. Raising only the"
+        + " version of the service does not help, because those checks would take effect before the migration has run");
   }
 
   private static boolean isNewInReachedVersion(MigrationFacts own, ServiceMetadata metadata) {

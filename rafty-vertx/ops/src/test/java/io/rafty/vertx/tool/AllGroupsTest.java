@@ -6,21 +6,26 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.rafty.vertx.ExpectSevere;
 import io.rafty.vertx.RaftGroups;
 import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.RaftOptions;
+import io.rafty.vertx.StateMachine;
 import io.rafty.vertx.Waiting;
 import io.rafty.vertx.conditions.HealthConditionKind;
 import io.rafty.vertx.http.PeerAddress;
 import io.rafty.vertx.kv.KeyValueStateMachine;
 import io.rafty.vertx.kv.KvCommand;
 import io.rafty.vertx.node.loop.LocalNode;
+import io.rafty.vertx.service.Command;
+import io.rafty.vertx.service.Service;
 import io.rafty.vertx.tool.terminal.ExitCode;
 import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,11 +39,16 @@ class AllGroupsTest {
   private Path temp;
 
   private static RaftGroups start(Servers servers, String id, boolean balanced, String... peers) {
+    return start(servers, id, balanced, KeyValueStateMachine::create, peers);
+  }
+
+  private static RaftGroups start(Servers servers, String id, boolean balanced, Supplier<StateMachine> code,
+                                  String... peers) {
     RaftGroups host = RaftGroups.create(new RaftOptions().setNodeId(id).setHost("127.0.0.1")
       .setPort(PeerAddress.parse(servers.address(id)).port()).setDataFolder(servers.data(id).toString())
       .setPeers(List.of(peers)).setRequestTimeout(Waiting.HANGS).setBalanceLeaders(balanced));
     await(servers.vertx().deployVerticle(host));
-    GROUPS.forEach(name -> await(servers.vertx().deployVerticle(host.verticle(name, KeyValueStateMachine.create()))));
+    GROUPS.forEach(name -> await(servers.vertx().deployVerticle(host.verticle(name, code.get()))));
     return host;
   }
 
@@ -95,6 +105,37 @@ class AllGroupsTest {
 
       reportIndexBuild(second, "");
       until("the leaders are spread", () -> servers.rafty("a", "lead").code() == 0 && led(first) == 1);
+    }
+  }
+
+  record Notes(List<String> notes) {
+  }
+
+  record Note(String text) implements Command<Boolean> {
+  }
+
+  @Test
+  @Tag("full")
+  @ExpectSevere("it requires version 1")
+  void aMixedDeploymentTakesNoSnapshotAndEachGroupJudgesItsOwnData() throws IOException {
+    Service<Notes, Void> old = Service.create("notes", Notes.class)
+      .command(Note.class, (state, note, step) -> state.notes.add(note.text));
+    try (Servers servers = new Servers(temp, "a", "b")) {
+      RaftGroups first = start(servers, "a", false, old::newMachine);
+      RaftGroups second = start(servers, "b", false, old::newMachine, servers.address("a"));
+      succeeds(servers, "a", "add", "b=" + servers.address("b"));
+      Waiting.answer(() -> old.on(first.nodes().get("orders")).request("once", new Note("tea")));
+      succeeds(servers, "a", "snapshot", "--if-same-code");
+
+      await(servers.vertx().undeploy(second.deploymentID()));
+      RaftGroups upgraded = start(servers, "b", false, old.requiresVersion(1)::newMachine, servers.address("a"));
+      until("the group with data rejects the code",
+        () -> upgraded.nodes().get("orders").state().note().contains("Run an earlier release first"));
+      until("the unused group is healthy, but mixed", () -> {
+        Program refused = servers.rafty("a", "snapshot", "--if-same-code");
+        return refused.err().matches("(?s).*orders: [^\\n]*not healthy.*users: [^\\n]*different code.*")
+          && refused.out().contains("0 of 2 groups");
+      });
     }
   }
 

@@ -1,6 +1,7 @@
 package io.rafty.vertx.testkit;
 
 import io.rafty.vertx.ChunkSource;
+import io.rafty.vertx.service.loop.EventRetainingStateMachine;
 import io.rafty.vertx.service.loop.IndexStatus;
 import io.rafty.vertx.service.loop.PendingBackgroundWork;
 import io.rafty.vertx.service.loop.ServiceSummary;
@@ -9,10 +10,16 @@ import io.rafty.vertx.service.loop.UnreadableData;
 import io.rafty.vertx.sim.SimEnv;
 import io.vertx.core.Future;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
 import java.util.random.RandomGenerator;
 
-/** Stands in for a service in a rehearsal. It never calls a consumer, and hides the work that is held from the node. */
-final class RehearsedService extends SimulatedService {
+/**
+ * Stands in for a service in a rehearsal. It never calls a consumer, and hides the work that is held from the node. Its
+ * events count toward the heap and the quota, as on a real server.
+ */
+final class RehearsedService extends SimulatedService implements EventRetainingStateMachine {
 
   private static final TimerStatus NO_TIMERS = new TimerStatus(0, 0, "");
 
@@ -82,6 +89,40 @@ final class RehearsedService extends SimulatedService {
   @Override
   public void consumed(String consumer, long number) {
     super.consumed(consumer, summary().lastEvent());
+  }
+
+  private <T> T ofEvents(Function<EventRetainingStateMachine, T> call) {
+    return get("the events", own -> call.apply((EventRetainingStateMachine) own));
+  }
+
+  @Override
+  public long eventBytes() {
+    return ofEvents(EventRetainingStateMachine::eventBytes);
+  }
+
+  @Override
+  public long backlogBytes() {
+    return ofEvents(EventRetainingStateMachine::backlogBytes);
+  }
+
+  @Override
+  public Set<String> neededCommands() {
+    return ofEvents(EventRetainingStateMachine::neededCommands);
+  }
+
+  @Override
+  public void dropEvents(long keptBytes) {
+    run("dropping events", own -> ((EventRetainingStateMachine) own).dropEvents(keptBytes));
+  }
+
+  @Override
+  public void eraseHistory() {
+    run("erasing old events", own -> ((EventRetainingStateMachine) own).eraseHistory());
+  }
+
+  @Override
+  public Optional<String> whyHistoryRemains() {
+    return ofEvents(EventRetainingStateMachine::whyHistoryRemains);
   }
 
   /** True if the schema is recorded, all data has been read and indexed without a problem, and no work is pending. */

@@ -43,11 +43,11 @@ sealed class SimulatedService extends SimulatedStateMachine implements Transacti
     this.simulation = simulation;
   }
 
-  private <T> T get(String method, Function<TransactionalMachine, T> call) {
+  <T> T get(String method, Function<TransactionalMachine, T> call) {
     return simulation.watching(() -> machine().get(method, own -> call.apply((TransactionalMachine) own)));
   }
 
-  private void run(String method, Consumer<TransactionalMachine> call) {
+  void run(String method, Consumer<TransactionalMachine> call) {
     get(method, own -> {
       call.accept(own);
       return true;

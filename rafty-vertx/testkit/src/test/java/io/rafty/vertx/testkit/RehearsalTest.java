@@ -221,6 +221,14 @@ class RehearsalTest {
       "migration-failed", "events unhandled", "emit them in a backfill");
   }
 
+  @Test
+  @Tag("full")
+  void unhandledEventsCountTowardTheHeapOfTheRealServers() {
+    assertContains(assertThrows(StateMachineError.class, () -> Rehearsal.create(backup,
+        new TestOptions().setHeapBytes(128L << 20), server -> emitting(20_000).newMachine())).getMessage(),
+      "migration-failed", "events unhandled");
+  }
+
   @Removed("customer")
   record Anonymous(long cents) { }
 
