@@ -277,7 +277,7 @@ class ServiceUpgradesTest {
   void theAdviceForADeletedNameInTheLogIsASnapshot(String place, String name) {
     storeAndClear(place, false);
     deploy(OLD_TILL.version(1)::newMachine, "c");
-    assertContains(node("c").state().note(), name, "code that still has it, run 'rafty snapshot'");
+    assertContains(node("c").state().note(), name, "the previous code, run 'rafty snapshot'");
     assertContains(cluster.await(ClusterStatus.of(node("a"))).next(), "run rafty snapshot while the code still has it");
     assertTheAdviceHelps();
   }
@@ -289,7 +289,7 @@ class ServiceUpgradesTest {
     cluster.server("c").kill();
     cluster.withUnfitCode().machines(OLD_TILL.version(1)::newMachine);
     assertContains(String.valueOf(failureOf(cluster.server("c").start())), name,
-      "code that still has it, run 'rafty snapshot'");
+      "the previous code, run 'rafty snapshot'");
     assertTheAdviceHelps();
   }
 }
