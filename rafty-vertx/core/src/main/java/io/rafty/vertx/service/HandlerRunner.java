@@ -5,6 +5,8 @@ import io.rafty.vertx.service.loop.HandlerLimits;
 import io.rafty.vertx.service.state.StatementLimit;
 import io.rafty.vertx.service.state.StatementLimitError;
 import io.vertx.core.buffer.Buffer;
+import java.time.Duration;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.UUID;
@@ -24,18 +26,27 @@ final class HandlerRunner {
    * because it may finish in time once the state has changed.
    */
   private static final long REMEMBER_MILLIS = 10 * 60_000;
-  /**
-   * Once this many timers of one type have timed out, all timers of that type are postponed for up to
-   * {@link #REMEMBER_MILLIS}, because they probably have the same bug.
-   */
-  private static final int MAX_STOPPED_TIMERS_OF_A_TYPE = 2;
 
-  private record Stop(String name, boolean ofTimer, long at) {
+  /** How many timers of one type have timed out in close succession, and when the last of them did. */
+  private record TimerStops(int count, long lastAt) {
+
+    /**
+     * From the second timeout on, all timers of the type are postponed, because they probably have the same bug. The
+     * pause doubles each time, so that many such timers cannot block the server regularly.
+     */
+    long pauseMillis() {
+      return count < 2 ? 0 : REMEMBER_MILLIS << (count - 2);
+    }
+
+    TimerStops plus(TimerStops next) {
+      return next.lastAt - lastAt > 2 * pauseMillis() + REMEMBER_MILLIS ? next : new TimerStops(count + 1, next.lastAt);
+    }
   }
 
   private final Service<?, ?> service;
-  /** The requests that were stopped, the oldest first. */
-  private final Map<UUID, Stop> stopped = new LinkedHashMap<>();
+  /** When each request was stopped, the oldest first. */
+  private final Map<UUID, Long> stopped = new LinkedHashMap<>();
+  private final Map<String, TimerStops> timerStops = new HashMap<>();
   private HandlerLimits limits = HandlerLimits.DEFAULT;
   private long lastMillis;
 
@@ -58,13 +69,14 @@ final class HandlerRunner {
    */
   <T> T run(StatementLimit limit, String name, boolean isTimer, Supplier<Buffer> request, Supplier<T> handler) {
     long began = limits.now();
-    if (!stopped.isEmpty()) {
-      stopped.values().removeIf(stop -> began - stop.at > REMEMBER_MILLIS);
-      if (isTimer && stopped.values().stream().filter(stop -> stop.ofTimer && stop.name.equals(name)).count()
-        >= MAX_STOPPED_TIMERS_OF_A_TYPE) {
-        throw new RetryLater(OverloadCause.TIMERS, "the handler of " + name + " took too long for several timers, so"
-          + " this server runs no timer of that type for 10 minutes: look for an endless loop");
-      } else if (stopped.containsKey(idOf(name, request))) {
+    TimerStops ofType = isTimer ? timerStops.get(name) : null;
+    if (ofType != null && began - ofType.lastAt < ofType.pauseMillis()) {
+      throw new RetryLater(OverloadCause.TIMERS, "the handler of " + name + " took too long for several timers, so this"
+        + " server runs no timer of that type for " + Duration.ofMillis(ofType.pauseMillis()).toMinutes() + " minutes:"
+        + " look for an endless loop");
+    } else if (!stopped.isEmpty()) {
+      stopped.values().removeIf(at -> began - at > REMEMBER_MILLIS);
+      if (stopped.containsKey(idOf(name, request))) {
         throw new StatementLimitError("this server had to stop the same request, because it took too long, and does not"
           + " run it again for 10 minutes: look for an endless loop, or split the work into several requests", true);
       }
@@ -114,7 +126,10 @@ final class HandlerRunner {
       return;
     }
     if (error.isTimeout()) {
-      stopped.put(idOf(name, request), new Stop(name, isTimer, now));
+      if (isTimer) {
+        timerStops.merge(name, new TimerStops(1, now), TimerStops::plus);
+      }
+      stopped.put(idOf(name, request), now);
       if (stopped.size() > MAX_REMEMBERED) {
         stopped.remove(stopped.keySet().iterator().next());
       }

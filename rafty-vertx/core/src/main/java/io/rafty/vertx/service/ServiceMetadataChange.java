@@ -20,10 +20,10 @@ sealed interface ServiceMetadataChange {
   /** The name, followed by the arguments. */
   List<Object> operation();
 
-  /** The key of the timer that this change sets or removes. */
+  /** The key of the timer that this change sets, marks or removes. */
   default Optional<String> timerKey() {
     return Optional.ofNullable(this instanceof Schedule schedule ? schedule.key()
-      : this instanceof Cancel cancel ? cancel.key() : null);
+      : this instanceof Cancel cancel ? cancel.key() : this instanceof MarkFailed mark ? mark.key() : null);
   }
 
   /** Reads the arguments that follow a name; empty if that is not the name of an effect. */
@@ -32,6 +32,7 @@ sealed interface ServiceMetadataChange {
       case Emit.NAME -> new Emit(EncodedWrites.text(in));
       case Schedule.NAME -> new Schedule(EncodedWrites.text(in), in.nextLongValue(0), EncodedWrites.text(in));
       case Cancel.NAME -> new Cancel(EncodedWrites.text(in));
+      case MarkFailed.NAME -> MarkFailed.read(in);
       case AddConsumer.NAME -> new AddConsumer(EncodedWrites.text(in));
       case Consumed.NAME -> new Consumed(EncodedWrites.text(in), in.nextLongValue(0));
       case RemoveConsumer.NAME -> new RemoveConsumer(EncodedWrites.text(in));
@@ -40,6 +41,14 @@ sealed interface ServiceMetadataChange {
       case Migrated.NAME -> new Migrated(in.nextIntValue(0));
       default -> null;
     });
+  }
+
+  private static void readFormat(JsonParser in, String of, int known) throws IOException {
+    int format = in.nextIntValue(0);
+    if (format != known) {
+      throw new IllegalArgumentException(of + " has format " + format + ", but this release reads only format " + known
+        + ": upgrade rafty-vertx on this server");
+    }
   }
 
   /** Adds an event, which is JSON. */
@@ -65,7 +74,7 @@ sealed interface ServiceMetadataChange {
 
     @Override
     public void applyTo(ServiceMetadata metadata, long keptBytes) {
-      metadata.schedule(key, due, command);
+      metadata.schedule(key, new ServiceMetadata.Timer(due, command, Optional.empty()));
     }
 
     @Override
@@ -87,6 +96,38 @@ sealed interface ServiceMetadataChange {
     @Override
     public List<Object> operation() {
       return List.of(NAME, key);
+    }
+  }
+
+  /**
+   * Records that the handler of a timer has failed. The key must come before the format. Release f0f00534 takes a
+   * number in the first place for the id of a collection, and skips the operation if its code has removed that
+   * collection.
+   */
+  record MarkFailed(String key, TimerFailure failure) implements ServiceMetadataChange {
+
+    private static final String NAME = "timerFailed";
+    private static final int FORMAT = 1;
+
+    /** An upper bound for the size of the operation. An escaped character takes 6 bytes. */
+    static long maxBytes(String key) {
+      return 40 + 6L * key.length();
+    }
+
+    private static MarkFailed read(JsonParser in) throws IOException {
+      String key = EncodedWrites.text(in);
+      readFormat(in, "the mark of a failed timer", FORMAT);
+      return new MarkFailed(key, TimerFailure.valueOf(EncodedWrites.text(in)));
+    }
+
+    @Override
+    public void applyTo(ServiceMetadata metadata, long keptBytes) {
+      metadata.schedule(key, metadata.timer(key).orElseThrow().marked(failure));
+    }
+
+    @Override
+    public List<Object> operation() {
+      return List.of(NAME, key, FORMAT, failure.name());
     }
   }
 
@@ -155,11 +196,7 @@ sealed interface ServiceMetadataChange {
     }
 
     private static Migrating readBackfill(JsonParser in) throws IOException {
-      int format = in.nextIntValue(0);
-      if (format != BACKFILL_FORMAT) {
-        throw new IllegalArgumentException("the position of a backfill has format " + format + ", but this release"
-          + " reads only format " + BACKFILL_FORMAT + ": upgrade rafty-vertx on this server");
-      }
+      readFormat(in, "the position of a backfill", BACKFILL_FORMAT);
       return readPosition(in);
     }
 
@@ -184,7 +221,7 @@ sealed interface ServiceMetadataChange {
     @Override
     public void applyTo(ServiceMetadata metadata, long keptBytes) {
       metadata.positions(metadata.positions().withFinished(version), keptBytes);
-      metadata.resumeTimers();
+      metadata.retryTimers();
     }
 
     @Override

@@ -36,10 +36,10 @@ final class ServiceStateSnapshot implements ChunkSource {
     snapshot.writer.begin(out -> {
       snapshot.frozen.numbers().write(out);
       BackgroundProgress positions = snapshot.frozen.numbers().positions();
-      for (SnapshotLayout.Part part : SnapshotLayout.NEWEST.parts()) {
+      for (SnapshotLayout.Part part : SnapshotLayout.of(snapshot.frozen.numbers().format()).orElseThrow().parts()) {
         switch (part) {
           case NEXT_COLLECTION -> out.writeNumber(store.nextId());
-          case TIMERS -> snapshot.writeArray(out, snapshot::writeTimer);
+          case TIMERS, MARKED_TIMERS -> snapshot.writeArray(out, timers -> snapshot.writeTimer(timers, part));
           case EVENTS -> snapshot.writeArray(out, snapshot::writeEvent);
           case POSITIONS -> BackgroundProgress.SERIALIZER.write(out, positions, positions.rules());
         }
@@ -56,12 +56,15 @@ final class ServiceStateSnapshot implements ChunkSource {
     out.writeEndArray();
   }
 
-  private boolean writeTimer(JsonGenerator out) throws IOException {
+  private boolean writeTimer(JsonGenerator out, SnapshotLayout.Part part) throws IOException {
     Map.Entry<String, ServiceMetadata.Timer> timer = frozen.timers().next();
     if (timer != null) {
       out.writeString(timer.getKey());
       out.writeNumber(timer.getValue().due());
       out.writeString(timer.getValue().command());
+      if (part == SnapshotLayout.Part.MARKED_TIMERS) {
+        out.writeString(timer.getValue().mark().map(TimerFailure::name).orElse(null));
+      }
     }
     return timer != null;
   }
@@ -97,7 +100,7 @@ final class ServiceStateSnapshot implements ChunkSource {
     for (SnapshotLayout.Part part : layout.parts()) {
       switch (part) {
         case NEXT_COLLECTION -> nextCollection = in.nextLongValue(0);
-        case TIMERS -> readTimers(in, metadata);
+        case TIMERS, MARKED_TIMERS -> readTimers(in, metadata, part);
         case EVENTS -> readEvents(in, metadata);
         case POSITIONS -> metadata.positions((BackgroundProgress) Objects.requireNonNull(Json.next(in,
           BackgroundProgress.SERIALIZER, TypeSerializer.Rules.LENIENT)), Long.MAX_VALUE);
@@ -106,10 +109,12 @@ final class ServiceStateSnapshot implements ChunkSource {
     return nextCollection;
   }
 
-  private static void readTimers(JsonParser in, ServiceMetadata metadata) throws IOException {
+  private static void readTimers(JsonParser in, ServiceMetadata metadata, SnapshotLayout.Part part) throws IOException {
     beginArray(in);
     while (in.nextToken() != JsonToken.END_ARRAY) {
-      metadata.schedule(in.getText(), in.nextLongValue(0), in.nextTextValue());
+      metadata.schedule(in.getText(), new ServiceMetadata.Timer(in.nextLongValue(0), in.nextTextValue(),
+        part == SnapshotLayout.Part.TIMERS ? Optional.empty()
+          : Optional.ofNullable(in.nextTextValue()).map(TimerFailure::valueOf)));
     }
   }
 

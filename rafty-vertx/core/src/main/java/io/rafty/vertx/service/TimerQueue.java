@@ -2,16 +2,19 @@ package io.rafty.vertx.service;
 
 import io.rafty.vertx.OverloadCause;
 import io.rafty.vertx.service.loop.TimerStatus;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableSet;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which timer runs next. Only the due times are replicated. Whether a timer is postponed, or was scheduled by
- * another timer, is known only to the current leader, so a new leader tries each postponed timer again.
+ * Decides which timer runs next. Only the due times and the marks of failed timers are replicated. Whether a timer is
+ * postponed, or was scheduled by another timer, is known only to the current leader, so a new leader tries each
+ * postponed timer again.
  */
 final class TimerQueue {
 
@@ -24,14 +27,15 @@ final class TimerQueue {
   /** The delay between two passes over the postponed timers doubles from 1 s up to 30 s. */
   private static final long FIRST_PASS_DELAY_MILLIS = 1000;
   private static final long MAX_PASS_DELAY_MILLIS = 30_000;
-  /** A pass over the postponed timers pauses after this many failed retries, or after {@link #MILLIS_PER_SLICE}. */
-  private static final int FAILURES_PER_SLICE = 256;
+  /** A pass over the postponed timers pauses after this many retries, or after {@link #MILLIS_PER_SLICE}. */
+  private static final int RETRIES_PER_SLICE = 256;
   private static final long MILLIS_PER_SLICE = 2;
   /**
-   * The pause after failed retries is at least this multiple of their duration, so that they use at most 5% of the
+   * The pause after retries is at least this multiple of their duration, so that they use at most 5% of the
    * leader's time.
    */
   private static final long PAUSE_PER_MILLI = 20;
+  private static final int MARKS_PER_ENTRY = 1024;
 
   record Due(long at, String key) {
 
@@ -54,7 +58,14 @@ final class TimerQueue {
    * in short slices.
    */
   private final NavigableSet<Due> postponed = new TreeSet<>(Due.ORDER);
-  private final List<NavigableSet<Due>> all = List.of(ready, chained, limited, postponed);
+  /**
+   * The failed timers, by their {@link TimerFailure}. Such a timer runs only while it is also in {@link #postponed}.
+   */
+  private final NavigableSet<Due> threw = new TreeSet<>(Due.ORDER);
+  private final NavigableSet<Due> timedOut = new TreeSet<>(Due.ORDER);
+  /** The failed timers whose failure only this server knows. */
+  private final NavigableSet<Due> unmarked = new TreeSet<>(Due.ORDER);
+  private final List<NavigableSet<Due>> all = List.of(ready, chained, limited, postponed, threw, timedOut, unmarked);
   /**
    * {@code outdated} has the collections and timers that the {@link #limited} timers would change. {@code needed} has
    * those that they would read or change.
@@ -70,16 +81,20 @@ final class TimerQueue {
   private long passDelay;
   /** The last timer that the current pass has tried; null before the first. */
   private @Nullable Due lastTried;
-  private int sliceFailures;
+  private int sliceRetries;
   private long sliceMillis;
 
-  void add(Due timer, boolean byTimer) {
-    (byTimer ? chained : ready).add(timer);
+  void add(Due timer, Optional<TimerFailure> mark, boolean byTimer) {
+    (mark.isPresent() ? failedBy(mark.get()) : byTimer ? chained : ready).add(timer);
+  }
+
+  private NavigableSet<Due> failedBy(TimerFailure failure) {
+    return failure == TimerFailure.TIMEOUT ? timedOut : threw;
   }
 
   void remove(Due timer) {
-    for (int i = 0; i < all.size() && !all.get(i).remove(timer); ) {
-      i++;
+    if (!ready.remove(timer) && !chained.remove(timer)) {
+      all.forEach(timers -> timers.remove(timer));
     }
   }
 
@@ -133,24 +148,74 @@ final class TimerQueue {
    */
   void postpone(Due timer, String why, long now, long millis) {
     whyPostponed = why;
-    if (!postponed.contains(timer)) {
-      if (postponed.isEmpty()) {
-        passDelay = FIRST_PASS_DELAY_MILLIS;
-        passRetryAt = now + passDelay;
-        lastTried = null;
-      }
-      remove(timer);
-      postponed.add(timer);
+    if (postponed.contains(timer)) {
+      countRetry(timer, now, millis);
       return;
+    } else if (postponed.isEmpty()) {
+      beginPass(now + FIRST_PASS_DELAY_MILLIS);
     }
+    remove(timer);
+    postponed.add(timer);
+  }
+
+  private void beginPass(long at) {
+    passDelay = FIRST_PASS_DELAY_MILLIS;
+    passRetryAt = at;
+    lastTried = null;
+  }
+
+  /** Counts an attempt of {@code millis} toward the current slice, and pauses the pass if that slice is over. */
+  void countRetry(Due timer, long now, long millis) {
     sliceMillis += millis;
     lastTried = postponed.higher(timer) == null ? null : timer;
-    if (lastTried == null || ++sliceFailures == FAILURES_PER_SLICE || sliceMillis >= MILLIS_PER_SLICE) {
+    if (lastTried == null || ++sliceRetries == RETRIES_PER_SLICE || sliceMillis >= MILLIS_PER_SLICE) {
       passDelay = lastTried == null ? Math.min(MAX_PASS_DELAY_MILLIS, 2 * passDelay) : passDelay;
       passRetryAt = now + Math.max(lastTried == null ? passDelay : 0, PAUSE_PER_MILLI * (1 + sliceMillis));
-      sliceFailures = 0;
+      sliceRetries = 0;
       sliceMillis = 0;
     }
+  }
+
+  /** Sets a timer aside until {@link #retryFailed}. {@code isMarked} is true if the state has this failure already. */
+  void fail(Due timer, TimerFailure failure, boolean isMarked) {
+    remove(timer);
+    failedBy(failure).add(timer);
+    if (!isMarked) {
+      unmarked.add(timer);
+    }
+  }
+
+  boolean hasFailed(Due timer) {
+    return threw.contains(timer) || timedOut.contains(timer);
+  }
+
+  /** Lets a pass try each timer with this failure once more. */
+  void retryFailed(TimerFailure failure, long now) {
+    if (postponed.addAll(failedBy(failure))) {
+      // writing its mark would set a timer aside again, so it gets the mark after its next failure
+      unmarked.removeIf(postponed::contains);
+      whyPostponed = "their handlers have failed before";
+      beginPass(now);
+    }
+  }
+
+  /** Returns as many of the marks that the state lacks as one entry of that size should have, but at least one. */
+  List<ServiceMetadataChange> missingMarks(int maxBytes) {
+    List<ServiceMetadataChange> marks = new ArrayList<>();
+    long bytes = 0;
+    for (Due timer : unmarked) {
+      bytes += ServiceMetadataChange.MarkFailed.maxBytes(timer.key);
+      if (!marks.isEmpty() && (bytes > maxBytes || marks.size() == MARKS_PER_ENTRY)) {
+        break;
+      }
+      marks.add(new ServiceMetadataChange.MarkFailed(timer.key,
+        timedOut.contains(timer) ? TimerFailure.TIMEOUT : TimerFailure.EXCEPTION));
+    }
+    return marks;
+  }
+
+  boolean hasUnmarked() {
+    return !unmarked.isEmpty();
   }
 
   /** Makes a timer wait for room in the backlog or the quota. {@code millis} is the duration of its failed attempt. */
@@ -208,14 +273,21 @@ final class TimerQueue {
     return whyLimited;
   }
 
-  /** Called when a reason to postpone timers has ended, so that commands wait for those timers again. */
-  void resume() {
-    ready.addAll(postponed);
-    postponed.clear();
+  /**
+   * Called when a reason to postpone timers has ended, so that commands wait for those timers again. They never wait
+   * for failed timers.
+   */
+  void resume(long now) {
+    postponed.removeIf(timer -> !hasFailed(timer) && ready.add(timer));
+    beginPass(now);
   }
 
   TimerStatus status(long lateMillis) {
+    Optional<Due> oldestFailed = Optional.ofNullable(earlier(first(threw, Long.MAX_VALUE),
+      first(timedOut, Long.MAX_VALUE)));
     return new TimerStatus(lateMillis, limited.size() + postponed.size(),
-      !limited.isEmpty() ? whyLimited : postponed.isEmpty() ? "" : whyPostponed);
+      !limited.isEmpty() ? whyLimited : postponed.isEmpty() ? "" : whyPostponed,
+      oldestFailed.map(oldest -> new TimerStatus.Failed(threw.size() + timedOut.size(), timedOut.size(),
+        MessageText.shown(oldest.key), hasUnmarked())));
   }
 }

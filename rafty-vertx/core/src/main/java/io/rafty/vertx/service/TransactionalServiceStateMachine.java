@@ -86,6 +86,9 @@ final class TransactionalServiceStateMachine<S, E> implements TransactionalMachi
   private boolean conversionAllowed;
   private boolean converted;
   private boolean restoring;
+  private boolean hasCaughtUp;
+  /** The last term in which this server, as the leader, has begun to try the failed timers. */
+  private long retriedTerm;
   /** The arrival time of the command for which {@link #hasOwnWork} was last called. */
   private long commandArrivedAt = Long.MAX_VALUE;
   /** Caches the last decoded command, since the leader validates a command just before evaluating it. */
@@ -210,7 +213,7 @@ final class TransactionalServiceStateMachine<S, E> implements TransactionalMachi
     // the new version may decode the same writes differently
     uncommitted.discard();
     metadata.version(version);
-    metadata.resumeTimers();
+    metadata.retryTimers();
     compareSchema();
     if (version == service.version()) {
       uncommitted.committedState().removedFields().forget();
@@ -398,6 +401,7 @@ final class TransactionalServiceStateMachine<S, E> implements TransactionalMachi
   public boolean hasOwnWork(long clusterMillis, long arrivedAt) {
     long now = Math.max(clusterMillis, metadata.time());
     commandArrivedAt = arrivedAt < clusterMillis ? arrivedAt : now;
+    retryFailedTimersOnce();
     return migrations.isFirstStepDue(metadata, now) || evaluator.nextTimer(now, commandArrivedAt) != null;
   }
 
@@ -408,11 +412,19 @@ final class TransactionalServiceStateMachine<S, E> implements TransactionalMachi
 
   @Override
   public Optional<Alarm> nextAlarm() {
+    retryFailedTimersOnce();
     long due = Math.min(earliestTimer(), metadata.timerQueue().nextRetry());
     return due == Long.MAX_VALUE ? Optional.empty() : Optional.of(new Alarm(due, NOTHING));
   }
 
-  /** The time of the first committed timer that is not postponed; {@link Long#MAX_VALUE} if there is none. */
+  /** Called whenever a leader asks for its timers. */
+  private void retryFailedTimersOnce() {
+    if (retriedTerm != handlers.limits().term()) {
+      retriedTerm = handlers.limits().term();
+      metadata.timerQueue().retryFailed(TimerFailure.EXCEPTION, metadata.time());
+    }
+  }
+
   private long earliestTimer() {
     return uncommitted.timers().earliestCommitted();
   }
@@ -460,12 +472,13 @@ final class TransactionalServiceStateMachine<S, E> implements TransactionalMachi
 
   @Override
   public PendingBackgroundWork backgroundWork(long clusterMillis) {
-    if (metadata.positions().consumers().isEmpty() && migrations.current(metadata) == 0) {
+    if (metadata.positions().consumers().isEmpty() && migrations.current(metadata) == 0
+      && !evaluator.hasMarksToWrite()) {
       return PendingBackgroundWork.NONE;
     }
     return new PendingBackgroundWork(consumers.states(metadata), evaluator.migrationState(),
       migrations.isStepDue(metadata, Math.max(clusterMillis, metadata.time()))
-        || !consumers.progress(metadata).isEmpty());
+        || !consumers.progress(metadata).isEmpty() || evaluator.hasMarksToWrite());
   }
 
   @Override
@@ -512,6 +525,10 @@ final class TransactionalServiceStateMachine<S, E> implements TransactionalMachi
 
   @Override
   public void caughtUp() {
+    if (!hasCaughtUp) {
+      hasCaughtUp = true;
+      metadata.timerQueue().retryFailed(TimerFailure.TIMEOUT, metadata.time());
+    }
     schemaCheck.caughtUp();
     compareSchema();
   }

@@ -40,10 +40,10 @@ final class UncommittedTimers {
     return changed == null ? metadata.timer(key) : Optional.ofNullable(changed.latest);
   }
 
-  /** Records that an uncommitted transaction has set or removed the timer with this key. */
+  /** Records that an uncommitted transaction has set, marked or removed the timer with this key. */
   void add(String key, ServiceMetadataChange effect, boolean byTimer) {
     Changes changed = changes.computeIfAbsent(key, first -> new Changes(metadata.timer(key).orElse(null)));
-    Timer next = timerOf(effect);
+    Timer next = after(effect, changed.latest);
     replaceInQueue(key, changed.latest, next, byTimer);
     changed.latest = next;
     changed.count++;
@@ -52,7 +52,7 @@ final class UncommittedTimers {
   /** Commits the oldest uncommitted change of the timer with this key. */
   void commit(String key, ServiceMetadataChange effect) {
     Changes changed = Objects.requireNonNull(changes.get(key));
-    changed.committed = timerOf(effect);
+    changed.committed = after(effect, changed.committed);
     metadata.storeTimer(key, changed.committed);
     if (--changed.count == 0) {
       changes.remove(key);
@@ -64,8 +64,12 @@ final class UncommittedTimers {
     changes.clear();
   }
 
-  private static @Nullable Timer timerOf(ServiceMetadataChange effect) {
-    return effect instanceof ServiceMetadataChange.Schedule set ? new Timer(set.due(), set.command()) : null;
+  private static @Nullable Timer after(ServiceMetadataChange effect, @Nullable Timer before) {
+    if (effect instanceof ServiceMetadataChange.MarkFailed mark) {
+      return Objects.requireNonNull(before).marked(mark.failure());
+    }
+    return effect instanceof ServiceMetadataChange.Schedule set ? new Timer(set.due(), set.command(), Optional.empty())
+      : null;
   }
 
   private void replaceInQueue(String key, @Nullable Timer old, @Nullable Timer next, boolean byTimer) {
@@ -73,15 +77,19 @@ final class UncommittedTimers {
       queue.remove(new TimerQueue.Due(old.due(), key));
     }
     if (next != null) {
-      queue.add(new TimerQueue.Due(next.due(), key), byTimer);
+      queue.add(new TimerQueue.Due(next.due(), key), next.mark(), byTimer);
     }
   }
 
-  /** The time of the first committed timer that is not postponed; {@link Long#MAX_VALUE} if there is none. */
+  /** The time of the first committed timer that is neither postponed nor failed, or {@link Long#MAX_VALUE}. */
   long earliestCommitted() {
     long earliest = queue.earliest(changes.keySet());
     for (Changes changed : changes.values()) {
-      earliest = changed.committed == null ? earliest : Math.min(earliest, changed.committed.due());
+      Timer committed = changed.committed;
+      if (committed != null && committed.mark().isEmpty()
+        && (changed.latest == null || changed.latest.mark().isEmpty())) {
+        earliest = Math.min(earliest, committed.due());
+      }
     }
     return earliest;
   }

@@ -38,6 +38,12 @@ public record CommandHandlerOutcome(Buffer result, Optional<CommandFailedExcepti
       Optional.of(why), List.of());
   }
 
+  /** Creates the outcome of a timer whose handler has failed. Nothing is logged, and the timer is kept. */
+  public static CommandHandlerOutcome failedTimer(Bug bug) {
+    return new CommandHandlerOutcome(Buffer.buffer(), Optional.empty(), new byte[0], Optional.of(bug),
+      Optional.of(RejectedException.overloaded(OverloadCause.TIMERS, "the handler has failed")), List.of());
+  }
+
   /** Creates the outcome of a handler that has returned. */
   public static CommandHandlerOutcome succeeded(Buffer result, byte[] writes, List<Warning> warnings) {
     return new CommandHandlerOutcome(result, Optional.empty(), writes, Optional.empty(), Optional.empty(), warnings);
@@ -56,8 +62,7 @@ public record CommandHandlerOutcome(Buffer result, Optional<CommandFailedExcepti
    * An unexpected exception from a handler.
    *
    * @param command the name of the command's class, and the key of its timer if it was scheduled
-   * @param ofTimer true if the command was scheduled, and its timer is now lost
    */
-  public record Bug(String command, Throwable cause, boolean ofTimer) {
+  public record Bug(String command, Throwable cause) {
   }
 }

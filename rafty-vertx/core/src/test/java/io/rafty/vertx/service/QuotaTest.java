@@ -98,7 +98,7 @@ class QuotaTest {
     assertTrue(service.leader.machine.hasOwnWork(100, 100));
     service.leader.commitTimer();
     assertEquals(Set.of(7), service.leader.state().archive.keySet());
-    assertEquals(new TimerStatus(0, 0, ""), service.leader.machine.timerStatus(100));
+    assertEquals(TimerStatus.NONE, service.leader.machine.timerStatus(100));
   }
 
   private CommandHandlerOutcome commit() {

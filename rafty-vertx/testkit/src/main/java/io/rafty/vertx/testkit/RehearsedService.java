@@ -21,8 +21,6 @@ import java.util.random.RandomGenerator;
  */
 final class RehearsedService extends SimulatedService implements EventRetainingStateMachine {
 
-  private static final TimerStatus NO_TIMERS = new TimerStatus(0, 0, "");
-
   private final RehearsedServer server;
   private ServiceSummary.Removals removals = ServiceSummary.Removals.NONE;
   private boolean isLocked;
@@ -45,7 +43,7 @@ final class RehearsedService extends SimulatedService implements EventRetainingS
 
   @Override
   public TimerStatus timerStatus(long clusterMillis) {
-    return server.holdsTimers() ? NO_TIMERS : super.timerStatus(clusterMillis);
+    return server.holdsTimers() ? TimerStatus.NONE : super.timerStatus(clusterMillis);
   }
 
   /** Hides the consumers while a migration holds locks, because a real consumer may have to wait for those locks. */

@@ -79,8 +79,8 @@ sealed class SimulatedService extends SimulatedStateMachine implements Transacti
       .ifPresent(bug -> simulation.handlerFailed(DetectedBug.of("On " + machine().server() + ", the handler of "
       + bug.command() + " has failed: " + bug.cause() + command.map(bytes -> "\nIt got the command "
         + history().command(machine().name(), 0, 0, 0, bytes).input() + ".").orElse("")
-      + "\nNothing was changed, and its caller gets the status 500. To reject a command, throw a"
-      + " CommandFailedException.", bug.cause())));
+      + "\nNothing was changed, and " + (outcome.rejection().isPresent() ? "its timer is kept"
+        : "its caller gets the status 500") + ". To reject a command, throw a CommandFailedException.", bug.cause())));
     outcome.warnings().stream().filter(warning -> !warning.discarded()).findFirst()
       .filter(any -> simulation.host().options().isReportLikelyMistakes())
       .ifPresent(mistake -> simulation.reportBug(DetectedBug.of("On " + machine().server() + ", " + mistake.message()

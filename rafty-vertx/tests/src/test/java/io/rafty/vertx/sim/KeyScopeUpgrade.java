@@ -133,7 +133,7 @@ final class KeyScopeUpgrade implements Plant {
       && asked.kind() == CommandRequest.Kind.INSPECT && message instanceof CommandResponse response
       && response.outcome() == CommandResponse.Outcome.RESULT) {
       JsonObject report = response.result().toJsonObject();
-      report.remove("scopesKeys");
+      report.remove("formatLevel");
       return (T) CommandResponse.result(report.toBuffer());
     }
     return message;

@@ -12,4 +12,8 @@ public interface TransactionListener {
   /** Called when an entry has taken effect, if its handler has thrown an unexpected exception or caused a warning. */
   default void committedWithProblem(String machine, CommandHandlerOutcome outcome) {
   }
+
+  /** Called during a batch if the handler of a timer has failed, which causes no entry. */
+  default void timerFailed(CommandHandlerOutcome.Bug bug) {
+  }
 }

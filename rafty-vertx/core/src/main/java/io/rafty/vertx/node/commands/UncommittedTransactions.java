@@ -222,6 +222,7 @@ public final class UncommittedTransactions {
     waitsForCommit = outcome == CommandHandlerOutcome.AFTER_COMMIT;
     if (outcome.rejection().isPresent()) {
       batchRejections++;
+      outcome.bug().ifPresent(listener::timerFailed);
       return outcome.rejection();
     }
     machine.uncommitted++;

@@ -122,7 +122,8 @@ public final class Inspection {
     List<Event> past = events.stream()
       .map(each -> new Event(each.event().toJson(), each.number(), env.now() - each.at())).toList();
     return new MemberReport(groups.map(Supplier::get), certificateExpiry, context.options().isWitness(),
-      new Versions(Optional.of(RaftyVersion.current()), Optional.of(machineVersions), reachedVersions(), true),
+      new Versions(Optional.of(RaftyVersion.current()), Optional.of(machineVersions), reachedVersions(),
+        Versions.FORMAT_LEVEL),
       vitals.state().running() ? features.get() : MemberReport.NONE.features(), MemberState.of(vitals.state()),
       Vitals.of(vitals, diskStalled), Optional.of(announcer.latestConditions().stream().map(Condition::of).toList()),
       Optional.of(traffic.toJson(env.now())), Optional.of(past),

@@ -105,7 +105,8 @@ final class KeyScopeSwitch {
       asking = false;
       context.wake();
       if (core.isLeader() && core.term() == term && members.equals(core.state().configuration().everybody())
-        && reports.stream().allMatch(report -> report.succeeded() && report.result().versions().scopesKeys())) {
+        && reports.stream().allMatch(report -> report.succeeded()
+          && report.result().versions().formatLevel() >= MemberReport.Versions.SCOPED_KEYS)) {
         announce();
       }
     });

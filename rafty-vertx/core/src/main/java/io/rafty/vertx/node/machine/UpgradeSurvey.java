@@ -15,6 +15,16 @@ import java.util.SortedMap;
  */
 public record UpgradeSurvey(List<Response> responses, boolean ignoresSilent, SortedMap<String, Integer> versions) {
 
+  /**
+   * True if each member has responded, and reads the formats of this level.
+   *
+   * @param formatLevel a constant of {@link MemberReport.Versions}
+   */
+  public boolean allRead(int formatLevel) {
+    return responses.stream()
+      .allMatch(each -> each.report.filter(report -> report.versions().formatLevel() >= formatLevel).isPresent());
+  }
+
   /** A member and its report. The report is empty if the member did not respond. */
   public record Response(Member member, Optional<MemberReport> report) {
 

@@ -22,10 +22,12 @@ public enum SnapshotLayout {
    * Written in place of {@link #WITH_POSITIONS} only while a backfill runs. Earlier releases would mistake the backfill
    * for a migration with locks, so they must reject the snapshot.
    */
-  WITH_BACKFILL(4, Part.NEXT_COLLECTION, Part.TIMERS, Part.EVENTS, Part.POSITIONS);
+  WITH_BACKFILL(4, Part.NEXT_COLLECTION, Part.TIMERS, Part.EVENTS, Part.POSITIONS),
+  /** Written only while a timer has the mark of a failure. A backfill may be running too. */
+  WITH_FAILED_TIMERS(5, Part.NEXT_COLLECTION, Part.MARKED_TIMERS, Part.EVENTS, Part.POSITIONS);
 
   /** The highest format that this release reads. */
-  public static final SnapshotLayout NEWEST = WITH_BACKFILL;
+  public static final SnapshotLayout NEWEST = WITH_FAILED_TIMERS;
 
   /** A JSON value between the metadata and the state. */
   public enum Part {
@@ -33,6 +35,8 @@ public enum SnapshotLayout {
     NEXT_COLLECTION,
     /** An array that begins with 0, and has the key, the time and the command of each timer. */
     TIMERS,
+    /** Like {@link #TIMERS}, but each command is followed by the name of the timer's failure, or by null. */
+    MARKED_TIMERS,
     /** An array that begins with 0, and has the number and the text of each event. */
     EVENTS,
     /** The positions of the consumers and migrations. */

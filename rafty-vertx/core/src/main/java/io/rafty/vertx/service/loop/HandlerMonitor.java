@@ -9,7 +9,9 @@ import io.rafty.vertx.node.NodeContext;
 import io.rafty.vertx.node.events.Instrumentation;
 import io.rafty.vertx.node.limits.StateQuota;
 import io.rafty.vertx.node.machine.NodeParts;
+import io.rafty.vertx.node.machine.UpgradeSurvey;
 import io.rafty.vertx.protocol.RaftCore;
+import io.rafty.vertx.report.MemberReport;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.SortedMap;
@@ -18,7 +20,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Gives the services of a node their limits, and reports handlers that are slow and timers that are late. */
+/** Gives the services of a node their limits, and reports slow handlers, and late or failed timers. */
 final class HandlerMonitor implements HandlerLimits {
 
   private static final long MIN_SLOW_MILLIS = 100;
@@ -66,6 +68,12 @@ final class HandlerMonitor implements HandlerLimits {
   private final Map<String, Long> warnedAt = new HashMap<>();
   private final Map<String, Long> lateSince = new HashMap<>();
   private long handlers;
+  private boolean hasUnmarkedTimers;
+  /**
+   * The term in which the members have reported that they read marks, or 0. The answer is forgotten once the marks are
+   * written, because a member may be downgraded while no timer has a mark.
+   */
+  private long allReadMarksIn;
 
   HandlerMonitor(NodeParts node, SortedMap<String, TransactionalMachine> machines, BacklogLimit backlog) {
     this.context = node.context();
@@ -86,6 +94,25 @@ final class HandlerMonitor implements HandlerLimits {
   @Override
   public long now() {
     return context.now();
+  }
+
+  @Override
+  public long term() {
+    return core.term();
+  }
+
+  @Override
+  public boolean allReadMarks() {
+    return allReadMarksIn == core.term();
+  }
+
+  /** True if this leader must ask the members whether they read marks. */
+  boolean hasUnmarkedTimers() {
+    return hasUnmarkedTimers;
+  }
+
+  void surveyed(UpgradeSurvey survey) {
+    allReadMarksIn = hasUnmarkedTimers && survey.allRead(MemberReport.Versions.FAILED_TIMERS) ? core.term() : 0;
   }
 
   @Override
@@ -207,9 +234,11 @@ final class HandlerMonitor implements HandlerLimits {
   }
 
   void tick(long now) {
+    hasUnmarkedTimers = false;
     machines.forEach((name, machine) -> report(now, name,
       core.isLeader() && core.appliedState().failedAt() == 0 && context.machine().commandCheck().hasOpened(core.term())
-        ? machine.timerStatus(clusterTime.getAsLong()) : new TimerStatus(0, 0, "")));
+        ? machine.timerStatus(clusterTime.getAsLong()) : TimerStatus.NONE));
+    allReadMarksIn = hasUnmarkedTimers ? allReadMarksIn : 0;
   }
 
   private void report(long now, String machine, TimerStatus timers) {
@@ -226,6 +255,15 @@ final class HandlerMonitor implements HandlerLimits {
         + " servers one at a time with a larger requestTimeout");
     set(HealthConditionKind.TIMERS_POSTPONED, machine, timers.postponed() == 0 ? ""
       : "timers are postponed, and will be tried again: " + timers.why());
+    set(HealthConditionKind.TIMER_FAILED, machine, timers.failed().map(HandlerMonitor::describe).orElse(""));
+    hasUnmarkedTimers |= timers.failed().filter(TimerStatus.Failed::hasUnmarked).isPresent();
+  }
+
+  private static String describe(TimerStatus.Failed timers) {
+    return "failed timers are kept (" + timers.count() + ", the oldest is '" + timers.oldestKey() + "'): see the"
+      + " exception in the leader's log output, and deploy a fix or cancel them. Each new leader tries them once"
+      + (timers.timedOut() == 0 ? "" : ", but those that took too long (" + timers.timedOut() + ") only after its"
+        + " restart");
   }
 
   private void set(HealthConditionKind kind, String machine, String detail) {
