@@ -9,9 +9,11 @@ import java.util.List;
 final class TestLimits implements HandlerLimits {
 
   long now;
+  long term;
   long maxWriteBytes = 1 << 20;
   long headroom = Long.MAX_VALUE;
   long headroomWithReserve = Long.MAX_VALUE;
+  boolean allReadMarks;
   final List<String> ended = new ArrayList<>();
 
   static TestLimits of(Replica<?> server) {
@@ -23,6 +25,16 @@ final class TestLimits implements HandlerLimits {
   @Override
   public long now() {
     return now;
+  }
+
+  @Override
+  public long term() {
+    return term;
+  }
+
+  @Override
+  public boolean allReadMarks() {
+    return allReadMarks;
   }
 
   @Override

@@ -286,7 +286,7 @@ class TransactionsTest {
   }
 
   @Test
-  void aTimerIsRemovedEvenIfItsHandlerFails() {
+  void aTimerIsSetAsideIfItsHandlerFails() {
     handler = (shop, step) -> step.schedule("bell", Duration.ofMillis(5), new Run());
     leader.commit(new Run());
     leader.pass(5);

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.CommandFailedException;
-import io.rafty.vertx.NodeCondition;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.Simulated;
 import io.rafty.vertx.StateMachine;
@@ -24,7 +23,6 @@ import io.rafty.vertx.testkit.TestCluster;
 import io.rafty.vertx.testkit.TestOptions;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -46,9 +44,6 @@ class ServiceKindsTest {
   }
 
   record Add(String text) implements Command<Integer> {
-  }
-
-  record AddLater(String text) implements Command<Boolean> {
   }
 
   record All() implements Query<List<String>> {
@@ -79,7 +74,6 @@ class ServiceKindsTest {
       notes.all.add(add.text);
       return notes.all.size() / add.text.length();
     })
-    .command(AddLater.class, (notes, add, step) -> step.schedule("later", Duration.ofSeconds(1), new Add(add.text)))
     .query(All.class, (notes, all, now) -> notes.all);
 
   private void start(Service<?, ?> service) {
@@ -95,10 +89,6 @@ class ServiceKindsTest {
   private Throwable failure(Future<?> request) {
     cluster.runUntil("a response", 30_000, request::isComplete);
     return request.cause();
-  }
-
-  private List<String> conditions() {
-    return cluster.server("a").node().conditions().stream().map(NodeCondition::kind).toList();
   }
 
   @Test
@@ -144,20 +134,6 @@ class ServiceKindsTest {
     cluster.run(5_000);
     assertEquals(first.getMessage(), failure(on("c").request("key", new Add(""))).getMessage());
     assertEquals(List.of(), cluster.await(on("c").read(new All())));
-  }
-
-  @Test
-  @Tag("full")
-  void aFailedTimerIsAConditionForAWhile() {
-    start(created);
-    cluster.await(on("b").request(new AddLater("")));
-    cluster.run(3_000);
-    assertEquals(List.of("timer-failed"), conditions());
-    assertEquals(1, cluster.await(on("b").request(new Add("x"))));
-    assertEquals(List.of("", "x"), handled);
-
-    cluster.run(16 * 60_000);
-    assertEquals(List.of(), conditions());
   }
 
   @Test

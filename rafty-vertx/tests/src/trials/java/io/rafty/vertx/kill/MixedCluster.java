@@ -20,6 +20,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -87,13 +88,18 @@ final class MixedCluster implements AutoCloseable {
 
   /** The same with the JSON of {@code SecurityOptions}. */
   void start(ServerProcess server, Build build, JsonObject security) throws IOException {
+    launch(server, build, security);
+    loads.values().forEach(each -> build.assertIsAt(ask(each, server, "/process").getString("library")));
+  }
+
+  /** Starts a server that may refuse to run. */
+  void launch(ServerProcess server, Build build, JsonObject security) throws IOException {
     builds.put(server, build);
     List<String> arguments = new ArrayList<>(List.of("-Dsecurity=" + security.encode(), "-cp", build.classPath(),
       program.getName(), server.id(), String.valueOf(server.port()), String.join(",", addresses()),
       folder.resolve(server.id()).toString()));
     arguments.addAll(groups);
     server.start(arguments.toArray(String[]::new));
-    loads.values().forEach(each -> build.assertIsAt(ask(each, server, "/process").getString("library")));
   }
 
   /** Makes all clients, and the command line, send the secret in this file. */
@@ -113,6 +119,10 @@ final class MixedCluster implements AutoCloseable {
 
   JsonObject ask(ServerProcess server, String path) {
     return ask(load, server, path);
+  }
+
+  JsonObject ask(String group, ServerProcess server, String path) {
+    return ask(Objects.requireNonNull(loads.get(group)), server, path);
   }
 
   /**
@@ -149,6 +159,10 @@ final class MixedCluster implements AutoCloseable {
   }
 
   void takeSnapshot(ServerProcess server) {
+    takeSnapshot(server, group);
+  }
+
+  void takeSnapshot(ServerProcess server, String group) {
     rafty("snapshot", server, group);
   }
 

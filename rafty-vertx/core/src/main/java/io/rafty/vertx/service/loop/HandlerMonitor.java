@@ -262,8 +262,8 @@ final class HandlerMonitor implements HandlerLimits {
   private static String describe(TimerStatus.Failed timers) {
     return "failed timers are kept (" + timers.count() + ", the oldest is '" + timers.oldestKey() + "'): see the"
       + " exception in the leader's log output, and deploy a fix or cancel them. Each new leader tries them once"
-      + (timers.timedOut() == 0 ? "" : ", but those that took too long (" + timers.timedOut() + ") only after its"
-        + " restart");
+      + (timers.timedOut() == 0 ? "" : ", but those that took too long (" + timers.timedOut() + ") only if it has"
+        + " restarted since");
   }
 
   private void set(HealthConditionKind kind, String machine, String detail) {
