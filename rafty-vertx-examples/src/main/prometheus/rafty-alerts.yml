@@ -237,6 +237,17 @@ groups:
             Check whether the run makes progress. If it hangs, take a thread dump, and restart that server once the
             others are healthy. Give the job a time limit, and its blocking calls a timeout.
 
+      # Without the label "node", the alert continues when the leader changes.
+      - alert: RaftyTimerFailed
+        expr: max by (job, group) (rafty_conditions{kind="timer-failed"}) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: >-
+            The handler of a timer of {{ $labels.job }}/{{ $labels.group }} has failed.
+          description: >-
+            The timer is kept. Find the exception in the log of the leader, and deploy a fix or cancel the timer.
+
       # Covers the conditions that have no alert of their own, so it waits longer than the other alerts.
       - alert: RaftyNeedsAttention
         expr: min by (job, group) (rafty_attention) == 1

@@ -34,6 +34,7 @@ class UpgradesPageTest {
     Map.entry("`*.snapshot`, backups", List.of("log/snapshots/SnapshotFile")),
     Map.entry("sessions in a snapshot", List.of("session/TableSnapshot")),
     Map.entry("the snapshot of a `Service`", List.of("service/json/SnapshotLayout")),
+    Map.entry("the mark of a failed timer in an entry", List.of("service/ServiceMetadataChange")),
     Map.entry("an entry of `Service.create`", List.of("session/TransactionEntry")),
     Map.entry("the record of a periodic job", List.of("shared/jobs/JobRecordFormat")),
     Map.entry("a folder in a snapshot", List.of("folders/FolderSnapshotFormat")),
