@@ -15,6 +15,7 @@ import io.rafty.vertx.service.DepotLimits.Quota;
 import io.rafty.vertx.service.DepotModel.Timer;
 import io.rafty.vertx.service.DepotServer.Footprint;
 import io.rafty.vertx.transaction.CommandHandlerOutcome;
+import io.vertx.core.json.JsonArray;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -51,7 +52,8 @@ record DepotJudge(DepotServices services, DepotLimits limits, DepotServer leader
   private Optional<Timer> nextTimer() {
     boolean hasRoom = limits.quota != Quota.EXHAUSTED && !limits.isBacklogFull(backlog, true);
     return head.timers.values().stream().filter(timer -> timer.due() <= now && !leader.postponed.contains(timer)
-      && (hasRoom || !leader.limited.containsKey(timer))).min(Timer.ORDER);
+      && !leader.hasFailed(timer, head) && (hasRoom || !leader.limited.containsKey(timer)))
+      .min(Timer.ORDER);
   }
 
   /** Judges a command or a timer. Returns the model after its entry, or empty if there is no entry. */
@@ -71,13 +73,20 @@ record DepotJudge(DepotServices services, DepotLimits limits, DepotServer leader
     if (movesDataEarly(work, next)) {
       reasons.add(OverloadCause.UPGRADE);
     }
-    if (outcome.rejection().isPresent()) {
+    if (outcome.rejection().isPresent() && outcome.bug().isEmpty()) {
       String cause = outcome.rejection().get().overloadCause();
       assertTrue(reasons.contains(cause) || mayReject(work, cause), () -> work + ": " + outcome.rejection().get());
       timer.ifPresent(waiting -> postpone(waiting, cause, footprint));
       return Optional.empty();
     }
     assertEquals(Set.of(), reasons, () -> work + " was not rejected");
+    if (timer.isPresent() && refusal(work, next).equals(Optional.of(CommandFailedException.HANDLER_FAILED))) {
+      assertTrue(outcome.bug().isPresent() && outcome.rejection().isPresent(), () -> work + " was not set aside");
+      leader.limited.remove(timer.get());
+      leader.postponed.remove(timer.get());
+      leader.failed.add(timer.get());
+      return Optional.empty();
+    }
     assertEquals(refusal(work, next), outcome.refusal().map(CommandFailedException::code),
       () -> work + " " + outcome.bug());
     if (outcome.refusal().isPresent()) {
@@ -103,7 +112,7 @@ record DepotJudge(DepotServices services, DepotLimits limits, DepotServer leader
   private void postpone(Timer timer, String cause, Footprint footprint) {
     leader.limited.remove(timer);
     leader.postponed.remove(timer);
-    if (cause.equals(OverloadCause.MIGRATION) || cause.equals(OverloadCause.UPGRADE)) {
+    if (cause.equals(OverloadCause.MIGRATION) || cause.equals(OverloadCause.UPGRADE) || leader.hasFailed(timer, head)) {
       leader.postponed.add(timer);
     } else {
       leader.limited.put(timer, footprint);
@@ -172,8 +181,16 @@ record DepotJudge(DepotServices services, DepotLimits limits, DepotServer leader
   DepotModel judgeBackground(CommandHandlerOutcome outcome) {
     assertEquals(Optional.empty(), outcome.rejection());
     DepotModel next = head.copy();
-    next.positions.replaceAll((consumer, event) -> Math.max(event, leader.handled.getOrDefault(consumer, 0)));
     String writes = ScriptedService.text(outcome);
+    if (writes.startsWith("[[\"timerFailed\"")) {
+      assertTrue(limits.allReadMarks(), writes);
+      new JsonArray(writes).forEach(mark -> next.marked.add(head.timers.get(((JsonArray) mark).getString(1))));
+      assertTrue(next.marked.stream().allMatch(timer -> leader.hasFailed(timer, head)), writes);
+      // if the entry is discarded, the server forgets these failures
+      leader.failed.removeAll(next.marked);
+      return next;
+    }
+    next.positions.replaceAll((consumer, event) -> Math.max(event, leader.handled.getOrDefault(consumer, 0)));
     boolean hasEnded = writes.contains("\"migrated\"");
     if (hasEnded || writes.contains("\"migrating\"") || writes.contains("\"backfilling\"")) {
       Task task = head.runnable(leader.code).orElseThrow(() -> new AssertionError("no step may run: " + writes));

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -48,6 +49,8 @@ final class DepotModel {
 
   final State state;
   final Map<String, Timer> timers = new TreeMap<>();
+  /** The timers that have ever been marked as failed. */
+  final Set<Timer> marked = new HashSet<>();
   final List<String> events = new ArrayList<>();
   /** The number of the last event that each consumer has handled. */
   final Map<String, Integer> positions = new TreeMap<>();
@@ -69,6 +72,7 @@ final class DepotModel {
   DepotModel copy() {
     DepotModel copy = new DepotModel(state.copy());
     copy.timers.putAll(timers);
+    copy.marked.addAll(marked);
     copy.events.addAll(events);
     copy.positions.putAll(positions);
     copy.finished.addAll(finished);

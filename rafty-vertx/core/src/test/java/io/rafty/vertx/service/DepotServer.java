@@ -38,6 +38,8 @@ final class DepotServer {
   /** The timers that this server has found waiting for a limit, and those that wait for a migration. */
   final Map<Timer, Footprint> limited = new HashMap<>();
   final Set<Timer> postponed = new HashSet<>();
+  /** The timers whose handlers have failed on this server. */
+  final Set<Timer> failed = new HashSet<>();
   /** The last event that each consumer has handled on this server. */
   final Map<String, Integer> handled = new HashMap<>();
   /** Until this time, the server may pause after a failed step. */
@@ -58,6 +60,7 @@ final class DepotServer {
     replica.restore(snapshot);
     limited.clear();
     postponed.clear();
+    failed.clear();
     eventsOfRound = 0;
   }
 
@@ -65,6 +68,13 @@ final class DepotServer {
   void retainTimersOf(DepotModel model) {
     limited.keySet().retainAll(model.timers.values());
     postponed.retainAll(model.timers.values());
+    failed.retainAll(model.timers.values());
+    // the mark of another leader ends the wait
+    limited.keySet().removeAll(model.marked);
+  }
+
+  boolean hasFailed(Timer timer, DepotModel model) {
+    return failed.contains(timer) || model.marked.contains(timer);
   }
 
   /** The number of the event that a consumer gets next on this server. */
@@ -85,9 +95,16 @@ final class DepotServer {
     assertEquals(committed.current(code).map(Task::version),
       work.migration().map(PendingBackgroundWork.MigrationState::version), "the current migration");
     Optional<Long> alarm = machine.nextAlarm().map(Alarm::clusterMillis);
-    if (limited.isEmpty() && postponed.isEmpty()) {
+    if (committed.timers.values().stream().anyMatch(timer -> hasFailed(timer, committed))) {
+      // uncommitted transactions may have ended or marked any timer
+      assertTrue(machine.uncommittedTransactions() > 0 || alarm.isPresent()
+        || committed.timers.values().stream().allMatch(timer -> hasFailed(timer, committed)),
+        "no alarm would wake the other timers");
+      assertTrue(machine.uncommittedTransactions() > 0 || machine.timerStatus(0).failed().isPresent(),
+        "the failed timers are not reported");
+    } else if (limited.isEmpty() && postponed.isEmpty() && machine.timerStatus(0).failed().isEmpty()) {
       assertEquals(committed.timers.values().stream().min(Timer.ORDER).map(Timer::due), alarm, "the alarm");
-    } else {
+    } else if (!limited.isEmpty() || !postponed.isEmpty()) {
       assertTrue(alarm.isPresent(), "no alarm would wake the waiting timers");
     }
   }

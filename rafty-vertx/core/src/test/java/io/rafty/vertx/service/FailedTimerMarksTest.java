@@ -157,7 +157,9 @@ class FailedTimerMarksTest {
 
     limits.headroomWithReserve = Long.MAX_VALUE;
     service.script((shop, step) -> shop.prices.put(LARGE, 1));
-    service.leader.pass(service.leader.machine.nextAlarm().orElseThrow().clusterMillis());
+    long alarm = service.leader.machine.nextAlarm().orElseThrow().clusterMillis();
+    service.leader.pass(alarm);
+    assertTrue(service.leader.machine.hasOwnWork(alarm, alarm));
     service.leader.commitTimer();
     assertEquals(Map.of(LARGE, 1), service.leader.state().prices);
     assertEquals(Optional.empty(), failedTimers(service.leader));

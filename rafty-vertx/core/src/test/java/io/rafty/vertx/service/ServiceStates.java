@@ -82,6 +82,7 @@ final class ServiceStates {
       .state(RESTORE, seen -> seen.activity == Activity.RESTORE)
       .state("timers wait for a limit", seen -> seen.has("metadata.queue.limited"))
       .state("timers postponed", seen -> seen.has("metadata.queue.postponed"))
+      .state("timers failed", seen -> seen.has("metadata.queue.threw") || seen.has("metadata.queue.timedOut"))
       .state("backlog full", seen -> seen.number("metadata.backlogBytes") + seen.number("uncommitted.eventBytes")
         >= seen.number("consumers.maxBacklogBytes"))
       .state("quota full", seen -> seen.headroom(WorkKind.COMMAND) <= 0)
