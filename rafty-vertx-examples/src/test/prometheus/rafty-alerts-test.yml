@@ -423,25 +423,6 @@ tests:
               description: *failing
       - {alertname: RaftyJobFailing, eval_time: 22m, exp_alerts: []}
 
-  - name: a failed timer alerts across a change of the leader
-    interval: 1m
-    input_series:
-      - series: 'rafty_conditions{job="rafty", group="default", node="a", kind="timer-failed"}'
-        values: 1x2 0x10
-      - series: 'rafty_conditions{job="rafty", group="default", node="b", kind="timer-failed"}'
-        values: 0x2 1x5 0x4
-    alert_rule_test:
-      - {alertname: RaftyTimerFailed, eval_time: 4m, exp_alerts: []}
-      - alertname: RaftyTimerFailed
-        eval_time: 5m
-        exp_alerts:
-          - exp_labels: {severity: warning, job: rafty, group: default}
-            exp_annotations:
-              summary: "The handler of a timer of rafty/default has failed."
-              description: >-
-                The timer is kept. Find the exception in the log of the leader, and deploy a fix or cancel the timer.
-      - {alertname: RaftyTimerFailed, eval_time: 10m, exp_alerts: []}
-
   - name: an overdue run and an abandoned thread alert while they last
     interval: 1m
     input_series:
@@ -465,6 +446,25 @@ tests:
               summary: "A run of the periodic job report on b:8081 does not end."
               description: *stuck
       - {alertname: RaftyJobStuck, eval_time: 22m, exp_alerts: []}
+
+  - name: a failed timer alerts across a change of the leader
+    interval: 1m
+    input_series:
+      - series: 'rafty_conditions{job="rafty", group="default", node="a", kind="timer-failed"}'
+        values: 1x2 0x10
+      - series: 'rafty_conditions{job="rafty", group="default", node="b", kind="timer-failed"}'
+        values: 0x2 1x5 0x4
+    alert_rule_test:
+      - {alertname: RaftyTimerFailed, eval_time: 4m, exp_alerts: []}
+      - alertname: RaftyTimerFailed
+        eval_time: 5m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: rafty, group: default}
+            exp_annotations:
+              summary: "The handler of a timer of rafty/default has failed."
+              description: >-
+                The timer is kept. Find the exception in the log of the leader, and deploy a fix or cancel the timer.
+      - {alertname: RaftyTimerFailed, eval_time: 10m, exp_alerts: []}
 
   - name: a condition that needs attention alerts once for its cluster, if it lasts
     interval: 1m

@@ -98,6 +98,7 @@ class MonitoringFilesTest {
       ((LocalNode) nodes.get(0)).tell(HealthConditionKind.DAMAGED, "log", "it is damaged");
       ((LocalNode) nodes.get(0)).tell(HealthConditionKind.JOURNAL_DAMAGED, "", "it is damaged");
       ((LocalNode) nodes.get(0)).tell(HealthConditionKind.REPAIRED, "damage", "it was repaired");
+      ((LocalNode) nodes.get(0)).tell(HealthConditionKind.TIMER_FAILED, "test", "a timer has failed");
       for (HealthConditionKind kind : List.of(HealthConditionKind.QUOTA_FULL, HealthConditionKind.QUOTA_NEARLY_FULL,
         HealthConditionKind.HEAP_LOW)) {
         ((LocalNode) nodes.get(0)).tell(kind, "test", "the state is large");
