@@ -7,6 +7,8 @@ import io.rafty.vertx.service.Index;
 import io.rafty.vertx.service.Query;
 import io.rafty.vertx.service.Service;
 import io.rafty.vertx.service.Since;
+import io.rafty.vertx.service.Step;
+import io.rafty.vertx.testkit.StateMachineCheck;
 import io.rafty.vertx.testkit.TestCluster;
 import java.time.Duration;
 import java.util.Map;
@@ -28,13 +30,17 @@ class BackfillExampleTest {
       .command(Register.class, (db, register, step) -> {
         db.users().put(step.newId(), new User(register.email()));
         return null;
-      });
+      })
+      .command(ChangeEmail.class, (db, change, step) ->
+        db.users().replace(change.id(), new User(change.email())) != null);
 
     private Old() {
     }
   }
 
   record Register(String email) implements Command<Void> { }
+
+  record ChangeEmail(long id, String email) implements Command<Boolean> { }
 
   record Count(String domain) implements Query<Long> { }
 
@@ -48,22 +54,33 @@ class BackfillExampleTest {
   static final Service<Db, Void> USERS = Service.create("users", Db.class)
     .backfill(1, Db::users, (db, entry, step) -> {
       if (entry.getValue().domain().isEmpty()) {
-        entry.setValue(withDomain(entry.getValue().email()));
+        entry.setValue(user(entry.getValue().email(), step));
       }
     })
     .command(Register.class, (db, register, step) -> {
-      db.users().put(step.newId(), withDomain(register.email()));
+      db.users().put(step.newId(), user(register.email(), step));
       return null;
     })
+    .command(ChangeEmail.class, (db, change, step) ->
+      db.users().replace(change.id(), user(change.email(), step)) != null)
     .index(BY_DOMAIN)
     .query(Count.class, (db, count, now) -> Service.isBackfilled(db.users(), 1)
       ? BY_DOMAIN.find(db, count.domain()).count()
       : db.users().values().stream().filter(user -> user.email().endsWith("@" + count.domain())).count());
 
-  static User withDomain(String email) {
-    return new User(email, Optional.of(email.substring(email.indexOf('@') + 1)));
+  static User user(String email, Step<?> step) {
+    String domain = email.substring(email.indexOf('@') + 1);
+    return new User(email, step.version() >= 1 ? Optional.of(domain) : Optional.empty());
   }
   // end::backfill[]
+
+  @Test
+  void noCommandIsRejectedDuringTheDeployment() {
+    StateMachineCheck.create(server -> Old.USERS.newMachine()).upgradeTo(server -> USERS.newMachine())
+      .commands(USERS.commands(), random -> new Register("user@" + random.nextInt(5) + ".example.org"))
+      .commands(USERS.commands(), random -> new ChangeEmail(random.nextInt(20), "moved@example.org"))
+      .seeds(2).run();
+  }
 
   @Test
   void theQueryIsRightBeforeAndAfterTheBackfill() {

@@ -70,7 +70,9 @@ class OrdersTest {
     .command(Place.class, (shop, place, step) -> {
       Order order = new Order(step.newId(), place.customer());
       shop.orders().put(order.id(), order);
-      index(shop, order); // has no effect until version 1 is reached
+      if (step.version() >= 1) { // the migration will index all earlier orders
+        index(shop, order);
+      }
       step.emit(order);
       return order;
     });

@@ -1,6 +1,7 @@
 package io.rafty.vertx.service;
 
 import io.rafty.vertx.service.TransactionAdmission.Transaction;
+import io.rafty.vertx.service.json.UnreachedVersionException;
 import io.rafty.vertx.service.state.ChangedContent;
 import io.rafty.vertx.service.state.StateStore;
 import io.rafty.vertx.transaction.CommandHandlerOutcome;
@@ -56,7 +57,7 @@ final class BackfillChecks<S, E> {
 
   private static CommandHandlerOutcome withWarnings(CommandHandlerOutcome outcome, Stream<String> mistakes) {
     return CommandHandlerOutcome.succeeded(outcome.result(), outcome.writes(), Stream.concat(
-      outcome.warnings().stream(), mistakes.map(text -> new CommandHandlerOutcome.Warning(text, false))).toList());
+      outcome.warnings().stream(), mistakes.map(CommandHandlerOutcome.Warning::new)).toList());
   }
 
   /** Runs a handler, and rolls it back. Returns a description of its effect, or empty if it had no effect. */
@@ -78,6 +79,8 @@ final class BackfillChecks<S, E> {
         EncodedWrites.apply(writes, store, metadata);
       }
       written = ChangedContent.since(store, trial.mark());
+    } catch (UnreachedVersionException undecided) {
+      return Optional.empty();
     } catch (Throwable thrown) {
       return Optional.of("throws " + thrown.getClass().getName());
     } finally {

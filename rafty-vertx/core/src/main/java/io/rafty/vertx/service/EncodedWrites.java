@@ -31,10 +31,9 @@ final class EncodedWrites {
   /**
    * Encodes the writes that a handler has made since {@code mark}, the store's undo position when the handler began.
    *
-   * @param upgrading true if this code has a higher version than the rules
    * @param lastId the last id that the handler has generated; 0 if it has generated none
    */
-  static byte[] encode(StateStore store, int mark, TypeSerializer.Rules rules, boolean upgrading, long lastId,
+  static byte[] encode(StateStore store, int mark, TypeSerializer.Rules rules, long lastId,
                        List<ServiceMetadataChange> effects, int maxBytes) {
     if (store.mark() == mark && lastId == 0 && effects.isEmpty()) {
       requireSize(0, maxBytes, store, mark);
@@ -43,7 +42,7 @@ final class EncodedWrites {
     return StateJson.writeEntry(out -> {
       out.writeStartArray();
       long nextCollection = store.nextId();
-      store.encode(out, mark, rules, upgrading);
+      store.encode(out, mark, rules);
       writeNumber(out, NEXT_COLLECTION, store.nextId() == nextCollection ? 0 : store.nextId());
       writeNumber(out, LAST_ID, lastId);
       for (ServiceMetadataChange effect : effects) {

@@ -10,14 +10,16 @@ import java.lang.annotation.Target;
  * Marks a type, field or enum constant as new in a version of a {@link Service}. Until all members have reached that
  * version, upgraded servers behave like the old servers.
  *
- * <p>During that time, a command is rejected with the code {@link Service#UNKNOWN_COMMAND} if it is new, or contains a
- * new subtype, a new constant, or a non-empty new field. New fields are omitted from events, scheduled commands and
- * snapshots. Events and scheduled commands that use a new type or constant are dropped.
+ * <p>During that time, a command is rejected with the code {@link Service#UNKNOWN_COMMAND} if it is new, if it contains
+ * a new subtype, a new constant or a non-empty new field, or if its handler puts a new subtype or constant into the
+ * state.
  *
- * <p>With {@link Service#create}, a command is also rejected if it moves data into a new collection, or reads a new
- * collection that a migration will fill. A timer that does so waits for the version.
+ * <p>A command is rejected with {@link io.rafty.vertx.OverloadCause#UPGRADE} if its handler stores a value in a new
+ * field, emits or schedules anything new, or uses a new collection that a migration will fill. A new field may be
+ * stored with the value that it has in older data: its empty value, or its default.
  *
- * <p>A new field of the state is reset to empty when the version is reached, whatever was stored in it before.
+ * <p>A rejected command changes nothing, and its idempotency key stays unused. A timer or a step of a migration waits
+ * instead. Code inside {@code if (step.version() >= n)} is never rejected for version {@code n}.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)

@@ -42,8 +42,8 @@ final class StateMigrationRunner<S, E> {
   private static final int SMALL_STEPS_PER_ENTRY = 8;
   private static final long RETRY_DELAY_MILLIS = 10_000;
   /**
-   * The delay before a step of a backfill is retried, if the step has to wait for something temporary, such as the
-   * build of an index.
+   * The delay before a step is retried, if the step has to wait for something temporary, such as the build of an
+   * index.
    */
   private static final long PAUSE_MILLIS = 1000;
 
@@ -79,7 +79,7 @@ final class StateMigrationRunner<S, E> {
   private record Counted(StateStore store, int version, String after, long elements) {
   }
 
-  /** A step that was rolled back. {@code isPause} is true if a backfill only has to wait, and nothing is wrong. */
+  /** A step that was rolled back. {@code isPause} is true if the step only has to wait, and nothing is wrong. */
   private record Failure(Optional<BackgroundProgress.Migration> at, int version, String why, long retryAt,
                          boolean isPause) {
   }
@@ -151,6 +151,11 @@ final class StateMigrationRunner<S, E> {
     return failure.filter(last -> last.version == current(metadata) && last.at.equals(metadata.positions().running()));
   }
 
+  /** Returns why the current migration is paused, or else why it has failed. */
+  private Optional<String> reason(ServiceMetadata metadata, boolean ofPause) {
+    return failure(metadata).filter(last -> last.isPause == ofPause).map(Failure::why);
+  }
+
   boolean isStepDue(ServiceMetadata metadata, long clusterMillis) {
     return current(metadata) > 0 && !waitsForMembers(metadata)
       && failure(metadata).filter(last -> clusterMillis < last.retryAt).isEmpty();
@@ -175,17 +180,16 @@ final class StateMigrationRunner<S, E> {
     long total = ExceptionSafeCalls.value(() -> traverse(store, version).size(), 0);
     long done = ExceptionSafeCalls.value(() -> metadata.positions().running().map(running -> countDone(store, running))
       .orElse(0L), 0L);
-    return Optional.of(new PendingBackgroundWork.MigrationState(version, failure(metadata).map(Failure::why),
-      Math.max(0, total - done), total, Optional.empty()));
+    return Optional.of(new PendingBackgroundWork.MigrationState(version, reason(metadata, false),
+      reason(metadata, true), Math.max(0, total - done), total, Optional.empty()));
   }
 
   /** Returns the progress of a backfill. This reads no collection, so the state may contain uncommitted writes. */
   private PendingBackgroundWork.MigrationState backfillState(ServiceMetadata metadata) {
     Optional<BackgroundProgress.Backfill> counts =
       metadata.positions().running().flatMap(BackgroundProgress.Migration::backfill);
-    Optional<Failure> last = failure(metadata);
-    Optional<String> error = last.filter(step -> !step.isPause).map(Failure::why);
-    Optional<String> pause = last.filter(Failure::isPause).map(Failure::why);
+    Optional<String> error = reason(metadata, false);
+    Optional<String> pause = reason(metadata, true);
     boolean needsNewVersion = waitsForMembers(metadata) && service.version() <= metadata.version();
     if (needsNewVersion) {
       error = Optional.of("version " + metadata.version() + " was reached without it, so a rollback could bring back"
@@ -194,10 +198,10 @@ final class StateMigrationRunner<S, E> {
     } else if (waitsForMembers(metadata)) {
       pause = Optional.of("not all members are known to run the same code");
     }
-    return new PendingBackgroundWork.MigrationState(current(metadata), error,
+    return new PendingBackgroundWork.MigrationState(current(metadata), error, pause,
       counts.map(known -> Math.max(0, known.total() - known.visited())).orElse(0L),
       counts.map(BackgroundProgress.Backfill::total).orElse(0L),
-      Optional.of(new PendingBackgroundWork.BackfillState(pause, needsNewVersion, firstLocking(metadata))));
+      Optional.of(new PendingBackgroundWork.BackfillState(needsNewVersion, firstLocking(metadata))));
   }
 
   private CollectionTraversal traverse(StateStore store, int version) {
@@ -246,11 +250,11 @@ final class StateMigrationRunner<S, E> {
     return hasWork ? paths : Set.of();
   }
 
-  /** The paths of the collections that a migration will fill once its version is reached. */
-  Set<String> unfilled(StateStore store, ServiceMetadata metadata) {
-    Set<String> paths = new TreeSet<>();
+  /** The paths of the collections that a migration will fill once its version is reached, each with that version. */
+  Map<String, Integer> unfilled(StateStore store, ServiceMetadata metadata) {
+    Map<String, Integer> paths = new TreeMap<>();
     service.migrations().values().stream().filter(each -> each.version > metadata.version() && !each.isBackfill)
-      .forEach(each -> paths.addAll(store.locks().newIn(each.version)));
+      .forEach(each -> store.locks().newIn(each.version).forEach(path -> paths.put(path, each.version)));
     return paths;
   }
 
@@ -363,7 +367,7 @@ final class StateMigrationRunner<S, E> {
     return shrinks;
   }
 
-  /** Records that a step of a backfill has to wait. */
+  /** Records that a step has to wait. */
   void paused(ServiceMetadata metadata, RetryLater later) {
     lastCursor = Optional.empty();
     failure = Optional.of(new Failure(metadata.positions().running(), current(metadata), later.why(),

@@ -214,6 +214,7 @@ final class TransactionalServiceStateMachine<S, E> implements TransactionalMachi
     uncommitted.discard();
     metadata.version(version);
     metadata.retryTimers();
+    evaluator.missingGuards().clear();
     compareSchema();
     if (version == service.version()) {
       uncommitted.committedState().removedFields().forget();
@@ -588,6 +589,11 @@ final class TransactionalServiceStateMachine<S, E> implements TransactionalMachi
       metadata.resumeTimers();
     }
     return indexStatus;
+  }
+
+  @Override
+  public List<String> missingGuards() {
+    return List.copyOf(evaluator.missingGuards());
   }
 
   @Override

@@ -105,13 +105,6 @@ public interface RaftMeasurements {
   }
 
   /**
-   * On this leader, a transaction of a {@code Service} has lost its writes to one field, or its events or timers of one
-   * type, because their version is not reached yet.
-   */
-  default void writeDiscarded() {
-  }
-
-  /**
    * A consumer of a {@code Service} has so many events after its replicated position. Called often, on every server.
    *
    * @param machine the name of the state machine; empty for the state machine without a name

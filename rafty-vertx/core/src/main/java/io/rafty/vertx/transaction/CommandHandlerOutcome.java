@@ -49,13 +49,8 @@ public record CommandHandlerOutcome(Buffer result, Optional<CommandFailedExcepti
     return new CommandHandlerOutcome(result, Optional.empty(), writes, Optional.empty(), Optional.empty(), warnings);
   }
 
-  /**
-   * A message for the developer, which names the handler and a field, but no values.
-   *
-   * @param discarded true if a write, event or timer was left out, because its version is not reached. Otherwise the
-   *                  handler has used a pattern that is usually a mistake
-   */
-  public record Warning(String message, boolean discarded) {
+  /** A message for the developer about a likely mistake, which names the handler and a field, but no values. */
+  public record Warning(String message) {
   }
 
   /**

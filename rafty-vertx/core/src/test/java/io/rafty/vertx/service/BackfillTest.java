@@ -122,7 +122,7 @@ class BackfillTest {
   private static void assertPauses(Replica<?> replica, String part) {
     assertTrue(runUntilIdle(replica).stream().allMatch(outcome -> outcome.bug().isEmpty()));
     assertEquals(Optional.empty(), status(replica).failure());
-    assertTrue(status(replica).backfill().orElseThrow().pause().orElseThrow().contains(part),
+    assertTrue(status(replica).pause().orElseThrow().contains(part),
       status(replica)::toString);
   }
 

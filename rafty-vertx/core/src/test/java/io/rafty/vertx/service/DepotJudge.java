@@ -64,13 +64,12 @@ record DepotJudge(DepotServices services, DepotLimits limits, DepotServer leader
     String seen = Depot.act(next.state, work, next.context(leader.code, now, timer.isPresent()));
     Set<Area> used = work.areas();
     if (!head.hasArchive()) {
-      next.state.archive().clear();
       used.remove(Area.ARCHIVE);
     }
     Footprint footprint = new Footprint(used, used.stream()
       .filter(area -> !head.state.content(area).equals(next.state.content(area))).collect(Collectors.toSet()));
     Set<String> reasons = reasonsToReject(work, timer, footprint, next.events.size() > head.events.size());
-    if (movesDataEarly(work, next)) {
+    if (writesArchiveEarly(work)) {
       reasons.add(OverloadCause.UPGRADE);
     }
     if (outcome.rejection().isPresent() && outcome.bug().isEmpty()) {
@@ -147,19 +146,12 @@ record DepotJudge(DepotServices services, DepotLimits limits, DepotServer leader
     return !head.hasArchive() && work.actions().contains(Depot.Action.ARCHIVE) && work.ending() == Depot.Ending.RETURN;
   }
 
-  /** True if a handler removes entries, and writes to the archive although that write would be discarded. */
-  private boolean movesDataEarly(Work work, DepotModel next) {
-    return writesArchiveEarly(work) && (next.state.items().size() < head.state.items().size()
-      || next.state.stock().size() < head.state.stock().size());
-  }
-
   /** The model knows neither the exact sizes of values, nor which earlier timers have waited for the same limit. */
   private boolean mayReject(Work work, String cause) {
     return switch (cause) {
       case OverloadCause.TIMERS -> !leader.limited.isEmpty();
       case OverloadCause.QUOTA -> limits.isQuotaFull(!work.timer().isEmpty())
         && (has(work, Growth.GROWS) || has(work, Growth.UNKNOWN));
-      case OverloadCause.UPGRADE -> writesArchiveEarly(work) && work.areas().size() > 1;
       default -> false;
     };
   }

@@ -178,14 +178,14 @@ final class DepotModel {
     return !task.isBackfill() && task.version() == Depot.ARCHIVE_VERSION;
   }
 
-  /** False until the archive's version is reached. Until then, what a handler writes to the archive is discarded. */
+  /** False until the archive's version is reached. Until then, a handler that writes to the archive is rejected. */
   boolean hasArchive() {
     return version >= Depot.ARCHIVE_VERSION;
   }
 
   /** Returns the cause for which a migration makes a command, timer or query wait; empty if it need not wait. */
   Optional<String> whyBlocked(DepotRelease code, Work work, boolean isQuery) {
-    if (!hasArchive() && work.actions().contains(Depot.Action.READ_ARCHIVE)
+    if (!hasArchive() && work.areas().contains(Area.ARCHIVE)
       && code.tasks().stream().anyMatch(DepotModel::fillsArchive)) {
       return Optional.of(OverloadCause.UPGRADE);
     }

@@ -42,10 +42,7 @@ class KeptWritesTest {
     service.run(users -> users.names.put(1, "alice"));
     assertThrows(RejectedException.class, () -> service.read(service.leader, users -> users.byName.get("alice")));
 
-    service.script((users, step) -> {
-      users.names.put(2, "bob");
-      users.byName.put("bob", 2);
-    });
+    service.script((users, step) -> users.names.put(2, "bob"));
     assertEquals(Optional.empty(), service.leader.evaluate(new ScriptedService.Run()).rejection());
     service.leader.machine.endBatch();
 

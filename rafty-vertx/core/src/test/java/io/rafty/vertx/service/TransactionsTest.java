@@ -367,8 +367,12 @@ class TransactionsTest {
   }
 
   @Test
-  void newFieldsStayEmptyUntilTheirVersionIsReachedAndThenWork() {
+  void newFieldsOfOlderValuesWorkOnceTheirVersionIsReached() {
     Service<Items, Void> items = Service.create("items", Items.class).command(Run.class, (state, run, step) -> {
+      if (step.version() == 0) {
+        state.all.add(new Item("a", 0, new ArrayList<>()));
+        return 0.0;
+      }
       state.all.add(new Item("a", 7, new ArrayList<>(List.of("own"))));
       state.all.get(0).notes.add("note");
       state.index.merge("a", 1, Integer::sum);

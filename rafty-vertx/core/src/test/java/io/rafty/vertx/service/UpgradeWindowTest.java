@@ -5,10 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.rafty.vertx.OverloadCause;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.safecalls.ExceptionSafeCalls;
+import io.rafty.vertx.service.loop.PendingBackgroundWork.MigrationState;
 import io.rafty.vertx.transaction.CommandHandlerOutcome;
+import io.rafty.vertx.transaction.EarlyRefusal;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashSet;
@@ -16,10 +20,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests what handlers may do with new fields after the first server is upgraded, and before the cluster reaches the new
@@ -32,7 +39,15 @@ class UpgradeWindowTest {
   record Cart(List<String> items, @Since(1) List<String> saved) {
   }
 
-  record Shop(Map<String, Cart> carts, Cell<Optional<Status>> status, @Since(1) Map<String, Set<Long>> index,
+  record Key(String article, @Since(1) String currency) {
+  }
+
+  record Counters(Cell<Long> visits, Deque<String> recent, byte[] hash) {
+  }
+
+  record Shop(Map<String, Cart> carts, Cell<Optional<Status>> status, Map<Key, Long> prices, Set<Key> offers,
+              @Since(2) Cell<Long> total, @Since(2) Counters counters,
+              @Since(1) Map<String, Set<Long>> index,
               @Since(1) Set<String> names, @Since(1) List<String> list, @Since(1) Deque<String> queue,
               @Since(1) Cell<Long> count, @Since(2) Map<String, Cart> archive) {
   }
@@ -47,8 +62,26 @@ class UpgradeWindowTest {
   record Saved() implements Event {
   }
 
+  record Changed(Status status, List<Key> keys, Map<Key, Long> prices) implements Event {
+  }
+
+  static final class Themed {
+    @Since(1)
+    String theme = "light";
+  }
+
+  record Remind(@Since(1) Optional<String> by) implements Command<Void> {
+  }
+
+  @Since(1)
+  record Expire() implements Command<Void> {
+  }
+
+  private static final Key YEN = new Key("tea", "JPY");
+
   private final ScriptedService<Shop, Event> shop = new ScriptedService<>(Service.create("shop", Shop.class,
-    Event.class).migration(1, state -> state.carts.keySet(), (state, name, step) -> { }));
+    Event.class).migration(1, state -> state.carts.keySet(), (state, name, step) -> { })
+    .command(Remind.class, (state, remind, step) -> null).command(Expire.class, (state, expire, step) -> null));
 
   @BeforeEach
   void addACart() {
@@ -56,8 +89,24 @@ class UpgradeWindowTest {
   }
 
   private void assertRejected(Consumer<Shop> handler) {
-    RejectedException rejection = shop.attempt((state, step) -> handler.accept(state)).rejection().orElseThrow();
+    assertRejected("", (state, step) -> handler.accept(state));
+  }
+
+  /** Also asserts that the command leaves no trace of its other writes, its id and its event. */
+  private void assertRejected(String named, BiConsumer<Shop, Step<Event>> handler) {
+    String before = shop.read(shop.leader, state -> List.of(state.carts, state.prices, state.offers));
+    RejectedException rejection = shop.attempt((state, step) -> {
+      state.prices.put(new Key("other", ""), step.newId());
+      step.emit(new Bought(Optional.empty()));
+      handler.accept(state, step);
+    }).rejection().orElseThrow();
     assertEquals(RejectedException.Reason.OVERLOADED, rejection.reason());
+    assertEquals(OverloadCause.UPGRADE, rejection.overloadCause());
+    assertNull(rejection.getCause());
+    assertTrue(rejection.getMessage().contains(named), rejection::getMessage);
+    assertTrue(shop.leader.machine.missingGuards().stream().anyMatch(rejection.getMessage()::contains));
+    shop.assertEverywhere(before, state -> List.of(state.carts, state.prices, state.offers));
+    assertEquals(0, shop.leader.machine.metadata.lastId() + shop.leader.machine.metadata.lastChange());
   }
 
   @Test
@@ -72,28 +121,66 @@ class UpgradeWindowTest {
   }
 
   @Test
-  void aCommandCanWriteToWhatAMigrationWillFill() {
-    List<CommandHandlerOutcome.Warning> warnings = shop.run(state -> {
-      state.index.computeIfAbsent("a", key -> new HashSet<>()).add(1L);
-      state.index.compute("b", (key, old) -> Set.of());
-      state.index.computeIfPresent("a", (key, old) -> old);
-      state.index.merge("c", Set.of(), (one, other) -> one);
-      state.index.putAll(Map.of("d", Set.of()));
-      state.index.remove("b");
-      state.index.remove("c", Set.of());
-      state.index.values().removeIf(Set::isEmpty);
-      state.names.addAll(List.of("a", "b"));
-      state.names.removeAll(List.of("a"));
-      state.list.addAll(List.of("a", "b"));
-      state.list.add("c");
-      state.list.remove("a");
-      state.queue.add("a");
-      state.count.update(count -> count + 1);
-    }).warnings();
-    assertEquals(5, warnings.size(), warnings::toString);
-    assertTrue(warnings.get(0).message().contains("harmless if a backfill"), warnings::toString);
-    assertTrue(warnings.stream().allMatch(CommandHandlerOutcome.Warning::discarded));
-    assertTrue(warnings.get(0).message().startsWith("a write to Shop.index in the handler of Run"), warnings::toString);
+  void aCommandCannotChangeWhatAMigrationWillFill() {
+    Stream.<Consumer<Shop>>of(state -> state.index.computeIfAbsent("a", key -> new HashSet<>()),
+      state -> state.index.compute("b", (key, old) -> null), state -> state.index.computeIfPresent("a", (k, v) -> v),
+      state -> state.index.merge("c", Set.of(), (one, other) -> one), state -> state.index.put("d", Set.of()),
+      state -> state.index.remove("b"), state -> state.index.remove("c", Set.of()), state -> state.index.clear(),
+      state -> state.index.keySet().remove("b"), state -> state.index.values().removeIf(Set::isEmpty),
+      state -> state.names.add("a"), state -> state.names.remove("a"), state -> state.names.removeAll(List.of("a")),
+      state -> state.names.clear(), state -> state.list.add("c"), state -> state.list.remove("a"),
+      state -> state.list.removeIf(String::isEmpty), state -> state.list.clear(), state -> state.queue.add("a"),
+      state -> state.queue.poll(), state -> state.queue.clear(), state -> state.count.set(0L),
+      state -> state.count.update(count -> count), state -> ExceptionSafeCalls.run(state.names::clear))
+      .forEach(handler -> assertRejected("before its migration, which needs version 1",
+        (state, step) -> handler.accept(state)));
+  }
+
+  @Test
+  void aValueInANewFieldIsRejected() {
+    assertRejected("the handler of Run stores Cart.saved, which needs version 1",
+      (state, step) -> state.carts.put("bob", new Cart(List.of(), List.of("tea"))));
+    assertRejected("Cart.saved", (state, step) -> state.carts.get("ann").saved.add("tea"));
+    assertRejected("Shop.archive, which needs version 2",
+      (state, step) -> state.archive.put("ann", new Cart(List.of(), List.of())));
+    assertRejected("Shop.total", (state, step) -> state.total.update(total -> total + 1));
+    assertRejected("Shop.counters", (state, step) -> state.counters.visits.set(1L));
+    assertRejected("Shop.counters", (state, step) -> state.counters.recent.add("ann"));
+  }
+
+  @Test
+  void aNewFieldOfAKeyOrAnElementIsRejected() {
+    shop.run(state -> state.prices.put(new Key("tea", ""), 5L));
+    assertRejected("Key.currency", (state, step) -> state.prices.put(YEN, 800L));
+    assertRejected("Key.currency", (state, step) -> state.offers.add(YEN));
+    shop.run(state -> assertNull(state.prices.remove(YEN)));
+    shop.assertEverywhere("[5]", state -> state.prices.values());
+  }
+
+  @Test
+  void nullDoesNotBecomeAnInitialValue() {
+    ScriptedService<Depot, Themed> themes = new ScriptedService<>(Service.create("themes", Depot.class, Themed.class));
+    themes.run((state, step) -> step.emit(new Themed()));
+    Themed none = new Themed();
+    none.theme = null;
+    assertTrue(themes.attempt((state, step) -> step.emit(none)).rejection().orElseThrow().getMessage()
+      .contains("Themed.theme"));
+  }
+
+  @Test
+  void aNewFieldMayHaveTheValueOfOlderData() {
+    shop.run((state, step) -> {
+      state.carts.put("bob", new Cart(List.of(), null));
+      state.carts.put("eve", new Cart(List.of(), new ArrayList<>()));
+      state.offers.add(new Key("tea", null));
+      state.total.set(0L);
+      state.counters.recent.addAll(new ArrayDeque<>());
+      state.archive.put("ann", new Cart(List.of(), List.of()));
+      state.archive.remove("ann");
+      step.emit(new Bought(Optional.empty()));
+      step.schedule("a", Duration.ofDays(1), new Remind(Optional.empty()));
+    });
+    assertEquals(List.of(), shop.leader.machine.missingGuards());
   }
 
   @Test
@@ -118,32 +205,63 @@ class UpgradeWindowTest {
   }
 
   @Test
-  void aCopyAReplacementAndACountedRemovalAreNoMoves() {
-    shop.run(state -> state.archive.put("ann", state.carts.get("ann")));
-    shop.run(state -> {
-      state.carts.put("ann", state.carts.remove("ann"));
-      state.names.add("ann");
-    });
-    shop.run(state -> {
-      state.carts.remove("ann");
-      state.index.remove("ann");
-      state.count.update(count -> count + 1);
-    });
+  void newEventsAndTimersAreRejected() {
+    assertRejected("Bought.by", (state, step) -> step.emit(new Bought(Optional.of("ann"))));
+    assertRejected("stores Saved, which needs version 1", (state, step) -> step.emit(new Saved()));
+    assertRejected("EXPIRED", (state, step) -> step.emit(new Changed(Status.EXPIRED, List.of(), Map.of())));
+    assertRejected("Key.currency", (state, step) -> step.emit(new Changed(Status.HELD, List.of(YEN), Map.of())));
+    assertRejected("Key.currency", (state, step) -> step.emit(new Changed(Status.HELD, List.of(), Map.of(YEN, 1L))));
+    assertRejected("Remind.by", (state, step) -> step.schedule("a", Duration.ZERO, new Remind(Optional.of("ann"))));
+    assertRejected("Expire", (state, step) -> step.schedule("a", Duration.ZERO, new Expire()));
+    assertRejected("Saved", (state, step) -> ExceptionSafeCalls.run(() -> step.emit(new Saved())));
+    assertFalse(shop.leader.machine.hasOwnWork(0, 0));
+    shop.reach(2);
+    assertEquals(List.of(), shop.leader.machine.missingGuards());
   }
 
   @Test
-  void discardedEventsAreNamed() {
-    assertEquals(List.of("a value of Bought.by", "the event Saved"), shop.run((state, step) -> {
-      step.emit(new Bought(Optional.empty()));
-      step.emit(new Bought(Optional.of("ann")));
-      step.emit(new Saved());
-    }).warnings().stream().map(warning -> warning.message().split(" in the handler")[0]).toList());
+  void aNewConstantInTheStateKeepsItsCodeAndCountsAsAMissingGuard() {
+    RejectedException rejection =
+      shop.attempt((state, step) -> state.status.set(Optional.of(Status.EXPIRED))).rejection().orElseThrow();
+    assertEquals(Service.UNKNOWN_COMMAND, EarlyRefusal.in(rejection).orElseThrow().code());
+    assertEquals(List.of("the handler of Run stores EXPIRED, which needs version 1 on all members"),
+      shop.leader.machine.missingGuards());
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aStepThatNeedsALaterVersionWaits(boolean isBackfill) {
+    for (BiConsumer<Depot, Step<Late>> early : List.<BiConsumer<Depot, Step<Late>>>of(
+      (depot, step) -> depot.total.set(1L), (depot, step) -> depot.filled.remove("a"),
+      (depot, step) -> step.emit(Late.NEW), (depot, step) -> depot.kind.set(Optional.of(Late.NEW)))) {
+      Service<Depot, Late> plain = Service.create("depot", Depot.class, Late.class);
+      ScriptedService<Depot, Late> depot = new ScriptedService<>((isBackfill
+        ? plain.backfill(1, Depot::items, (state, entry, step) -> early.accept(state, step))
+        : plain.migration(1, state -> state.items.keySet(), (state, key, step) -> early.accept(state, step)))
+        .migration(3, state -> state.items.keySet(), (state, key, step) -> { }));
+      depot.run(state -> state.items.put("a", 1L));
+      depot.leader.machine.versionReached(1);
+      depot.leader.machine.applyUpgradeRecord(depot.leader.machine.schema());
+      assertEquals(Optional.empty(), depot.leader.commitBackground(Integer.MAX_VALUE).bug());
+      MigrationState waiting = depot.leader.machine.backgroundWork(0).migration().orElseThrow();
+      assertEquals(Optional.empty(), waiting.failure());
+      assertTrue(waiting.pause().orElseThrow().contains("which needs version"), waiting::toString);
+      assertEquals(1, depot.leader.machine.missingGuards().size());
+      assertTrue(depot.leader.machine.backgroundWork(1000).needsEntry());
+    }
+  }
+
+  enum Late { OLD, @Since(2) NEW }
+
+  record Depot(Map<String, Long> items, Cell<Optional<Late>> kind, @Since(2) Cell<Long> total,
+               @Since(3) Set<String> filled) {
   }
 
   @Test
   void aTimerThatNeedsTheVersionIsPostponed() {
     for (Consumer<Shop> handler : List.<Consumer<Shop>>of(state -> state.status.set(Optional.of(Status.EXPIRED)),
-      state -> state.index.size(), state -> state.archive.put("ann", state.carts.remove("ann")))) {
+      state -> state.index.size(), state -> state.archive.put("ann", state.carts.remove("ann")),
+      state -> state.prices.put(YEN, 1L), state -> state.names.remove("ann"))) {
       shop.run((state, step) -> step.schedule("a", Duration.ZERO, new ScriptedService.Run()));
       Replica<Shop> server = shop.leader.restored();
       shop.script((state, step) -> handler.accept(state));

@@ -81,7 +81,10 @@ sealed class SimulatedService extends SimulatedStateMachine implements Transacti
         + history().command(machine().name(), 0, 0, 0, bytes).input() + ".").orElse("")
       + "\nNothing was changed, and " + (outcome.rejection().isPresent() ? "its timer is kept"
         : "its caller gets the status 500") + ". To reject a command, throw a CommandFailedException.", bug.cause())));
-    outcome.warnings().stream().filter(warning -> !warning.discarded()).findFirst()
+    if (machine().reached() < version()) {
+      simulation.missingGuards().addAll(missingGuards());
+    }
+    outcome.warnings().stream().findFirst()
       .filter(any -> simulation.host().options().isReportLikelyMistakes())
       .ifPresent(mistake -> simulation.reportBug(DetectedBug.of("On " + machine().server() + ", " + mistake.message()
         + ".\nIf that is intended, call TestOptions.setReportLikelyMistakes(false).")));
@@ -197,6 +200,11 @@ sealed class SimulatedService extends SimulatedStateMachine implements Transacti
     status.problem().ifPresent(problem -> simulation.handlerFailed(DetectedBug.of("On " + machine().server() + ", "
       + problem.getMessage() + ".", problem)));
     return status;
+  }
+
+  @Override
+  public List<String> missingGuards() {
+    return get("the rejected handlers", TransactionalMachine::missingGuards);
   }
 
   @Override

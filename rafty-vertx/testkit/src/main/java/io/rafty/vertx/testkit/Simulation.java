@@ -40,6 +40,7 @@ final class Simulation implements AutoCloseable {
   private final EventConsumerRunner consumerCalls = new EventConsumerRunner(this);
   private final List<SimulatedServer> servers = new ArrayList<>();
   private final Set<String> isolated = new TreeSet<>();
+  private final Set<String> missingGuards = new TreeSet<>();
   private final AtomicReference<@Nullable Thread> stepping = new AtomicReference<>();
   private List<CommandOrQuery> queries = List.of();
   private Optional<DetectedBug> detectedBug = Optional.empty();
@@ -98,6 +99,11 @@ final class Simulation implements AutoCloseable {
 
   List<SimulatedServer> servers() {
     return servers;
+  }
+
+  /** Describes the handlers that any leader has rejected, because they need a version that was not reached. */
+  Set<String> missingGuards() {
+    return missingGuards;
   }
 
   /** Sets the queries by which states are compared. */

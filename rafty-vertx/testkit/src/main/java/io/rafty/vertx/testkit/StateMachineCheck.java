@@ -102,6 +102,10 @@ public final class StateMachineCheck {
   /**
    * Adds a rolling upgrade to each run, interleaved with the faults. The generators may then also produce the new
    * version's commands. Results are compared between servers of the same version, and all states at the end.
+   *
+   * <p>If a service gets a new version, all commands are also sent while the last old server is down. The check then
+   * fails with a list of the handlers that were rejected because they lack a check of {@code step.version()}, unless
+   * {@link TestOptions#isReportLikelyMistakes()} is false.
    */
   public StateMachineCheck upgradeTo(Function<TestServer, StateMachine> next) {
     return upgradeToMachines(next.andThen(StateMachines::of));

@@ -44,7 +44,7 @@ class FaultyApplicationTest {
    */
   private static final Set<String> UNCALLED = Set.of("DiskStateMachine.open", "ChunkSource.forEach",
     "ChunkSource.forEachWhile", "ChunkSource.toFolder", "Codec.encode", "Codec.decode",
-    "RaftMeasurements.handlerFailed", "RaftMeasurements.writeDiscarded", "RaftMeasurements.consumerLag",
+    "RaftMeasurements.handlerFailed", "RaftMeasurements.consumerLag",
     "RaftMeasurements.stateSize", "RaftMeasurements.timersWaiting", "RaftMeasurements.handlerEnded",
     "RaftMeasurements.consumerEnded", "RaftMeasurements.jobs");
   /** The methods of a peer that are only hints, so their failure has no effect. */

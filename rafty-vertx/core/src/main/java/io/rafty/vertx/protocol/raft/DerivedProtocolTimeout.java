@@ -17,8 +17,8 @@ public enum DerivedProtocolTimeout {
   /** The pause before leadership is offered to the same voter again, because each attempt delays requests. */
   OFFER_PAUSE(20),
   /**
-   * Replaces {@link #OFFER_PAUSE} for a leader whose state machine is still preparing. It is shorter, because such a
-   * leader rejects some requests between the attempts.
+   * Replaces {@link #OFFER_PAUSE} for a leader whose state machine is still preparing, or awaits a version. It is
+   * shorter, because such a leader rejects some requests between the attempts.
    */
   URGENT_OFFER_PAUSE(5),
   /**

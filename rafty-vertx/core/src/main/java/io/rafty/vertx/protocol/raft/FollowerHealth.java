@@ -34,6 +34,8 @@ public final class FollowerHealth {
   private final long inherited;
   /** Caches the last key of {@link #committedAt}, which is needed for every response. */
   private long lastRecordedIndex;
+  /** True once a follower has reported {@code AWAITS_VERSION}, which the follower itself forgets when it restarts. */
+  private boolean newCodeRejects;
 
   FollowerHealth(Replica replica, Followers followers, Quiescence quiescence) {
     this.replica = replica;
@@ -93,9 +95,22 @@ public final class FollowerHealth {
     return followers.progress(id).map(Progress::applyDelay).orElse(0L);
   }
 
-  /** How well a member could lead, according to its last response. */
+  /** Records how well a follower could lead. */
+  void reported(Progress follower, LeaderFitness fitness) {
+    follower.fitness(fitness);
+    newCodeRejects |= fitness == LeaderFitness.AWAITS_VERSION;
+  }
+
+  /**
+   * How well a member could lead, according to its last response. New code counts as fit until any member has rejected
+   * a command for its version. From then on, all members with new code count as that member does.
+   */
   LeaderFitness fitness(String id) {
-    return followers.progress(id).map(Progress::fitness).orElse(LeaderFitness.FIT);
+    LeaderFitness own = replica.applied().fitness();
+    LeaderFitness reported = id.equals(replica.selfId()) ? own
+      : followers.progress(id).map(Progress::fitness).orElse(LeaderFitness.FIT);
+    return reported != LeaderFitness.AHEAD ? reported
+      : newCodeRejects || own == LeaderFitness.AWAITS_VERSION ? LeaderFitness.AWAITS_VERSION : LeaderFitness.FIT;
   }
 
   /** True if a command would wait longer for a member's state machine than for an election. */

@@ -45,6 +45,8 @@ public final class LeaderPreference {
     SLOW_APPLY,
     /** The leader rejects some requests until its state machine is prepared, and the voter could serve all of them. */
     PREPARING,
+    /** The leader has rejected a command because its version is not reached, and the voter runs the old code. */
+    OLD_CODE,
     /** The voter is as healthy as the leader, and has a higher priority. */
     PRIORITY,
     /** The voter is as healthy as the leader and has the same priority, but its server leads fewer groups. */
@@ -52,7 +54,7 @@ public final class LeaderPreference {
   }
 
   private static final List<Reason> WHILE_SERVING = List.of(Reason.UNCALLABLE, Reason.DIVERGED, Reason.UNREADABLE,
-    Reason.SLOW_DISK, Reason.SLOW_APPLY, Reason.PREPARING, Reason.PRIORITY, Reason.BALANCE);
+    Reason.SLOW_DISK, Reason.SLOW_APPLY, Reason.PREPARING, Reason.OLD_CODE, Reason.PRIORITY, Reason.BALANCE);
 
   private record Offer(Member to, Reason reason) {
   }
@@ -183,12 +185,18 @@ public final class LeaderPreference {
         && leader.matchIndex(id) > replica.log().durableIndex() && !health.appliesSlowly(id) && !own.hasDiverged(id);
       case SLOW_APPLY -> own.farBehind() && health.isHealthy(id)
         && health.applyDelay(id) < own.delay() / APPLY_DELAY_DIVISOR && !own.hasDiverged(id);
-      case PREPARING -> own.isPreparing() && isFit(id) && health.isHealthy(id) && appliesPromptly(id)
-        && isConnected(id);
+      case PREPARING -> own.isPreparing() && couldServeMore(id);
+      // the voter may be the former leader, which has handed over because it is stopping
+      case OLD_CODE -> own.fitness() == LeaderFitness.AWAITS_VERSION && couldServeMore(id) && health.isResponsive(id);
       case PRIORITY -> voter.priority() > ownPriority() && isAsHealthy(id);
       case BALANCE -> id.equals(lessBusy) && voter.priority() == ownPriority() && isAsHealthy(id)
         && !health.isUnreachable(id);
     };
+  }
+
+  private boolean couldServeMore(String id) {
+    return replica.applied().fitness().isWorseThan(health.fitness(id)) && isFit(id) && health.isHealthy(id)
+      && appliesPromptly(id) && isConnected(id);
   }
 
   private boolean isAsHealthy(String id) {
@@ -197,7 +205,7 @@ public final class LeaderPreference {
   }
 
   private boolean isFit(String id) {
-    return health.fitness(id) == LeaderFitness.FIT && !replica.applied().hasDiverged(id)
+    return LeaderFitness.PREPARING.isWorseThan(health.fitness(id)) && !replica.applied().hasDiverged(id)
       && !replica.applied().awaitsChoice();
   }
 
@@ -216,8 +224,8 @@ public final class LeaderPreference {
   private boolean wouldStay(Member voter, Reason reason) {
     return switch (reason) {
       case WITNESS, UNAVAILABLE, UNCALLABLE, DIVERGED -> true;
-      case UNREADABLE, SLOW_DISK, SLOW_APPLY, PREPARING, PRIORITY, BALANCE -> canBeCalled(voter.id())
-        && !health.fitness(voter.id()).isWorseThan(replica.applied().fitness());
+      case UNREADABLE, SLOW_DISK, SLOW_APPLY, PREPARING, OLD_CODE, PRIORITY, BALANCE -> canBeCalled(voter.id())
+        && !health.fitness(voter.id()).isWorseThan(health.fitness(replica.selfId()));
     };
   }
 
@@ -244,7 +252,7 @@ public final class LeaderPreference {
     return switch (reason) {
       case WITNESS, UNAVAILABLE, DIVERGED, BALANCE -> 0;
       case UNCALLABLE -> DerivedProtocolTimeout.UNCALLABLE.millis(options);
-      case SLOW_DISK -> options.getMinElectionTimeout() / 2;
+      case SLOW_DISK, OLD_CODE -> options.getMinElectionTimeout() / 2;
       case SLOW_APPLY -> options.getMinElectionTimeout();
       // by then, a new leader has compared the replicas, and a voter has reported a slow restore or replay
       case PREPARING, PRIORITY -> options.getMaxElectionTimeout();
@@ -261,7 +269,7 @@ public final class LeaderPreference {
         + options.getMinElectionTimeout();
       // retry at once, because on a saturated link the voter catches up only while a transfer holds commands back
       case SLOW_DISK, SLOW_APPLY -> 0;
-      case PREPARING -> DerivedProtocolTimeout.URGENT_OFFER_PAUSE.millis(options);
+      case PREPARING, OLD_CODE -> DerivedProtocolTimeout.URGENT_OFFER_PAUSE.millis(options);
       case UNAVAILABLE, UNCALLABLE, DIVERGED, UNREADABLE, PRIORITY,
         BALANCE -> DerivedProtocolTimeout.OFFER_PAUSE.millis(options);
     };

@@ -304,7 +304,7 @@ public final class Leadership {
     follower.timeoutFactor(request.timeoutFactor());
     if (response.success()) {
       follower.applyDelay(response.applyDelay());
-      follower.fitness(LeaderFitness.of(response));
+      health.reported(follower, LeaderFitness.of(response));
       follower.uncallable(response.conflictTerm());
       follower.received(request.prevLogIndex());
       if (response.matchIndex() <= request.prevLogIndex() + request.entries().size()

@@ -10,13 +10,19 @@ public interface ValueHooks {
    */
   ValueHooks NONE = new ValueHooks() { };
 
-  /** The hooks for a stored event or timer. It is delivered only once, so reading fails instead of dropping a part. */
+  /**
+   * The hooks for writing a new value, and for reading a stored event or timer, which is delivered only once. Both fail
+   * instead of dropping a part.
+   */
   ValueHooks LOSSLESS = lossless(false);
 
   /** The hooks for an event or timer that is about to be logged. Reading it must return exactly what was written. */
   ValueHooks UNCHANGED = lossless(true);
 
-  /** True if reading must fail at an unknown field, or at an element or key that would be merged with another. */
+  /**
+   * True if reading must fail at an unknown field, or at an element or key that would be merged with another. Writing
+   * then fails at a value in a field whose version is not reached.
+   */
   default boolean rejectsLoss() {
     return false;
   }
@@ -37,15 +43,6 @@ public interface ValueHooks {
   /** Called when a constructor has created a record from these values. Returns the record, or a replacement for it. */
   default Object constructed(ObjectSerializer type, @Nullable Object[] values, Object record) {
     return record;
-  }
-
-  /** True if {@link #omitted} must be called. */
-  default boolean observesOmitted() {
-    return false;
-  }
-
-  /** Called when a field with a non-default value is not written, because not all members have reached its version. */
-  default void omitted(ObjectSerializer.Part field, Object value) {
   }
 
   /**

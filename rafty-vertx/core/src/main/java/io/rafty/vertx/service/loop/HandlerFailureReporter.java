@@ -54,9 +54,6 @@ final class HandlerFailureReporter {
   /** Logs each warning once. */
   private void warn(List<CommandHandlerOutcome.Warning> warnings) {
     for (int i = 0; i < warnings.size(); i++) {
-      if (warnings.get(i).discarded()) {
-        instrumentation.tell(RaftMeasurements::writeDiscarded);
-      }
       if (loggedWarnings.add(warnings.get(i).message())) {
         context.lines().advise(warnings.get(i).message());
       }

@@ -13,14 +13,14 @@ final class MigrationMessages {
   /** Describes a migration that has not failed. */
   static String progress(MigrationState migration) {
     String left = migration.left() + " of " + migration.total();
+    String activity = name(migration) + (migration.pause().isPresent() ? " is waiting" : " is running");
+    String why = migration.pause().map(pause -> ", because " + pause).orElse("");
     if (migration.backfill().isEmpty()) {
-      return name(migration) + " is running" + (migration.total() == 0 ? "" : " (" + left + " elements left)")
+      return activity + (migration.total() == 0 ? "" : " (" + left + " elements left)") + why
         + ", and requests for its collections are rejected until it ends";
     }
-    BackfillState backfill = migration.backfill().get();
-    return name(migration) + (backfill.pause().isPresent() ? " is waiting" : " is running")
-      + (migration.total() == 0 ? "" : " (about " + left + " entries left)")
-      + backfill.pause().map(why -> ", because " + why).orElse("") + laterLocks(backfill);
+    return activity + (migration.total() == 0 ? "" : " (about " + left + " entries left)") + why
+      + laterLocks(migration.backfill().get());
   }
 
   /** Describes the failure of a migration; empty if it has not failed. */

@@ -40,22 +40,22 @@ public record PendingBackgroundWork(List<ConsumerState> consumers, Optional<Migr
    * The migration that is running or is next.
    *
    * @param failure why its last step on this server has failed; empty if it did not fail
+   * @param pause why it cannot continue now, although it has not failed
    * @param left the number of elements of its source that are not migrated yet
    * @param total the current size of its source, or the size at the start of a backfill; 0 if that is unknown
    * @param backfill empty for a migration with locks
    */
-  public record MigrationState(int version, Optional<String> failure, long left, long total,
+  public record MigrationState(int version, Optional<String> failure, Optional<String> pause, long left, long total,
                                Optional<BackfillState> backfill) {
   }
 
   /**
    * The details of a migration that is a backfill.
    *
-   * @param pause why the backfill cannot continue now, although it has not failed
    * @param needsNewVersion true if the backfill cannot begin without a new version, as opposed to having a failed step
    * @param lockingVersion the version of the first later migration, whose locks last through the backfill; 0 if there
    *   is none
    */
-  public record BackfillState(Optional<String> pause, boolean needsNewVersion, int lockingVersion) {
+  public record BackfillState(boolean needsNewVersion, int lockingVersion) {
   }
 }

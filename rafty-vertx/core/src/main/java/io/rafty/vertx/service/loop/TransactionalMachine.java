@@ -57,6 +57,12 @@ public interface TransactionalMachine extends LeaderExecutedStateMachine, Measur
   /** Sets the limits for handlers and queries. */
   void useLimits(HandlerLimits limits);
 
+  /**
+   * Describes each command, timer and step of a migration that this server has rejected since the last reached version,
+   * because its handler needs a later version.
+   */
+  List<String> missingGuards();
+
   /** The warnings about the service's definition. */
   List<String> warnings();
 

@@ -36,8 +36,8 @@ public final class CollectionAccessBlocker {
   }
 
   private final StateStore store;
-  /** The restriction that the running handler has violated. */
-  private StoredCollection.Access touched = StoredCollection.Access.OPEN;
+  /** The last locked collection that the running handler has used; null if there is none. */
+  private @Nullable StoredCollection touched;
   private List<String> used = List.of();
 
   CollectionAccessBlocker(StateStore store) {
@@ -108,34 +108,30 @@ public final class CollectionAccessBlocker {
   }
 
   /**
-   * Runs a handler. If the handler uses a locked collection, or reads an unfilled collection, this method throws a
-   * rejection instead.
+   * Runs a handler. If the handler uses a locked collection, this method throws a rejection instead.
    *
-   * @param rejection creates the exception; its argument is true for a locked collection, and false for an unfilled
-   *   collection
+   * @param rejection creates the exception from the path of that collection
    */
-  public <T> T guard(Set<String> locked, Set<String> unfilled, Supplier<T> handler,
-                     Function<Boolean, ? extends RuntimeException> rejection) {
-    if (locked.isEmpty() && unfilled.isEmpty()) {
+  public <T> T guard(Set<String> locked, Supplier<T> handler, Function<String, ? extends RuntimeException> rejection) {
+    if (locked.isEmpty()) {
       return handler.get();
     }
-    List<Outermost> all = outermost();
-    all.forEach(each -> each.collection.access = locked.contains(each.path) ? StoredCollection.Access.LOCKED
-      : unfilled.contains(each.path) ? StoredCollection.Access.WRITE_ONLY : StoredCollection.Access.OPEN);
-    touched = StoredCollection.Access.OPEN;
+    List<Outermost> all = outermost().stream().filter(each -> locked.contains(each.path)).toList();
+    all.forEach(each -> each.collection.access = StoredCollection.Access.LOCKED);
+    touched = null;
     try {
       T result = handler.get();
-      if (touched == StoredCollection.Access.OPEN) {
+      if (touched == null) {
         return result;
       }
     } catch (Throwable thrown) {
-      if (touched == StoredCollection.Access.OPEN) {
+      if (touched == null) {
         throw thrown;
       }
     } finally {
       all.forEach(each -> each.collection.access = StoredCollection.Access.OPEN);
     }
-    throw rejection.apply(touched == StoredCollection.Access.LOCKED);
+    throw rejection.apply(all.stream().filter(each -> each.collection == touched).findFirst().orElseThrow().path);
   }
 
   /** Runs a handler, and records for {@link #used} which collections it uses. */
@@ -166,7 +162,7 @@ public final class CollectionAccessBlocker {
       collection.access = StoredCollection.Access.OPEN;
       return;
     }
-    touched = collection.access;
+    touched = collection;
     throw new LockedException();
   }
 }

@@ -10,7 +10,6 @@ import java.util.Set;
 public final class HandlerWarnings {
 
   private final Set<String> mistakes = new LinkedHashSet<>();
-  private final Set<String> discarded = new LinkedHashSet<>();
 
   HandlerWarnings() {
   }
@@ -19,16 +18,8 @@ public final class HandlerWarnings {
     mistakes.add(what);
   }
 
-  /**
-   * Records that a write or another effect of the handler was dropped, because not all members have reached the version
-   * that it needs.
-   */
-  public void discarded(String what) {
-    discarded.add(what);
-  }
-
   public boolean isEmpty() {
-    return mistakes.isEmpty() && discarded.isEmpty();
+    return mistakes.isEmpty();
   }
 
   /**
@@ -38,12 +29,7 @@ public final class HandlerWarnings {
     return mistakes;
   }
 
-  public Set<String> discarded() {
-    return discarded;
-  }
-
   void clear() {
     mistakes.clear();
-    discarded.clear();
   }
 }

@@ -4,7 +4,6 @@ import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collection;
-import java.util.List;
 import java.util.Objects;
 import java.util.RandomAccess;
 import java.util.function.Predicate;
@@ -71,8 +70,7 @@ final class ListView extends AbstractList<Object> implements RandomAccess, Store
 
   @Override
   public boolean addAll(int index, Collection<?> elements) {
-    List<?> added = new ArrayList<>(elements);
-    return stored.writing(() -> super.addAll(index, added));
+    return super.addAll(index, new ArrayList<>(elements));
   }
 
   @Override
@@ -85,7 +83,7 @@ final class ListView extends AbstractList<Object> implements RandomAccess, Store
 
   @Override
   public boolean remove(Object element) {
-    int index = stored.writing(() -> indexOf(element));
+    int index = indexOf(element);
     if (index >= 0) {
       remove(index);
     }

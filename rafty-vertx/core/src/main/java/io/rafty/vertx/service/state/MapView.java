@@ -15,10 +15,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.Spliterator;
 import java.util.Spliterators;
-import java.util.function.BiFunction;
 import java.util.function.Function;
-import java.util.function.Predicate;
-import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -58,11 +55,6 @@ final class MapView extends AbstractMap<Object, Object> implements NavigableMap<
     return stored.serializer.transfer().readKey(stored.serializer, key);
   }
 
-  /** See {@link StoredCollection#writing}. */
-  <T> T writing(Supplier<T> method) {
-    return stored.writing(method);
-  }
-
   /** Iterates without reading the values. */
   Iterator<Object> keyIterator() {
     return new TreeIterator<>(entry -> isolatedKey(entry.getKey()));
@@ -90,7 +82,7 @@ final class MapView extends AbstractMap<Object, Object> implements NavigableMap<
   private MapView view(UnaryOperator<NavigableMap<Object, Object>> narrower) {
     MapView view = new MapView(stored, all -> narrower.apply(range.apply(all)));
     // evaluate the range once, so that invalid bounds are rejected now instead of at the first use
-    writing(view::entries);
+    view.entries();
     return view;
   }
 
@@ -152,33 +144,11 @@ final class MapView extends AbstractMap<Object, Object> implements NavigableMap<
   }
 
   @Override
-  public boolean remove(Object key, Object value) {
-    return writing(() -> super.remove(key, value));
-  }
-
-  @Override
-  public Object compute(Object key, BiFunction<? super Object, ? super Object, ?> function) {
-    return writing(() -> super.compute(key, function));
-  }
-
-  @Override
   public Object computeIfAbsent(Object key, Function<? super Object, ?> function) {
-    return writing(() -> {
-      Object value = super.computeIfAbsent(key, function);
-      // warn even if nothing was put, because the caller usually goes on to change the returned value
-      checkTie(key);
-      return value;
-    });
-  }
-
-  @Override
-  public Object computeIfPresent(Object key, BiFunction<? super Object, ? super Object, ?> function) {
-    return writing(() -> super.computeIfPresent(key, function));
-  }
-
-  @Override
-  public Object merge(Object key, Object value, BiFunction<? super Object, ? super Object, ?> function) {
-    return writing(() -> super.merge(key, value, function));
+    Object value = super.computeIfAbsent(key, function);
+    // warn even if nothing was put, because the caller usually goes on to change the returned value
+    checkTie(key);
+    return value;
   }
 
   @Override
@@ -370,11 +340,6 @@ final class MapView extends AbstractMap<Object, Object> implements NavigableMap<
     }
 
     @Override
-    public boolean removeIf(Predicate<? super Entry<Object, Object>> filter) {
-      return writing(() -> super.removeIf(filter));
-    }
-
-    @Override
     public void clear() {
       MapView.this.clear();
     }
@@ -411,21 +376,6 @@ final class MapView extends AbstractMap<Object, Object> implements NavigableMap<
     @Override
     public void clear() {
       values.clear();
-    }
-
-    @Override
-    public boolean remove(Object value) {
-      return writing(() -> super.remove(value));
-    }
-
-    @Override
-    public boolean removeIf(Predicate<? super Object> filter) {
-      return writing(() -> super.removeIf(filter));
-    }
-
-    @Override
-    public boolean removeAll(Collection<?> removed) {
-      return writing(() -> super.removeAll(removed));
     }
 
     @Override

@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 
 /**
  * Reduces the writes of a handler to the writes that are logged. Only the last write of each key or cell is kept, the
@@ -77,15 +76,6 @@ final class NetWrites {
       }
     }
     return distinct;
-  }
-
-  /** The collections that had an element before these writes, and do not have it afterwards. */
-  static Stream<StoredCollection> losingElements(List<CollectionChange> writes) {
-    return spans(writes).stream().filter(span -> switch (span.last.operation()) {
-      case REMOVE -> span.first.old() != CollectionChange.ABSENT;
-      case DELETE, DELETE_ALL, CLEAR -> true;
-      case PUT, SET, INSERT -> false;
-    }).map(span -> span.last.target());
   }
 
   private static boolean hasInexactKeys(CollectionChange write) {

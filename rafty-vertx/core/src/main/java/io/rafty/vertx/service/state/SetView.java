@@ -1,12 +1,10 @@
 package io.rafty.vertx.service.state;
 
 import java.util.AbstractSet;
-import java.util.Collection;
 import java.util.Comparator;
 import java.util.Iterator;
 import java.util.Map;
 import java.util.NavigableSet;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** A set of the state, or the keys of a map, as handlers see them. */
@@ -53,7 +51,7 @@ final class SetView extends AbstractSet<Object>
     if (!isSet) {
       throw new UnsupportedOperationException("put the key into its map instead");
     }
-    if (map.writing(() -> contains(element))) {
+    if (contains(element)) {
       map.checkTie(element);
       return false;
     }
@@ -62,19 +60,9 @@ final class SetView extends AbstractSet<Object>
 
   @Override
   public boolean remove(Object element) {
-    boolean present = map.writing(() -> contains(element));
+    boolean present = contains(element);
     map.remove(element);
     return present;
-  }
-
-  @Override
-  public boolean removeIf(Predicate<? super Object> filter) {
-    return map.writing(() -> super.removeIf(filter));
-  }
-
-  @Override
-  public boolean removeAll(Collection<?> elements) {
-    return map.writing(() -> super.removeAll(elements));
   }
 
   @Override

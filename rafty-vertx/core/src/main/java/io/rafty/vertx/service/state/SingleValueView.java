@@ -34,7 +34,7 @@ public abstract class SingleValueView implements Supplier<Object>, StoredCollect
 
   /** Replaces the value by the result of a function, and returns that. */
   public final Object update(UnaryOperator<Object> function) {
-    Object next = function.apply(stored.writing(this));
+    Object next = function.apply(get());
     set(next);
     return next;
   }

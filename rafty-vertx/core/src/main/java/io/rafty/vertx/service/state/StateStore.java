@@ -351,13 +351,8 @@ public final class StateStore {
 
   // Entries
 
-  /**
-   * Encodes the writes of the handler that began at a mark, as elements of an open array.
-   *
-   * @param upgrading true if this code has a higher version than the rules
-   * @throws EarlyMoveException if the handler has moved data into a field that the rules leave out
-   */
-  public void encode(JsonGenerator out, int mark, TypeSerializer.Rules rules, boolean upgrading) throws IOException {
+  /** Encodes the writes of the handler that began at a mark, as elements of an open array. */
+  public void encode(JsonGenerator out, int mark, TypeSerializer.Rules rules) throws IOException {
     phase.require(StorePhase.OPEN, "encode");
     OwnerRewriter.rewrite(this, mark);
     WriteEncoder encoder = new WriteEncoder(this, writesSince(mark));
@@ -365,7 +360,7 @@ public final class StateStore {
     nextId(nextId);
     writer = encoder;
     try {
-      boolean isVerbatim = encoder.encode(out, rules.in(TypeSerializer.View.EXACT), upgrading);
+      boolean isVerbatim = encoder.encode(out, rules.in(TypeSerializer.View.EXACT));
       phase.enter(isVerbatim ? Phase.ENCODED_VERBATIM : Phase.ENCODED);
     } finally {
       writer = NestedCollectionWriter.PLAIN;

@@ -6,7 +6,6 @@ import java.io.IOException;
 import java.util.Iterator;
 import java.util.List;
 import java.util.function.BiConsumer;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,8 +22,6 @@ abstract sealed class StoredCollection permits StoredMap, StoredSequence {
   /** How the running handler may use a collection. */
   enum Access {
     OPEN,
-    /** The collection is empty until a migration fills it, so any result of a read would be wrong. */
-    WRITE_ONLY,
     /** The handler may use the collection. Its first use is recorded by changing the access to {@link #OPEN}. */
     WATCHED,
     LOCKED
@@ -76,7 +73,7 @@ abstract sealed class StoredCollection permits StoredMap, StoredSequence {
 
   final void requireUnlocked() {
     serializer.store().statementLimit().count();
-    if (access != Access.OPEN && access != Access.WRITE_ONLY) {
+    if (access != Access.OPEN) {
       serializer.store().locks().touched(this);
     }
   }
@@ -86,19 +83,6 @@ abstract sealed class StoredCollection permits StoredMap, StoredSequence {
     serializer.store().indexes().reading(this);
     if (access != Access.OPEN) {
       serializer.store().locks().touched(this);
-    }
-  }
-
-  /** Runs a method of a view that reads only in order to write, such as {@code merge}. */
-  final <T> T writing(Supplier<T> method) {
-    if (access != Access.WRITE_ONLY) {
-      return method.get();
-    }
-    access = Access.OPEN;
-    try {
-      return method.get();
-    } finally {
-      access = Access.WRITE_ONLY;
     }
   }
 

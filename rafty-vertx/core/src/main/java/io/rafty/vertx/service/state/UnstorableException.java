@@ -4,11 +4,11 @@ import io.rafty.vertx.CommandFailedException;
 import io.rafty.vertx.service.json.InvalidInputException;
 import io.rafty.vertx.service.json.RereadException;
 import io.rafty.vertx.service.json.UnknownJsonNameException;
+import io.rafty.vertx.service.json.UnreachedVersionException;
 
 /** A command has put something into the state that cannot be stored. The message names the field, but no value. */
 public sealed class UnstorableException extends IllegalArgumentException
-  permits BrokenKeyException, EarlyMoveException, EntryTooLargeException, IndexFailedException,
-  UnreadableValueException {
+  permits BrokenKeyException, EntryTooLargeException, IndexFailedException, UnreadableValueException {
 
   public UnstorableException(String message) {
     super(message);
@@ -17,7 +17,7 @@ public sealed class UnstorableException extends IllegalArgumentException
   /** Returns the failure itself if it is descriptive enough, and otherwise a failure that names the field. */
   public static RuntimeException naming(String field, RuntimeException failure) {
     if (failure instanceof UnstorableException || failure instanceof UnknownJsonNameException
-      || failure instanceof CommandFailedException) {
+      || failure instanceof UnreachedVersionException || failure instanceof CommandFailedException) {
       return failure;
     }
     UnstorableException named = new UnstorableException(field + " cannot be stored"
