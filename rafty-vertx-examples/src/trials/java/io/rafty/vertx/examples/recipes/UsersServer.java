@@ -14,6 +14,7 @@ import io.rafty.vertx.service.Query;
 import io.rafty.vertx.service.Service;
 import io.rafty.vertx.service.ServiceNode;
 import io.rafty.vertx.service.Since;
+import io.rafty.vertx.service.Step;
 import io.rafty.vertx.spi.RaftMeasurements;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -51,8 +52,9 @@ final class UsersServer {
 
   record User(String email, String name, @Since(1) Optional<String> domain) {
 
-    static User of(String email, String name) {
-      return new User(email, name, Optional.of(email.substring(email.indexOf('@') + 1)));
+    static User of(String email, String name, Step<?> step) {
+      String domain = email.substring(email.indexOf('@') + 1);
+      return new User(email, name, step.version() >= 1 ? Optional.of(domain) : Optional.empty());
     }
   }
 
@@ -79,23 +81,23 @@ final class UsersServer {
     return Service.create("users", Db.class).index(BY_EMAIL).index(BY_DOMAIN)
       .backfill(1, Db::users, (db, entry, step) -> {
         if (entry.getValue().domain().isEmpty()) {
-          entry.setValue(User.of(entry.getValue().email(), entry.getValue().name()));
+          entry.setValue(User.of(entry.getValue().email(), entry.getValue().name(), step));
         }
       })
       .command(Import.class, (db, batch, step) -> {
         if (db.importedLines().getOrDefault(batch.name(), 0L) == batch.firstLine()) {
-          batch.users().forEach(user -> db.users().put(step.newId(), User.of(user.email(), user.name())));
+          batch.users().forEach(user -> db.users().put(step.newId(), User.of(user.email(), user.name(), step)));
           db.importedLines().put(batch.name(), batch.firstLine() + batch.users().size());
         }
         return db.importedLines().get(batch.name());
       })
       .command(Register.class, (db, register, step) -> {
         long id = step.newId();
-        db.users().put(id, User.of(register.email(), "new"));
+        db.users().put(id, User.of(register.email(), "new", step));
         return id;
       })
       .command(Rename.class, (db, rename, step) -> {
-        db.users().put(rename.id(), User.of(db.users().get(rename.id()).email(), rename.name()));
+        db.users().put(rename.id(), User.of(db.users().get(rename.id()).email(), rename.name(), step));
         return null;
       })
       .query(ImportedLines.class, (db, lines, now) -> db.importedLines().getOrDefault(lines.name(), 0L))

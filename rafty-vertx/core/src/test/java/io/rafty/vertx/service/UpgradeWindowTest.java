@@ -12,7 +12,6 @@ import io.rafty.vertx.service.loop.PendingBackgroundWork.MigrationState;
 import io.rafty.vertx.transaction.CommandHandlerOutcome;
 import io.rafty.vertx.transaction.EarlyRefusal;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashSet;
@@ -42,11 +41,8 @@ class UpgradeWindowTest {
   record Key(String article, @Since(1) String currency) {
   }
 
-  record Counters(Cell<Long> visits, Deque<String> recent, byte[] hash) {
-  }
-
   record Shop(Map<String, Cart> carts, Cell<Optional<Status>> status, Map<Key, Long> prices, Set<Key> offers,
-              @Since(2) Cell<Long> total, @Since(2) Counters counters,
+              @Since(2) Cell<Long> total, @Since(2) Deque<String> recent,
               @Since(1) Map<String, Set<Long>> index,
               @Since(1) Set<String> names, @Since(1) List<String> list, @Since(1) Deque<String> queue,
               @Since(1) Cell<Long> count, @Since(2) Map<String, Cart> archive) {
@@ -144,8 +140,7 @@ class UpgradeWindowTest {
     assertRejected("Shop.archive, which needs version 2",
       (state, step) -> state.archive.put("ann", new Cart(List.of(), List.of())));
     assertRejected("Shop.total", (state, step) -> state.total.update(total -> total + 1));
-    assertRejected("Shop.counters", (state, step) -> state.counters.visits.set(1L));
-    assertRejected("Shop.counters", (state, step) -> state.counters.recent.add("ann"));
+    assertRejected("Shop.recent", (state, step) -> state.recent.add("ann"));
   }
 
   @Test
@@ -174,7 +169,8 @@ class UpgradeWindowTest {
       state.carts.put("eve", new Cart(List.of(), new ArrayList<>()));
       state.offers.add(new Key("tea", null));
       state.total.set(0L);
-      state.counters.recent.addAll(new ArrayDeque<>());
+      state.recent.add("ann");
+      state.recent.poll();
       state.archive.put("ann", new Cart(List.of(), List.of()));
       state.archive.remove("ann");
       step.emit(new Bought(Optional.empty()));
@@ -240,8 +236,8 @@ class UpgradeWindowTest {
         : plain.migration(1, state -> state.items.keySet(), (state, key, step) -> early.accept(state, step)))
         .migration(3, state -> state.items.keySet(), (state, key, step) -> { }));
       depot.run(state -> state.items.put("a", 1L));
+      depot.leader.machine.applyUpgradeRecord(depot.leader.machine.schema().put("version", 1));
       depot.leader.machine.versionReached(1);
-      depot.leader.machine.applyUpgradeRecord(depot.leader.machine.schema());
       assertEquals(Optional.empty(), depot.leader.commitBackground(Integer.MAX_VALUE).bug());
       MigrationState waiting = depot.leader.machine.backgroundWork(0).migration().orElseThrow();
       assertEquals(Optional.empty(), waiting.failure());

@@ -131,6 +131,9 @@ public final class LeaderPreference {
       == Reason.UNAVAILABLE || each.getValue() <= replica.now() + waitFor(each.getKey().reason())));
     if (offers.isEmpty()) {
       return Optional.empty();
+    } else if (offers.stream().anyMatch(offer -> offer.reason() == Reason.OLD_CODE)) {
+      // an idle leader would miss the end of the wait by a long heartbeat interval
+      leader.wake();
     }
     offers.forEach(offer -> notBefore.putIfAbsent(offer, replica.now() + waitFor(offer.reason())));
     Optional<Offer> due = offers.stream().filter(this::isDue).max(Comparator.comparing(Offer::reason).reversed()

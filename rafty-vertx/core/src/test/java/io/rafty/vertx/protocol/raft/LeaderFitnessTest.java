@@ -16,7 +16,7 @@ class LeaderFitnessTest {
 
   @ParameterizedTest
   @CsvSource({"FIT,0,0", "FIT,501,501", "FIT,2147483647,2147483647", "PREPARING,0,4294967296",
-    "PREPARING,700,4294967996", "HANDS_OVER,0,8589934592"})
+    "PREPARING,700,4294967996", "HANDS_OVER,0,8589934592", "AHEAD,0,12884901888", "AWAITS_VERSION,5,17179869189"})
   void theFitnessAndTheDelayShareOneField(LeaderFitness fitness, long delay, long field) {
     assertEquals(field, fitness.encodeWith(delay));
     AppendEntriesResponse response = new AppendEntriesResponse(1, true, 1, 0, field);
