@@ -124,8 +124,8 @@ final class BackfillRun {
       .backfill(1, State::items, this::visit)
       .command(Change.class, (state, change, step) -> {
         boolean ended = Service.isBackfilled(state.items, 1);
-        return apply(change, state.items, new Item(newStamp(step), new ArrayList<>(), Optional.of(change.key)),
-          state.journal, ended);
+        Optional<Integer> copy = step.version() >= 1 ? Optional.of(change.key) : Optional.empty();
+        return apply(change, state.items, new Item(newStamp(step), new ArrayList<>(), copy), state.journal, ended);
       })
       .query(Audit.class, (state, audit, now) -> new Progress(Service.isBackfilled(state.items, 1),
         state.items.values().stream().filter(item -> item.copyOfKey.isEmpty()).count()))
