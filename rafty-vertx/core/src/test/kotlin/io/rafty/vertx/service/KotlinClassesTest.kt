@@ -127,6 +127,20 @@ class KotlinClassesTest {
     assertEquals(listOf(1, 0, 1), next.restored().state().all.map { it.weight })
   }
 
+  data class Tag(val name: String, @Since(1) val color: String? = "grey", @Since(1) val title: String = name.trim())
+
+  data class Tags(val all: MutableList<Tag>, @Since(1) val count: Cell<Int> = Cell.of(0))
+
+  @Test
+  fun beforeItsVersionANewFieldCanBeStoredOnlyWithItsDefault() {
+    val tags = ScriptedService.of(Tags::class.java)
+    tags.run { state, _ -> state.all += Tag(" a") }
+    for (tag in listOf(Tag("b", color = null), Tag("b", color = ""), Tag("b").copy(name = "c"))) {
+      assertEquals("upgrade", tags.attempt { state, _ -> state.all += tag }.rejection().get().overloadCause())
+    }
+    assertEquals(listOf(Tag(" a")), tags.follower.state().all)
+  }
+
   data class Assignable(var count: Int)
 
   data class WithBody(val name: String) {

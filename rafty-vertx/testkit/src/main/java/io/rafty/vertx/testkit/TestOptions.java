@@ -77,6 +77,8 @@ public final class TestOptions {
    * mutable collection in two places, a change of a copied value, such as a {@code JsonObject}, that is not put
    * back, a backfill that changes something when its function is called for an entry a second time, and a handler
    * that writes an entry without the new value after a backfill has ended.
+   *
+   * <p>{@link StateMachineCheck#upgradeTo} then also fails for handlers that lack a check of {@code step.version()}.
    */
   public boolean isReportLikelyMistakes() {
     return reportLikelyMistakes;

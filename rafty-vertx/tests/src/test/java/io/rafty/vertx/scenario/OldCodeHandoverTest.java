@@ -176,6 +176,18 @@ class OldCodeHandoverTest {
   }
 
   @Test
+  void aRejectionLeavesTheIdempotencyKeyUnused() {
+    deployToTwo(options -> options);
+    sim.server("c").kill();
+    Future<Long> rejected = NEW.on(sim.server("b").node()).request("key", new Place(false));
+    sim.runUntil("the rejection", 10_000, rejected::isComplete);
+    assertEquals(OverloadCause.UPGRADE, assertInstanceOf(RejectedException.class, rejected.cause()).overloadCause());
+    start("c", NEW);
+    sim.run(5_000);
+    assertEquals(2, sim.await(NEW.on(sim.server("b").node()).request("key", new Place(false))));
+  }
+
+  @Test
   void guardedCodeFollowsThePriorities() {
     deployToTwo(NEW_CODE_PREFERRED);
     sim.await(place(true));

@@ -54,7 +54,7 @@ class UnguardedDeployTrial {
   @TempDir
   private Path folder;
 
-  /** The server with the highest priority leads at first. If it is upgraded first, it gets the leadership back. */
+  /** The server with the highest priority leads at first. It gets the leadership back after its restart. */
   @ParameterizedTest(name = "the preferred leader is server {0} of 3, and the old library is {1}")
   @CsvSource({"3,the working tree", "1,the working tree", "1,f0f00534"})
   void unguardedCommandsPauseAndNothingIsLost(String preferred, String oldLibrary) throws IOException {
@@ -93,6 +93,10 @@ class UnguardedDeployTrial {
     cluster.ask(server, "/status");
     long restartMillis = now() - began;
     awaitHealth(cluster);
+    if (server.id().equals(preferred)) {
+      // a leader of f0f00534 would not follow the priority of a server whose code is ahead
+      cluster.transferLeadership(server);
+    }
     settle(cluster);
     LongSummaryStatistics times = rejections.stream().skip(before).mapToLong(Rejection::millis).summaryStatistics();
     System.out.printf("  server %s restarted in %d ms; %d commands were rejected, within %d ms%n", server.id(),
@@ -131,7 +135,8 @@ class UnguardedDeployTrial {
   private boolean record(long id, Access.Answer answer) {
     if (answer.status() == 200) {
       acknowledged.put(id, Boolean.parseBoolean(answer.body().toString()));
-    } else if (answer.status() == 503 && OverloadCause.UPGRADE.equals(answer.body().toJsonObject().getString("cause"))) {
+    } else if (answer.status() == 503
+      && OverloadCause.UPGRADE.equals(answer.body().toJsonObject().getString("cause"))) {
       rejections.add(new Rejection(id, now()));
     }
     return answer.status() == 200;

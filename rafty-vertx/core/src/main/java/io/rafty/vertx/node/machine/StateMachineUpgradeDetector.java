@@ -22,7 +22,7 @@ import java.util.stream.IntStream;
  * A {@link StateMachineParticipant} may ask for a survey too, and decides what is recorded.
  *
  * <p>An unresponsive member may run old code, so it blocks a new version. A cluster without commands ignores such a
- * member. Otherwise its first commands would run at version 0, and lose their new fields when the member returns.
+ * member. Otherwise its first commands would run at version 0, and be rejected if they store a new field.
  */
 final class StateMachineUpgradeDetector {
 
