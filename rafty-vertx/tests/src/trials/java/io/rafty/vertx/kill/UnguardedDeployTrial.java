@@ -98,6 +98,11 @@ class UnguardedDeployTrial {
       cluster.transferLeadership(server);
     }
     settle(cluster);
+    int upgraded = cluster.servers.indexOf(server) + 1;
+    if (upgraded < cluster.servers.size()) {
+      until("a leader with the old code", () ->
+        cluster.servers.indexOf(cluster.load.awaitLeader("a leader", 0).server()) >= upgraded);
+    }
     LongSummaryStatistics times = rejections.stream().skip(before).mapToLong(Rejection::millis).summaryStatistics();
     System.out.printf("  server %s restarted in %d ms; %d commands were rejected, within %d ms%n", server.id(),
       restartMillis, times.getCount(), times.getCount() == 0 ? 0 : times.getMax() - times.getMin());
