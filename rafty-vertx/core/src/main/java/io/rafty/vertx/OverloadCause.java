@@ -24,7 +24,7 @@ public final class OverloadCause {
   public static final String SNAPSHOT = "snapshot";
   /** Other requests kept changing the same key. */
   public static final String CONFLICT = "conflict";
-  /** The command's handler reads another service, which is busy with its own commands or with a snapshot. */
+  /** A handler takes a snapshot of another service of its node, while the node is taking its own snapshot. */
   public static final String OTHER_SERVICE = "other-service";
 
   private OverloadCause() {

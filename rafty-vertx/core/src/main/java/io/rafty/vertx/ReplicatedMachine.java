@@ -104,9 +104,10 @@ public interface ReplicatedMachine {
    *
    * <p>The stream begins when it gets a handler, and is released by {@code handler(null)}. Handlers run on the caller's
    * context, or without one on the node's. A paused stream holds one page of events at most. It ends when the caller's
-   * verticle is undeployed. It fails with {@link ChangesLostException} if the reader is too far behind, with {@link
-   * RejectedException} if this server stops, has no state, or knows no leader for the request timeout, and with what
-   * the codec or the handler throws. An exception handler that is set late still gets the failure.
+   * verticle is undeployed. It fails with {@link ChangesLostException} if the reader is too far behind, or if a
+   * service cannot read an event. It fails with {@link RejectedException} if this server stops, has no state, or knows
+   * no leader for the request timeout, and with what any other codec or the handler throws. An exception handler that
+   * is set late still gets the failure.
    *
    * @param after the number of the last event that the reader has; 0 for none
    * @throws IllegalArgumentException if that number is negative

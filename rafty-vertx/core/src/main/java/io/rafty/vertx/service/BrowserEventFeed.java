@@ -40,7 +40,6 @@ final class BrowserEventFeed {
    * no memory meanwhile.
    */
   private static final long READ_PATIENCE_MILLIS = 10;
-  private static final Codec<Buffer> STORED = Codec.of(Function.identity(), Function.identity());
   private static final Map<Key, BrowserEventFeed> OPEN = new ConcurrentHashMap<>();
 
   private record Key(RaftNode node, String machine, Service<?, ?> service, String history) {
@@ -138,6 +137,12 @@ final class BrowserEventFeed {
         }));
   }
 
+  /** Returns a stored event. Throws if this code cannot read it, because a browser would then miss some fields too. */
+  private Buffer readable(Buffer event) {
+    key.service.events().decode(event);
+    return event;
+  }
+
   private SharedMessage encode(NumberedChange<Buffer> change, Vertx vertx) {
     newest.accumulateAndGet(change.number(), Math::max);
     return recent.get(change.number()).orElseGet(() -> {
@@ -175,7 +180,8 @@ final class BrowserEventFeed {
     }
 
     private void read() {
-      ReadStream<NumberedChange<Buffer>> changes = machine.changes(after, STORED);
+      ReadStream<NumberedChange<Buffer>> changes = machine.changes(after,
+        Codec.of(Function.identity(), BrowserEventFeed.this::readable));
       // with a finite demand, the stream reads one page at a time
       changes.pause().exceptionHandler(this::fail).endHandler(undeployed ->
         fail(new RejectedException(RejectedException.Reason.STOPPED, "the verticle that has read the changes is"

@@ -123,6 +123,7 @@ final class BrowserEventStream {
 
   private void end(Throwable failure) {
     if (failure instanceof ChangesLostException lost) {
+      Optional.ofNullable(lost.getCause()).ifPresent(unreadable -> HttpResponseWriter.log(context, unreadable));
       endLost(lost.last(), String.valueOf(lost.getMessage()));
     } else {
       HttpResponseWriter.log(context, failure);

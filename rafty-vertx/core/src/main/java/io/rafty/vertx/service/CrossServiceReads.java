@@ -2,41 +2,38 @@ package io.rafty.vertx.service;
 
 import io.netty.util.concurrent.FastThreadLocal;
 import io.rafty.vertx.ChunkSource;
+import io.rafty.vertx.CommandFailedException;
 import io.rafty.vertx.OverloadCause;
 import io.rafty.vertx.safecalls.ExceptionSafeCalls;
 import io.rafty.vertx.service.loop.HandlerLimits;
+import io.rafty.vertx.service.state.UnstorableException;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets the handler of one service read the state machine of another service. Each state machine has an instance, which
- * {@linkplain #runHandler runs its own handlers}, and {@linkplain #read guards it} against the handlers of others.
+ * Lets the handler of one service read the state machine of another service of its node, and fails every call from
+ * another node or thread. Each state machine has an instance, which {@linkplain #runHandler runs its own handlers}, and
+ * {@linkplain #read guards it} against other callers.
  *
- * <p>A handler may read only a service without uncommitted transactions. It must not see their writes, because they may
- * never commit. It must not undo them either, because their node relies on them until its batch ends.
+ * <p>The handler of a command may read only a service without uncommitted transactions. It must not see their writes,
+ * because they may never commit. It must not undo them either, because the node relies on them until its batch ends.
  */
 final class CrossServiceReads {
 
-  /**
-   * How long a handler waits until the thread of another node begins its read. That thread may itself be waiting for
-   * this thread, so the wait must end, and well before an election timeout.
-   */
-  private static final long MAX_WAIT_MILLIS = 100;
   /** The instance whose handler is running on the current thread. */
   private static final FastThreadLocal<@Nullable CrossServiceReads> CALLER = new FastThreadLocal<>();
 
   private final String service;
   private final HandlerRunner handlers;
   private final BooleanSupplier isSettled;
-  /** Why a read of the running handler was rejected. It is kept because a handler that ignores it must still fail. */
-  private @Nullable RetryLater rejection;
+  /** Why a read of the running handler has failed. It is kept because a handler that ignores it must still fail. */
+  private @Nullable RuntimeException failure;
+  /** True if the running handler is that of a query, which runs between two batches. */
+  private boolean isQuery;
   /** The open snapshot of this service, unless a handler has begun it. */
   private @Nullable ChunkSource snapshotOfNode;
 
@@ -47,57 +44,96 @@ final class CrossServiceReads {
     this.isSettled = isSettled;
   }
 
-  /** Runs a handler of this service. Throws a {@link RetryLater} if another service has rejected a read. */
+  /**
+   * Runs a handler of this service. Throws a {@link RetryLater} if another service has rejected a read, and an
+   * {@link UnstorableException} if the handler has read another node.
+   */
   <T> T runHandler(Supplier<T> handler) {
+    return run(handler, false);
+  }
+
+  /** Like {@link #runHandler}, for a query. A query that another handler has called is a part of that handler. */
+  <T> T runQuery(Supplier<T> handler) {
+    try {
+      return CALLER.get() == null ? run(handler, true) : handler.get();
+    } catch (RetryLater later) {
+      throw later.toRejection();
+    }
+  }
+
+  private <T> T run(Supplier<T> handler, boolean ofQuery) {
+    isQuery = ofQuery;
     CALLER.set(this);
     try {
       return handler.get();
     } finally {
       CALLER.set(null);
-      requireNoRejection();
+      requireNoFailure();
     }
   }
 
-  private void requireNoRejection() {
-    RetryLater later = rejection;
-    rejection = null;
-    if (later != null) {
-      throw later;
+  private void requireNoFailure() {
+    RuntimeException thrown = failure;
+    failure = null;
+    if (thrown != null) {
+      throw thrown;
     }
   }
 
-  /** Throws if a handler calls a method with which only the node may change a state machine. */
-  static void requireNoHandler(String method) {
+  /** Guards a method with which only the node may change a state machine. */
+  void requireNode(String method) {
+    requireSameNode();
     if (CALLER.get() != null) {
       throw new IllegalStateException("a handler must not call " + method + " on a state machine: send a command");
     }
   }
 
-  /** Reads this service. The reader must return a completed Future. */
+  /** Throws if the caller is a handler of another node, or is on another thread. */
+  void requireSameNode() {
+    Optional<CommandFailedException> foreign = checkCaller(CALLER.get());
+    if (foreign.isPresent()) {
+      throw foreign.get();
+    }
+  }
+
+  /** Two nodes may share an event loop. A handler fails there too, or it would work only on some servers. */
   @SuppressWarnings("ReferenceEquality") // each node has one object for its limits
+  private Optional<CommandFailedException> checkCaller(@Nullable CrossServiceReads caller) {
+    HandlerLimits node = handlers.limits();
+    String why;
+    if (caller != null && caller.handlers.limits() != node) {
+      why = "a handler of '" + caller.service + "' calls the state machine of '" + service + "', which belongs to"
+        + " another node or group: read that service first with service.on(node).read(query), and put the result into"
+        + " the command or query";
+      caller.failure = new UnstorableException(why);
+    } else if (caller == null && !node.isOnNodeThread()) {
+      why = "the state machine of '" + service + "' is called from outside the thread of its node: send the request to"
+        + " the node instead, as in service.on(node).read(query)";
+    } else {
+      return Optional.empty();
+    }
+    return Optional.of(new CommandFailedException(CommandFailedException.HANDLER_FAILED, why));
+  }
+
+  /** Reads this service. The reader must return a completed Future. */
   <T> Future<T> read(Supplier<Future<T>> reader) {
     CrossServiceReads caller = CALLER.get();
-    if (caller == null || caller == this) {
-      return reader.get();
+    Optional<CommandFailedException> foreign = checkCaller(caller);
+    if (foreign.isPresent()) {
+      return Future.failedFuture(foreign.get());
     }
-    HandlerLimits node = handlers.limits();
-    boolean isSameNode = node == caller.handlers.limits();
-    Supplier<Optional<Future<T>>> attempt = () -> isSettled.getAsBoolean() ? Optional.of(reader.get())
-      : Optional.empty();
-    return (isSameNode || node.isOnNodeThread() ? attempt.get() : onThreadOf(node, attempt))
-      .orElseGet(() -> caller.reject(isSameNode ? RetryLater.AFTER_COMMIT : new RetryLater(OverloadCause.OTHER_SERVICE,
-        "a handler of '" + caller.service + "' reads the service '" + service + "' of another node, which is busy with"
-          + " its own commands: retry later, or read that service first and put the result into the command")));
+    return caller == null || equals(caller) || caller.isQuery || isSettled.getAsBoolean() ? reader.get()
+      : caller.reject(RetryLater.AFTER_COMMIT);
   }
 
   private <T> Future<T> reject(RetryLater later) {
-    rejection = later;
+    failure = later;
     return Future.failedFuture(later.toRejection());
   }
 
   /**
    * Like {@link #read}, for a snapshot. A state has only one snapshot at a time, so a handler is rejected while the
-   * node takes its own snapshot. A handler on another thread also gets each chunk from the node's thread.
+   * node takes its own snapshot.
    */
   Future<Optional<ChunkSource>> snapshot(Supplier<ChunkSource> begin) {
     CrossServiceReads caller = CALLER.get();
@@ -127,32 +163,8 @@ final class CrossServiceReads {
 
     @Override
     public void close() {
-      Runnable close = () -> {
-        snapshotOfNode = equals(snapshotOfNode) ? null : snapshotOfNode;
-        chunks.close();
-      };
-      if (CALLER.get() == null) {
-        close.run();
-      } else {
-        handlers.limits().runOnNodeThread(close);
-      }
+      snapshotOfNode = equals(snapshotOfNode) ? null : snapshotOfNode;
+      chunks.close();
     }
-  }
-
-  /**
-   * Runs a read on the thread of its node, because a query also changes indexes and limits, which are not thread-safe.
-   * The handler needs the result at once, so its thread waits. Returns empty if the read has not begun in time.
-   */
-  private static <T> Optional<Future<T>> onThreadOf(HandlerLimits node, Supplier<Optional<Future<T>>> attempt) {
-    AtomicBoolean isDecided = new AtomicBoolean();
-    CompletableFuture<Optional<Future<T>>> result = new CompletableFuture<>();
-    node.runOnNodeThread(() -> {
-      if (isDecided.compareAndSet(false, true)) {
-        ExceptionSafeCalls.run(() -> result.complete(attempt.get()))
-          .ifPresent(thrown -> result.complete(Optional.of(Future.failedFuture(thrown))));
-      }
-    });
-    result.copy().completeOnTimeout(Optional.empty(), MAX_WAIT_MILLIS, TimeUnit.MILLISECONDS).join();
-    return isDecided.compareAndSet(false, true) ? Optional.empty() : result.join();
   }
 }

@@ -47,7 +47,8 @@ final class HandlerRunner {
   /** When each request was stopped, the oldest first. */
   private final Map<UUID, Long> stopped = new LinkedHashMap<>();
   private final Map<String, TimerStops> timerStops = new HashMap<>();
-  private HandlerLimits limits = HandlerLimits.DEFAULT;
+  /** Volatile because a caller on another thread must learn that it is on the wrong thread. */
+  private volatile HandlerLimits limits = HandlerLimits.DEFAULT;
   private long lastMillis;
 
   HandlerRunner(Service<?, ?> service) {

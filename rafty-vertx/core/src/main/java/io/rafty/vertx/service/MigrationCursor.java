@@ -29,6 +29,7 @@ final class MigrationCursor<S, E> {
     this.store = store;
     this.migration = migration;
     this.elements = elements;
+    elements.allowCopies();
     if (running.isEmpty() && migration.isBackfill() && elements.hasNext()) {
       this.backfill = Optional.of(new BackgroundProgress.Backfill(elements.beginBackfill(), elements.size(), 0));
     } else {

@@ -7,7 +7,7 @@ import io.rafty.vertx.service.json.TypeSerializer;
 import io.rafty.vertx.service.json.UnknownJsonNameException;
 import io.rafty.vertx.service.json.ValueHooks;
 import io.rafty.vertx.service.loop.UnreadableData;
-import io.rafty.vertx.service.loop.UnreadableEventException;
+import io.rafty.vertx.transaction.UnreadableEventException;
 import io.vertx.core.buffer.Buffer;
 import java.util.Map;
 import java.util.Objects;

@@ -344,8 +344,12 @@ final class StateMigrationRunner<S, E> {
       } else if (metadata.positions().migrated().contains(migration.version)) {
         List<Object> keys = migration.traverse(store, service).keysWrittenSince(mark);
         if (!keys.isEmpty()) {
-          visits.put(migration.version, step -> keys.stream().map(migration.traverse(store, service)::elementAt)
-            .forEach(entry -> migration.function.migrate(service.cast(store.state()), entry, entry, step)));
+          visits.put(migration.version, step -> {
+            CollectionTraversal entries = migration.traverse(store, service);
+            entries.allowCopies();
+            keys.stream().map(entries::elementAt)
+              .forEach(entry -> migration.function.migrate(service.cast(store.state()), entry, entry, step));
+          });
         }
       }
     }

@@ -78,7 +78,6 @@ final class TransactionalServiceStateMachine<S, E> implements TransactionalMachi
   private IndexStatus indexStatus = IndexStatus.READY;
   private PendingWorkCheck pendingWork;
   private Supplier<String> clusterId = () -> "";
-  private boolean detectsChangedCopies;
   private boolean hadUnreadableValues;
   private UncommittedState uncommitted;
   private LeaderCommandExecutor<S, E> evaluator;
@@ -114,9 +113,6 @@ final class TransactionalServiceStateMachine<S, E> implements TransactionalMachi
   private void replaceState(StateStore store, ServiceMetadata nextMetadata) {
     metadata = nextMetadata;
     pendingWork = new PendingWorkCheck(service, metadata, consumers);
-    if (detectsChangedCopies) {
-      store.detectChangedCopies();
-    }
     uncommitted = new UncommittedState(store, metadata, service.keptBytes());
     evaluator = new LeaderCommandExecutor<>(service, store, metadata, consumers, migrations, handlers, reads,
       uncommitted);
@@ -206,7 +202,7 @@ final class TransactionalServiceStateMachine<S, E> implements TransactionalMachi
 
   @Override
   public void versionReached(int version) {
-    CrossServiceReads.requireNoHandler("versionReached");
+    reads.requireNode("versionReached");
     if (version > service.version()) {
       throw new LaterVersionException(service, version, false);
     }
@@ -385,7 +381,7 @@ final class TransactionalServiceStateMachine<S, E> implements TransactionalMachi
 
   @Override
   public Future<ChangePage> changesAfter(long number) {
-    return Future.succeededFuture(metadata.after(number));
+    return reads.read(() -> Future.succeededFuture(metadata.after(number)));
   }
 
   @Override
@@ -413,6 +409,7 @@ final class TransactionalServiceStateMachine<S, E> implements TransactionalMachi
 
   @Override
   public Optional<Alarm> nextAlarm() {
+    reads.requireSameNode();
     retryFailedTimersOnce();
     long due = Math.min(earliestTimer(), metadata.timerQueue().nextRetry());
     return due == Long.MAX_VALUE ? Optional.empty() : Optional.of(new Alarm(due, NOTHING));
@@ -603,9 +600,7 @@ final class TransactionalServiceStateMachine<S, E> implements TransactionalMachi
 
   @Override
   public void detectLikelyMistakes() {
-    detectsChangedCopies = true;
     migrations.checkBackfills();
-    uncommitted.committedState().detectChangedCopies();
   }
 
   @Override
@@ -657,7 +652,7 @@ final class TransactionalServiceStateMachine<S, E> implements TransactionalMachi
   @Override
   public Future<Void> restore(long index, ChunkSource chunks) {
     requireAttached();
-    CrossServiceReads.requireNoHandler("restore");
+    reads.requireNode("restore");
     restoring = true;
     unreadSnapshot = Optional.empty();
     schemaCheck.reset();

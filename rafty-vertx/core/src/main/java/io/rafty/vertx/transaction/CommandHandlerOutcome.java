@@ -14,7 +14,7 @@ import java.util.Optional;
  * @param refusal the failure that the caller gets instead of a result, which is logged like a result
  * @param bug the unexpected exception that the handler threw, if any
  * @param rejection why the command must not enter the log now. A scheduled command is postponed
- * @param warnings what a successful handler has done that may lose data
+ * @param warnings what the test kit's checks of backfills have found
  */
 @SuppressWarnings("ArrayRecordComponent") // the record is never compared, and its writes are only copied into an entry
 public record CommandHandlerOutcome(Buffer result, Optional<CommandFailedException> refusal, byte[] writes,

@@ -145,7 +145,7 @@ class BrowserEventFeedTest {
     decoded.set(0);
     List<Browser> browsers = IntStream.range(0, 30).mapToObj(each -> follow("" + each % 3)).toList();
     until("all have read", () -> browsers.stream().allMatch(browser -> browser.messages.contains(event(3, 5))));
-    assertEquals(3, decoded.get());
+    assertEquals(2 * 3, decoded.get(), "each event is checked once, and converted once");
   }
 
   @ParameterizedTest

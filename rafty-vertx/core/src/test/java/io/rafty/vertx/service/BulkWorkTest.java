@@ -101,10 +101,10 @@ class BulkWorkTest {
     journal.run(state -> state.entries.get(2).tags.add("c"));
     journal.run(state -> List.of(3, 0).forEach(id -> state.entries.get(id).tags.add("x")));
     journal.run(state -> {
-      state.entries.add(0, state.entries.get(1));
-      state.entries.get(0).tags.add("twice");
+      state.entries.add(0, state.entries.remove(1));
+      state.entries.get(0).tags.add("moved");
     });
-    journal.assertEverywhere("[[twice], [x], [twice], [c], [x]]",
+    journal.assertEverywhere("[[moved], [x], [c], [x]]",
       state -> state.entries.stream().map(Tagged::tags).toList());
   }
 

@@ -1,17 +1,18 @@
 package io.rafty.vertx.service;
 
 import static io.rafty.vertx.Waiting.await;
-import static io.rafty.vertx.Waiting.until;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.rafty.vertx.ChunkSource;
+import io.rafty.vertx.CommandFailedException;
 import io.rafty.vertx.InProcessPeers;
 import io.rafty.vertx.OverloadCause;
 import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.RaftOptions;
-import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.StateMachine;
 import io.rafty.vertx.Waiting;
 import io.rafty.vertx.log.InMemoryLog;
@@ -20,19 +21,18 @@ import io.rafty.vertx.transaction.CommandHandlerOutcome;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
+import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A handler calls the state machine of a service that runs on another node of its process, such as another group. */
+/** The state machine of a service can be called only by its own node, and by the handlers of that node. */
 class CrossNodeReadsTest {
 
   record Numbers(List<Integer> all) {
@@ -47,17 +47,15 @@ class CrossNodeReadsTest {
   record CountThere() implements Command<Integer> {
   }
 
-  private final Set<Thread> threads = ConcurrentHashMap.newKeySet();
+  record AskThere() implements Query<Integer> {
+  }
+
   private final Service<Numbers, Void> callee = Service.create("callee", Numbers.class)
     .command(Add.class, (numbers, add, step) -> {
-      threads.add(Thread.currentThread());
       numbers.all.add(1);
       return null;
     })
-    .query(Count.class, (numbers, count, now) -> {
-      threads.add(Thread.currentThread());
-      return numbers.all.size();
-    });
+    .query(Count.class, (numbers, count, now) -> numbers.all.size());
   private final List<Vertx> instances = new ArrayList<>();
 
   /** The handler ignores a failed call, as careless code would. */
@@ -70,7 +68,8 @@ class CrossNodeReadsTest {
     return Service.create("caller", Numbers.class).command(Add.class, (numbers, add, step) -> {
       numbers.all.add(1);
       return null;
-    }).command(CountThere.class, (numbers, command, step) -> count(other));
+    }).command(CountThere.class, (numbers, command, step) -> count(other))
+      .query(AskThere.class, (numbers, query, now) -> count(other));
   }
 
   private Vertx newEventLoop() {
@@ -88,11 +87,12 @@ class CrossNodeReadsTest {
     return node.get();
   }
 
-  /** Returns the result of the command, or empty if it was rejected because the other service is busy. */
-  private static Optional<Integer> tryCount(ServiceNode<Void> caller) {
-    return await(caller.request(new CountThere()).map(Optional::of).recover(failure ->
-      failure instanceof RejectedException rejected && rejected.overloadCause().equals(OverloadCause.OTHER_SERVICE)
-        ? Future.succeededFuture(Optional.empty()) : Future.failedFuture(failure)));
+  private static void assertFails(Future<?> request, String reason) {
+    CommandFailedException failure = assertInstanceOf(CommandFailedException.class,
+      await(request.transform(outcome -> Future.succeededFuture(outcome.cause()))));
+    assertEquals(500, failure.status());
+    assertTrue(failure.getMessage().contains(reason) && failure.getMessage().contains("service.on(node).read(query)"),
+      failure.getMessage());
   }
 
   @AfterEach
@@ -102,37 +102,41 @@ class CrossNodeReadsTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void theOtherServiceIsUsedOnlyOnItsOwnThread(boolean sharesEventLoop) {
+  void aHandlerFailsWhicheverThreadItHas(boolean sharesEventLoop) {
     Vertx first = newEventLoop();
     StateMachine other = callee.newMachine();
     ServiceNode<Void> there = callee.on(start(first, other));
     Service<Numbers, Void> service = caller(other);
     ServiceNode<Void> here = service.on(start(sharesEventLoop ? first : newEventLoop(), service.newMachine()));
-    for (int added = 0; added < 50; added++) {
-      Future<Void> next = there.request(new Add());
-      int count = tryCount(here).orElse(added);
-      assertTrue(count == added || count == added + 1, count + " after " + added);
-      await(next);
-    }
-    until("a read of the idle service", () -> tryCount(here).equals(Optional.of(50)));
-    assertEquals(1, threads.size());
+    await(there.request(new Add()));
+    assertFails(here.request(new CountThere()), "another node or group");
+    assertFails(here.read(new AskThere()), "another node or group");
+    await(here.request(new Add()));
+    assertEquals(1, await(there.read(new Count())));
   }
 
   @Test
-  void aHandlerDoesNotWaitForeverForABlockedThread() {
-    Vertx first = newEventLoop();
-    StateMachine other = callee.newMachine();
-    start(first, other);
-    Service<Numbers, Void> service = caller(other);
-    ServiceNode<Void> here = service.on(start(newEventLoop(), service.newMachine()));
-    await(here.request(new Add()));
-    CompletableFuture<Void> release = new CompletableFuture<>();
-    first.runOnContext(nothing -> release.join());
-    try {
-      assertEquals(Optional.empty(), tryCount(here));
-    } finally {
-      release.complete(null);
-    }
+  void anyCallFromAnotherThreadFails() {
+    StateMachine machine = callee.newMachine();
+    ServiceNode<Void> there = callee.on(start(newEventLoop(), machine));
+    await(there.request(new Add()));
+    List<Supplier<Future<?>>> calls = List.of(() -> machine.query(callee.queries().encode(new Count())),
+      machine::stateDigest, machine::snapshot, () -> machine.changesAfter(0),
+      () -> machine.restore(1, ChunkSource.of(Buffer.buffer())), () -> Future.succeededFuture(machine.nextAlarm()),
+      () -> Future.future(done -> machine.versionReached(0)));
+    calls.forEach(call -> assertFails(Future.succeededFuture().compose(nothing -> call.get().mapEmpty()),
+      "outside the thread"));
+    assertEquals(1, await(there.read(new Count())));
+  }
+
+  @Test
+  void aQueryMayReadItsOwnNodeWhileThatHasUncommittedWrites() {
+    Replica<Numbers> there = new Replica<>(callee);
+    Replica<Numbers> here = new Replica<>(caller(there.machine));
+    there.request(new Add());
+    there.evaluate(new Add());
+    there.machine.endBatch();
+    assertEquals(1, here.read(new AskThere()));
   }
 
   @Test
@@ -142,15 +146,15 @@ class CrossNodeReadsTest {
     Replica<Numbers> here = new Replica<>(caller(there.machine));
     CommandHandlerOutcome uncommitted = there.evaluate(new Add());
     there.machine.endBatch();
-    assertEquals(OverloadCause.OTHER_SERVICE,
-      here.evaluate(new CountThere()).rejection().orElseThrow().overloadCause());
+    assertTrue(here.commit(new CountThere()).bug().isPresent(), "a timer must not take it for a rejection");
+    assertFails(here.machine.query(caller(there.machine).queries().encode(new AskThere())), "another node or group");
     assertTrue(there.machine.hasUncommittedWrites());
     there.apply(uncommitted);
-    assertEquals(1, here.request(new CountThere()));
+    assertEquals(1, there.read(new Count()));
   }
 
   @Test
-  void aHandlerDoesNotAbortTheSnapshotOfTheOtherNode() {
+  void aHandlerDoesNotAbortTheSnapshotOfItsNode() {
     Replica<Numbers> there = new Replica<>(callee);
     Replica<Numbers> here = new Replica<>(Service.create("caller", Numbers.class)
       .command(CountThere.class, (numbers, command, step) -> there.machine.snapshot().succeeded() ? 1 : 0));

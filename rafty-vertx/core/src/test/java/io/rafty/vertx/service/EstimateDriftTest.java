@@ -58,7 +58,7 @@ class EstimateDriftTest {
       case 6 -> user.likes.clear();
       case 7 -> state.users.put(key, new User(text, user.posts, user.likes, user.extra));
       case 8 -> state.archive.add(state.users.remove(key));
-      case 9 -> state.archive.add(user);
+      case 9 -> state.archive.add(new User(text, List.copyOf(user.posts), Map.of(), user.extra));
       case 10 -> state.archive.clear();
       case 11 -> state.archive.subList(0, state.archive.size() / 2).clear();
       case 12 -> Collections.reverse(state.archive);

@@ -56,7 +56,7 @@ class QuotaTest {
     assertRejected((state, step) -> state.users.get(1).posts.add(""));
     assertRejected((state, step) -> state.users.get(1).posts.set(0, "x".repeat(100)));
     assertRejected((state, step) -> state.users.get(1).likes.get(1).add(3L));
-    assertRejected((state, step) -> state.archive.put(1, state.users.get(1)));
+    assertRejected((state, step) -> state.archive.put(1, user(0)));
     service.assertEverywhere(before, State::toString);
   }
 

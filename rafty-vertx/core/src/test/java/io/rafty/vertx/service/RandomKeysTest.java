@@ -68,7 +68,7 @@ class RandomKeysTest {
     }
   }
 
-  record Folder(String label, int number, Set<Name> tags, NavigableMap<Job, Integer> jobs) {
+  record Folder(String label, int number, NavigableSet<Name> tags, NavigableMap<Job, Integer> jobs) {
 
     Folder {
       label = label.toLowerCase(Locale.ROOT);
@@ -81,6 +81,9 @@ class RandomKeysTest {
   /** The padding fills more than a chunk, so that a snapshot reaches the other fields only after further commands. */
   record State(List<String> padding, NavigableMap<Name, Folder> folders, NavigableMap<BigDecimal, Integer> prices,
                NavigableSet<Job> jobs, List<Integer> numbers, List<Folder> history) {
+  }
+
+  record Groups(List<Set<Name>> all) {
   }
 
   record Change(long seed) implements Command<List<String>> {
@@ -274,12 +277,11 @@ class RandomKeysTest {
   private void assertFailsInsteadOfMerging() {
     Set<Name> names = new HashSet<>();
     random.ints(3, 0, 4).forEach(i -> names.add(new Name("" + (char) ((random.nextBoolean() ? 'a' : 'A') + i))));
-    ScriptedService<State, Void> service = ScriptedService.of(State.class);
-    if (service.attempt((state, step) -> state.history.add(new Folder("", 1, names, new TreeMap<>()))).refusal()
-      .isPresent()) {
+    ScriptedService<Groups, Void> service = ScriptedService.of(Groups.class);
+    if (service.attempt((state, step) -> state.all.add(names)).refusal().isPresent()) {
       assertTrue(new TreeSet<>(names).size() < names.size());
     } else {
-      assertEquals(names, new HashSet<>(service.follower.state().history.get(0).tags));
+      assertEquals(names, new HashSet<>(service.follower.state().all.get(0)));
     }
   }
 

@@ -199,10 +199,11 @@ class ServiceTest {
   }
 
   @Test
-  void missingFieldsDoNoHarmNorDoUnknownOnesInAnEvent() {
+  void missingFieldsDoNoHarmButAnUnknownFieldMakesAnEventUnreadable() {
     assertEquals(new Put(""), SHELF.commands()
       .decode(Buffer.buffer("{\"Put\":{\"size\":\"SMALL\",\"more\":null,\"key\":null}}")));
-    assertEquals(new Put(""), SHELF.events()
+    assertEquals(new Put(""), SHELF.events().decode(Buffer.buffer("{\"size\":\"SMALL\",\"more\":null}")));
+    assertThrows(IllegalArgumentException.class, () -> SHELF.events()
       .decode(Buffer.buffer("{\"@class\":\"java.io.File\",\"size\":\"SMALL\",\"more\":[{}]}")));
     assertEquals(0, state(machine).count.get());
   }

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.Codec;
 import io.rafty.vertx.CommandFailedException;
-import io.rafty.vertx.transaction.CommandHandlerOutcome;
 import io.rafty.vertx.transaction.IncompatibleCodeException;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
@@ -18,6 +17,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
@@ -114,7 +114,7 @@ class StoredKeysTest {
     ScriptedService<Links, Void> links = ScriptedService.of(Links.class);
     URI lower = URI.create("http://example.org/");
     links.run(state -> state.visits.put(URI.create("http://EXAMPLE.org/"), 1));
-    assertEquals(List.of(), links.run(state -> state.visits.put(lower, state.visits.remove(lower))).warnings());
+    links.run(state -> state.visits.put(lower, state.visits.remove(lower)));
     links.assertEverywhere("{http://example.org/=1}", Links::visits);
   }
 
@@ -128,28 +128,63 @@ class StoredKeysTest {
   }
 
   @Test
-  void aWriteThatTiesWarnsUnlessTheFieldIsDeclaredAsSorted() {
+  void aWriteThatTiesFailsUnlessTheFieldIsDeclaredAsSorted() {
     files.run(state -> {
       state.sorted.put(LOWER, List.of());
       state.plain.put(LOWER, 1);
       state.names.add(LOWER);
     });
-    assertEquals(List.of(), files.run(state -> {
+    files.run(state -> {
       state.sorted.put(UPPER, List.of());
       state.plain.put(new Name("readme"), 2);
       state.names.add(new Name("readme"));
-    }).warnings());
-    assertWarns("Files.plain", state -> state.plain.put(UPPER, 3));
-    assertWarns("Files.plain", state -> state.plain.merge(UPPER, 1, Integer::sum));
-    assertWarns("Files.plain", state -> state.plain.putIfAbsent(UPPER, 1));
-    assertWarns("Files.plain", state -> state.plain.remove(UPPER));
-    assertWarns("Files.names", state -> state.names.add(UPPER));
+    });
+    assertTies("Files.plain", state -> state.plain.put(UPPER, 3));
+    assertTies("Files.plain", state -> state.plain.merge(UPPER, 1, Integer::sum));
+    assertTies("Files.plain", state -> state.plain.putIfAbsent(UPPER, 1));
+    assertTies("Files.plain", state -> state.plain.remove(UPPER));
+    assertTies("Files.names", state -> state.names.add(UPPER));
+    assertTies("Files.plain", state -> state.plain.computeIfAbsent(UPPER, key -> 1));
+    assertTies("Files.plain", state -> state.plain.keySet().remove(UPPER));
+    files.assertEverywhere("[{readme=2}, [readme]]", state -> List.of(state.plain, state.names));
   }
 
-  private void assertWarns(String field, Consumer<Files> handler) {
-    List<CommandHandlerOutcome.Warning> warnings = files.run(handler).warnings();
-    assertEquals(1, warnings.size(), warnings::toString);
-    assertTrue(warnings.get(0).message().contains(field), warnings::toString);
+  @Test
+  void aTieThatWritesNothingDoesNotFail() {
+    files.run(state -> state.names.add(LOWER));
+    files.run(state -> assertTrue(state.names.contains(UPPER)));
+    files.assertFails((state, step) -> {
+      if (!state.names.add(UPPER)) {
+        throw new CommandFailedException("the name is taken");
+      }
+    }, "the name is taken");
+    files.run(state -> state.names.removeIf(name -> name.compareTo(UPPER) == 0));
+    files.assertEverywhere("[]", Files::names);
+  }
+
+  record Part(byte[] hash, JsonObject labels, Set<String> tags, Optional<BigDecimal> price) {
+  }
+
+  record Parts(Map<Part, Integer> counts, Set<byte[]> hashes, Set<JsonObject> filters) {
+  }
+
+  @Test
+  void aKeyThatIsBuiltAgainDoesNotTie() {
+    ScriptedService<Parts, Void> parts = ScriptedService.of(Parts.class);
+    for (JsonObject labels : List.of(JsonObject.of("a", 1, "b", 2), JsonObject.of("b", 2L, "a", 1L))) {
+      parts.run(state -> {
+        state.counts.merge(new Part(new byte[] {1}, labels, new HashSet<>(List.of("z", "a", "Q")),
+          Optional.of(BigDecimal.TEN)), 1, Integer::sum);
+        state.hashes.add(new byte[] {1});
+        state.filters.add(labels);
+      });
+    }
+    parts.assertEverywhere("[[2], 1, 1]",
+      state -> List.of(List.copyOf(state.counts.values()), state.hashes.size(), state.filters.size()));
+  }
+
+  private void assertTies(String field, Consumer<Files> handler) {
+    files.assertFails((state, step) -> handler.accept(state), field, "compareTo returns 0");
   }
 
   @Test

@@ -195,9 +195,10 @@ class TransactionsTest {
   }
 
   @Test
-  void aCollectionInTwoPlacesBecomesTwo() {
+  void aCollectionInASecondPlaceMustBeACopy() {
     succeeds(shop -> shop.tags.put("a", Set.of("x")));
-    succeeds(shop -> shop.tags.put("b", shop.tags.get("a")));
+    fails("two places", shop -> shop.tags.put("b", shop.tags.get("a")));
+    succeeds(shop -> shop.tags.put("b", Set.copyOf(shop.tags.get("a"))));
     succeeds(shop -> shop.tags.get("b").add("y"));
     assertEquals(Map.of("a", Set.of("x"), "b", Set.of("x", "y")), leader.state().tags);
   }

@@ -2,7 +2,6 @@ package io.rafty.vertx.service;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -16,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -24,6 +24,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -168,8 +169,8 @@ class UnreadableValuesTest {
     for (Replica<Hotel> server : List.of(replayed(), replayed().restored())) {
       for (Consumer<Hotel> removal : List.<Consumer<Hotel>>of(
         state -> state.bookings.entrySet().removeIf(entry -> entry.getKey().equals("old")),
-        state -> assertNull(state.invoices.remove(0)), state -> assertNull(state.queue.removeFirst()),
-        state -> state.group.set(Optional.empty()), state -> assertNull(state.coupons.put("a", new Coupon("new"))))) {
+        state -> state.invoices.subList(0, 1).clear(), state -> deleteFirst(state.queue.iterator()),
+        state -> state.group.set(Optional.empty()), state -> assertTrue(state.coupons.keySet().remove("a")))) {
         assertTrue(report(server).isPresent());
         assertEquals(Optional.empty(), commit(server, removal).refusal());
       }
@@ -177,28 +178,42 @@ class UnreadableValuesTest {
     }
   }
 
-  @Test
-  void aMoveDoesNotStoreNullInPlaceOfAnUnreadableValue() {
-    fill();
-    EXPIRED.get().add("old");
-    Replica<Hotel> server = replayed();
-    assertTrue(commit(server, state -> state.archive.put("old", state.bookings.remove("old"))).refusal().isPresent());
-    assertEquals("[old, valid]", hotel.read(server, state -> state.bookings.keySet()));
+  private static void deleteFirst(Iterator<?> elements) {
+    assertThrows(IllegalArgumentException.class, elements::next);
+    elements.remove();
   }
 
   @Test
-  void anExchangeDoesNotStoreNullInPlaceOfAnUnreadableValue() {
+  void anIteratorDeletesOnlyTheUnreadableValue() {
     fill();
-    hotel.run(state -> state.invoices.add(new Invoice(Optional.of(booking("valid")), new ArrayList<>())));
+    hotel.run(state -> state.queue.add(booking("valid")));
     EXPIRED.get().add("old");
     Replica<Hotel> server = replayed();
-    for (Consumer<Hotel> exchange : List.<Consumer<Hotel>>of(state -> Collections.swap(state.invoices, 1, 0),
-      state -> state.archive.put("old", state.bookings.put("old", booking("new"))))) {
-      String message = commit(server, exchange).refusal().orElseThrow().getMessage();
-      assertTrue(message.contains("may have tried to move"), message);
+    assertEquals(Optional.empty(), commit(server, state -> Stream.of(state.queue, state.invoices,
+      state.bookings.values()).forEach(values -> deleteFirst(values.iterator()))).refusal());
+    assertEquals("[[Booking[room=valid, guests=[]]], [], [valid]]",
+      hotel.read(server, state -> List.of(state.queue, state.invoices, state.bookings.keySet())));
+  }
+
+  @Test
+  void aMethodThatReturnsThePreviousValueFailsAndChangesNothing() {
+    fill();
+    EXPIRED.get().add("old");
+    Replica<Hotel> server = replayed();
+    Buffer before = server.snapshot();
+    for (Consumer<Hotel> write : List.<Consumer<Hotel>>of(state -> state.bookings.put("old", booking("new")),
+      state -> state.bookings.remove("old"), state -> state.bookings.headMap("p").remove("old"),
+      state -> state.bookings.pollFirstEntry(), state -> state.coupons.put("a", new Coupon("new")),
+      state -> state.bookings.entrySet().iterator().next().setValue(booking("new")),
+      state -> state.invoices.set(0, new Invoice(Optional.empty(), List.of())), state -> state.invoices.remove(0),
+      state -> state.queue.removeFirst(), state -> state.queue.pollLast())) {
+      CommandFailedException failure = commit(server, write).refusal().orElseThrow();
+      assertEquals(500, failure.status());
+      assertTrue(failure.getMessage().contains("keySet().remove(key)"), failure.getMessage());
+      assertEquals(Optional.empty(), commit(server,
+        state -> assertThrows(IllegalArgumentException.class, () -> write.accept(state))).refusal());
     }
-    assertEquals(Optional.empty(),
-      commit(server, state -> state.invoices.set(0, new Invoice(Optional.empty(), List.of()))).refusal());
+    assertEquals(before, server.snapshot());
   }
 
   @Test

@@ -140,7 +140,7 @@ class ValueTypesTest {
   void aChangeOfAMutableValueCountsOnlyWhenItIsPutBack() {
     Currency euro = Currency.getInstance("EUR");
     run(data -> {
-      data.settings.computeIfAbsent("a", key -> JsonObject.of("list", JsonArray.of(1))).put("lost", true);
+      data.settings.computeIfAbsent("a", key -> JsonObject.of("list", JsonArray.of(1)));
       data.files.add(new File("f", new byte[] {1}, new ArrayList<>()));
       data.frozen.put("a", new Frozen(List.of(JsonObject.of("n", 1))));
       data.hashes.add(new byte[] {1});
@@ -160,7 +160,8 @@ class ValueTypesTest {
       data.hashes.forEach(hash -> hash[0] = 2);
       data.updated.get(euro).setTime(6);
     };
-    run(careless);
+    handler = careless;
+    assertTrue(replica.commit(new Run()).refusal().orElseThrow().getMessage().contains("without putting it back"));
     careless.accept(replica.state());
     handler = data -> {
       data.settings.remove("a").clear();

@@ -100,18 +100,19 @@ class KotlinWarningsTest {
 
   private val hotel = ScriptedService.of(Hotel::class.java)
 
-  private fun warningsOf(handler: (Hotel) -> Unit) = hotel.run(handler).warnings().map { it.message() }
+  private fun failuresOf(handler: (Hotel) -> Unit) =
+    listOfNotNull(hotel.attempt { state, _ -> handler(state) }.refusal().orElse(null)?.message)
 
   @Test
   fun copyMayShareAReadOnlyCollection() {
     val stay = Stay(false, listOf("wifi").map { it }, mapOf("a" to setOf(1, 2), "b" to setOf(3, 4)),
       Guests(listOf("ann") + "bob"))
 
-    assertNames(warningsOf { it.stays += listOf(stay, stay.copy(paid = true)) })
-    assertNames(warningsOf { it.stays += it.stays[0].copy(paid = true) })
-    assertNames(warningsOf { it.tags[1] = stay.extras!! })
-    assertNames(warningsOf { it.tags[2] = it.tags.getValue(1) })
-    assertNames(warningsOf { assertEquals(listOf(stay, stay.copy(paid = true), stay.copy(paid = true)), it.stays) })
+    assertNames(failuresOf { it.stays += listOf(stay, stay.copy(paid = true)) })
+    assertNames(failuresOf { it.stays += it.stays[0].copy(paid = true) })
+    assertNames(failuresOf { it.tags[1] = stay.extras!! })
+    assertNames(failuresOf { it.tags[2] = it.tags.getValue(1) })
+    assertNames(failuresOf { assertEquals(listOf(stay, stay.copy(paid = true), stay.copy(paid = true)), it.stays) })
   }
 
   @Test
@@ -122,8 +123,8 @@ class KotlinWarningsTest {
       it.baskets[1] = mutableListOf("a")
     }
 
-    assertNames(warningsOf { it.carts += it.carts[0].copy(paid = true) }, "Cart.items")
-    assertNames(warningsOf { it.trips += it.trips[0].copy(paid = true) }, "Trip.carts")
-    assertNames(warningsOf { it.baskets[2] = it.baskets.getValue(1) }, "Hotel.baskets")
+    assertNames(failuresOf { it.carts += it.carts[0].copy(paid = true) }, "Cart.items")
+    assertNames(failuresOf { it.trips += it.trips[0].copy(paid = true) }, "Trip.carts")
+    assertNames(failuresOf { it.baskets[2] = it.baskets.getValue(1) }, "Hotel.baskets")
   }
 }

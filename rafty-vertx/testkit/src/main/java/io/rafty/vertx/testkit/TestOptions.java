@@ -72,11 +72,8 @@ public final class TestOptions {
   }
 
   /**
-   * Whether a test fails if a handler of a {@code Service} uses a pattern that is allowed, but usually loses data; by
-   * default true. These are a write to a {@code Map} or {@code Set} whose key compares as equal to a different key, one
-   * mutable collection in two places, a change of a copied value, such as a {@code JsonObject}, that is not put
-   * back, a backfill that changes something when its function is called for an entry a second time, and a handler
-   * that writes an entry without the new value after a backfill has ended.
+   * Whether a test fails if a backfill of a {@code Service} changes something when its function is called for an entry
+   * a second time, or if a handler writes an entry without the new value after a backfill has ended; by default true.
    *
    * <p>{@link StateMachineCheck#upgradeTo} then also fails for handlers that lack a check of {@code step.version()}.
    */

@@ -3,6 +3,7 @@ package io.rafty.vertx.testkit;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.rafty.vertx.CommandFailedException;
 import io.rafty.vertx.service.Command;
 import io.rafty.vertx.service.Service;
 import io.vertx.core.json.JsonObject;
@@ -17,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The test kit fails on the patterns of a handler that are allowed, but usually lose data. */
+/** A likely mistake fails its command in the test kit, as it does on a server. */
 class ReportedMistakesTest {
 
   record Guest(String name, int room) implements Comparable<Guest> {
@@ -99,16 +100,16 @@ class ReportedMistakesTest {
   @ParameterizedTest
   @EnumSource
   @Tag("full")
-  void aMistakeFailsTheTest(Mistake mistake) {
-    String message = assertThrows(StateMachineError.class,
-      () -> run(new TestOptions(), cluster -> request(cluster, new Wrong(mistake)))).getMessage();
-    assertTrue(List.of("the handler of Wrong", mistake.report, "setReportLikelyMistakes(false)").stream()
+  void aMistakeFailsTheCommand(Mistake mistake) {
+    String message = assertThrows(CommandFailedException.class, () -> run(
+      new TestOptions().setReportLikelyMistakes(false), cluster -> request(cluster, new Wrong(mistake)))).getMessage();
+    assertTrue(List.of("the handler of Wrong", mistake.report).stream()
       .allMatch(message::contains), message);
   }
 
   @Test
   void aServerThatHasRestoredASnapshotStillFindsAChangedCopy() {
-    String message = assertThrows(StateMachineError.class, () -> run(new TestOptions().setServers(1), cluster -> {
+    String message = assertThrows(CommandFailedException.class, () -> run(new TestOptions().setServers(1), cluster -> {
       String server = cluster.leader();
       cluster.snapshot(server);
       cluster.crash(server);
@@ -123,12 +124,5 @@ class ReportedMistakesTest {
   @Tag("full")
   void similarCodeThatIsCorrectPasses(Mistake mistake) {
     run(new TestOptions(), cluster -> request(cluster, new Right(mistake)));
-  }
-
-  @ParameterizedTest
-  @EnumSource
-  @Tag("full")
-  void aLikelyMistakePassesIfReportingIsOff(Mistake mistake) {
-    run(new TestOptions().setReportLikelyMistakes(false), cluster -> request(cluster, new Wrong(mistake)));
   }
 }

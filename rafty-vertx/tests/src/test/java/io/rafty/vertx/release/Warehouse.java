@@ -144,7 +144,9 @@ final class Warehouse {
     item.places.forEach(place -> state.shelves.computeIfAbsent(place, none -> new ArrayList<>()).add(item.name));
     state.nested.computeIfAbsent("all", none -> new HashMap<>()).computeIfAbsent(item.size, none -> new HashSet<>())
       .add(step.newId());
-    state.nested.put("copy of " + item.name, state.nested.get("all"));
+    Map<Size, Set<Long>> copy = new HashMap<>();
+    state.nested.get("all").forEach((size, ids) -> copy.put(size, new HashSet<>(ids)));
+    state.nested.put("copy of " + item.name, copy);
     List<String> moved = state.shelves.remove(state.shelves.firstKey());
     state.shelves.put(new Place("moved by " + item.name, 1), moved);
     state.recent.addFirst(item.name);

@@ -22,9 +22,12 @@ import java.util.Collection;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -86,7 +89,7 @@ final class TypeChangeRun {
     String where = places + (inSnapshot ? " in a snapshot" : " in the log");
     Service<Object, Object> previous = service(before);
     deploy(previous);
-    List<?> values = (List<?>) field(before, "VALUES", before);
+    List<?> values = valuesOf(before);
     IntStream.range(0, values.size()).forEach(i -> cluster.await(service.on(server.node()).request(new Store(i))));
     cluster.await(service.on(server.node()).request(new Touch()));
     if (isAlsoResult()) {
@@ -193,18 +196,29 @@ final class TypeChangeRun {
   }
 
   private static void store(Class<?> version, Place place, Object all, int index, Step<Object> step) {
-    Object value = ((List<?>) field(version, "VALUES", version)).get(index);
+    Object value = valuesOf(version).get(index);
     switch (place) {
       case STATE_RECORD -> fill(all, value);
       case VALUE_RECORD -> ((Map<Object, Object>) all).put(index, holder(version, value));
       case NESTED_COLLECTION -> ((List<Object>) all).add(new ArrayList<>(List.of(value)));
-      case MAP_KEY -> ((Map<Object, Object>) all).put(value, index);
-      case SET_ELEMENT -> ((Set<Object>) all).add(value);
+      case MAP_KEY -> {
+        NavigableMap<Object, Object> map = (NavigableMap<Object, Object>) all;
+        map.put(map.containsKey(value) ? map.floorKey(value) : value, index);
+      }
+      case SET_ELEMENT -> {
+        NavigableSet<Object> set = (NavigableSet<Object>) all;
+        set.add(set.contains(value) ? set.floor(value) : value);
+      }
       case SEALED_INTERFACE -> ((List<Object>) all).add(holder(version, value));
       case CELL -> ((List<Object>) all).add(Cell.of(value));
       case EVENT -> step.emit(holder(version, value));
       case TIMER -> step.schedule("t" + index, Duration.ofMillis(TIMER_MILLIS), (Command<?>) holder(version, value));
     }
+  }
+
+  /** Creates the values anew, because two places must not share a collection. */
+  private static List<?> valuesOf(Class<?> version) {
+    return ((Supplier<List<?>>) field(version, "VALUES", version)).get();
   }
 
   private static void fill(Object target, Object source) {

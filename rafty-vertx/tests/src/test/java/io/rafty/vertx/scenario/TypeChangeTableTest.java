@@ -214,7 +214,7 @@ class TypeChangeTableTest {
     return """
       class NAME {
         %s
-        static final List<TYPE> VALUES = List.of(%s);
+        static final java.util.function.Supplier<List<TYPE>> VALUES = () -> List.of(%s);
         record Holder(TYPE value) implements Sealed, Command<Void> {}
         record Echo(TYPE value) implements Command<TYPE> {}
         sealed interface Sealed {}

@@ -1,11 +1,13 @@
 package io.rafty.vertx.node.changes;
 
 import io.rafty.vertx.ChangePage;
+import io.rafty.vertx.ChangesLostException;
 import io.rafty.vertx.Codec;
 import io.rafty.vertx.NumberedChange;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.node.Env;
 import io.rafty.vertx.safecalls.ExceptionSafeCalls;
+import io.rafty.vertx.transaction.UnreadableEventException;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
@@ -65,6 +67,8 @@ public final class EventReadStream<E> implements ReadStream<NumberedChange<E>> {
   private @Nullable Promise<ChangePage> awaited;
   private WaitingEventReaders.Position position;
   private long after;
+  /** The number of the server's latest event when the page was read. */
+  private long last;
   /**
    * True while events are being delivered. It prevents a second delivery on a virtual thread, where other tasks run
    * while a handler waits.
@@ -191,8 +195,17 @@ public final class EventReadStream<E> implements ReadStream<NumberedChange<E>> {
       if (demand.getAndUpdate(left -> left == 0 || left == Long.MAX_VALUE ? left : left - 1) == 0) {
         return;
       }
+      E event = decode(page.next());
+      callback.handle(new NumberedChange<>(++after, event));
+    }
+  }
+
+  private E decode(Buffer event) {
+    try {
       // decode a copy, because other readers share the same page
-      callback.handle(new NumberedChange<>(++after, codec.decode(page.next().copy())));
+      return codec.decode(event.copy());
+    } catch (UnreadableEventException e) {
+      throw new ChangesLostException(after, last, e);
     }
   }
 
@@ -208,7 +221,8 @@ public final class EventReadStream<E> implements ReadStream<NumberedChange<E>> {
         awaited = null;
         if (end.succeeded()) {
           page = end.result().events().iterator();
-          boolean behind = after + end.result().events().size() < end.result().last();
+          last = end.result().last();
+          boolean behind = after + end.result().events().size() < last;
           pages = behind && demand.get() == Long.MAX_VALUE ? Math.min(MAX_PAGES, PAGES_GROWTH_FACTOR * pages) : pages;
           work();
         } else {

@@ -19,6 +19,15 @@ public final class KeyOrder {
     }
   }
 
+  /** Writes sets, maps and the fields of a {@code JsonObject} in sorted order, because equality ignores their order. */
+  private static final TypeSerializer.Rules SORTED = new TypeSerializer.Rules(Integer.MAX_VALUE,
+    TypeSerializer.Use.STATE, TypeSerializer.View.DIGEST, null, new ValueHooks() {
+      @Override
+      public boolean sortsJsonFields() {
+        return true;
+      }
+    });
+
   private final @Nullable Comparator<Object> comparator;
   private final boolean exact;
 
@@ -44,8 +53,8 @@ public final class KeyOrder {
    * is needed because an array in a record is equal only to itself.
    */
   public static boolean isSameKey(TypeSerializer serializer, Object one, Object other) {
-    return one.equals(other) || Json.encodeText(serializer, one, TypeSerializer.Rules.LENIENT)
-      .equals(Json.encodeText(serializer, other, TypeSerializer.Rules.LENIENT));
+    return one.equals(other)
+      || Json.encodeText(serializer, one, SORTED).equals(Json.encodeText(serializer, other, SORTED));
   }
 
   /** The comparator of the keys; null for their natural order. */

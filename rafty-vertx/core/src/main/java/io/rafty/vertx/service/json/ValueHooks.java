@@ -32,6 +32,11 @@ public interface ValueHooks {
     return false;
   }
 
+  /** True if a {@code JsonObject} of the state is written with its fields sorted by name. */
+  default boolean sortsJsonFields() {
+    return false;
+  }
+
   /**
    * Called when a constructor or a codec has thrown an exception. Either throws, or returns a placeholder for the
    * value.

@@ -4,6 +4,7 @@ import io.rafty.vertx.node.BulkWork;
 import io.rafty.vertx.node.Env;
 import io.rafty.vertx.node.NodeContext;
 import io.rafty.vertx.safecalls.ExceptionSafeCalls;
+import io.rafty.vertx.transaction.UnreadableEventException;
 import io.vertx.core.Promise;
 import java.util.Optional;
 import java.util.concurrent.TimeoutException;

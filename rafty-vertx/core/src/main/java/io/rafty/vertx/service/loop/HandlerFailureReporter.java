@@ -5,11 +5,8 @@ import io.rafty.vertx.node.events.Instrumentation;
 import io.rafty.vertx.node.machine.NodeParts;
 import io.rafty.vertx.spi.RaftMeasurements;
 import io.rafty.vertx.transaction.CommandHandlerOutcome;
-import java.util.HashSet;
-import java.util.List;
-import java.util.Set;
 
-/** Reports the exceptions and warnings of handlers as log messages and meters. */
+/** Reports the exceptions of handlers as log messages and meters. */
 final class HandlerFailureReporter {
 
   /**
@@ -21,11 +18,6 @@ final class HandlerFailureReporter {
 
   private final NodeContext context;
   private final Instrumentation instrumentation;
-  /**
-   * The warnings that were logged. The set cannot grow without limit, because a warning names only a handler and
-   * fields.
-   */
-  private final Set<String> loggedWarnings = new HashSet<>();
   private long secondEnds = Long.MIN_VALUE;
   private int stackTraces;
 
@@ -36,7 +28,6 @@ final class HandlerFailureReporter {
 
   void report(CommandHandlerOutcome outcome) {
     outcome.bug().ifPresent(this::failed);
-    warn(outcome.warnings());
   }
 
   void failed(CommandHandlerOutcome.Bug bug) {
@@ -48,15 +39,6 @@ final class HandlerFailureReporter {
     }
     if (stackTraces++ < STACK_TRACES_PER_SECOND) {
       context.lines().trouble("the handler of " + bug.command() + " has failed", bug.cause());
-    }
-  }
-
-  /** Logs each warning once. */
-  private void warn(List<CommandHandlerOutcome.Warning> warnings) {
-    for (int i = 0; i < warnings.size(); i++) {
-      if (loggedWarnings.add(warnings.get(i).message())) {
-        context.lines().advise(warnings.get(i).message());
-      }
     }
   }
 }

@@ -33,11 +33,6 @@ public interface HandlerLimits {
     return true;
   }
 
-  /** Runs a task on the node's thread, at once if the caller is on that thread. May be called from any thread. */
-  default void runOnNodeThread(Runnable task) {
-    task.run();
-  }
-
   /** How long a handler may run, unless its service has set another limit. */
   default long maxMillis() {
     return RaftOptions.DEFAULT_REQUEST_TIMEOUT;

@@ -121,15 +121,6 @@ final class HandlerMonitor implements HandlerLimits {
   }
 
   @Override
-  public void runOnNodeThread(Runnable task) {
-    if (isOnNodeThread()) {
-      task.run();
-    } else {
-      context.env().execute(task);
-    }
-  }
-
-  @Override
   public long maxMillis() {
     return context.options().getRequestTimeout();
   }

@@ -67,8 +67,7 @@ public interface TransactionalMachine extends LeaderExecutedStateMachine, Measur
   List<String> warnings();
 
   /**
-   * Turns on slow checks that warn about two mistakes. The first is a handler that changes a mutable value without
-   * putting it back. The second is a backfill that would change an entry which it has already visited, or which a
+   * Turns on the slow checks that warn if a backfill would change an entry which it has already visited, or which a
    * handler has written.
    */
   void detectLikelyMistakes();

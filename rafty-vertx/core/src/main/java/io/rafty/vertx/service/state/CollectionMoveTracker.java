@@ -28,6 +28,8 @@ final class CollectionMoveTracker {
   /** All places of the collections that the writes have stored or removed. */
   private final Map<StoredCollection, List<Place>> places = new LinkedHashMap<>();
   private final Map<StoredCollection, Integer> clears = new HashMap<>();
+  /** Caches the live places of a collection with several places, because each of them asks for all. */
+  private final Map<StoredCollection, List<Place>> liveOfShared = new HashMap<>();
 
   /** Follows the writes, which come from a log entry if {@code decoded}, and otherwise from a handler. */
   CollectionMoveTracker(StateStore store, List<CollectionChange> writes, boolean decoded) {
@@ -103,6 +105,11 @@ final class CollectionMoveTracker {
 
   /** Returns those places of a collection that are still reachable from the root of the state. */
   List<Place> livePlaces(StoredCollection collection) {
+    return placesOf(collection).size() > 1 ? liveOfShared.computeIfAbsent(collection, this::findLivePlaces)
+      : findLivePlaces(collection);
+  }
+
+  private List<Place> findLivePlaces(StoredCollection collection) {
     Set<StoredCollection> visited = new HashSet<>();
     List<Place> live = new ArrayList<>(1);
     for (Place place : placesOf(collection)) {

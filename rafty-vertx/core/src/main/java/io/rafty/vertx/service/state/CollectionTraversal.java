@@ -101,6 +101,11 @@ public final class CollectionTraversal {
       + " there, and a backfill needs such a whole map itself: filter the elements in its function"));
   }
 
+  /** Lets the open transaction store copies of the collections within this source, as a migration may. */
+  public void allowCopies() {
+    store.migrating(collection);
+  }
+
   public int size() {
     return elements.size();
   }

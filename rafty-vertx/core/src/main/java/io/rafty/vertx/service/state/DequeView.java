@@ -131,31 +131,12 @@ final class DequeView extends AbstractCollection<Object>
 
   @Override
   public Object pollFirst() {
-    return polled(peekFirst(), 0);
+    return isEmpty() ? null : list.remove(0);
   }
 
   @Override
   public Object pollLast() {
-    return polled(peekLast(), size() - 1);
-  }
-
-  /**
-   * Removes an element that the caller has already peeked at. Peeking throws for an unreadable element, whereas
-   * removing it would return null, as if the queue were empty.
-   */
-  private Object polled(Object element, int index) {
-    if (element != null) {
-      list.remove(index);
-    }
-    return element;
-  }
-
-  /** Removes an element and returns it, or returns null if the element is unreadable. */
-  private Object removeAt(int index) {
-    if (isEmpty()) {
-      throw new NoSuchElementException("the queue is empty");
-    }
-    return list.remove(index);
+    return isEmpty() ? null : list.remove(size() - 1);
   }
 
   @Override
@@ -187,12 +168,12 @@ final class DequeView extends AbstractCollection<Object>
 
   @Override
   public Object removeFirst() {
-    return removeAt(0);
+    return required(pollFirst());
   }
 
   @Override
   public Object removeLast() {
-    return removeAt(size() - 1);
+    return required(pollLast());
   }
 
   @Override

@@ -1,7 +1,6 @@
 package io.rafty.vertx.service.state;
 
 import io.rafty.vertx.service.json.UnreadableValue;
-import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -11,15 +10,15 @@ import org.jspecify.annotations.Nullable;
  */
 final class ElementTransfer {
 
+  private final StateStore store;
+  /** Null until the running handler gets or writes an element that may contain a mutable value. */
   private @Nullable ChangedCopyDetector changedCopies;
   /** True while the library itself reads the state through its views. */
   private boolean direct;
-  /**
-   * The fields in which the running handler has removed or replaced an unreadable value. The collection returned null
-   * in place of that value.
-   */
-  private @Nullable String removedUnreadable;
-  private @Nullable String replacedUnreadable;
+
+  ElementTransfer(StateStore store) {
+    this.store = store;
+  }
 
   /**
    * Runs library code that reads through the views. That code gets the stored objects themselves, without copies or
@@ -35,35 +34,30 @@ final class ElementTransfer {
     }
   }
 
-  /**
-   * Sets the detector of changed copies before a handler runs. The detector is null if detection is off, and after the
-   * handler.
-   */
-  void watch(@Nullable ChangedCopyDetector detector) {
-    changedCopies = detector;
-    replacedUnreadable = null;
+  /** Returns an element of the state for application code. */
+  @Nullable Object read(StoredCollection collection, @Nullable Object element) {
+    Object copy = previous(collection.serializer, element);
+    watch(collection, element, copy, false);
+    return copy;
   }
 
-  /** Returns an element of the state for application code. */
-  @Nullable Object read(StateCollectionSerializer serializer, @Nullable Object element) {
+  /**
+   * Returns an element that is about to be replaced or removed, so that the handler may change it freely. Call it
+   * before the write, because it throws for an unreadable element.
+   */
+  @Nullable Object previous(StateCollectionSerializer serializer, @Nullable Object element) {
     requireReadable(serializer, element);
     if (element == null || direct || !serializer.copiesValues()) {
       return element;
     }
-    Object copy;
     try {
-      copy = serializer.element().isolate(element);
+      return serializer.element().isolate(element);
     } catch (UnreadableValueException e) {
       throw e;
     } catch (RuntimeException e) {
       throw new UnreadableValueException(serializer.field(), "its constructor or codec throws "
-        + e.getClass().getName(), e,
-        false);
+        + e.getClass().getName(), e, false);
     }
-    if (changedCopies != null) {
-      changedCopies.watch(serializer, element, copy);
-    }
-    return copy;
   }
 
   void requireReadable(StateCollectionSerializer serializer, @Nullable Object element) {
@@ -73,57 +67,41 @@ final class ElementTransfer {
     }
   }
 
-  /** Returns an element that a handler has replaced, or null if it is unreadable. */
-  @Nullable Object replaced(StateCollectionSerializer serializer, @Nullable Object element) {
-    Object copy = readOrNull(serializer, element);
-    if (copy == null && element != null) {
-      replacedUnreadable = serializer.field();
-    }
-    return copy;
-  }
-
-  private @Nullable Object readOrNull(StateCollectionSerializer serializer, @Nullable Object element) {
-    try {
-      return UnreadableValue.in(element) != null ? null : read(serializer, element);
-    } catch (UnreadableValueException e) {
-      return null;
-    }
-  }
-
-  /** Returns an element that a handler has removed, or null if it is unreadable. */
-  @Nullable Object removed(StateCollectionSerializer serializer, @Nullable Object element) {
-    Object copy = readOrNull(serializer, element);
-    if (copy == null && element != null) {
-      removedUnreadable = serializer.field();
-    }
-    return copy;
-  }
-
-  /** Returns and forgets the field from which a handler has removed an unreadable value. */
-  Optional<String> takeRemovedUnreadable() {
-    Optional<String> field = Optional.ofNullable(removedUnreadable);
-    removedUnreadable = null;
-    return field;
-  }
-
   /** Returns the object to store for an element that application code has written. Mutable values are copied. */
-  @Nullable Object written(StateCollectionSerializer serializer, @Nullable Object element) {
-    if (element == null && replacedUnreadable != null) {
-      // the handler may be storing the null that set() returned for an unreadable value, as Collections.swap does
-      removedUnreadable = replacedUnreadable;
-    }
-    if (element == null || !serializer.copiesValues()) {
+  @Nullable Object written(StoredCollection collection, @Nullable Object element) {
+    if (element == null || !collection.serializer.copiesValues()) {
       return element;
     }
-    Object copy = serializer.element().isolate(element);
-    if (changedCopies != null) {
-      changedCopies.watch(serializer, copy, element);
-    }
+    Object copy = collection.serializer.element().isolate(element);
+    watch(collection, copy, element, true);
     return copy;
   }
 
   /** Returns a key of the state for application code. */
   @Nullable Object readKey(StateCollectionSerializer serializer, @Nullable Object key) {
     return key == null || direct || !serializer.copiesValues() ? key : serializer.key().isolate(key);
+  }
+
+  /** Watches the handler's version of an element, if it is a copy. Queries and index functions may change theirs. */
+  @SuppressWarnings("ReferenceEquality") // an element without mutable values is not copied
+  void watch(StoredCollection collection, @Nullable Object stored, @Nullable Object ofHandler, boolean isWrite) {
+    if (stored != ofHandler && stored != null && ofHandler != null && collection.serializer.copiesValues()
+      && store.isCalledByHandler()) {
+      if (changedCopies == null) {
+        changedCopies = new ChangedCopyDetector(store);
+      }
+      changedCopies.watch(collection, stored, ofHandler, isWrite);
+    }
+  }
+
+  /** Throws if the handler that began at a mark has changed a copy without putting it back. */
+  void requireNoLostChange(int mark) {
+    if (changedCopies != null) {
+      changedCopies.requireNoLoss(mark);
+    }
+  }
+
+  void forgetCopies() {
+    changedCopies = null;
   }
 }

@@ -268,7 +268,7 @@ final class IndexContent {
 
   private Object[] keysOf(Object value) {
     Iterable<?> given = definition.keys()
-      .apply(Objects.requireNonNull(map.serializer.transfer().read(map.serializer, value)));
+      .apply(Objects.requireNonNull(map.serializer.transfer().read(map, value)));
     List<Object> all = new ArrayList<>(2);
     for (Object key : given == null ? List.of() : given) {
       if (key != null) {

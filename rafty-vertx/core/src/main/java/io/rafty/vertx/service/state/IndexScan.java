@@ -85,7 +85,7 @@ public final class IndexScan {
       Object primary = Objects.requireNonNull(at.primary);
       return mapper.map(index.keys.isolated(at.key),
         Objects.requireNonNull(map.serializer.transfer().readKey(map.serializer, primary)),
-        Objects.requireNonNull(map.serializer.transfer().read(map.serializer, map.entries().get(primary))));
+        Objects.requireNonNull(map.serializer.transfer().read(map, map.entries().get(primary))));
     });
   }
 

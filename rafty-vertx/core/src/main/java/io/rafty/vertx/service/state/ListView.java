@@ -4,6 +4,9 @@ import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collection;
+import java.util.ConcurrentModificationException;
+import java.util.Iterator;
+import java.util.NoSuchElementException;
 import java.util.Objects;
 import java.util.RandomAccess;
 import java.util.function.Predicate;
@@ -34,19 +37,24 @@ final class ListView extends AbstractList<Object> implements RandomAccess, Store
   @Override
   public Object get(int index) {
     stored.requireReadable();
-    return stored.serializer.transfer().read(stored.serializer, stored.get(index));
+    return stored.serializer.transfer().read(stored, stored.get(index));
   }
 
   private Object written(Object element) {
-    return stored.serializer.transfer().written(stored.serializer, element);
+    return stored.serializer.transfer().written(stored, element);
   }
 
   /** Ignores a write of the same element: a sort sets every element, but only moved elements need to be logged. */
   @Override
   public Object set(int index, Object element) {
     stored.requireWritable();
-    return stored.get(index) == element ? element
-      : stored.serializer.transfer().replaced(stored.serializer, stored.set(index, written(element)));
+    Object old = stored.get(index);
+    if (old == element) {
+      return element;
+    }
+    Object previous = stored.serializer.transfer().previous(stored.serializer, old);
+    stored.set(index, written(element));
+    return previous;
   }
 
   @Override
@@ -76,16 +84,28 @@ final class ListView extends AbstractList<Object> implements RandomAccess, Store
   @Override
   public Object remove(int index) {
     stored.requireWritable();
-    Object old = stored.delete(index);
+    Object previous = stored.serializer.transfer().previous(stored.serializer, stored.get(index));
+    delete(index);
+    return previous;
+  }
+
+  /** Removes an element without reading it. */
+  void delete(int index) {
+    stored.requireWritable();
+    stored.delete(index);
     modCount++;
-    return stored.serializer.transfer().removed(stored.serializer, old);
+  }
+
+  @Override
+  public Iterator<Object> iterator() {
+    return new Elements();
   }
 
   @Override
   public boolean remove(Object element) {
     int index = indexOf(element);
     if (index >= 0) {
-      remove(index);
+      delete(index);
     }
     return index >= 0;
   }
@@ -131,7 +151,7 @@ final class ListView extends AbstractList<Object> implements RandomAccess, Store
     BitSet matches = new BitSet();
     stored.requireUnlocked();
     for (int index = 0; index < stored.size(); index++) {
-      matches.set(index, filter.test(stored.serializer.transfer().read(stored.serializer, stored.get(index))));
+      matches.set(index, filter.test(stored.serializer.transfer().read(stored, stored.get(index))));
     }
     return removeAt(matches);
   }
@@ -171,5 +191,46 @@ final class ListView extends AbstractList<Object> implements RandomAccess, Store
     stored.requireWritable();
     stored.clear();
     modCount++;
+  }
+
+  /** Advances before it reads an element, so that {@code remove} deletes an element for which {@code next} threw. */
+  private final class Elements implements Iterator<Object> {
+
+    private int next;
+    private boolean canRemove;
+    private int expectedModCount = modCount;
+
+    @Override
+    public boolean hasNext() {
+      return next != size();
+    }
+
+    @Override
+    public Object next() {
+      requireUnmodified();
+      if (next == stored.size()) {
+        throw new NoSuchElementException();
+      }
+      canRemove = true;
+      return get(next++);
+    }
+
+    @Override
+    public void remove() {
+      if (!canRemove) {
+        throw new IllegalStateException("call next() before remove()");
+      }
+      requireUnmodified();
+      delete(next - 1);
+      next--;
+      canRemove = false;
+      expectedModCount = modCount;
+    }
+
+    private void requireUnmodified() {
+      if (modCount != expectedModCount || next > stored.size()) {
+        throw new ConcurrentModificationException();
+      }
+    }
   }
 }

@@ -52,7 +52,11 @@ final class MapView extends AbstractMap<Object, Object> implements NavigableMap<
   }
 
   private Object isolatedKey(Object key) {
-    return stored.serializer.transfer().readKey(stored.serializer, key);
+    Object copy = stored.serializer.transfer().readKey(stored.serializer, key);
+    if (isSet()) {
+      stored.serializer.transfer().watch(stored, key, copy, false);
+    }
+    return copy;
   }
 
   /** Iterates without reading the values. */
@@ -60,11 +64,11 @@ final class MapView extends AbstractMap<Object, Object> implements NavigableMap<
     return new TreeIterator<>(entry -> isolatedKey(entry.getKey()));
   }
 
-  /** Warns if the key compares as equal to a different stored key, because a write would then affect that other key. */
+  /** Fails the handler if the key compares as equal to a different stored key, which a write would affect. */
   void checkTie(Object key) {
-    Object other = stored.serializer.warnsOfTies() ? stored.storedKey(key) : null;
+    Object other = stored.serializer.rejectsTies() ? stored.storedKey(key) : null;
     if (other != null && !KeyOrder.isSameKey(stored.serializer.key(), other, key)) {
-      stored.serializer.store().warnings().mistake("it writes to " + stored.serializer.field() + " with a key for which"
+      stored.serializer.store().failHandler("it writes to " + stored.serializer.field() + " with a key for which"
         + " compareTo returns 0 against a different stored key. Maps and sets treat both as the same key: let compareTo"
         + " compare all fields, or declare the field as a SortedMap or SortedSet if that is intended");
     }
@@ -126,27 +130,41 @@ final class MapView extends AbstractMap<Object, Object> implements NavigableMap<
     }
     Object safeKey = stored.serializer.store().elementCopies().safeKey(stored.serializer, key);
     checkTie(key);
-    Object old = stored.put(safeKey, isSet() ? value : stored.serializer.transfer().written(stored.serializer, value));
+    Object old = stored.find(safeKey);
+    Object previous = previous(old);
+    if (isSet()) {
+      stored.serializer.transfer().watch(stored, safeKey, key, true);
+    }
+    stored.put(safeKey, isSet() ? value : stored.serializer.transfer().written(stored, value), old);
+    return previous;
+  }
+
+  private Object previous(Object old) {
     return old == CollectionChange.ABSENT ? null : isSet() ? old
-      : stored.serializer.transfer().replaced(stored.serializer, old);
+      : stored.serializer.transfer().previous(stored.serializer, old);
   }
 
   @Override
   public Object remove(Object key) {
     stored.requireWritable();
-    if (range != WHOLE && !range.apply(stored.entries()).containsKey(key)) {
-      return null;
+    Object previous = previous(range.apply(stored.entries()).get(Objects.requireNonNull(key)));
+    delete(key);
+    return previous;
+  }
+
+  /** Removes a key without reading its value, which may be unreadable. */
+  void delete(Object key) {
+    stored.requireWritable();
+    if (range == WHOLE || range.apply(stored.entries()).containsKey(key)) {
+      checkTie(Objects.requireNonNull(key));
+      stored.remove(key);
     }
-    checkTie(Objects.requireNonNull(key));
-    Object old = stored.remove(key);
-    return old == CollectionChange.ABSENT ? null : isSet() ? old
-      : stored.serializer.transfer().removed(stored.serializer, old);
   }
 
   @Override
   public Object computeIfAbsent(Object key, Function<? super Object, ?> function) {
     Object value = super.computeIfAbsent(key, function);
-    // warn even if nothing was put, because the caller usually goes on to change the returned value
+    // check even if nothing was put, because the caller usually goes on to change the returned value
     checkTie(key);
     return value;
   }
@@ -167,7 +185,7 @@ final class MapView extends AbstractMap<Object, Object> implements NavigableMap<
    * serializer.
    */
   private Object isolatedValue(Object value) {
-    return isSet() ? value : stored.serializer.transfer().read(stored.serializer, value);
+    return isSet() ? value : stored.serializer.transfer().read(stored, value);
   }
 
   @Override
@@ -192,7 +210,7 @@ final class MapView extends AbstractMap<Object, Object> implements NavigableMap<
 
   private Entry<Object, Object> polled(Entry<Object, Object> entry) {
     if (entry != null) {
-      remove(entry.getKey());
+      delete(entry.getKey());
     }
     return entry;
   }

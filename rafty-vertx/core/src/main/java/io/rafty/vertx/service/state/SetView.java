@@ -61,7 +61,7 @@ final class SetView extends AbstractSet<Object>
   @Override
   public boolean remove(Object element) {
     boolean present = contains(element);
-    map.remove(element);
+    map.delete(element);
     return present;
   }
 
@@ -97,7 +97,7 @@ final class SetView extends AbstractSet<Object>
 
   private Object polled(Object element) {
     if (element != null) {
-      map.remove(element);
+      map.delete(element);
     }
     return element;
   }

@@ -29,7 +29,7 @@ public abstract class SingleValueView implements Supplier<Object>, StoredCollect
   @Override
   public final Object get() {
     stored.requireReadable();
-    return stored.serializer.transfer().read(stored.serializer, stored.get(0));
+    return stored.serializer.transfer().read(stored, stored.get(0));
   }
 
   /** Replaces the value by the result of a function, and returns that. */
@@ -42,6 +42,6 @@ public abstract class SingleValueView implements Supplier<Object>, StoredCollect
   /** Replaces the value. */
   public final void set(Object value) {
     stored.requireWritable();
-    stored.set(0, stored.serializer.transfer().written(stored.serializer, value));
+    stored.set(0, stored.serializer.transfer().written(stored, value));
   }
 }

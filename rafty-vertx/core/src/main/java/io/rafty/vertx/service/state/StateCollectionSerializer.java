@@ -60,7 +60,7 @@ final class StateCollectionSerializer implements TypeSerializer {
   /** True if the field is declared in a Kotlin class. Kotlin's default maps and sets keep insertion order. */
   private final boolean ofKotlin;
   private final boolean declaredReadOnly;
-  private final boolean warnsOfTies;
+  private final boolean rejectsTies;
   /**
    * Whether the keys or elements contain a mutable value. It is computed at the first use, because the serializers are
    * not complete before then.
@@ -87,7 +87,7 @@ final class StateCollectionSerializer implements TypeSerializer {
     this.order = kind == Kind.MAP || kind == Kind.SET ? serializers.order(arguments.get(0), key) : null;
     this.ofKotlin = serializers.isInKotlinClass();
     this.declaredReadOnly = serializers.isInReadOnlyCollection();
-    this.warnsOfTies = order != null && !order.isExact() && !declaredSorted;
+    this.rejectsTies = order != null && !order.isExact() && !declaredSorted;
   }
 
   StateStore store() {
@@ -146,8 +146,8 @@ final class StateCollectionSerializer implements TypeSerializer {
    * True if writing a key that compares as equal to a different stored key is probably a mistake, because the field is
    * not declared as sorted.
    */
-  boolean warnsOfTies() {
-    return warnsOfTies;
+  boolean rejectsTies() {
+    return rejectsTies;
   }
 
   private @Nullable Object isolatedElement(@Nullable Object value) {

@@ -3,7 +3,6 @@ package io.rafty.vertx.service.state;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import io.rafty.vertx.service.json.Json;
 import io.rafty.vertx.service.json.ReusedGenerator;
@@ -59,18 +58,6 @@ public final class StateJson {
     }
     try (JsonParser in = FACTORY.createParser(entry)) {
       reading.from(in);
-    }
-  }
-
-  static boolean containsNull(byte[] entry) {
-    try (JsonParser in = FACTORY.createParser(entry)) {
-      JsonToken token = in.nextToken();
-      while (token != null && token != JsonToken.VALUE_NULL) {
-        token = in.nextToken();
-      }
-      return token != null;
-    } catch (IOException e) {
-      throw tooDeep(e);
     }
   }
 }

@@ -56,10 +56,9 @@ public final class StateStore {
   private final MutableKeyCopier elementCopies = new MutableKeyCopier(this);
   private final CollectionAccessBlocker locks = new CollectionAccessBlocker(this);
   private final BackfillStatus backfills = new BackfillStatus();
-  private final ElementTransfer transfer = new ElementTransfer();
+  private final ElementTransfer transfer = new ElementTransfer(this);
   private final UnreadableValues unreadable = new UnreadableValues();
   private final StoredIndexes indexes = new StoredIndexes(this);
-  private final HandlerWarnings warnings = new HandlerWarnings();
   private final SingleValueView.Type cells;
   private final StateCollectionSerializer rootSerializer;
   private final UndoLog undoLog = new UndoLog();
@@ -77,8 +76,10 @@ public final class StateStore {
   private int lastMark;
   private @Nullable SnapshotWriter snapshot;
   private int snapshotNumber;
-  /** The detector for the last handler; null unless {@link #detectChangedCopies} was called. */
-  private @Nullable ChangedCopyDetector changedCopies;
+  /** The first mistake of the running handler. It fails the handler only if that returns normally. */
+  private @Nullable String mistake;
+  /** The top-level collection that the migration of the open transaction visits; null in any other transaction. */
+  private @Nullable StoredCollection migrationSource;
 
   /**
    * Creates a new state.
@@ -115,7 +116,7 @@ public final class StateStore {
 
   /** The application's record. */
   public Object state() {
-    return Objects.requireNonNull(transfer.read(rootSerializer, root.get(0)));
+    return Objects.requireNonNull(transfer.previous(rootSerializer, root.get(0)));
   }
 
   /** The application's record, or an {@code UnreadableValue} if its constructor has rejected it. */
@@ -194,16 +195,14 @@ public final class StateStore {
   public int begin() {
     phase.require(StorePhase.IDLE, "begin");
     phase.enter(Phase.OPEN);
+    migrationSource = null;
     return mark();
   }
 
   /** Runs a handler, which may write to the collections. */
   public <T> T handle(Supplier<T> handler) {
     phase.require(StorePhase.OPEN, "handle");
-    warnings.clear();
-    transfer.takeRemovedUnreadable();
-    changedCopies = changedCopies == null ? null : new ChangedCopyDetector();
-    transfer.watch(changedCopies);
+    mistake = null;
     int mark = mark();
     try {
       phase.enter(Phase.HANDLING);
@@ -211,15 +210,16 @@ public final class StateStore {
       T result = handler.get();
       requireIntact();
       elementCopies.requireUnchanged();
-      if (changedCopies != null) {
-        changedCopies.forgetRemoved(writesSince(mark));
+      if (mistake != null) {
+        throw new UnstorableException(mistake);
       }
+      transfer.requireNoLostChange(mark);
       return result;
     } finally {
       phase.enter(Phase.OPEN);
       handlerThread = null;
       elementCopies.clear();
-      transfer.watch(null);
+      transfer.forgetCopies();
     }
   }
 
@@ -241,18 +241,33 @@ public final class StateStore {
     return indexes;
   }
 
-  /** From now on, a mutable value that a handler changes without putting it back causes a warning. */
-  public void detectChangedCopies() {
-    changedCopies = new ChangedCopyDetector();
+  /** Fails the running handler when it returns. It may still reject its command, and then nothing is lost. */
+  void failHandler(String why) {
+    if (mistake == null && isCalledByHandler()) {
+      mistake = why;
+    }
   }
 
-  /** The warnings of the last handler. They are complete after {@link #checkEntry}. */
-  public HandlerWarnings warnings() {
-    return warnings;
+  /** False in a query, in an index function, and on another thread than that of the running handler. */
+  boolean isCalledByHandler() {
+    return phase.is(Phase.HANDLING) && Thread.currentThread().equals(handlerThread);
+  }
+
+  void migrating(@Nullable StoredCollection source) {
+    migrationSource = source;
+  }
+
+  /** True if the open transaction is a step of a migration, and the collection was within its source when it began. */
+  boolean isInMigrationSource(StoredCollection collection) {
+    StoredCollection outer = collection;
+    while (outer != null && outer != migrationSource) {
+      outer = outer.owner;
+    }
+    return outer != null;
   }
 
   void requireWritable(StoredCollection collection) {
-    if (!phase.is(Phase.HANDLING) || !Thread.currentThread().equals(handlerThread)) {
+    if (!isCalledByHandler()) {
       throw new IllegalStateException(collection.serializer.field()
         + " can be changed only by the handler of a command,"
         + " while that runs: in a query, a constructor or another thread, change a copy");
@@ -390,20 +405,6 @@ public final class StateStore {
       .collect(Collectors.groupingBy(write -> write.target().serializer.field(), Collectors.counting())).entrySet()
         .stream()
       .filter(removals -> removals.getValue() > Math.max(1, writes.size() / 2)).map(Map.Entry::getKey).findFirst();
-  }
-
-  /** Runs the checks of the last handler that need its whole entry. */
-  public void checkEntry(byte[] entry) {
-    phase.require(StorePhase.AFTER_ENCODING, "checkEntry");
-    if (changedCopies != null) {
-      changedCopies.report(entry, warnings);
-    }
-    Optional<String> removed = transfer.takeRemovedUnreadable();
-    if (removed.isPresent() && StateJson.containsNull(entry)) {
-      throw new UnstorableException("it removes an unreadable value from " + removed.get() + ", and stores a null or"
-        + " an empty Optional, so it may have tried to move that value: deploy code that accepts the value, or remove"
-        + " it with a command that stores nothing else");
-    }
   }
 
   /** Returns the rules for reading the writes of an entry, whether or not the entry is committed. */

@@ -186,8 +186,9 @@ public final class StatementLimit {
     bytesLeft += current.stopped == null ? compaction.getAsLong() : 0;
     // fail unless merging has freed a quarter of the limit, because it would otherwise soon have to be repeated
     if (bytesLeft < maxBytes / 4) {
-      throw stop(new StatementLimitError("it was stopped because its writes, events and timers take too much memory:"
-        + " look for an endless loop, or split the command into several", false));
+      throw stop(new StatementLimitError("it was stopped because its writes, events and timers take too much memory,"
+        + " together with its copies of mutable values such as a JsonObject: look for an endless loop, or split the"
+        + " command into several", false));
     }
   }
 

@@ -44,13 +44,16 @@ final class StoredMap extends StoredCollection {
     return floor != null && serializer.order().compare(floor, key) == 0 ? floor : null;
   }
 
-  /** Returns the previous value, or {@link CollectionChange#ABSENT}. As in a {@code TreeMap}, a stored key is kept. */
-  @Nullable Object put(Object key, @Nullable Object value) {
-    Object old = entries.getOrDefault(key, CollectionChange.ABSENT);
+  /** Returns the value of a key, or {@link CollectionChange#ABSENT}. */
+  @Nullable Object find(Object key) {
+    return entries.getOrDefault(key, CollectionChange.ABSENT);
+  }
+
+  /** {@code old} is the result of {@link #find}. As in a {@code TreeMap}, a stored key is kept. */
+  void put(Object key, @Nullable Object value, @Nullable Object old) {
     Object kept = old == CollectionChange.ABSENT || serializer.order().isExact() ? key
       : Objects.requireNonNullElse(storedKey(key), key);
     write(new CollectionChange(CollectionChange.Operation.PUT, this, kept, value, old), () -> entries.put(kept, value));
-    return old;
   }
 
   /** Puts a value permanently. The put is never undone and moves no collection, so it needs no undo record. */
@@ -164,7 +167,7 @@ final class StoredMap extends StoredCollection {
   void rewrite(List<Object> keys, boolean repeated) {
     for (Object key : keys) {
       if (entries.containsKey(key)) {
-        put(key, entries.get(key));
+        put(key, find(key), find(key));
       }
     }
   }

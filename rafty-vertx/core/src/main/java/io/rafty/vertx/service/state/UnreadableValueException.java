@@ -14,7 +14,8 @@ public final class UnreadableValueException extends UnstorableException {
   /** Creates the exception for a value of a map that has these indexes. */
   UnreadableValueException(String field, String reason, Throwable cause, boolean reported, List<String> indexes) {
     super(field + " has a value that this code cannot read, because " + reason + ". The value is kept: deploy code that"
-      + " accepts it, or remove or replace it with a command that does not read it"
+      + " accepts it, or delete it without reading it: with keySet().remove(key), with Cell.set, or with remove() of an"
+      + " iterator whose next() has thrown"
       + (indexes.isEmpty() ? "" : ". Until then, it disables the indexes " + indexes + " of that map"));
     initCause(cause);
     this.reported = reported;

@@ -6,7 +6,10 @@ import io.rafty.vertx.service.json.RereadException;
 import io.rafty.vertx.service.json.UnknownJsonNameException;
 import io.rafty.vertx.service.json.UnreachedVersionException;
 
-/** A command has put something into the state that cannot be stored. The message names the field, but no value. */
+/**
+ * A handler has put something into the state that cannot be stored, or has made another mistake that the library
+ * detects. The message names the field, but no value, so the caller may see it.
+ */
 public sealed class UnstorableException extends IllegalArgumentException
   permits BrokenKeyException, EntryTooLargeException, IndexFailedException, UnreadableValueException {
 

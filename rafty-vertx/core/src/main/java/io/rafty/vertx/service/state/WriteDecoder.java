@@ -98,7 +98,7 @@ final class WriteDecoder {
       if (store.isCommitting() && !map.serializer.isNesting() && !store.unreadable().mayExist()) {
         map.putForGood(key, value);
       } else {
-        map.put(key, value);
+        map.put(key, value, map.find(key));
       }
       if (mustBeNew && map.entries().size() == size) {
         throw map.serializer.mergedKeys();
