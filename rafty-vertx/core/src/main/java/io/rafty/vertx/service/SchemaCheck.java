@@ -110,7 +110,7 @@ final class SchemaCheck {
       .or(() -> change.filter(any -> hasCaughtUp).map(this::incompatible));
     List<String> warnings = !hasCaughtUp || conflict.isPresent() ? List.of()
       : Stream.concat(defaults.problems().stream(), migrations.warnings(metadata).stream()).toList();
-    return new SchemaStatus(id, recorded.id(), conflict, comparison.unversioned(), comparison.changesSnapshots(),
+    return new SchemaStatus(id, recorded.id(), conflict, comparison.unversioned(), comparison.snapshotChange(),
       new SchemaStatus.Facts(hasCaughtUp, !hasCaughtUp && change.isPresent(), missed.isPresent(),
         defaults.changedDefault(), warnings));
   }

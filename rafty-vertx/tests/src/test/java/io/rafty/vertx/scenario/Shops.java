@@ -69,6 +69,7 @@ final class Shops {
   record Moved(@Since(1) Map<Long, String> items) {
   }
 
+  static final Service<?, Void> EMPTIED = Service.create("shop", Moved.class);
   static final Service<?, Void> FIRST = shop(Shop.class, (shop, item) -> shop.lines.add(new Line(item, 1)),
     shop -> items(shop.lines));
   static final Service<?, Void> FORGOTTEN_SINCE = shop(Forgotten.Shop.class,

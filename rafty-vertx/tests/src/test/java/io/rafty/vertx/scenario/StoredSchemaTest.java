@@ -190,6 +190,22 @@ class StoredSchemaTest {
   }
 
   @ParameterizedTest
+  @ValueSource(strings = {"a", "c"})
+  void aRollbackFindsTheValuesOfARemovedField(String leader) {
+    start(options -> options.setSnapshots(options.getSnapshots().setLogBytes(200)));
+    deploy(Shops.EMPTIED, "c");
+    cluster.await(node("a").transferLeadership(leader));
+    Future<?> refused = node("c").snapshot();
+    cluster.runUntil("a response", 30_000, refused::isComplete);
+    assertContains(String.valueOf(refused.cause()), "removes Moved.lines", "rollback");
+
+    deploy(Shops.FIRST, "c");
+    assertWell();
+    roll(Shops.EMPTIED);
+    snapshot("c");
+  }
+
+  @ParameterizedTest
   @ValueSource(booleans = {true, false})
   @Tag("full")
   void aFullDeploymentRecordsTheSchema(boolean rolling) {

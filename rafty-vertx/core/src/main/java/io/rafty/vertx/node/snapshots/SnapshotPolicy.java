@@ -40,7 +40,7 @@ public final class SnapshotPolicy {
     DATABASE_AHEAD,
     /** A later entry may show that this code has misread the data, which a snapshot would make permanent. */
     SCHEMA_UNCONFIRMED(SKIPPED_ENTRY, REQUEST),
-    /** The previous code could not read the snapshot, so this server could not be rolled back. */
+    /** The previous code could not restore its data from the snapshot, so this server could not be rolled back. */
     SCHEMA_BLOCKS_ROLLBACK(SKIPPED_ENTRY),
     /** Another snapshot is being taken or received. */
     STORE_BUSY,

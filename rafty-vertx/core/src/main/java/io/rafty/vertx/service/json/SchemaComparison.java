@@ -99,11 +99,12 @@ public final class SchemaComparison {
   }
 
   /**
-   * True if the code of the recorded schema could not read a snapshot written by this code, even if the snapshot
-   * contains only data that the older code has written.
+   * Describes why the code of the recorded schema could not restore all of its data from a snapshot written by this
+   * code, even if the snapshot contains only data that the older code has written.
    */
-  public boolean changesSnapshots() {
-    return changesSnapshots;
+  public Optional<String> snapshotChange() {
+    return unversioned.filter(any -> changesSnapshots)
+      .or(() -> removedFields.keySet().stream().findFirst().map(field -> "this code removes " + field));
   }
 
   /**

@@ -12,10 +12,10 @@ import java.util.Optional;
  * @param recordedId       the hash of the recorded schema; empty if none is recorded
  * @param conflict         why this code must not apply entries or take a snapshot
  * @param unversioned      a difference with which this code can write what the recorded code cannot read
- * @param changesSnapshots true if the recorded code could not read any snapshot that this code takes
+ * @param snapshotChange   a difference with which a snapshot of this code would not give the recorded code its data
  */
 public record SchemaStatus(String id, String recordedId, Optional<IncompatibleCodeException> conflict,
-                           Optional<String> unversioned, boolean changesSnapshots, Facts facts) {
+                           Optional<String> unversioned, Optional<String> snapshotChange, Facts facts) {
 
   /**
    * The comparison of migrations, defaults and Kotlin's types.
@@ -32,7 +32,7 @@ public record SchemaStatus(String id, String recordedId, Optional<IncompatibleCo
 
   /** The status of a server that has no recorded schema. */
   public static SchemaStatus withoutSchema(String id, Optional<IncompatibleCodeException> conflict, Facts facts) {
-    return new SchemaStatus(id, "", conflict, Optional.empty(), false, facts);
+    return new SchemaStatus(id, "", conflict, Optional.empty(), Optional.empty(), facts);
   }
 
   /** True if the recorded schema is that of this code. */

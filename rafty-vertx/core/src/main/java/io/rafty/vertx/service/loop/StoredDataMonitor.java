@@ -87,16 +87,19 @@ final class StoredDataMonitor {
   Optional<String> objectionToSnapshots() {
     for (int i = 0; i < names.size(); i++) {
       SchemaStatus status = own(names.get(i));
-      if (status.changesSnapshots()) {
-        return status.unversioned();
+      if (status.snapshotChange().isPresent()) {
+        return status.snapshotChange();
       }
     }
     return Optional.empty();
   }
 
-  /** True if the recorded schema will not change soon: this server has replayed its log, and is not the leader. */
+  /**
+   * True if the recorded schema may not change soon: this server has replayed its log, and is no leader that must
+   * record its schema or hand over.
+   */
   boolean isSettled() {
-    return hasReplayed() && !core.isLeader();
+    return hasReplayed() && (!core.isLeader() || names.stream().allMatch(name -> own(name).unversioned().isEmpty()));
   }
 
   /**
@@ -122,7 +125,8 @@ final class StoredDataMonitor {
     }
     return status.unversioned().get() + ", so servers with the previous code cannot read what this code writes. Roll"
       + " this server back, and add a new field or constant with @Since. Or upgrade all other servers: that cannot be"
-      + " rolled back" + (status.changesSnapshots() ? ". Until then, it takes no snapshots, and its log grows" : "");
+      + " rolled back"
+      + (status.snapshotChange().isPresent() ? ". Until then, it takes no snapshots, and its log grows" : "");
   }
 
   private static String describeDefault(SchemaStatus status) {
