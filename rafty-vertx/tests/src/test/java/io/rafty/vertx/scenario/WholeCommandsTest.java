@@ -95,7 +95,8 @@ class WholeCommandsTest {
   }
 
   private void begin(int seed) {
-    random = new Random(new SplittableRandom(seed).nextLong());
+    SplittableRandom seeds = new SplittableRandom(seed).split();
+    random = new Random(seeds.nextLong());
     cluster = SimCluster.of(seed).unwrapped().withUnfitCode().watch(noAlarm)
       .limits(options -> options.setSessionTimeout(3_600_000).setPriority(random.nextInt(2))
         .setSnapshots(options.getSnapshots().setLogBytes(random.nextInt(2) * 5_000L)));
