@@ -27,6 +27,13 @@ final class HandlerRunner {
    */
   private static final long REMEMBER_MILLIS = 10 * 60_000;
 
+  /** What has caused a handler to run. */
+  enum Trigger { REQUEST, TIMER, FAILED_TIMER }
+
+  /** Failed timers pause separately, or their retries would hold back the working timers after each restart. */
+  private record TimerType(String name, Trigger trigger) {
+  }
+
   /** How many timers of one type have timed out in close succession, and when the last of them did. */
   private record TimerStops(int count, long lastAt) {
 
@@ -46,7 +53,7 @@ final class HandlerRunner {
   private final Service<?, ?> service;
   /** When each request was stopped, the oldest first. */
   private final Map<UUID, Long> stopped = new LinkedHashMap<>();
-  private final Map<String, TimerStops> timerStops = new HashMap<>();
+  private final Map<TimerType, TimerStops> timerStops = new HashMap<>();
   /** Volatile because a caller on another thread must learn that it is on the wrong thread. */
   private volatile HandlerLimits limits = HandlerLimits.DEFAULT;
   private long lastMillis;
@@ -68,13 +75,13 @@ final class HandlerRunner {
    *
    * @param request supplies the bytes that identify the request, timer or step
    */
-  <T> T run(StatementLimit limit, String name, boolean isTimer, Supplier<Buffer> request, Supplier<T> handler) {
+  <T> T run(StatementLimit limit, String name, Trigger trigger, Supplier<Buffer> request, Supplier<T> handler) {
     long began = limits.now();
-    TimerStops ofType = isTimer ? timerStops.get(name) : null;
+    TimerStops ofType = trigger == Trigger.REQUEST ? null : timerStops.get(new TimerType(name, trigger));
     if (ofType != null && began - ofType.lastAt < ofType.pauseMillis()) {
       throw new RetryLater(OverloadCause.TIMERS, "the handler of " + name + " took too long for several timers, so this"
-        + " server runs no timer of that type for " + Duration.ofMillis(ofType.pauseMillis()).toMinutes() + " minutes:"
-        + " look for an endless loop");
+        + " server runs no " + (trigger == Trigger.FAILED_TIMER ? "failed " : "") + "timer of that type for "
+        + Duration.ofMillis(ofType.pauseMillis()).toMinutes() + " minutes: look for an endless loop");
     } else if (!stopped.isEmpty()) {
       stopped.values().removeIf(at -> began - at > REMEMBER_MILLIS);
       if (stopped.containsKey(idOf(name, request))) {
@@ -88,10 +95,10 @@ final class HandlerRunner {
     try {
       result = handler.get();
     } catch (Throwable thrown) {
-      end(limit, name, isTimer, request, began);
+      end(limit, name, trigger, request, began);
       throw thrown;
     }
-    end(limit, name, isTimer, request, began);
+    end(limit, name, trigger, request, began);
     return result;
   }
 
@@ -115,7 +122,7 @@ final class HandlerRunner {
     limit.begin(limits::now, now, service.statementMillis().orElseGet(limits::maxMillis), limits.maxWriteBytes());
   }
 
-  private void end(StatementLimit limit, String name, boolean isTimer, Supplier<Buffer> request, long began) {
+  private void end(StatementLimit limit, String name, Trigger trigger, Supplier<Buffer> request, long began) {
     StatementLimitError error = limit.end();
     long now = limits.now();
     lastMillis = now - began;
@@ -127,8 +134,8 @@ final class HandlerRunner {
       return;
     }
     if (error.isTimeout()) {
-      if (isTimer) {
-        timerStops.merge(name, new TimerStops(1, now), TimerStops::plus);
+      if (trigger != Trigger.REQUEST) {
+        timerStops.merge(new TimerType(name, trigger), new TimerStops(1, now), TimerStops::plus);
       }
       stopped.put(idOf(name, request), now);
       if (stopped.size() > MAX_REMEMBERED) {

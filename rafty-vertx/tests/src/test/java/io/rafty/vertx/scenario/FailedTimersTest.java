@@ -16,6 +16,7 @@ import io.rafty.vertx.status.ClusterStatus;
 import io.rafty.vertx.tool.SimulatedTool;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -201,6 +202,21 @@ class FailedTimersTest {
     cluster.servers().forEach(SimServer::start);
     cluster.run(10_000);
     assertAllReleased();
+  }
+
+  @Test
+  void retriesThatTakeTooLongHoldBackNoOtherTimerOfTheirType() {
+    cluster.start("a").run(5_000);
+    for (int seat = 1; seat <= 4; seat++) {
+      hold(seat, Kind.LOOPS);
+      cluster.run(11 * 60_000);
+    }
+    seats.restart(cluster.server("a"));
+    cluster.run(5_000);
+    assertEquals(6, seats.failures.size(), "the retries pause after the second timeout");
+
+    hold(5, Kind.WORKS);
+    assertEquals(Set.of(1, 2, 3, 4), seats.look().held().keySet());
   }
 
   @Test
