@@ -168,7 +168,11 @@ class RehearsalTest {
     }
     assertContains(assertThrows(StateMachineError.class, () -> withQuota(needed * 3 / 4)).getMessage(),
       "would never end", "the backfill to version 2 is waiting", "quota-full", "rehearse with a larger heap");
-    assertContains(assertThrows(StateMachineError.class, () -> withQuota(needed / 10)).getMessage(),
+    // at this quota, indexes are built only if their first slice suffices, which depends on the machine's speed
+    Service<Next.Shop, Mail> withoutIndexes = Next.handlers().consumer("mail", (mail, key) -> Future.succeededFuture())
+      .migration(1, shop -> shop.sales().entrySet(), Next::addToCustomer);
+    assertContains(assertThrows(StateMachineError.class,
+        () -> Rehearsal.create(backup, quotaOf(needed / 10), server -> withoutIndexes.newMachine())).getMessage(),
       "migration-failed", "has reached its quota", "rehearse with a larger heap");
   }
 
