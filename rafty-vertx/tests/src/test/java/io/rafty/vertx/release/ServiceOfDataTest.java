@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.ExpectSevere;
+import io.rafty.vertx.RaftVerticle;
 import io.rafty.vertx.log.FolderDisk;
 import io.rafty.vertx.log.verify.Verifier;
 import io.rafty.vertx.transaction.WrongStateMachineKindException;
@@ -20,6 +21,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -44,6 +46,24 @@ class ServiceOfDataTest {
     Fixtures.unpack(release, "service-backup", folder);
     assertConverts(folder.resolve("service.backup"), folder.resolve("data"),
       Fixtures.contents(release, "service-backup"));
+  }
+
+  @Test
+  @ExpectSevere("Run an earlier release first")
+  void aBackupThatIsTooOldForTheCodeIsNotConverted() throws IOException {
+    Fixtures.unpack("f0f00534", "service-backup", folder);
+    Path data = folder.resolve("data");
+    ReleasedDataTest.restore(folder.resolve("service.backup"), data);
+    try (StoredCluster cluster = new StoredCluster(
+      options -> RaftVerticle.create(options, Lending.SERVICE.requiresVersion(9).newMachine()), data,
+      JsonArray.of(1, 2, 3))) {
+      String message = assertThrows(RuntimeException.class, cluster::startNextServer).getMessage();
+      assertTrue(message.contains("Run an earlier release first"), message);
+    }
+    try (StoredCluster cluster = new StoredCluster("transactions-backup", data, JsonArray.of(1, 2, 3))) {
+      cluster.start();
+      new StoredLoans(cluster, Fixtures.contents("f0f00534", "service-backup")).assertWhole();
+    }
   }
 
   /** Server 3 has no snapshot. The other servers have one, and server 4 is a read replica. */

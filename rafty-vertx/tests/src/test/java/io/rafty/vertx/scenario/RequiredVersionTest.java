@@ -190,6 +190,19 @@ class RequiredVersionTest {
   }
 
   @ParameterizedTest
+  @ValueSource(ints = {1, 2, 3})
+  void aNewClusterFinishesTheMigrationsThatItsCodeBothHasAndRequires(int backfill) {
+    Service<Shops.Moved, Void> release = WITHOUT_LINES.requiresVersion(3)
+      .backfill(backfill, Shops.Moved::items, (shop, entry, step) -> { })
+      .migration(backfill == 1 ? 2 : 1, shop -> shop.items().values(), (shop, item, step) -> { });
+    cluster.machines(release::newMachine).start("a", "b", "c");
+    cluster.runUntil("a leader", 30_000, () -> cluster.leader().isPresent());
+    assertWell();
+    roll(release);
+    assertWell();
+  }
+
+  @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void aClusterWithoutACommandMaySkipReleases(boolean hasMigrated) {
     start(hasMigrated ? MIGRATING : FIRST);
