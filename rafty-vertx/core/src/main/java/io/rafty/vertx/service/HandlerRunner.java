@@ -35,18 +35,20 @@ final class HandlerRunner {
   }
 
   /** How many timers of one type have timed out in close succession, and when the last of them did. */
-  private record TimerStops(int count, long lastAt) {
+  private record TimerStops(Trigger trigger, int count, long lastAt) {
 
     /**
      * From the second timeout on, all timers of the type are postponed, because they probably have the same bug. The
-     * pause doubles each time, so that many such timers cannot block the server regularly.
+     * pause of failed timers doubles each time, so that their retries cannot block the server regularly. That of other
+     * timers does not, because working timers wait for it too.
      */
     long pauseMillis() {
-      return count < 2 ? 0 : REMEMBER_MILLIS << (count - 2);
+      return count < 2 ? 0 : REMEMBER_MILLIS << (trigger == Trigger.FAILED_TIMER ? count - 2 : 0);
     }
 
     TimerStops plus(TimerStops next) {
-      return next.lastAt - lastAt > 2 * pauseMillis() + REMEMBER_MILLIS ? next : new TimerStops(count + 1, next.lastAt);
+      return next.lastAt - lastAt > 2 * pauseMillis() + REMEMBER_MILLIS ? next
+        : new TimerStops(trigger, count + 1, next.lastAt);
     }
   }
 
@@ -135,7 +137,7 @@ final class HandlerRunner {
     }
     if (error.isTimeout()) {
       if (trigger != Trigger.REQUEST) {
-        timerStops.merge(new TimerType(name, trigger), new TimerStops(1, now), TimerStops::plus);
+        timerStops.merge(new TimerType(name, trigger), new TimerStops(trigger, 1, now), TimerStops::plus);
       }
       stopped.put(idOf(name, request), now);
       if (stopped.size() > MAX_REMEMBERED) {

@@ -191,11 +191,11 @@ class FailedTimersTest {
   }
 
   @Test
-  void timersThatAllTakeTooLongStopTheLeaderMoreAndMoreRarely() {
+  void timersThatAllTakeTooLongStopTheLeaderOnlyEveryTenMinutes() {
     start();
     seats.request(new Hold(0, 500, Kind.LOOPS, 100));
-    cluster.run(3 * 3_600_000);
-    assertEquals(6, seats.failures.size(), "two at first, and one after 10, 20, 40 and 80 minutes each");
+    cluster.run(35 * 60_000);
+    assertEquals(5, seats.failures.size(), "two at first, and one after each 10 minutes");
     assertEquals(500, seats.request(new Count()));
     seats.fix();
     cluster.servers().forEach(SimServer::kill);
