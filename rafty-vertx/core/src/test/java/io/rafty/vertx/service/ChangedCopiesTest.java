@@ -284,12 +284,11 @@ class ChangedCopiesTest {
   void aRandomHandlerStoresWhatOrdinaryCollectionsWouldOrFails() {
     site.run(state -> state.json.clear());
     Map<String, JsonObject> model = new HashMap<>();
-    for (long seed = 0; seed < Depth.of(500, 5_000, 100_000); seed++) {
-      long command = seed;
+    for (int seed : Depth.seeds(Depth.of(500, 5_000, 100_000)).toArray()) {
       Map<String, JsonObject> next = new TreeMap<>();
       model.forEach((key, value) -> next.put(key, value.copy()));
-      boolean forgets = changeAtRandom(next, command);
-      Optional<?> failure = site.attempt((state, step) -> changeAtRandom(state.json, command)).refusal();
+      boolean forgets = changeAtRandom(next, seed);
+      Optional<?> failure = site.attempt((state, step) -> changeAtRandom(state.json, seed)).refusal();
       assertEquals(forgets, failure.isPresent(), "seed " + seed + ": " + failure);
       model = forgets ? model : next;
       assertEquals(model, site.follower.state().json, "seed " + seed);
