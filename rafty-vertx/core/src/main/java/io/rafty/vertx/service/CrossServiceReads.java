@@ -1,9 +1,10 @@
 package io.rafty.vertx.service;
 
-import io.netty.util.concurrent.FastThreadLocal;
 import io.rafty.vertx.ChunkSource;
 import io.rafty.vertx.CommandFailedException;
 import io.rafty.vertx.OverloadCause;
+import io.rafty.vertx.node.Env;
+import io.rafty.vertx.node.RunningHandler;
 import io.rafty.vertx.safecalls.ExceptionSafeCalls;
 import io.rafty.vertx.service.loop.HandlerLimits;
 import io.rafty.vertx.service.state.UnstorableException;
@@ -22,10 +23,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The handler of a command may read only a service without uncommitted transactions. It must not see their writes,
  * because they may never commit. It must not undo them either, because the node relies on them until its batch ends.
  */
-final class CrossServiceReads {
-
-  /** The instance whose handler is running on the current thread. */
-  private static final FastThreadLocal<@Nullable CrossServiceReads> CALLER = new FastThreadLocal<>();
+final class CrossServiceReads implements RunningHandler {
 
   private final String service;
   private final HandlerRunner handlers;
@@ -55,7 +53,7 @@ final class CrossServiceReads {
   /** Like {@link #runHandler}, for a query. A query that another handler has called is a part of that handler. */
   <T> T runQuery(Supplier<T> handler) {
     try {
-      return CALLER.get() == null ? run(handler, true) : handler.get();
+      return caller() == null ? run(handler, true) : handler.get();
     } catch (RetryLater later) {
       throw later.toRejection();
     }
@@ -63,11 +61,11 @@ final class CrossServiceReads {
 
   private <T> T run(Supplier<T> handler, boolean ofQuery) {
     isQuery = ofQuery;
-    CALLER.set(this);
+    CURRENT.set(this);
     try {
       return handler.get();
     } finally {
-      CALLER.set(null);
+      CURRENT.set(null);
       requireNoFailure();
     }
   }
@@ -83,14 +81,14 @@ final class CrossServiceReads {
   /** Guards a method with which only the node may change a state machine. */
   void requireNode(String method) {
     requireSameNode();
-    if (CALLER.get() != null) {
+    if (caller() != null) {
       throw new IllegalStateException("a handler must not call " + method + " on a state machine: send a command");
     }
   }
 
   /** Throws if the caller is a handler of another node, or is on another thread. */
   void requireSameNode() {
-    Optional<CommandFailedException> foreign = checkCaller(CALLER.get());
+    Optional<CommandFailedException> foreign = checkCaller(caller());
     if (foreign.isPresent()) {
       throw foreign.get();
     }
@@ -100,24 +98,36 @@ final class CrossServiceReads {
   @SuppressWarnings("ReferenceEquality") // each node has one object for its limits
   private Optional<CommandFailedException> checkCaller(@Nullable CrossServiceReads caller) {
     HandlerLimits node = handlers.limits();
-    String why;
     if (caller != null && caller.handlers.limits() != node) {
-      why = "a handler of '" + caller.service + "' calls the state machine of '" + service + "', which belongs to"
-        + " another node or group: read that service first with service.on(node).read(query), and put the result into"
-        + " the command or query";
-      caller.failure = new UnstorableException(why);
+      return caller.failForeignRead("calls the state machine of '" + service + "', which belongs to");
     } else if (caller == null && !node.isOnNodeThread()) {
-      why = "the state machine of '" + service + "' is called from outside the thread of its node: send the request to"
-        + " the node instead, as in service.on(node).read(query)";
-    } else {
-      return Optional.empty();
+      return Optional.of(new CommandFailedException(CommandFailedException.HANDLER_FAILED, "the state machine of '"
+        + service + "' is called from outside the thread of its node: send the request to the node instead, as in"
+        + " service.on(node).read(query)"));
     }
+    return Optional.empty();
+  }
+
+  @Override
+  public Optional<CommandFailedException> checkRead(Env node) {
+    return handlers.limits().belongTo(node) ? Optional.empty() : failForeignRead("sends a read to");
+  }
+
+  private Optional<CommandFailedException> failForeignRead(String action) {
+    String why = "a handler of '" + service + "' " + action + " another node or group: call"
+      + " service.on(node).read(query) outside the handler, and put the result into the command or query";
+    failure = new UnstorableException(why);
     return Optional.of(new CommandFailedException(CommandFailedException.HANDLER_FAILED, why));
+  }
+
+  /** The instance whose handler is running on the current thread. */
+  private static @Nullable CrossServiceReads caller() {
+    return (CrossServiceReads) CURRENT.get();
   }
 
   /** Reads this service. The reader must return a completed Future. */
   <T> Future<T> read(Supplier<Future<T>> reader) {
-    CrossServiceReads caller = CALLER.get();
+    CrossServiceReads caller = caller();
     Optional<CommandFailedException> foreign = checkCaller(caller);
     if (foreign.isPresent()) {
       return Future.failedFuture(foreign.get());
@@ -136,7 +146,7 @@ final class CrossServiceReads {
    * node takes its own snapshot.
    */
   Future<Optional<ChunkSource>> snapshot(Supplier<ChunkSource> begin) {
-    CrossServiceReads caller = CALLER.get();
+    CrossServiceReads caller = caller();
     return read(() -> ExceptionSafeCalls.call(() -> {
       if (caller != null && snapshotOfNode != null) {
         return caller.reject(new RetryLater(OverloadCause.OTHER_SERVICE, "a handler of '" + caller.service + "' takes a"

@@ -115,6 +115,31 @@ class CrossNodeReadsTest {
     assertEquals(1, await(there.read(new Count())));
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aHandlerFailsIfItSendsAReadToAnotherNode(boolean sharesEventLoop) {
+    Vertx first = newEventLoop();
+    RaftNode other = start(first, callee.newMachine());
+    AtomicReference<Supplier<Future<?>>> read = new AtomicReference<>();
+    Service<Numbers, Void> service = Service.create("caller", Numbers.class)
+      .command(CountThere.class, (numbers, command, step) -> read.get().get().succeeded() ? 1 : 0)
+      .query(AskThere.class, (numbers, query, now) -> read.get().get().succeeded() ? 1 : 0)
+      .query(Count.class, (numbers, count, now) -> 0);
+    ServiceNode<Void> here = service.on(start(sharesEventLoop ? first : newEventLoop(), service.newMachine()));
+    ServiceNode<Void> there = callee.on(other);
+    for (Supplier<Future<?>> each : List.<Supplier<Future<?>>>of(() -> there.read(new Count()),
+      () -> there.readLocal(new Count()), () -> there.readStale(new Count(), 1000), there::lastChange,
+      () -> other.read(callee.queries().encode(new Count())))) {
+      read.set(each);
+      assertFails(here.request(new CountThere()), "another node or group");
+      assertFails(here.read(new AskThere()), "another node or group");
+    }
+    read.set(() -> here.readLocal(new Count()));
+    await(here.request(new CountThere()));
+    await(here.read(new AskThere()));
+    assertEquals(0, await(there.read(new Count())));
+  }
+
   @Test
   void anyCallFromAnotherThreadFails() {
     StateMachine machine = callee.newMachine();

@@ -82,7 +82,7 @@ final class Layers {
     new Row(".backup.*", BASE + ".log.(Disk|FolderDisk) .log.snapshots.SnapshotScan"),
     new Row(".http.*", HTTP + ".http.."),
     new Row(".server.*", BASE + PARTS + HEADERS + ".http.link.PeerLimits .groups.ServerHealthConditions"),
-    new Row(".service.*", BASE + WEB + ".service.. .transaction.* .http.* .http.events.* .node.Env "
+    new Row(".service.*", BASE + WEB + ".service.. .transaction.* .http.* .http.events.* .node.(Env|RunningHandler) "
       + "com.fasterxml.jackson.core.*"),
     new Row(".service.loop.*", API + VERTX + "java.util.. .node.. .protocol.. .session.* .transaction.* .report.*"),
     new Row(".service.state.*", JDK + VERTX + ".service.json.* .CommandFailedException .memory.ObjectSizes "
@@ -178,7 +178,8 @@ final class Layers {
     // this class queues a task without waking its event loop
     new Row(".eventloop.WakeupBatcher", "io.netty.channel.* io.vertx.core.internal.ContextInternal"),
     // the JDK's ThreadLocal would cost several percent of a command's CPU time
-    new Row(".service.json.Reused(Parser|Generator) .service.CrossServiceReads",
+    new Row(".service.json.Reused(Parser|Generator) .service.CrossServiceReads .node.RunningHandler "
+      + ".node.loop.StateMachineRequests",
       "io.netty.util.concurrent.FastThreadLocal"),
     // this class switches from the context of a request to the context of its port
     new Row("..ServerExchange", "io.vertx.core.internal.ContextInternal"),

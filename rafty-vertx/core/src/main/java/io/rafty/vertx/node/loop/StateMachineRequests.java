@@ -1,9 +1,11 @@
 package io.rafty.vertx.node.loop;
 
 import io.rafty.vertx.Codec;
+import io.rafty.vertx.CommandFailedException;
 import io.rafty.vertx.NumberedChange;
 import io.rafty.vertx.ReplicatedMachine;
 import io.rafty.vertx.node.Env;
+import io.rafty.vertx.node.RunningHandler;
 import io.rafty.vertx.node.changes.EventReadStream;
 import io.rafty.vertx.session.Envelope;
 import io.rafty.vertx.spi.RaftMeasurements.RequestKind;
@@ -58,21 +60,28 @@ record StateMachineRequests(String name, LocalNode node, NodeThreadInbox inbox, 
 
   @Override
   public Future<Buffer> read(Buffer query) {
-    return inbox.requestWithCopy(RequestKind.READ, name, Objects.requireNonNull(query, "query"),
+    return query(RequestKind.READ, query,
       own -> (loop, now, deadline, caller) -> loop.reads().read(deadline, name, own, 0, true).onComplete(caller));
   }
 
   @Override
   public Future<Buffer> readStale(Buffer query, long maxAgeMillis) {
-    return inbox.requestWithCopy(RequestKind.STALE_READ, name, Objects.requireNonNull(query, "query"),
+    return query(RequestKind.STALE_READ, query,
       own -> (loop, now, deadline, caller) ->
         loop.reads().read(deadline, name, own, maxAgeMillis, true).onComplete(caller));
   }
 
   @Override
   public Future<Buffer> readLocal(Buffer query) {
-    return inbox.requestWithCopy(RequestKind.LOCAL_READ, name, Objects.requireNonNull(query, "query"),
+    return query(RequestKind.LOCAL_READ, query,
       own -> (loop, now, deadline, caller) -> loop.reads().local(deadline, name, own).onComplete(caller));
+  }
+
+  private Future<Buffer> query(RequestKind kind, Buffer query, Function<Buffer, NodeThreadInbox.Work> work) {
+    Objects.requireNonNull(query, "query");
+    RunningHandler caller = RunningHandler.CURRENT.getIfExists();
+    Optional<CommandFailedException> foreign = caller == null ? Optional.empty() : caller.checkRead(env);
+    return foreign.isPresent() ? Future.failedFuture(foreign.get()) : inbox.requestWithCopy(kind, name, query, work);
   }
 
   @Override

@@ -2,6 +2,7 @@ package io.rafty.vertx.service.loop;
 
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.memory.HeapShare;
+import io.rafty.vertx.node.Env;
 
 /**
  * The limits that a node imposes on the handlers of its services. Unless a method says otherwise, it is called on the
@@ -31,6 +32,11 @@ public interface HandlerLimits {
   /** True if the caller is on the node's thread. May be called from any thread. */
   default boolean isOnNodeThread() {
     return true;
+  }
+
+  /** True if these are the limits of the node with this environment. */
+  default boolean belongTo(Env node) {
+    return false;
   }
 
   /** How long a handler may run, unless its service has set another limit. */

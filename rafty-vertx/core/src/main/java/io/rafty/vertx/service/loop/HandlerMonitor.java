@@ -121,6 +121,11 @@ final class HandlerMonitor implements HandlerLimits {
   }
 
   @Override
+  public boolean belongTo(Env node) {
+    return context.env().equals(node);
+  }
+
+  @Override
   public long maxMillis() {
     return context.options().getRequestTimeout();
   }
