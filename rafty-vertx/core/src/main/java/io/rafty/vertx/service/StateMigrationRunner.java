@@ -253,9 +253,14 @@ final class StateMigrationRunner<S, E> {
   /** The paths of the collections that a migration will fill once its version is reached, each with that version. */
   Map<String, Integer> unfilled(StateStore store, ServiceMetadata metadata) {
     Map<String, Integer> paths = new TreeMap<>();
-    service.migrations().values().stream().filter(each -> each.version > metadata.version() && !each.isBackfill)
-      .forEach(each -> store.locks().newIn(each.version).forEach(path -> paths.put(path, each.version)));
+    unreached(metadata).forEach(version -> store.locks().newIn(version).forEach(path -> paths.put(path, version)));
     return paths;
+  }
+
+  /** The versions that are not reached, and have a migration with locks. */
+  Set<Integer> unreached(ServiceMetadata metadata) {
+    return service.migrations().values().stream().filter(each -> each.version > metadata.version() && !each.isBackfill)
+      .map(each -> each.version).collect(Collectors.toSet());
   }
 
   /**

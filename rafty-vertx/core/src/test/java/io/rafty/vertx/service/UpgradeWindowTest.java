@@ -11,6 +11,7 @@ import io.rafty.vertx.safecalls.ExceptionSafeCalls;
 import io.rafty.vertx.service.loop.PendingBackgroundWork.MigrationState;
 import io.rafty.vertx.transaction.CommandHandlerOutcome;
 import io.rafty.vertx.transaction.EarlyRefusal;
+import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -130,6 +131,56 @@ class UpgradeWindowTest {
       state -> state.count.update(count -> count), state -> ExceptionSafeCalls.run(state.names::clear))
       .forEach(handler -> assertRejected("before its migration, which needs version 1",
         (state, step) -> handler.accept(state)));
+  }
+
+  record Folder(JsonObject settings, Set<String> names, @Since(1) Map<String, Long> sizes,
+                @Since(2) Set<String> later) {
+
+    Folder {
+      if (sizes.size() > 100) {
+        throw new IllegalArgumentException("too many files");
+      }
+    }
+  }
+
+  record Drive(Map<String, Folder> folders) {
+  }
+
+  record Open() implements Command<Folder> {
+  }
+
+  private static final Index<Drive, Integer, String, Folder> BY_SIZE = Index.on("size", Drive::folders,
+    folder -> folder.sizes.size());
+
+  @Test
+  void aCommandCannotUseANestedCollectionThatAMigrationWillFill() {
+    Stream.<Consumer<List<String>>>of(saved -> saved.remove("tea"), saved -> saved.removeIf("tea"::equals), List::clear,
+      saved -> saved.contains("tea"), saved -> ExceptionSafeCalls.run(saved::size)).forEach(use -> assertRejected(
+        "uses Cart.saved before its migration, which needs version 1",
+        (state, step) -> use.accept(state.carts.get("ann").saved)));
+    shop.reach(2);
+    shop.follower.apply(shop.leader.commitBackground(Integer.MAX_VALUE));
+    shop.run(state -> state.carts.get("ann").saved.remove("tea"));
+  }
+
+  @Test
+  void aCommandMayPassOnANestedCollectionThatAMigrationWillFill() {
+    ScriptedService<Drive, Folder> drive = new ScriptedService<>(Service.create("drive", Drive.class, Folder.class)
+      .migration(1, state -> state.folders.keySet(), (state, name, step) -> { }).index(BY_SIZE)
+      .command(Open.class, (state, open, step) -> state.folders.get("a")));
+    drive.run(state -> state.folders.put("a", new Folder(new JsonObject(), Set.of("x"), Map.of(), Set.of())));
+    drive.run((state, step) -> {
+      Folder old = state.folders.get("a");
+      old.names.remove("x");
+      old.later.remove("x");
+      step.emit(old);
+      state.folders.put("a", old);
+    });
+    drive.run(state -> assertEquals(1, BY_SIZE.find(state, 0).count()));
+    assertEquals(Map.of(), drive.leader.request(new Open()).sizes);
+    drive.assertEverywhere("{}", state -> state.folders.get("a").sizes);
+    assertEquals(OverloadCause.UPGRADE, drive.attempt((state, step) -> state.folders.get("a").sizes.remove("x"))
+      .rejection().orElseThrow().overloadCause());
   }
 
   @Test

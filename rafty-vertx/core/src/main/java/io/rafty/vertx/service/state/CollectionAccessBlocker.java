@@ -2,8 +2,10 @@ package io.rafty.vertx.service.state;
 
 import io.rafty.vertx.service.json.ObjectSerializer;
 import io.rafty.vertx.service.json.TypeSerializer;
+import io.rafty.vertx.service.json.UnreachedVersionException;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -39,6 +41,11 @@ public final class CollectionAccessBlocker {
   /** The last locked collection that the running handler has used; null if there is none. */
   private @Nullable StoredCollection touched;
   private List<String> used = List.of();
+  /** The version of each type of collection that lies in a new field. Computed at the first use. */
+  private @Nullable Map<TypeSerializer, Integer> newTypes;
+  /** The versions whose nested collections the running handler must not use. */
+  private Set<Integer> unfilledVersions = Set.of();
+  private @Nullable UnreachedVersionException usedUnfilled;
 
   CollectionAccessBlocker(StateStore store) {
     this.store = store;
@@ -132,6 +139,74 @@ public final class CollectionAccessBlocker {
       all.forEach(each -> each.collection.access = StoredCollection.Access.OPEN);
     }
     throw rejection.apply(all.stream().filter(each -> each.collection == touched).findFirst().orElseThrow().path);
+  }
+
+  /**
+   * Runs the handler of a command, and throws if it has used a nested collection that is new in one of these versions.
+   * A migration has yet to fill that collection, and would undo a removal from it.
+   */
+  public <T> T guardNested(Set<Integer> versions, Supplier<T> handler) {
+    usedUnfilled = null;
+    try {
+      return withUnfilled(versions, handler);
+    } finally {
+      requireNoUnfilledUse();
+    }
+  }
+
+  private void requireNoUnfilledUse() {
+    if (usedUnfilled != null) {
+      throw usedUnfilled;
+    }
+  }
+
+  /** Copies or encodes a value for a handler. That is no use of its collections for {@link #guardNested}. */
+  public <T> T passingOn(Supplier<T> work) {
+    return unfilledVersions.isEmpty() ? work.get() : withUnfilled(Set.of(), work);
+  }
+
+  private <T> T withUnfilled(Set<Integer> versions, Supplier<T> work) {
+    Set<Integer> before = unfilledVersions;
+    unfilledVersions = versions;
+    try {
+      return work.get();
+    } finally {
+      unfilledVersions = before;
+    }
+  }
+
+  /** Called for each use of a collection without an id, which includes those of an unreached version. */
+  void usedWithoutId(StateCollectionSerializer type) {
+    if (unfilledVersions.isEmpty() || !store.isCalledByHandler()) {
+      return;
+    }
+    int since = newTypes().getOrDefault(type, 0);
+    if (unfilledVersions.contains(since)) {
+      usedUnfilled = new UnreachedVersionException("uses " + type.field() + " before its migration", since);
+    }
+  }
+
+  private Map<TypeSerializer, Integer> newTypes() {
+    if (newTypes == null) {
+      Map<TypeSerializer, Integer> found = new IdentityHashMap<>();
+      store.stateSerializer().forEachType(type -> {
+        if (type instanceof ObjectSerializer fields) {
+          fields.parts().forEach(part -> addNewType(part.serializer(), part.since(), found));
+        }
+      });
+      newTypes = found;
+    }
+    return newTypes;
+  }
+
+  /** Also adds the fields of a new record. The elements of a new collection do not exist yet. */
+  private static void addNewType(TypeSerializer type, int since, Map<TypeSerializer, Integer> found) {
+    if (since > found.getOrDefault(type, 0)) {
+      found.put(type, since);
+      if (type instanceof ObjectSerializer) {
+        type.children().forEach(field -> addNewType(field, since, found));
+      }
+    }
   }
 
   /** Runs a handler, and records for {@link #used} which collections it uses. */

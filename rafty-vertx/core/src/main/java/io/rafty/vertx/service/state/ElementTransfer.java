@@ -51,13 +51,17 @@ final class ElementTransfer {
       return element;
     }
     try {
-      return serializer.element().isolate(element);
+      return isolate(serializer, element);
     } catch (UnreadableValueException e) {
       throw e;
     } catch (RuntimeException e) {
       throw new UnreadableValueException(serializer.field(), "its constructor or codec throws "
         + e.getClass().getName(), e, false);
     }
+  }
+
+  private Object isolate(StateCollectionSerializer serializer, Object element) {
+    return store.locks().passingOn(() -> serializer.element().isolate(element));
   }
 
   void requireReadable(StateCollectionSerializer serializer, @Nullable Object element) {
@@ -72,7 +76,7 @@ final class ElementTransfer {
     if (element == null || !collection.serializer.copiesValues()) {
       return element;
     }
-    Object copy = collection.serializer.element().isolate(element);
+    Object copy = isolate(collection.serializer, element);
     watch(collection, copy, element, true);
     return copy;
   }

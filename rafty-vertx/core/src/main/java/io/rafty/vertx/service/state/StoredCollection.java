@@ -75,15 +75,14 @@ abstract sealed class StoredCollection permits StoredMap, StoredSequence {
     serializer.store().statementLimit().count();
     if (access != Access.OPEN) {
       serializer.store().locks().touched(this);
+    } else if (id == NO_ID) {
+      serializer.store().locks().usedWithoutId(serializer);
     }
   }
 
   final void requireReadable() {
-    serializer.store().statementLimit().count();
     serializer.store().indexes().reading(this);
-    if (access != Access.OPEN) {
-      serializer.store().locks().touched(this);
-    }
+    requireUnlocked();
   }
 
   final void requireWritable() {
