@@ -114,6 +114,14 @@ class ChangedCopiesTest {
         state.json.get("a").put("sold", true);
         state.json.put("a", state.json.get("a").put("price", 5));
       }),
+      handler("Site.json before its move", state -> {
+        state.json.get("a").put("sold", true);
+        state.json.put("c", state.json.remove("a"));
+      }),
+      handler("Site.jobs before its move", state -> {
+        state.jobs.peek().put("worker", "ann");
+        state.list.add(state.jobs.poll());
+      }),
       handler("Site.profiles in an Optional", state -> state.profiles.get("a").settings.orElseThrow().clear()),
       handler("Site.profiles from an index", state ->
         BY_ROLE.find(state, "admin").values().forEach(each -> each.roles.clear())),
@@ -157,6 +165,15 @@ class ChangedCopiesTest {
         state.history.get("b").get(0).put("sold", true);
       }),
       handler("twice", state -> List.of(1, 2).forEach(n -> state.json.put("a", state.json.get("a").put("n", n)))),
+      handler("moved after a look", state -> {
+        state.jobs.peek().size();
+        state.list.add(state.jobs.poll().put("worker", "ann"));
+      }),
+      handler("the old value is kept", state -> {
+        JsonObject next = state.json.get("a").put("sold", true);
+        state.list.add(state.json.remove("a"));
+        state.json.put("c", next);
+      }),
       handler("a template", state -> {
         JsonObject template = state.json.get("a");
         List.of("c", "d").forEach(key -> state.json.put(key, template.put("key", key)));
@@ -189,6 +206,10 @@ class ChangedCopiesTest {
         state.list.clear();
       }),
       handler("polled", state -> state.jobs.poll().put("worker", "ann")),
+      handler("polled after a look", state -> {
+        state.jobs.peek().clear();
+        state.jobs.poll().put("worker", "ann");
+      }),
       handler("polled from a set", state -> state.hashes.pollFirst()[0]++),
       handler("polled from a map", state -> state.blobs.pollFirstEntry().getValue()[0]++),
       handler("in a removed list", state -> state.history.remove("a").get(0).clear()),

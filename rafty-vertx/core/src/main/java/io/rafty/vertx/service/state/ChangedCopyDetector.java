@@ -88,6 +88,11 @@ final class ChangedCopyDetector {
     });
   }
 
+  /** True if the handler holds a copy of this element of the state. */
+  boolean hasCopyOf(@Nullable Object stored) {
+    return byElement.containsKey(stored);
+  }
+
   @SuppressWarnings("ReferenceEquality") // two reads of one element are equal
   private void putBack(Copy copy) {
     copy.isPutBack = true;

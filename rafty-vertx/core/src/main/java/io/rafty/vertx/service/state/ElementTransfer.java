@@ -41,6 +41,12 @@ final class ElementTransfer {
     return copy;
   }
 
+  /** Like {@link #previous}. A handler that has read the element may go on to move it without its own changes. */
+  @Nullable Object removed(StoredCollection collection, @Nullable Object element) {
+    return changedCopies != null && changedCopies.hasCopyOf(element) ? read(collection, element)
+      : previous(collection.serializer, element);
+  }
+
   /**
    * Returns an element that is about to be replaced or removed, so that the handler may change it freely. Call it
    * before the write, because it throws for an unreadable element.

@@ -84,7 +84,7 @@ final class ListView extends AbstractList<Object> implements RandomAccess, Store
   @Override
   public Object remove(int index) {
     stored.requireWritable();
-    Object previous = stored.serializer.transfer().previous(stored.serializer, stored.get(index));
+    Object previous = stored.serializer.transfer().removed(stored, stored.get(index));
     delete(index);
     return previous;
   }

@@ -131,7 +131,8 @@ final class MapView extends AbstractMap<Object, Object> implements NavigableMap<
     Object safeKey = stored.serializer.store().elementCopies().safeKey(stored.serializer, key);
     checkTie(key);
     Object old = stored.find(safeKey);
-    Object previous = previous(old);
+    Object previous = old == CollectionChange.ABSENT ? null : isSet() ? old
+      : stored.serializer.transfer().previous(stored.serializer, old);
     if (isSet()) {
       stored.serializer.transfer().watch(stored, safeKey, key, true);
     }
@@ -139,15 +140,11 @@ final class MapView extends AbstractMap<Object, Object> implements NavigableMap<
     return previous;
   }
 
-  private Object previous(Object old) {
-    return old == CollectionChange.ABSENT ? null : isSet() ? old
-      : stored.serializer.transfer().previous(stored.serializer, old);
-  }
-
   @Override
   public Object remove(Object key) {
     stored.requireWritable();
-    Object previous = previous(range.apply(stored.entries()).get(Objects.requireNonNull(key)));
+    Object old = range.apply(stored.entries()).get(Objects.requireNonNull(key));
+    Object previous = isSet() ? old : stored.serializer.transfer().removed(stored, old);
     delete(key);
     return previous;
   }
