@@ -243,7 +243,7 @@ final class StateMigrationRunner<S, E> {
       hasWork |= elements.hasNext();
       if (!migration.isBackfill) {
         sources.add(elements.path());
-        paths.addAll(store.locks().newIn(migration.version));
+        paths.addAll(store.locks().containingNewIn(migration.version));
       }
     }
     paths.addAll(readOnly ? Set.of() : sources);

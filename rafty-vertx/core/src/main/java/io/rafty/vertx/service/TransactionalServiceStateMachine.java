@@ -304,7 +304,8 @@ final class TransactionalServiceStateMachine<S, E> implements TransactionalMachi
       TypeSerializer.View view = AllFieldsMarker.asksForAllFields(bytes) ? TypeSerializer.View.STORED
         : TypeSerializer.View.REDACTED;
       return Future.succeededFuture(timed(query,
-        () -> guarded(query.getClass().getSimpleName(), bytes, () -> service.answer(state(), query, now, view))));
+        () -> guarded(query.getClass().getSimpleName(), bytes,
+          () -> service.answer(state(), query, now, view, uncommitted.committedState().locks()))));
     });
   }
 

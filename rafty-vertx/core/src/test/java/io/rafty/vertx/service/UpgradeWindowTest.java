@@ -3,6 +3,7 @@ package io.rafty.vertx.service;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.OverloadCause;
@@ -74,10 +75,14 @@ class UpgradeWindowTest {
   record Expire() implements Command<Void> {
   }
 
+  record ShowSaved() implements Query<List<String>> {
+  }
+
   private static final Key YEN = new Key("tea", "JPY");
 
   private final ScriptedService<Shop, Event> shop = new ScriptedService<>(Service.create("shop", Shop.class,
     Event.class).migration(1, state -> state.carts.keySet(), (state, name, step) -> { })
+    .query(ShowSaved.class, (state, show, now) -> state.carts.get("ann").saved)
     .command(Remind.class, (state, remind, step) -> null).command(Expire.class, (state, expire, step) -> null));
 
   @BeforeEach
@@ -89,9 +94,14 @@ class UpgradeWindowTest {
     assertRejected("", (state, step) -> handler.accept(state));
   }
 
+  private static List<?> oldData(Shop state) {
+    return List.of(state.carts.keySet(), state.carts.values().stream().map(Cart::items).toList(), state.prices,
+      state.offers);
+  }
+
   /** Also asserts that the command leaves no trace of its other writes, its id and its event. */
   private void assertRejected(String named, BiConsumer<Shop, Step<Event>> handler) {
-    String before = shop.read(shop.leader, state -> List.of(state.carts, state.prices, state.offers));
+    String before = shop.read(shop.leader, UpgradeWindowTest::oldData);
     RejectedException rejection = shop.attempt((state, step) -> {
       state.prices.put(new Key("other", ""), step.newId());
       step.emit(new Bought(Optional.empty()));
@@ -102,7 +112,7 @@ class UpgradeWindowTest {
     assertNull(rejection.getCause());
     assertTrue(rejection.getMessage().contains(named), rejection::getMessage);
     assertTrue(shop.leader.machine.missingGuards().stream().anyMatch(rejection.getMessage()::contains));
-    shop.assertEverywhere(before, state -> List.of(state.carts, state.prices, state.offers));
+    shop.assertEverywhere(before, UpgradeWindowTest::oldData);
     assertEquals(0, shop.leader.machine.metadata.lastId() + shop.leader.machine.metadata.lastChange());
   }
 
@@ -149,6 +159,9 @@ class UpgradeWindowTest {
   record Open() implements Command<Folder> {
   }
 
+  record Show() implements Query<Folder> {
+  }
+
   private static final Index<Drive, Integer, String, Folder> BY_SIZE = Index.on("size", Drive::folders,
     folder -> folder.sizes.size());
 
@@ -164,10 +177,21 @@ class UpgradeWindowTest {
   }
 
   @Test
+  void aQueryCannotReadANestedCollectionThatAMigrationWillFill() {
+    assertEquals(OverloadCause.UPGRADE, assertThrows(RejectedException.class,
+      () -> shop.read(shop.follower, state -> state.carts.get("ann").saved.size())).overloadCause());
+    assertThrows(RejectedException.class, () -> shop.follower.read(new ShowSaved()));
+    shop.reach(2);
+    assertEquals(OverloadCause.MIGRATION, assertThrows(RejectedException.class,
+      () -> shop.read(shop.follower, state -> state.carts.get("ann").saved.size())).overloadCause());
+  }
+
+  @Test
   void aCommandMayPassOnANestedCollectionThatAMigrationWillFill() {
     ScriptedService<Drive, Folder> drive = new ScriptedService<>(Service.create("drive", Drive.class, Folder.class)
       .migration(1, state -> state.folders.keySet(), (state, name, step) -> { }).index(BY_SIZE)
-      .command(Open.class, (state, open, step) -> state.folders.get("a")));
+      .command(Open.class, (state, open, step) -> state.folders.get("a"))
+      .query(Show.class, (state, show, now) -> state.folders.get("a")));
     drive.run(state -> state.folders.put("a", new Folder(new JsonObject(), Set.of("x"), Map.of(), Set.of())));
     drive.run((state, step) -> {
       Folder old = state.folders.get("a");
@@ -178,7 +202,8 @@ class UpgradeWindowTest {
     });
     drive.run(state -> assertEquals(1, BY_SIZE.find(state, 0).count()));
     assertEquals(Map.of(), drive.leader.request(new Open()).sizes);
-    drive.assertEverywhere("{}", state -> state.folders.get("a").sizes);
+    drive.assertEverywhere("1", state -> BY_SIZE.find(state, 0).count());
+    assertEquals(Map.of(), drive.follower.read(new Show()).sizes);
     assertEquals(OverloadCause.UPGRADE, drive.attempt((state, step) -> state.folders.get("a").sizes.remove("x"))
       .rejection().orElseThrow().overloadCause());
   }

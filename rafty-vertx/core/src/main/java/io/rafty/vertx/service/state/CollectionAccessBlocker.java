@@ -98,6 +98,13 @@ public final class CollectionAccessBlocker {
     return outermost().stream().filter(each -> each.since == version).map(Outermost::path).toList();
   }
 
+  /** Like {@link #newIn}, but also has the collections whose elements contain a collection that is new. */
+  public List<String> containingNewIn(int version) {
+    return outermost().stream().filter(each -> each.since == version || each.collection.serializer.contains(type ->
+      type instanceof StateCollectionSerializer && newTypes().getOrDefault(type, 0) == version))
+      .map(Outermost::path).toList();
+  }
+
   /** The paths of the collections that the running handler has changed since a mark, at any depth. */
   public List<String> writtenSince(int mark) {
     Set<StoredCollection> written = new HashSet<>();
@@ -142,8 +149,8 @@ public final class CollectionAccessBlocker {
   }
 
   /**
-   * Runs the handler of a command, and throws if it has used a nested collection that is new in one of these versions.
-   * A migration has yet to fill that collection, and would undo a removal from it.
+   * Runs a handler, and throws if it has used a nested collection that is new in one of these versions. A migration has
+   * yet to fill that collection, so it would pass as empty, and the migration would undo a removal from it.
    */
   public <T> T guardNested(Set<Integer> versions, Supplier<T> handler) {
     usedUnfilled = null;
@@ -165,6 +172,14 @@ public final class CollectionAccessBlocker {
     return unfilledVersions.isEmpty() ? work.get() : withUnfilled(Set.of(), work);
   }
 
+  /** Encodes the answer of a query. An answer that is a collection of the state is a use of that collection. */
+  public <T> T answering(@Nullable Object answer, Supplier<T> encoder) {
+    if (answer instanceof StoredCollection.View view) {
+      Optional.ofNullable(view.whole()).ifPresent(StoredCollection::requireUnlocked);
+    }
+    return passingOn(encoder);
+  }
+
   private <T> T withUnfilled(Set<Integer> versions, Supplier<T> work) {
     Set<Integer> before = unfilledVersions;
     unfilledVersions = versions;
@@ -177,7 +192,7 @@ public final class CollectionAccessBlocker {
 
   /** Called for each use of a collection without an id, which includes those of an unreached version. */
   void usedWithoutId(StateCollectionSerializer type) {
-    if (unfilledVersions.isEmpty() || !store.isCalledByHandler()) {
+    if (unfilledVersions.isEmpty() || (store.isInTransaction() && !store.isCalledByHandler())) {
       return;
     }
     int since = newTypes().getOrDefault(type, 0);

@@ -226,7 +226,7 @@ public final class StateStore {
   /** Runs application code with writes forbidden, even if a handler is running. */
   <T> T readOnly(Supplier<T> code) {
     if (!phase.is(Phase.HANDLING)) {
-      return code.get();
+      return locks().passingOn(code);
     }
     try {
       phase.enter(Phase.INDEXING);
