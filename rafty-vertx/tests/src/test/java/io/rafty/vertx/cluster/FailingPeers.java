@@ -83,6 +83,12 @@ final class FailingPeers {
   private void lockOut(int count) {
     List<SimNode> old = fleet.nodes();
     fleet.isolate(fleet.start(count));
+    if (count > old.size() && PeerError.ofSeed(fleet.world.seed()) == PeerError.DENIED) {
+      // a denial keeps new nodes from starting, so it begins only when they have started
+      fleet.errors.failCutLinksWith(PeerError.CONNECT_TIMEOUT);
+      fleet.awaitJoins();
+      fleet.errors.failCutLinksWith(PeerError.DENIED);
+    }
     fleet.run(fleet.options.getJoinTimeout() / 2 + fleet.random.nextInt(5000, 40_000));
     List<SimNode> joined = fleet.nodes().stream().filter(node -> !old.contains(node) && node.joined()).toList();
     fleet.check(count > old.size() || joined.isEmpty(), Guarantee.ONE_CLUSTER,
