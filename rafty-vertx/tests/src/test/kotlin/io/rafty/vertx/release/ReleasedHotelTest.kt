@@ -84,7 +84,7 @@ internal class ReleasedHotelTest {
   @ExpectSevere(RANDOM_DEFAULT)
   fun aNewFieldWithARandomDefaultIsRejectedAtTheFirstStart() {
     val service = Service.create("hotel", KeyedState::class.java, Visited::class.java)
-      .backfill(Hotel.VERSION, { it.rooms }) { _, _, _ -> }
+      .requiresVersion(1).backfill(Hotel.VERSION, { it.rooms }) { _, _, _ -> }
     assertRejectedAtFirstStart(service, RANDOM_DEFAULT, listOf(0, 1, 2))
   }
 
@@ -93,7 +93,7 @@ internal class ReleasedHotelTest {
   @ExpectSevere(CHANGED_DEFAULT)
   fun theRecordedDefaultIsKnownAtTheFirstStart() {
     val service = Service.create("hotel", GermanState::class.java, Visited::class.java).version(Hotel.VERSION + 1)
-      .backfill(Hotel.VERSION, { it.rooms }) { _, _, _ -> }
+      .requiresVersion(1).backfill(Hotel.VERSION, { it.rooms }) { _, _, _ -> }
     assertRejectedAtFirstStart(service, CHANGED_DEFAULT, listOf(2))
   }
 
