@@ -14,14 +14,14 @@ import org.junit.jupiter.api.Test;
 /** The manual's listing of a timer that may run late. */
 class SeatHoldsTest {
 
-  record Seats(Map<String, Long> holds) { }
+  record Cinema(Map<String, Long> holds) { }
 
   record Hold(String seat) implements Command<Boolean> { }
 
   // tag::timer[]
   record Release(String seat, long hold) implements Command<Boolean> { }
 
-  static final Service<Seats, Void> SEATS = Service.create("seats", Seats.class)
+  static final Service<Cinema, Void> SEATS = Service.create("seats", Cinema.class)
     .command(Hold.class, (seats, hold, step) -> {
       long id = step.newId();
       step.schedule("hold " + id, Duration.ofMinutes(10), new Release(hold.seat(), id));

@@ -42,7 +42,7 @@ public final class CollectionAccessBlocker {
   private @Nullable StoredCollection touched;
   private List<String> used = List.of();
   /** The version of each type of collection that lies in a new field. Computed at the first use. */
-  private @Nullable Map<TypeSerializer, Integer> newTypes;
+  private @Nullable IdentityHashMap<TypeSerializer, Integer> newTypes;
   /** The versions whose nested collections the running handler must not use. */
   private Set<Integer> unfilledVersions = Set.of();
   private @Nullable UnreachedVersionException usedUnfilled;
@@ -201,9 +201,9 @@ public final class CollectionAccessBlocker {
     }
   }
 
-  private Map<TypeSerializer, Integer> newTypes() {
+  private IdentityHashMap<TypeSerializer, Integer> newTypes() {
     if (newTypes == null) {
-      Map<TypeSerializer, Integer> found = new IdentityHashMap<>();
+      IdentityHashMap<TypeSerializer, Integer> found = new IdentityHashMap<>();
       store.stateSerializer().forEachType(type -> {
         if (type instanceof ObjectSerializer fields) {
           fields.parts().forEach(part -> addNewType(part.serializer(), part.since(), found));
@@ -215,7 +215,7 @@ public final class CollectionAccessBlocker {
   }
 
   /** Also adds the fields of a new record. The elements of a new collection do not exist yet. */
-  private static void addNewType(TypeSerializer type, int since, Map<TypeSerializer, Integer> found) {
+  private static void addNewType(TypeSerializer type, int since, IdentityHashMap<TypeSerializer, Integer> found) {
     if (since > found.getOrDefault(type, 0)) {
       found.put(type, since);
       if (type instanceof ObjectSerializer) {
