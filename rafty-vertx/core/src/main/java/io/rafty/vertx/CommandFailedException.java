@@ -1,5 +1,7 @@
 package io.rafty.vertx;
 
+import io.rafty.vertx.safecalls.Failures;
+
 /**
  * The state machine has refused a command, because an account has too little money or the bytes are not a command, for
  * example. This is a result like any other: every server refuses the command, the state is unchanged, and the same
@@ -61,7 +63,7 @@ public final class CommandFailedException extends RaftException {
       throw new IllegalArgumentException("the status of a refusal is " + status + "; allowed: 400 to 499");
     }
     this.status = status;
-    String shown = Printable.of(code);
+    String shown = Printable.of(Failures.shorten(code));
     this.code = shown.substring(0, Math.min(shown.length(), MAX_CODE));
     this.unreadable = unreadable;
   }

@@ -1,6 +1,9 @@
 package io.rafty.vertx;
 
-import java.util.Locale;
+import io.rafty.vertx.safecalls.ExceptionSafeCalls;
+import io.rafty.vertx.safecalls.Failures;
+import java.util.HexFormat;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Makes text from elsewhere, such as names, addresses and error messages, safe for logs, messages and terminals.
@@ -38,7 +41,7 @@ public final class Printable {
         shown.appendCodePoint(letter);
       } else {
         for (char unit : Character.toChars(letter)) {
-          shown.append(String.format(Locale.ROOT, "\\u%04x", (int) unit));
+          shown.append("\\u").append(HexFormat.of().toHexDigits(unit));
         }
       }
     });
@@ -62,23 +65,48 @@ public final class Printable {
     };
   }
 
-  /** The failure itself, or an equivalent one if its message or that of a cause contains invisible characters. */
+  /**
+   * The failure itself, or a copy if it is not safe to log. The copy has short texts without invisible characters, and
+   * only the first 16 of the failure, its causes and their suppressed exceptions.
+   */
   public static Throwable of(Throwable failure) {
-    for (Throwable each = failure; each != null; each = each.getCause()) {
-      if (!of(each.toString()).equals(each.toString())) {
-        return new Shown(failure);
+    Copier copier = new Copier();
+    Throwable copy = copier.copy(failure);
+    return copier.differs ? copy : failure;
+  }
+
+  private static final class Copier {
+
+    private int copied;
+    private boolean differs;
+
+    private Throwable copy(Throwable failure) {
+      copied++;
+      String text = of(Failures.describe(failure));
+      differs |= !text.equals(ExceptionSafeCalls.value(failure::toString, ""));
+      Throwable cause = failure.getCause();
+      Throwable copy = new Shown(text, cause != null && hasRoom() ? copy(cause) : null);
+      copy.setStackTrace(failure.getStackTrace());
+      for (Throwable suppressed : failure.getSuppressed()) {
+        if (hasRoom()) {
+          copy.addSuppressed(copy(suppressed));
+        }
       }
+      return copy;
     }
-    return failure;
+
+    private boolean hasRoom() {
+      differs |= copied == Failures.MAX_EXCEPTIONS;
+      return copied < Failures.MAX_EXCEPTIONS;
+    }
   }
 
   private static final class Shown extends Exception {
 
     private static final long serialVersionUID = 1L;
 
-    private Shown(Throwable failure) {
-      super(of(failure.toString()), failure.getCause() == null ? null : new Shown(failure.getCause()));
-      setStackTrace(failure.getStackTrace());
+    private Shown(String text, @Nullable Throwable cause) {
+      super(text, cause);
     }
 
     @Override

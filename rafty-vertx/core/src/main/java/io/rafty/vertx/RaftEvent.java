@@ -1,5 +1,6 @@
 package io.rafty.vertx;
 
+import io.rafty.vertx.safecalls.Failures;
 import io.vertx.core.json.JsonObject;
 import java.util.Optional;
 
@@ -88,7 +89,7 @@ public sealed interface RaftEvent {
   record StateMachineFailed(String nodeId, long index, Throwable cause) implements RaftEvent {
     @Override
     public JsonObject details() {
-      return new JsonObject().put("index", index).put("why", cause.toString());
+      return new JsonObject().put("index", index).put("why", Failures.describe(cause));
     }
   }
 

@@ -1,8 +1,7 @@
 package io.rafty.vertx.conditions;
 
+import io.rafty.vertx.safecalls.Failures;
 import java.io.IOException;
-import java.util.Objects;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,15 +10,12 @@ import org.jspecify.annotations.Nullable;
  */
 public final class DiskFullException extends IOException {
 
-  private static final int MAX_CAUSES = 16;
-
   public DiskFullException(String message, @Nullable Throwable cause) {
     super(message, cause);
   }
 
   /** True if a full disk has caused that failure. */
   public static boolean caused(Throwable failure) {
-    return Stream.iterate(failure, Objects::nonNull, Throwable::getCause).limit(MAX_CAUSES)
-      .anyMatch(DiskFullException.class::isInstance);
+    return Failures.causes(failure).anyMatch(DiskFullException.class::isInstance);
   }
 }

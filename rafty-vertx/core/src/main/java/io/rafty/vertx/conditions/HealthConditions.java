@@ -1,6 +1,7 @@
 package io.rafty.vertx.conditions;
 
 import io.rafty.vertx.NodeCondition;
+import io.rafty.vertx.safecalls.Failures;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashMap;
@@ -53,7 +54,8 @@ public final class HealthConditions {
   }
 
   /** Sets a condition whose event carries a number. A different number alone does not count as a change. */
-  public void set(HealthConditionKind kind, String subject, String detail, long figure) {
+  public void set(HealthConditionKind kind, String subject, String text, long figure) {
+    String detail = Failures.shorten(text);
     if (!detail(kind, subject).equals(detail)) {
       store(kind, subject, detail);
       listener.changed(kind, subject, detail, figure);

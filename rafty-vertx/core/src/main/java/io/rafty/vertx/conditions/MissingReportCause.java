@@ -1,6 +1,6 @@
 package io.rafty.vertx.conditions;
 
-import java.util.Objects;
+import io.rafty.vertx.safecalls.Failures;
 import java.util.stream.Stream;
 
 /** Why a member has sent no report. Attached as the cause of the rejection, whose message is not meant for programs. */
@@ -18,8 +18,6 @@ public final class MissingReportCause extends RuntimeException {
     FOREIGN
   }
 
-  private static final int MAX_CAUSES = 16;
-
   private final Cause known;
 
   public MissingReportCause(Cause known) {
@@ -29,7 +27,7 @@ public final class MissingReportCause extends RuntimeException {
 
   /** Returns what a failed request for a report proves about the member. */
   public static Cause causeOf(Throwable failure) {
-    return Stream.iterate(failure, Objects::nonNull, Throwable::getCause).limit(MAX_CAUSES)
+    return Failures.causes(failure)
       .flatMap(each -> each instanceof MissingReportCause missing ? Stream.of(missing.known) : Stream.empty())
       .findFirst().orElse(Cause.UNKNOWN);
   }

@@ -1,6 +1,7 @@
 package io.rafty.vertx.http;
 
 import io.rafty.vertx.Printable;
+import io.rafty.vertx.safecalls.Failures;
 
 /**
  * A message or request cannot be understood. The exception says what is wrong, and for binary messages at which byte.
@@ -15,6 +16,6 @@ public final class MalformedMessageException extends RuntimeException {
    * @param what one clause that says what is wrong, and where
    */
   public MalformedMessageException(String what) {
-    super(Printable.withJoiners(String.valueOf(what)));
+    super(Printable.withJoiners(Failures.shorten(String.valueOf(what))));
   }
 }

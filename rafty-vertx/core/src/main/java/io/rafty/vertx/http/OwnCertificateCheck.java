@@ -1,6 +1,7 @@
 package io.rafty.vertx.http;
 
 import io.rafty.vertx.http.keys.KeyCheck;
+import io.rafty.vertx.safecalls.Failures;
 import io.vertx.core.Vertx;
 import io.vertx.core.net.KeyCertOptions;
 import io.vertx.core.net.TrustOptions;
@@ -56,11 +57,7 @@ final class OwnCertificateCheck {
       }
       return Optional.empty();
     } catch (CertificateException refused) {
-      Throwable cause = refused;
-      while (cause.getCause() != null) {
-        cause = cause.getCause();
-      }
-      return Optional.of(String.valueOf(cause.getMessage()));
+      return Failures.causes(refused).reduce((outer, inner) -> inner).map(Failures::message);
     }
   }
 }

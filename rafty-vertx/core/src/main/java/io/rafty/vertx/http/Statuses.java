@@ -13,6 +13,7 @@ import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.RejectedException.Reason;
 import io.rafty.vertx.http.exchange.ErrorBodyOverride;
 import io.rafty.vertx.http.exchange.RouteCommands;
+import io.rafty.vertx.safecalls.Failures;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerResponse;
 import io.vertx.core.json.JsonObject;
@@ -222,9 +223,7 @@ public final class Statuses {
   }
 
   private static String reason(Throwable failure) {
-    if (failure instanceof HttpException http) {
-      return http.getPayload() == null ? http.getMessage() : http.getPayload();
-    }
-    return failure.getMessage() == null ? failure.toString() : failure.getMessage();
+    return failure instanceof HttpException http && http.getPayload() != null ? Failures.shorten(http.getPayload())
+      : Failures.message(failure);
   }
 }

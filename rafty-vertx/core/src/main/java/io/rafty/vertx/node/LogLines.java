@@ -12,6 +12,7 @@ import io.rafty.vertx.RaftEvent.StateMachineFailed;
 import io.rafty.vertx.Role;
 import io.rafty.vertx.conditions.HealthConditionKind;
 import io.rafty.vertx.node.Env.Level;
+import io.rafty.vertx.safecalls.Failures;
 import io.vertx.core.json.JsonObject;
 import java.util.HashSet;
 import java.util.List;
@@ -99,7 +100,7 @@ public final class LogLines {
 
   /** The node has stopped itself. */
   public void failed(Throwable cause) {
-    env.log(Level.ERROR, line("Failed", new JsonObject().put("why", String.valueOf(cause.getMessage()))),
+    env.log(Level.ERROR, line("Failed", new JsonObject().put("why", Failures.message(cause))),
       Optional.of(cause));
   }
 
@@ -161,7 +162,8 @@ public final class LogLines {
   }
 
   /** Quotes a value from outside, so that it cannot look like another line or another key. */
-  private static String quoted(String text) {
+  private static String quoted(String value) {
+    String text = Failures.shorten(value);
     boolean plain = text.chars().allMatch(each -> each > ' ' && each < 127 && each != '"' && each != '=')
       && !text.isEmpty();
     if (plain) {

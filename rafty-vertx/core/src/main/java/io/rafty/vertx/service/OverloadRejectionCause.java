@@ -1,9 +1,8 @@
 package io.rafty.vertx.service;
 
 import io.rafty.vertx.RejectedException;
-import java.util.Objects;
+import io.rafty.vertx.safecalls.Failures;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,9 +10,6 @@ import org.jspecify.annotations.Nullable;
  * consumer needs.
  */
 final class OverloadRejectionCause extends RuntimeException {
-
-  /** Limits the search, because the causes of an exception may form a cycle. */
-  private static final int MAX_CAUSES = 16;
 
   private final Class<?> type;
 
@@ -32,7 +28,7 @@ final class OverloadRejectionCause extends RuntimeException {
 
   /** Returns the class of the command whose overload rejection has caused this failure; empty for any other failure. */
   static Optional<Class<?>> in(@Nullable Throwable failure) {
-    return Stream.iterate(failure, Objects::nonNull, Throwable::getCause).limit(MAX_CAUSES)
+    return Failures.causes(failure)
       .filter(OverloadRejectionCause.class::isInstance).<Class<?>>map(cause -> ((OverloadRejectionCause) cause).type)
       .findFirst();
   }

@@ -2,6 +2,7 @@ package io.rafty.vertx.spi;
 
 import io.rafty.vertx.CorruptLogException;
 import io.rafty.vertx.LogUnavailableException;
+import io.rafty.vertx.safecalls.Failures;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
@@ -26,12 +27,7 @@ public interface SnapshotStore {
    * {@link IOException} among the causes.
    */
   static boolean mayWorkLater(Throwable failure) {
-    for (Throwable link = failure; link != null; link = link.getCause()) {
-      if (link instanceof IOException) {
-        return true;
-      }
-    }
-    return false;
+    return Failures.causes(failure).anyMatch(IOException.class::isInstance);
   }
 
   /**

@@ -109,6 +109,8 @@ class ArchitectureTest {
     assertFound(Effects.LOGGERS, ".log", "System.getLogger(null)", "(System.Logger) new Object()", "System.out",
       "System.err", "(Runnable) new Error()::printStackTrace", "java.util.logging.Logger.getGlobal()",
       "io.vertx.core.internal.logging.LoggerFactory.getLogger(Map.class)");
+    assertFound(Effects.CAUSES, ".log", "new IOException().getCause()", "new Error().getSuppressed()",
+      "(java.util.function.UnaryOperator<Throwable>) Throwable::getCause");
     assertFound(Effects.REFLECTION, ".log", "Class.forName(null)", "java.lang.reflect.Modifier.PUBLIC");
     assertFound(Effects.SERIALIZATION, ".log", "new ObjectInputStream(null)", "new Serializable() { }",
       "((ObjectInput) null).readObject()", "new java.beans.XMLDecoder(System.in)");

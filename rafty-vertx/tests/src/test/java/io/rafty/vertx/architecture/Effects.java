@@ -87,10 +87,20 @@ final class Effects {
         || type.tryGetMethod("readObject").isPresent())))
     .as("input never chooses a class");
 
+  /** The classes that look only at the direct cause of an exception. */
+  private static final String DIRECT_CAUSE = ".FolderSnapshotException .log.FolderDisk .http.(HttpPeer|HttpPeers) "
+    + "..(ClientExchange|Sidecar|BrowserEventStream|PendingWorkCheck|TransactionalServiceStateMachine|ClassLayout"
+    + "|IndexMaintainer|StoredDataMonitor|OutdatedServerException|EarlyRefusal|MemberProbe|Reply) .testkit.*";
+
+  static final ArchRule CAUSES = noClasses().that(not(named(".safecalls.Failures .Printable " + DIRECT_CAUSE)))
+    .should().accessTargetWhere(member(".*\\.(getCause|getSuppressed)\\(.*"))
+    .as("causes are followed only through Failures, because they may form a cycle");
+
   private Effects() {
   }
 
   static Stream<ArchRule> rules() {
-    return Stream.of(CLOCK, HEAP, RANDOMNESS, TIMERS, PAUSES, OVERLOAD, ORDER, LOGGERS, REFLECTION, SERIALIZATION);
+    return Stream.of(CLOCK, HEAP, RANDOMNESS, TIMERS, PAUSES, OVERLOAD, ORDER, LOGGERS, REFLECTION, SERIALIZATION,
+      CAUSES);
   }
 }

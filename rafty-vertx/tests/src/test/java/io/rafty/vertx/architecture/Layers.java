@@ -66,7 +66,7 @@ final class Layers {
     new Row(".memory.*", "java.util.."),
     new Row(".builtin.*", "java.util.Optional"),
     new Row(".entries.*", ".spi.(LogEntry|EntryType) java.util.* io.vertx.core.buffer.Buffer"),
-    new Row(".conditions.*", ".(NodeCondition|RaftEvent) java.util.. java.io.IOException "
+    new Row(".conditions.*", ".(NodeCondition|RaftEvent) .safecalls.Failures java.util.. java.io.IOException "
       + "io.vertx.core.json.JsonObject"),
     new Row(".safecalls.*",
       "java.util.. io.vertx.core.(Future|CompositeFuture|Promise|Completable|Handler|AsyncResult)"),
@@ -86,7 +86,7 @@ final class Layers {
       + "com.fasterxml.jackson.core.*"),
     new Row(".service.loop.*", API + VERTX + "java.util.. .node.. .protocol.. .session.* .transaction.* .report.*"),
     new Row(".service.state.*", JDK + VERTX + ".service.json.* .CommandFailedException .memory.ObjectSizes "
-      + "com.fasterxml.jackson.core.."),
+      + ".safecalls.Failures com.fasterxml.jackson.core.."),
     new Row(".service.json.*", JDK + VERTX + ".Printable .memory.ObjectSizes com.fasterxml.jackson.core.."),
     new Row(".service.dump.*", JDK + ".Printable .service.json.(Schema|CommandJson|SnapshotLayout) "
       + "com.fasterxml.jackson.core.."),

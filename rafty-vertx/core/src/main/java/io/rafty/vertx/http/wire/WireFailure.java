@@ -4,6 +4,7 @@ import io.rafty.vertx.Member;
 import io.rafty.vertx.RaftException;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.UnknownOutcomeException;
+import io.rafty.vertx.safecalls.Failures;
 import java.util.List;
 
 /**
@@ -28,7 +29,7 @@ public record WireFailure(RejectedException.Reason reason, String leaderId, Stri
 
   /** The text, shortened because a failure may quote its input, which can be large. */
   private static String text(Throwable failure) {
-    String text = failure.getMessage() == null ? failure.toString() : failure.getMessage();
+    String text = Failures.message(failure);
     return text.length() <= MAX_TEXT ? text : text.substring(0, MAX_TEXT);
   }
 

@@ -3,11 +3,10 @@ package io.rafty.vertx.node.repair;
 import io.rafty.vertx.CorruptLogException;
 import io.rafty.vertx.conditions.HealthConditionKind;
 import io.rafty.vertx.node.peers.SecondClusterException;
+import io.rafty.vertx.safecalls.Failures;
 import io.rafty.vertx.session.DatabaseLostEntriesException;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * Why a server should quarantine its data.
@@ -32,17 +31,10 @@ public record RepairReason(Cause cause, String what, String clusterId, List<Stri
   }
 
   /**
-   * How many causes of a failure are searched, since a state machine may wrap the failure. The depth is limited because
-   * causes may form a cycle.
-   */
-  private static final int MAX_CAUSE_DEPTH = 16;
-
-  /**
    * Returns the reason for a repair that a failure implies; empty if a new copy of the data would not fix the failure.
    */
   public static Optional<RepairReason> of(Throwable failure, boolean hasState) {
-    return Stream.iterate(failure, Objects::nonNull, Throwable::getCause).limit(MAX_CAUSE_DEPTH)
-      .flatMap(cause -> itself(cause, hasState).stream()).findFirst();
+    return Failures.causes(failure).flatMap(cause -> itself(cause, hasState).stream()).findFirst();
   }
 
   private static Optional<RepairReason> itself(Throwable cause, boolean hasState) {

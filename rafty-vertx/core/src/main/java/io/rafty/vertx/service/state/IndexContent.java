@@ -1,5 +1,6 @@
 package io.rafty.vertx.service.state;
 
+import io.rafty.vertx.safecalls.Failures;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -27,8 +28,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class IndexContent {
 
-  /** Ends the search in a chain of causes that forms a cycle. */
-  private static final int MAX_CAUSES = 16;
   /**
    * Once the statement limit has stopped the function for a stored entry, the index is not updated for this long. Each
    * further attempt could block the server for the whole limit again.
@@ -225,11 +224,8 @@ final class IndexContent {
    * handlers.
    */
   private boolean mayBeFaultOfHandler(Throwable thrown) {
-    Throwable cause = thrown;
-    for (int i = 0; i < MAX_CAUSES && cause != null && !(cause instanceof VirtualMachineError); i++) {
-      cause = cause.getCause();
-    }
-    return cause instanceof VirtualMachineError && map.serializer.store().indexes().isInLookup;
+    return Failures.causes(thrown).anyMatch(VirtualMachineError.class::isInstance)
+      && map.serializer.store().indexes().isInLookup;
   }
 
   private Object[] replaceKeys(Object primary, Object[] next) {

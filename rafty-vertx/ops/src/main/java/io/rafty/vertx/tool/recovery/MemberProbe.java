@@ -5,6 +5,7 @@ import io.rafty.vertx.Configuration;
 import io.rafty.vertx.Member;
 import io.rafty.vertx.NodeState;
 import io.rafty.vertx.http.NameResolver;
+import io.rafty.vertx.safecalls.Failures;
 import io.rafty.vertx.tool.remote.Credentials;
 import io.rafty.vertx.tool.remote.Reply;
 import io.rafty.vertx.tool.remote.Server;
@@ -72,7 +73,6 @@ final class MemberProbe {
 
   private static final int LOOKUP_MILLIS = 60_000;
 
-  private static final int MAX_CAUSES = 16;
 
   /** The answers of a gateway whose server is down. A server that is up may answer 503, too, but says why. */
   private static final Set<Integer> GATEWAY_ERRORS = Set.of(502, 503, 504);
@@ -173,8 +173,7 @@ final class MemberProbe {
 
   /** True if this process has failed, or could not open a socket. That says nothing about the member. */
   static boolean isLocal(Throwable failure) {
-    return Stream.iterate(failure, Objects::nonNull, Throwable::getCause).limit(MAX_CAUSES)
-      .anyMatch(cause -> cause instanceof Error || cause instanceof ChannelException);
+    return Failures.causes(failure).anyMatch(cause -> cause instanceof Error || cause instanceof ChannelException);
   }
 
   /** True for a TLS alert, which is an answer. If a connection is closed without one, a gateway may have closed it. */

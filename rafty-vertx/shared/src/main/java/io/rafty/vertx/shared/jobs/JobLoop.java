@@ -3,6 +3,7 @@ package io.rafty.vertx.shared.jobs;
 import io.rafty.vertx.Printable;
 import io.rafty.vertx.node.Env;
 import io.rafty.vertx.safecalls.ExceptionSafeCalls;
+import io.rafty.vertx.safecalls.Failures;
 import io.rafty.vertx.shared.FencedLock;
 import io.rafty.vertx.shared.JobStatus;
 import io.rafty.vertx.shared.JobStatus.Outcome;
@@ -130,7 +131,7 @@ final class JobLoop implements PeriodicJob {
     } else if (!warnedOfObstacle
       && !(failure instanceof SharedDataException ended && ended.reason() == SharedDataException.Reason.CLOSED)) {
       warnedOfObstacle = true;
-      warn("cannot run on this server for now, and keeps trying: " + Printable.of(failure.toString()));
+      warn("cannot run on this server for now, and keeps trying: " + Printable.of(Failures.describe(failure)));
     }
   }
 

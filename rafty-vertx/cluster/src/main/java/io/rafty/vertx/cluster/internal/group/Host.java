@@ -7,6 +7,7 @@ import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.StateMachines;
 import io.rafty.vertx.cluster.RaftClusterOptions;
 import io.rafty.vertx.node.Env;
+import io.rafty.vertx.safecalls.Failures;
 import io.rafty.vertx.spi.Peer;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -85,7 +86,7 @@ public interface Host {
 
   /** For what is logged before there is a host. */
   static void log(Env env, Env.Level level, String line) {
-    env.log(level, "cluster manager: " + Printable.of(line), Optional.empty());
+    env.log(level, "cluster manager: " + Printable.of(Failures.shorten(line)), Optional.empty());
   }
 
   /** Succeeds when the work has ended, well or not, or when the time is over. */
