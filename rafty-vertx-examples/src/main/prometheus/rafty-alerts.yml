@@ -219,10 +219,10 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: >-
-            The last run of the periodic job {{ $labels.name }} of {{ $labels.job }} has not succeeded.
+            The last run or the schedule of the periodic job {{ $labels.name }} of {{ $labels.job }} has failed.
           description: >-
-            Find the failure in the log of the server that the job's status names, and fix the cause. If the work
-            is safe to repeat and cannot wait for the next run, call runNow.
+            Find the cause in the condition job-schedule-failing, or else in the log of the server that the job's
+            status names. If the work is safe to repeat and cannot wait for the next run, call runNow.
 
       - alert: RaftyJobStuck
         expr: >-

@@ -413,13 +413,13 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, job: rafty, group: default, name: report}
             exp_annotations:
-              summary: "The last run of the periodic job report of rafty has not succeeded."
+              summary: "The last run or the schedule of the periodic job report of rafty has failed."
               description: &failing >-
-                Find the failure in the log of the server that the job's status names, and fix the cause. If the work
-                is safe to repeat and cannot wait for the next run, call runNow.
+                Find the cause in the condition job-schedule-failing, or else in the log of the server that the job's
+                status names. If the work is safe to repeat and cannot wait for the next run, call runNow.
           - exp_labels: {severity: warning, job: shop, name: report}
             exp_annotations:
-              summary: "The last run of the periodic job report of shop has not succeeded."
+              summary: "The last run or the schedule of the periodic job report of shop has failed."
               description: *failing
       - {alertname: RaftyJobFailing, eval_time: 22m, exp_alerts: []}
 

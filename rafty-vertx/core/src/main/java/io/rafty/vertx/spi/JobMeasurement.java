@@ -13,7 +13,7 @@ import java.util.Optional;
  * @param overdue        true while a run on this server is overdue
  * @param blockedThreads the threads on this server that still block, although they were interrupted
  * @param paused         true while the job is paused
- * @param failing        true if the last run that has ended on any server has not succeeded
+ * @param failing        true if the last run that has ended on any server has not succeeded, or the schedule fails
  * @param lastDuration   the duration of that run, if it is known
  * @param successAge     the time since the end of the last successful run on any server, if there was one
  */

@@ -68,7 +68,8 @@ final class JobMeters {
       meters.gauge(prefix + "success.age", "seconds",
         "Time since a periodic job last succeeded on any node, NaN before its first success",
         () -> seconds(latest.successAge()));
-      meters.gauge(prefix + "failing", "", "1 if the last run of a periodic job on any node has not succeeded",
+      meters.gauge(prefix + "failing", "",
+        "1 if the last run of a periodic job on any node has not succeeded, or its schedule fails",
         () -> NodeMeters.bit(latest.failing()));
       meters.gauge(prefix + "paused", "", "1 while a periodic job is paused", () -> NodeMeters.bit(latest.paused()));
       meters.gauge(prefix + "overdue", "", "1 while a run of a periodic job on this node is overdue",

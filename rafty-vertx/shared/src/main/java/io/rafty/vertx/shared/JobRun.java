@@ -15,7 +15,7 @@ public interface JobRun {
   /**
    * True while the run certainly holds the lock, and should continue. It becomes false when the lock is lost or may
    * have been lost, at the time limit, when the job is closed, and when the run has ended. A long run checks it between
-   * its steps.
+   * its steps. A run that has seen false does not count as a success: its outcome is {@code UNKNOWN} unless it fails.
    */
   boolean isHeld();
 

@@ -17,6 +17,10 @@ import org.jspecify.annotations.Nullable;
  * <p>The instants must be the same on every server, and must not depend on when the question is asked, so "one hour
  * after the argument" is not a schedule. The resolution is one second: an instant with a fraction of a second is
  * rounded up. A schedule is called often, on an event loop, so it must not block.
+ *
+ * <p>While a schedule throws, or returns null or an instant that is not later, its server reports the condition {@code
+ * job-schedule-failing}. The last instant that it has returned still runs, and so does a requested run. Once it works
+ * again, the latest missed instant is made up.
  */
 @FunctionalInterface
 public interface JobSchedule {

@@ -19,13 +19,16 @@ public record JobStatus(boolean paused, boolean runRequested, Optional<Run> runn
 
   /** How a run has ended. */
   public enum Outcome {
-    /** The Future of the job has succeeded. */
+    /** The Future of the job has succeeded, and the run was not told to stop. */
     SUCCEEDED,
     /** The job has thrown an exception, or its Future has failed. */
     FAILED,
     /** The run has reached its time limit. */
     TIMED_OUT,
-    /** The server has died, stopped or lost its lease before it could store the outcome. */
+    /**
+     * The work may be incomplete. Either the run has returned after an interrupt or after {@link JobRun#isHeld()} was
+     * false, or its server has died, stopped or lost its lease before it could store the outcome.
+     */
     UNKNOWN
   }
 

@@ -80,6 +80,47 @@ class JobControlTest {
   }
 
   @Test
+  void aRunThatReturnsAfterItWasToldToStopIsNoSuccess() {
+    PeriodicJob job = worker.every(DAY, run -> work.future());
+    servers.pass(5_000);
+    job.close();
+    servers.pass(1);
+    assertFalse(servers.runs.get(0).run().isHeld());
+    work.complete();
+    servers.pass(100);
+
+    assertEquals(Outcome.UNKNOWN, operator.status().lastResult().orElseThrow().outcome());
+    assertEquals(Optional.empty(), operator.status().lastSuccess());
+  }
+
+  @Test
+  void aRunThatReturnsAfterAnInterruptIsNoSuccess() {
+    worker.every(DAY, run -> work.future());
+    servers.pass(5_000);
+    worker.cutOff = true;
+    servers.pass(LEASE_MILLIS + 100);
+    assertEquals(1, worker.interrupts);
+    worker.cutOff = false;
+    work.complete();
+    servers.pass(100);
+
+    assertEquals(Outcome.UNKNOWN, operator.status().lastResult().orElseThrow().outcome());
+    assertEquals(Optional.empty(), operator.status().lastSuccess());
+  }
+
+  @Test
+  void aRunThatFinishesWithoutNoticingThatItsJobIsClosedIsASuccess() {
+    PeriodicJob job = worker.every(DAY, run -> work.future());
+    servers.pass(5_000);
+    job.close();
+    servers.pass(1);
+    work.complete();
+    servers.pass(100);
+
+    assertEquals(Outcome.SUCCEEDED, operator.status().lastResult().orElseThrow().outcome());
+  }
+
+  @Test
   void requestsDuringARunCauseOneRunAfterIt() {
     worker.every(DAY, run -> work.future());
     servers.start("second").every(DAY, run -> work.future());

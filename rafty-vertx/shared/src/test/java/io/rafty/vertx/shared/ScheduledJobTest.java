@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /** Jobs that follow the calendar, in virtual time, which begins 30 s after a full hour. */
@@ -272,7 +273,70 @@ class ScheduledJobTest {
 
     assertEquals(List.of(1L), servers.runMinutes());
     assertEquals(1, servers.logged.size(), servers.logged::toString);
-    assertTrue(servers.logged.get(0).contains("the schedule of job 'job' has returned null"));
+    assertTrue(servers.logged.get(0).matches("the schedule of job 'job' fails .*has returned null.*"));
+  }
+
+  /** A table that ends with the instant of minute 2, unless it has been extended. */
+  private static JobSchedule table(AtomicBoolean extended) {
+    Instant last = JobServers.START.plusSeconds(90);
+    return after -> Optional.of(EACH_MINUTE.next(after).filter(next -> extended.get() || !next.isAfter(last))
+      .orElseThrow(() -> new IllegalStateException("the table has nothing after " + after)));
+  }
+
+  @Test
+  void aScheduleThatFailsLosesNeitherItsLastInstantNorARequestedRun() {
+    Server server = start(table(new AtomicBoolean()));
+    servers.pass(5 * MINUTE);
+    servers.await(server.job().runNow());
+    servers.pass(MINUTE);
+
+    assertEquals(List.of(30L, 90L, 300L), servers.runSeconds());
+    assertEquals(1, servers.logged.size(), servers.logged::toString);
+    servers.commands.clear();
+    servers.pass(MINUTE);
+    assertEquals(List.of(), servers.commands);
+  }
+
+  @Test
+  void aServerStartsWithAFailingScheduleAndMakesUpItsLastInstant() {
+    Server server = start(table(new AtomicBoolean()));
+    servers.pass(MINUTE);
+    outage(server, Duration.ofMinutes(10));
+    start(table(new AtomicBoolean()));
+    servers.pass(MINUTE);
+
+    assertEquals(List.of(1L, 2L), servers.runMinutes());
+  }
+
+  @Test
+  void aScheduleThatWorksAgainMakesUpTheLatestMissedInstant() {
+    AtomicBoolean extended = new AtomicBoolean();
+    start(table(extended));
+    servers.pass(5 * MINUTE);
+    extended.set(true);
+    servers.pass(MINUTE);
+
+    assertEquals(List.of(1L, 2L, 5L, 6L), servers.runMinutes());
+  }
+
+  @Test
+  void aServerWithAFailingScheduleRepeatsNothingBesideACorrectedServer() {
+    start(table(new AtomicBoolean()));
+    servers.pass(5 * MINUTE);
+    start(EACH_MINUTE);
+    servers.pass(70 * MINUTE);
+
+    assertEquals(LongStream.concat(LongStream.of(1, 2), LongStream.rangeClosed(5, 75)).boxed().toList(),
+      servers.runMinutes());
+  }
+
+  @Test
+  void aScheduleThatIsStuckAtAnInstantForAWhileDoesNotPreventAStart() {
+    Instant stuckUntil = JobServers.START.plusSeconds(10);
+    start(after -> after.isBefore(stuckUntil) ? Optional.of(JobServers.START) : EACH_MINUTE.next(after));
+    servers.pass(MINUTE);
+
+    assertEquals(List.of(1L), servers.runMinutes());
   }
 
   @Test

@@ -24,8 +24,10 @@ import io.rafty.vertx.status.Diagnosis;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -137,6 +139,21 @@ class JobMetersTest {
     cluster.run(2_000);
 
     assertEquals(List.of(), conditions());
+  }
+
+  @Test
+  void aFailingScheduleIsReportedWhileItLastsButNeedsNoAttention() {
+    List<Instant> table = new ArrayList<>();
+    start("1", new JobDefinition("report", after -> Optional.of(table.get(0)), run -> work.future(), AT_ONCE));
+    assertEquals(List.of("job-schedule-failing"), conditions());
+    assertEquals(1, gauge("failing", "1"));
+    assertFalse(needsAttention());
+
+    table.add(Instant.parse("2999-01-01T00:00:00Z"));
+    cluster.run(2_000);
+
+    assertEquals(List.of(), conditions());
+    assertEquals(0, gauge("failing", "1"));
   }
 
   @Test

@@ -29,6 +29,7 @@ final class ActiveRun implements JobRun {
   private final AtomicReference<ThreadState> thread = new AtomicReference<>(ThreadState.RUNNING);
   private final AtomicBoolean hasOutcome = new AtomicBoolean();
   private volatile boolean stopping;
+  private volatile boolean toldToStop;
   private Runnable interrupt = () -> { };
 
   /** {@code overdueAt} is a time of the monotonic clock, or {@code Long.MAX_VALUE}. */
@@ -83,7 +84,13 @@ final class ActiveRun implements JobRun {
     return hasOutcome.compareAndSet(false, true);
   }
 
+  /** True if {@link #isHeld} has returned false, or the job was interrupted. It may then have left work undone. */
+  boolean wasToldToStop() {
+    return toldToStop;
+  }
+
   void interrupt() {
+    toldToStop = true;
     interrupt.run();
   }
 
@@ -115,7 +122,11 @@ final class ActiveRun implements JobRun {
 
   @Override
   public boolean isHeld() {
-    return !stopping && lock.isHeld();
+    boolean held = !stopping && lock.isHeld();
+    if (!held) {
+      toldToStop = true;
+    }
+    return held;
   }
 
   @Override

@@ -9,8 +9,8 @@ import java.util.function.Function;
 
 /**
  * Runs a job at the instants of its schedule. Each server follows its own clock, and claims an instant unless the job's
- * record lists it. The next instant in the record only tells a server that starts whether an instant was missed. It
- * never delays a run, so a server with a wrong clock cannot stop the job.
+ * record lists it. The next instant in the record only tells whether an instant was missed while a server was down,
+ * or its schedule was failing. It never delays a run, so a server with a wrong clock cannot stop the job.
  */
 final class CalendarTrigger implements JobTrigger {
 
@@ -22,6 +22,8 @@ final class CalendarTrigger implements JobTrigger {
   private final JobCalendar calendar;
   /** The earliest instant that this server may still have to run. */
   private long pending;
+  /** False at the start and after a failure of the schedule, when {@link #pending} may have skipped an instant. */
+  private boolean followsSchedule;
   private boolean hasSeenRecord;
   private long seenResumes;
   /**
@@ -43,7 +45,7 @@ final class CalendarTrigger implements JobTrigger {
     long wallClock = env.wallClock();
     long now = JobCalendar.seconds(wallClock);
     return dueInstant(record, now).isPresent() || record.status().runRequested() || lacksNext(record, now) ? 0
-      : Math.min(calendar.millisUntilNext(wallClock), MAX_WAIT_MILLIS);
+      : Math.min(JobCalendar.millisUntil(pending, wallClock), MAX_WAIT_MILLIS);
   }
 
   @Override
@@ -52,16 +54,16 @@ final class CalendarTrigger implements JobTrigger {
       long now = JobCalendar.seconds(env.wallClock());
       Optional<Instant> due = dueInstant(record, now);
       if (due.isPresent() || record.status().runRequested()) {
-        return record.begun(newRun.apply(due), 0).expecting(calendar.next(now));
+        return record.begun(newRun.apply(due), 0).expecting(expected(record, now));
       }
-      return lacksNext(record, now) ? record.expecting(calendar.next(now)) : record;
+      return lacksNext(record, now) ? record.expecting(expected(record, now)) : record;
     });
   }
 
   /** Moves {@link #pending} past the instants that need no run, and returns it if it is due. */
   private Optional<Instant> dueInstant(JobRecord record, long now) {
     long upcoming = calendar.next(now);
-    if (!hasSeenRecord && record.next() != JobRecord.NO_INSTANT && record.next() <= now
+    if (!followsSchedule && record.next() != JobRecord.NO_INSTANT && record.next() <= now
       && calendar.includes(record.next())) {
       pending = Math.min(pending, record.next());
     }
@@ -69,6 +71,7 @@ final class CalendarTrigger implements JobTrigger {
     boolean resumed = hasSeenRecord && record.resumes() != seenResumes;
     // The upcoming instant is earlier than the pending instant if the clock has been set back.
     pending = record.status().paused() || resumed ? upcoming : Math.min(pending, upcoming);
+    followsSchedule = upcoming != JobCalendar.UNKNOWN;
     hasSeenRecord = true;
     seenResumes = record.resumes();
     hasAgreedOnNext |= record.next() == upcoming;
@@ -80,7 +83,13 @@ final class CalendarTrigger implements JobTrigger {
   }
 
   private boolean lacksNext(JobRecord record, long now) {
-    return !record.status().paused() && record.next() != calendar.next(now)
+    return !record.status().paused() && record.next() != expected(record, now)
       && (record.next() == JobRecord.NO_INSTANT || !hasAgreedOnNext);
+  }
+
+  /** The next instant for the record. While the schedule fails, the record keeps its last valid instant. */
+  private long expected(JobRecord record, long now) {
+    long upcoming = calendar.next(now);
+    return upcoming == JobCalendar.UNKNOWN ? record.next() : upcoming;
   }
 }

@@ -1,8 +1,10 @@
 package io.rafty.vertx.shared.jobs;
 
+import io.rafty.vertx.safecalls.ExceptionSafeCalls;
 import io.rafty.vertx.shared.JobSchedule;
 import java.time.Instant;
 import java.util.Objects;
+import java.util.Optional;
 
 /**
  * The instants of an application's schedule, in whole seconds since 1970. Cron libraries differ in how they treat a
@@ -15,27 +17,36 @@ record JobCalendar(String label, JobSchedule schedule) {
   /** The schedule has no further instant. */
   static final long END = Long.MAX_VALUE;
 
+  /** The schedule has failed. Like {@link #END}, this is later than any instant, so that no run is due for it. */
+  static final long UNKNOWN = END - 1;
+
   static long seconds(long millis) {
     return Math.floorDiv(millis, 1_000);
   }
 
-  /** The first instant after a time, or {@link #END}. */
-  long next(long after) {
-    Instant time = Instant.ofEpochSecond(after);
-    return Objects.requireNonNull(schedule.next(time), () -> "the schedule of " + label + " has returned null: return"
-      + " Optional.empty() if it has no further instant").map(next -> {
-        if (!next.isAfter(time)) {
-          throw new IllegalArgumentException("the schedule of " + label + " has returned " + next + " for " + time
-            + ": it must return a later instant");
-        }
-        return next.getEpochSecond() + (next.getNano() > 0 ? 1 : 0);
-      }).orElse(END);
+  /** The milliseconds from a time of the wall clock until an instant; {@code Long.MAX_VALUE} if it never comes. */
+  static long millisUntil(long instant, long wallClock) {
+    return instant > Long.MAX_VALUE / 1_000 ? Long.MAX_VALUE : instant * 1_000 - wallClock;
   }
 
-  /** The milliseconds from a time of the wall clock until the next instant; {@code Long.MAX_VALUE} if there is none. */
-  long millisUntilNext(long wallClock) {
-    long next = next(seconds(wallClock));
-    return next > Long.MAX_VALUE / 1_000 ? Long.MAX_VALUE : next * 1_000 - wallClock;
+  /** The first instant after a time, {@link #END} or {@link #UNKNOWN}. */
+  long next(long after) {
+    return ExceptionSafeCalls.value(() -> nextOrThrow(after), UNKNOWN);
+  }
+
+  /** Why the schedule gives no instant after this time; empty if it does, or has ended. */
+  Optional<Throwable> failure(long after) {
+    return ExceptionSafeCalls.run(() -> nextOrThrow(after));
+  }
+
+  private long nextOrThrow(long after) {
+    Instant time = Instant.ofEpochSecond(after);
+    return Objects.requireNonNull(schedule.next(time), "it has returned null instead of Optional.empty()").map(next -> {
+      if (!next.isAfter(time)) {
+        throw new IllegalArgumentException("it has returned " + next + " for " + time + ", but not a later instant");
+      }
+      return next.getEpochSecond() + (next.getNano() > 0 ? 1 : 0);
+    }).orElse(END);
   }
 
   boolean includes(long instant) {
@@ -58,12 +69,24 @@ record JobCalendar(String label, JobSchedule schedule) {
     return latest;
   }
 
-  /** Rejects a schedule that counts from its argument, because every server would have instants of its own. */
+  /**
+   * Rejects a schedule that counts from its argument, because every server would have instants of its own. A schedule
+   * that fails is accepted, so that a server can restart meanwhile: some parsers fail around daylight saving time.
+   */
   void check(long wallClock) {
-    long next = next(seconds(wallClock));
-    if (next != END && !(includes(next) && (next(next) == END || includes(next(next))))) {
+    long now = seconds(wallClock);
+    if (moves(next(now)) || moves(next(next(now))) || (returnsItsArgument(now) && returnsItsArgument(now + 1))) {
       throw new IllegalArgumentException("the schedule of " + label + " gives different instants depending on when it"
         + " is asked: return fixed instants, such as every full hour, or give the job a period instead");
     }
+  }
+
+  private boolean moves(long instant) {
+    return instant < UNKNOWN && next(instant - 1) != UNKNOWN && !includes(instant);
+  }
+
+  private boolean returnsItsArgument(long after) {
+    Instant time = Instant.ofEpochSecond(after);
+    return ExceptionSafeCalls.value(() -> schedule.next(time).equals(Optional.of(time)), false);
   }
 }

@@ -91,7 +91,7 @@ final class JobClaims {
     return isOpen() && stored.entry().isKnown() ? Optional.of(stored.record().status()) : Optional.empty();
   }
 
-  /** Decides again whether this server needs the lock. The application's schedule may throw an exception. */
+  /** Decides again whether this server needs the lock. That fails if the record has a newer format. */
   private void review() {
     nextReview.cancel();
     if (isOpen() && stored.entry().isKnown()) {

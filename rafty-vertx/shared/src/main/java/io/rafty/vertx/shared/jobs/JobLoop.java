@@ -89,6 +89,10 @@ final class JobLoop implements PeriodicJob {
     return claims == null ? Optional.empty() : claims.knownStatus();
   }
 
+  Optional<Throwable> scheduleFailure() {
+    return job.calendar().flatMap(calendar -> calendar.failure(JobCalendar.seconds(env.wallClock())));
+  }
+
   void begin(MonitoredJob monitor) {
     monitored = monitor;
     monitor.add(this);
@@ -182,8 +186,10 @@ final class JobLoop implements PeriodicJob {
     }
     run.start(job).onComplete(outcome -> {
       // This handler may run on any thread. The context of the jobs may have ended by now.
+      boolean stopped = run.wasToldToStop();
       if (run.decideOutcome()) {
-        Result result = outcome.succeeded() ? result(run, Outcome.SUCCEEDED, null) : failed(run, outcome.cause());
+        Result result = outcome.failed() ? failed(run, outcome.cause())
+          : stopped ? stopped(run) : result(run, Outcome.SUCCEEDED, null);
         execute(() -> ended.complete(result));
       }
     });
@@ -196,7 +202,9 @@ final class JobLoop implements PeriodicJob {
   }
 
   private long overdueAt() {
-    long untilNextRun = job.calendar().map(calendar -> calendar.millisUntilNext(env.wallClock()))
+    long wallClock = env.wallClock();
+    long untilNextRun = job.calendar()
+      .map(calendar -> JobCalendar.millisUntil(calendar.next(JobCalendar.seconds(wallClock)), wallClock))
       .orElseGet(job::periodMillis);
     return job.timeLimit() != null ? Long.MAX_VALUE
       : env.now() + Math.max(MIN_OVERDUE_MILLIS, untilNextRun == Long.MAX_VALUE ? 0 : untilNextRun);
@@ -207,6 +215,12 @@ final class JobLoop implements PeriodicJob {
     env.log(Env.Level.WARNING, job.label() + " has failed in its run with token " + run.token() + ", and is not"
       + " repeated before it is due again", Optional.of(failure));
     return result(run, Outcome.FAILED, failure);
+  }
+
+  private Result stopped(ActiveRun run) {
+    warn("was told to stop in its run with token " + run.token() + ", so its work may be incomplete. It is not repeated"
+      + " before it is due again, unless you call runNow");
+    return new Result(run.description(), Outcome.UNKNOWN, Optional.empty(), Optional.empty());
   }
 
   /** Gives up a run, unless it has just ended. Its lease expires, so that its work has the most time to stop. */

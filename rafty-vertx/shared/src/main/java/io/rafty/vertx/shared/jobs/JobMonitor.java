@@ -95,6 +95,7 @@ public final class JobMonitor implements HostedJobs {
     jobs.forEach((key, job) -> {
       conditions.set(HealthConditionKind.JOB_OVERDUE, key.subject(), job.overdueDetail());
       conditions.set(HealthConditionKind.JOB_BLOCKED, key.subject(), job.blockedDetail());
+      conditions.set(HealthConditionKind.JOB_SCHEDULE_FAILING, key.subject(), job.checkSchedule());
     });
     // A thread may return at any moment, so a job stays until its condition has been cleared.
     jobs.entrySet().removeIf(job -> job.getValue().hasEnded()

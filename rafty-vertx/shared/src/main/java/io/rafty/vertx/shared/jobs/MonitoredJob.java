@@ -1,6 +1,8 @@
 package io.rafty.vertx.shared.jobs;
 
+import io.rafty.vertx.Printable;
 import io.rafty.vertx.node.Env;
+import io.rafty.vertx.safecalls.Failures;
 import io.rafty.vertx.shared.JobStatus;
 import io.rafty.vertx.shared.JobStatus.Outcome;
 import io.rafty.vertx.shared.JobStatus.Result;
@@ -32,6 +34,7 @@ final class MonitoredJob {
   private final String name;
   private final List<JobLoop> loops = new ArrayList<>();
   private final List<AbandonedThread> abandoned = new ArrayList<>();
+  private String scheduleDetail = "";
   private long runsOfClosedLoops;
   private long failuresOfClosedLoops;
 
@@ -102,6 +105,15 @@ final class MonitoredJob {
       + " frees the threads";
   }
 
+  /** Asks the schedule, and describes its first failure until it works again; empty if it works. */
+  String checkSchedule() {
+    scheduleDetail = loops.stream().flatMap(loop -> loop.scheduleFailure().stream()).findFirst()
+      .map(failure -> !scheduleDetail.isEmpty() ? scheduleDetail : "the schedule of " + JobDefinition.label(name)
+        + " fails (" + Printable.of(Failures.describe(failure)) + "), so this server finds no further instant. Deploy a"
+        + " corrected schedule. Until then, runNow still starts a run").orElse("");
+    return scheduleDetail;
+  }
+
   JobMeasurement measure() {
     Optional<JobStatus> status = loops.stream().flatMap(loop -> loop.knownStatus().stream()).findFirst();
     Optional<Result> last = status.flatMap(JobStatus::lastResult);
@@ -109,7 +121,7 @@ final class MonitoredJob {
     return new JobMeasurement(machine, name, runsOfClosedLoops + loops.stream().mapToLong(JobLoop::runs).sum(),
       failuresOfClosedLoops + loops.stream().mapToLong(JobLoop::failures).sum(), overdueRun().isPresent(),
       blockedThreads(), status.filter(JobStatus::paused).isPresent(),
-      last.filter(result -> result.outcome() != Outcome.SUCCEEDED).isPresent(),
+      !scheduleDetail.isEmpty() || last.filter(result -> result.outcome() != Outcome.SUCCEEDED).isPresent(),
       last.flatMap(result -> result.endedAt().map(end -> between(result.run().startedAt(), end))),
       status.flatMap(JobStatus::lastSuccess).map(success -> between(success, now)));
   }
