@@ -12,6 +12,7 @@ import io.rafty.vertx.CorruptLogException;
 import io.rafty.vertx.LogUnavailableException;
 import io.rafty.vertx.ServerId;
 import io.rafty.vertx.log.files.FolderLock;
+import io.rafty.vertx.log.segments.Checksum;
 import io.rafty.vertx.log.segments.Frame;
 import io.rafty.vertx.log.segments.HardStateFile;
 import io.rafty.vertx.log.segments.SegmentHeader;
@@ -24,6 +25,7 @@ import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import java.io.BufferedReader;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -216,6 +218,26 @@ class FileLogTest {
       folder = temp.resolve("log" + sector);
       Files.move(temp.resolve("left"), temp.resolve("left" + sector));
     }
+  }
+
+  @Test
+  void aTornWriteWhoseChecksumIsOneBitOffByChanceIsRepaired() throws Exception {
+    writeAndKill();
+    int start = SegmentHeader.SIZE + 10 * 48;
+    int end = start + 2040;
+    ByteBuffer content = ByteBuffer.wrap(Files.readAllBytes(folder.resolve(FIRST_FILE)));
+    int whole = Checksum.of(content.slice(start + 4, end - start - 4));
+    Arrays.fill(content.array(), 2048, end, (byte) 0);
+    int torn = Checksum.of(content.slice(start + 4, end - start - 4));
+    Files.write(folder.resolve(FIRST_FILE), content.putInt(start, content.getInt(start) ^ whole ^ torn ^ 1).array());
+    assertEquals(10, reopened().lastIndex());
+  }
+
+  @Test
+  void aWriteThatLacksOnlyItsLastMarkIsRepaired() throws Exception {
+    writeAndKill();
+    flipBit(FIRST_FILE, SegmentHeader.SIZE + 10 * 48 + 2040 - Frame.MARK);
+    assertEquals(10, reopened().lastIndex());
   }
 
   @Test

@@ -159,6 +159,8 @@ final class Layers {
     new Row("..MemberProbe", "io.netty.channel.ChannelException"),
     // the command "rafty log" reads and decodes log entries
     new Row("..(LogCommand|LogEntryFormatter)", ".log.journal.OfflineLogReader .session.DecodedCommandEntry"),
+    // a recovery completes the log of a group from the journal
+    new Row("..DataFolder", ".log.journal.JournalFolder"),
     // the command "rafty dump" reads and decodes snapshots
     new Row("..DumpCommand", ".log.snapshots.SnapshotDataStream .session.SnapshotStateFinder .service.dump.*"),
     // VertxEnv needs internals for logging, tracing, noticing that a context closes, and timers without a delay

@@ -1,6 +1,7 @@
 package io.rafty.vertx.log;
 
 import io.rafty.vertx.CorruptLogException;
+import io.rafty.vertx.log.segments.Frame;
 import io.rafty.vertx.log.segments.HardStateFile;
 import io.rafty.vertx.log.segments.Scan;
 import io.rafty.vertx.log.segments.Segment;
@@ -33,7 +34,7 @@ public final class DurableFrames {
 
   /**
    * A random byte of an entry behind the base, on a disk that no process uses. Damage to zeros, or to a record that is
-   * stored twice, loses nothing.
+   * stored twice, loses nothing. A flip in the mark at the end of the last write counts as a torn write.
    */
   public static Optional<Place> any(Disk disk, RandomGenerator random) {
     try {
@@ -42,7 +43,7 @@ public final class DurableFrames {
         return Optional.empty();
       }
       Span span = spans.get(random.nextInt(spans.size()));
-      long offset = span.offset() + random.nextInt(span.size());
+      long offset = span.offset() + Math.min(random.nextInt(span.size()), span.size() - Frame.MARK - 1);
       while (endsSector(disk, span.file(), offset)) {
         offset--;
       }

@@ -11,8 +11,10 @@ import io.rafty.vertx.Role;
 import io.rafty.vertx.ServerId;
 import io.rafty.vertx.Simulated;
 import io.rafty.vertx.log.FileLog;
+import io.rafty.vertx.log.files.Finding.Severity;
 import io.rafty.vertx.log.verify.FolderReport;
 import io.rafty.vertx.log.verify.Verifier;
+import io.rafty.vertx.log.verify.Verifier.Mode;
 import io.rafty.vertx.message.RequestVote;
 import io.rafty.vertx.protocol.RaftCore;
 import io.rafty.vertx.protocol.raft.Ready;
@@ -29,8 +31,11 @@ import io.rafty.vertx.tool.recovery.RecoveryPlan;
 import io.rafty.vertx.tool.recovery.Survivor;
 import io.rafty.vertx.tool.terminal.ToolContext;
 import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
 import java.io.StringWriter;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -83,14 +88,38 @@ class RecoverCrashTest {
 
     /** Works like the command. */
     private Future<Void> recover(UnaryOperator<RecoveryPlan> bug) throws IOException {
-      FolderReport report = Verifier.verify(disk, Optional.empty(), "");
+      boolean drops = isDamaged();
+      FolderReport report = Verifier.verify(disk, Optional.empty(), "", Optional.empty(), Mode.WITHOUT_DAMAGED_WRITE);
       List<Survivor> survivors = List.of(RecoveryPlan.name(report));
       boolean complete = report.configuration().clusterId().equals(report.hardState().clusterId());
       boolean begun = AuditLog.recoveryTo(disk, report.hardState().clusterId()).isPresent();
       StringWriter out = new StringWriter();
       ToolContext surroundings = Program.surroundings(out, out, false, random.nextLong());
-      RecoveryPlan plan = RecoveryPlan.of(report, survivors, !complete && begun, surroundings.newClusterId("old"));
-      return new ClusterRecovery(surroundings, disk, bug.apply(plan)).recover("fire in room 3");
+      RecoveryPlan plan = RecoveryPlan.of(report, survivors, !complete && begun, drops,
+        surroundings.newClusterId("old"));
+      ClusterRecovery recovery = new ClusterRecovery(surroundings, disk, bug.apply(plan));
+      return drops ? recovery.dropDamagedWrite("bad memory") : recovery.recover("fire in room 3");
+    }
+
+    private boolean isDamaged() throws IOException {
+      return Verifier.verify(disk, Optional.empty(), "").worst() == Severity.DAMAGE;
+    }
+
+    /** Appends one more entry, and flips a bit of it after a crash or a clean stop. */
+    private void damageNextWrite() throws IOException {
+      Log log = FileLog.create(disk, Folders.SEGMENT_BYTES);
+      run(log.open());
+      run(log.append(Folders.hard(ID, Folders.term(ENTRIES)), List.of(new LogEntry(ENTRIES + 1, Folders.term(ENTRIES),
+        EntryType.COMMAND, Buffer.buffer("last".repeat(random.nextInt(1, 200)))))));
+      if (random.nextBoolean()) {
+        run(log.close());
+      }
+      disk = disk.crash();
+      List<String> files = disk.list().stream().filter(name -> name.endsWith(".log")).toList();
+      String file = files.get(files.size() - 1);
+      ByteBuffer content = ByteBuffer.allocate((int) disk.open(file).size());
+      disk.open(file).read(0, content);
+      disk.flipBit(file, new String(content.array(), StandardCharsets.ISO_8859_1).indexOf("last"), 0);
     }
 
     private void crashSoon() {
@@ -161,6 +190,27 @@ class RecoverCrashTest {
     for (Left left : Left.values()) {
       assertTrue(counts.getOrDefault(left, 0) > 0, () -> "never left: " + left + " in " + counts);
     }
+  }
+
+  @Test
+  @Tag("full")
+  void aCrashNeverLeavesAMemberOfTheOldClusterWithoutItsDamagedWrite() throws IOException {
+    int interrupted = 0;
+    for (long seed = Depth.firstSeed() + 1; seed <= Depth.firstSeed() + SEEDS; seed++) {
+      History history = new History(seed);
+      history.damageNextWrite();
+      assertTrue(history.isDamaged(), "seed " + seed);
+      history.recover(UnaryOperator.identity());
+      history.crashSoon();
+      if (history.isDamaged()) {
+        interrupted++;
+        history.run(history.recover(UnaryOperator.identity()));
+      }
+      assertEquals(Left.SILENT, history.left(), "seed " + seed);
+      history.run(history.recover(UnaryOperator.identity()));
+      assertEquals(Left.NEW, history.left(), "seed " + seed);
+    }
+    assertTrue(interrupted > 0 && interrupted < SEEDS, "interrupted: " + interrupted);
   }
 
   @Test

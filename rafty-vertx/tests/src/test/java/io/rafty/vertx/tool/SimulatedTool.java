@@ -81,7 +81,7 @@ public final class SimulatedTool {
     server.kill();
     FolderReport report = verify(server);
     String clusterId = context.newClusterId(report.configuration().clusterId());
-    RecoveryPlan plan = RecoveryPlan.of(report, List.of(RecoveryPlan.name(report)), false, clusterId);
+    RecoveryPlan plan = RecoveryPlan.of(report, List.of(RecoveryPlan.name(report)), false, false, clusterId);
     cluster.await(new ClusterRecovery(context, server.disk(), plan).recover("a fire"));
     SnapshotStore store = FileSnapshots.create(server.snapshotDisk());
     if (cluster.await(store.open()).isPresent()) {

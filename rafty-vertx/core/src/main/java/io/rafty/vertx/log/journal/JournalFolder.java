@@ -27,10 +27,16 @@ import java.util.regex.Pattern;
  * The backlogs in the folder of a {@code Journal}. The backlog of a group that does not run is <i>parked</i> in a file
  * of its own, {@code <owner>.<ticket>.parked}, so that the journal can go on without that group. The file has the
  * records, each after its length, and a CRC. It gets its name only when it is durable. All methods block.
+ *
+ * @param dropsDamagedWrite true to read the journal as if a damaged last write had been torn
  */
-public record JournalFolder(Disk disk) {
+public record JournalFolder(Disk disk, boolean dropsDamagedWrite) {
 
   private static final String UNFINISHED = "parked.part";
+
+  public JournalFolder(Disk disk) {
+    this(disk, false);
+  }
 
   private static String suffix(long ticket) {
     return "." + HexFormat.of().toHexDigits(ticket) + ".parked";
@@ -45,7 +51,7 @@ public record JournalFolder(Disk disk) {
   /** The backlogs that begin in the journal and do not end there. Changes nothing. */
   public List<Backlog> scan() throws IOException {
     StateRecord state = HardStateFile.find(disk);
-    Scan scan = Recovery.examine(disk, state);
+    Scan scan = Recovery.examine(disk, state, dropsDamagedWrite);
     Map<Long, Backlog> open = new LinkedHashMap<>();
     for (Segment segment : scan.segments()) {
       List<LogEntry> entries = new ArrayList<>();

@@ -18,15 +18,18 @@ public final class Damage {
     + " together with this folder. If that is lost, " + REJOIN;
   public static final String REPLACE = "leave the file as it is, and " + REJOIN;
 
+  public static final String DROP = ". If no such server exists, and only the last write is damaged, 'rafty recover"
+    + " --drop-damaged-write' continues without it";
+
   private Damage() {
   }
 
   public static CorruptLogException at(Disk disk, String file, long offset, String what) {
-    return damaged("The log in ", disk, file, offset, what);
+    return damaged("The log in ", disk, file, offset, what, REJOIN + DROP);
   }
 
   public static CorruptLogException ofSnapshot(Disk disk, String file, long offset, String what) {
-    return damaged("The newest snapshot in ", disk, file, offset, what);
+    return damaged("The newest snapshot in ", disk, file, offset, what, REJOIN);
   }
 
   public static CorruptLogException ofParked(Disk journal, String file) {
@@ -38,7 +41,7 @@ public final class Damage {
   public static CorruptLogException ofJournal(Disk journal, CorruptLogException found) {
     return new CorruptLogException("The journal in " + journal.describe() + " is damaged: file " + found.file()
       + ", offset " + found.offset() + ": " + found.what() + ". Groups that need it do not start with their data;"
-      + " the others run without it. To continue, " + REJOIN, found.file(), found.offset(), found.what());
+      + " the others run without it. To continue, " + REJOIN + DROP, found.file(), found.offset(), found.what());
   }
 
   public static LogUnavailableException withoutJournal(Disk disk) {
@@ -46,9 +49,10 @@ public final class Damage {
       + ". To continue, " + BRING_JOURNAL, new CorruptLogException("the journal is missing"));
   }
 
-  private static CorruptLogException damaged(String kind, Disk disk, String file, long offset, String what) {
+  private static CorruptLogException damaged(String kind, Disk disk, String file, long offset, String what,
+                                             String advice) {
     return new CorruptLogException(kind + disk.describe() + " is damaged: file " + file + ", offset " + offset
-      + ": " + what + ". Nothing was changed. Do not edit the file: " + REJOIN, file, offset, what);
+      + ": " + what + ". Nothing was changed. Do not edit the file: " + advice, file, offset, what);
   }
 
   /** A right checksum proves that a file is as it was written, so what cannot be read in it is no damage. */

@@ -25,7 +25,7 @@ public final class Frame {
   static final int POSITION_AT = 32;
   static final int TYPE_AT = 36;
   static final int FLAGS_AT = 37;
-  static final int MARK = 2;
+  public static final int MARK = 2;
 
   /** The flag of the last frame of a write. */
   static final int LAST = 1;

@@ -2,6 +2,7 @@ package io.rafty.vertx.log.segments;
 
 import io.rafty.vertx.CorruptLogException;
 import io.rafty.vertx.log.Disk;
+import io.rafty.vertx.spi.HardState;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -23,6 +24,33 @@ public record Recovery(Disk disk, StateRecord state) {
     recovery.refuseLoss(scan);
     recovery.refuseChange(scan);
     return scan;
+  }
+
+  /** As {@link #examine(Disk, StateRecord)}. With {@code dropsDamagedWrite}, a damaged last write counts as torn. */
+  public static Scan examine(Disk disk, StateRecord state, boolean dropsDamagedWrite) throws IOException {
+    try {
+      return examine(disk, state);
+    } catch (CorruptLogException damage) {
+      if (!dropsDamagedWrite) {
+        throw damage;
+      }
+      Scan scan = Scan.of(disk, state);
+      new Recovery(disk, state).refuseDamage(scan);
+      // Nothing shows to which writes the entries between the damaged entry and the last durable entry belonged.
+      if (Math.max(scan.lastIndex() + 1, DamagedLog.of(disk, state).lastIndex()) < state.durableIndex()) {
+        throw damage;
+      }
+      return Scan.of(disk, state.next(state.hardState(), scan.lastIndex()));
+    }
+  }
+
+  /** Repairs a damaged last write like a torn one. Nothing is removed before the next hard state is durable. */
+  public static void dropDamagedWrite(Disk disk, HardState next) throws IOException {
+    StateRecord state = HardStateFile.find(disk);
+    Scan scan = examine(disk, state, true);
+    HardStateFile stateFile = HardStateFile.settle(disk, state);
+    stateFile.write(stateFile.newest().next(next, scan.whole().index()));
+    run(disk, stateFile, scan);
   }
 
   /** Repairs what {@link #examine} has found, and makes the resulting log durable. */

@@ -142,7 +142,7 @@ public final class Scan {
   }
 
   /** The segment with the last entry; empty if there are no entries after the base. */
-  Optional<Segment> lastSegment() {
+  public Optional<Segment> lastSegment() {
     return segments.isEmpty() ? Optional.empty() : Optional.of(segments.get(segments.size() - 1));
   }
 

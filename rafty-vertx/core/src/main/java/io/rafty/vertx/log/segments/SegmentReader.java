@@ -85,11 +85,20 @@ public final class SegmentReader {
     }
     byte found = window.get(changed);
     window.put(changed, (byte) (found ^ 1 << bit % Byte.SIZE));
-    if (plausible() && size() <= room && whole(offset)) {
+    if (plausible() && size() <= room && whole(offset) && endsWithItsMark(changed)) {
       return true;
     }
     window.put(changed, found);
     return false;
+  }
+
+  /**
+   * True if the frame was found with the mark of its write at its end. Otherwise that end may never have been written,
+   * and the checksum fits by chance. So a bit that has really flipped in that mark counts as a torn write.
+   */
+  private boolean endsWithItsMark(int changed) {
+    int mark = at + size() - Frame.MARK;
+    return changed < mark && window.getShort(mark) == window.getShort(at + Frame.WRITE_AT);
   }
 
   /** True if only zeros follow in the sector. The write may not have arrived there: the file had zeros before. */

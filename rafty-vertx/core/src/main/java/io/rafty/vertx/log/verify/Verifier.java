@@ -41,10 +41,20 @@ import java.util.Optional;
  */
 public final class Verifier {
 
+  /** How a folder is read. */
+  public enum Mode {
+    /** As its server would at the start. */
+    STOPPED,
+    /** Without the journal, which changes too fast while the log is in use. */
+    RUNNING,
+    /** As after {@link DamagedWrite#drop}. */
+    WITHOUT_DAMAGED_WRITE
+  }
+
   private final Disk disk;
   private final Optional<Disk> snapshots;
   private final Optional<Disk> journal;
-  private final boolean running;
+  private final Mode mode;
   private final String prefix;
   private final List<FileReport> files = new ArrayList<>();
   private final List<Finding> findings = new ArrayList<>();
@@ -59,11 +69,11 @@ public final class Verifier {
   private boolean newestDamaged;
   private boolean endKnown = true;
 
-  private Verifier(Disk disk, Optional<Disk> snapshots, String prefix, Optional<Disk> journal, boolean running) {
+  private Verifier(Disk disk, Optional<Disk> snapshots, String prefix, Optional<Disk> journal, Mode mode) {
     this.disk = disk;
     this.snapshots = snapshots;
     this.journal = journal;
-    this.running = running;
+    this.mode = mode;
     this.prefix = prefix;
   }
 
@@ -81,18 +91,17 @@ public final class Verifier {
    * @throws io.rafty.vertx.UnknownFormatException if a later version of this library wrote the files
    */
   public static FolderReport verify(Disk log, Optional<Disk> snapshots, String prefix) throws IOException {
-    return verify(log, snapshots, prefix, Optional.empty(), false);
+    return verify(log, snapshots, prefix, Optional.empty(), Mode.STOPPED);
   }
 
   /**
    * As {@link #verify(Disk, Optional, String)}, for folders that may be those of a group.
    *
    * @param journal the folder of the server's {@link Journal}, if there is one
-   * @param running true if the log is in use: the journal is then not read, since it changes too fast
    */
   public static FolderReport verify(Disk log, Optional<Disk> snapshots, String prefix, Optional<Disk> journal,
-                                    boolean running) throws IOException {
-    Verifier verifier = new Verifier(log, snapshots, prefix, journal, running);
+                                    Mode mode) throws IOException {
+    Verifier verifier = new Verifier(log, snapshots, prefix, journal, mode);
     verifier.log();
     if (snapshots.isPresent()) {
       verifier.snapshots(snapshots.get());
@@ -111,7 +120,7 @@ public final class Verifier {
       state = HardStateFile.find(disk);
       hard = state.hardState();
       base = state.base();
-      sound(Recovery.examine(disk, state));
+      sound(Recovery.examine(disk, state, mode == Mode.WITHOUT_DAMAGED_WRITE));
       if (state.ticket() != StateRecord.NO_TICKET) {
         backlog(state.ticket());
       }
@@ -163,14 +172,15 @@ public final class Verifier {
   /** Reports the entries that are only in the journal, as a part of the log. */
   private void backlog(long ticket) throws IOException {
     String later = "any entries after " + lastIndex;
-    if (running) {
+    if (mode == Mode.RUNNING) {
       endKnown = false;
       findings.add(new Finding(Severity.NOTE, Journal.FOLDER, 0, later + " are in the journal of the running server,"
         + " and were not checked", Damage.NOTHING, "nothing, but do not copy this folder while the group runs"));
       return;
     }
     try {
-      Optional<Backlog> found = journal.isEmpty() ? Optional.empty() : new JournalFolder(journal.get()).find(ticket);
+      Optional<Backlog> found = journal.isEmpty() ? Optional.empty()
+        : new JournalFolder(journal.get(), mode == Mode.WITHOUT_DAMAGED_WRITE).find(ticket);
       if (found.isEmpty()) {
         findings.add(new Finding(Severity.DAMAGE, HardStateFile.NAME, 0, Damage.NO_JOURNAL, later,
           Damage.BRING_JOURNAL));
@@ -229,7 +239,7 @@ public final class Verifier {
     if (findings.stream().noneMatch(finding -> finding.severity() == Severity.DAMAGE)) {
       findings.add(new Finding(Severity.DAMAGE, refusal.file(), refusal.offset(), refusal.what(),
         refusal.file().equals(HardStateFile.NAME) ? "term and vote"
-          : "the last writes on this server; other servers may have them", Damage.REPLACE));
+          : "the last writes on this server; other servers may have them", Damage.REPLACE + Damage.DROP));
     }
   }
 

@@ -4,8 +4,10 @@ import io.rafty.vertx.log.Disk;
 import io.rafty.vertx.log.FileSnapshots;
 import io.rafty.vertx.log.FolderDisk;
 import io.rafty.vertx.log.Journal;
+import io.rafty.vertx.log.journal.JournalFolder;
 import io.rafty.vertx.log.verify.FolderReport;
 import io.rafty.vertx.log.verify.Verifier;
+import io.rafty.vertx.log.verify.Verifier.Mode;
 import io.rafty.vertx.spi.SnapshotMeta;
 import io.rafty.vertx.spi.SnapshotStore;
 import io.rafty.vertx.tool.migration.LegacyDataMigration;
@@ -39,6 +41,11 @@ public record DataFolder(Path log, Path snapshots, String prefix) {
 
   /** Reads and checks all files, with a progress bar. */
   public FolderReport verify(ToolContext context, boolean progress) throws IOException {
+    return verify(context, progress, false);
+  }
+
+  /** With {@code dropsDamagedWrite}, reports what is left without a damaged last write of the log or the journal. */
+  public FolderReport verify(ToolContext context, boolean progress, boolean dropsDamagedWrite) throws IOException {
     requireOneLog();
     try (ProgressBar bar = new ProgressBar(context.err(), progress && context.terminal(), "Reading",
       bytes(log) + bytes(snapshots))) {
@@ -47,7 +54,8 @@ public record DataFolder(Path log, Path snapshots, String prefix) {
         ? Optional.of(FolderDisk.readOnly(snapshots, bar::add)) : Optional.empty();
       Optional<Disk> journal = journal();
       try {
-        return Verifier.verify(logDisk, snapshotDisk, prefix, journal, journal.isPresent() && inUse());
+        return Verifier.verify(logDisk, snapshotDisk, prefix, journal, journal.isPresent() && inUse() ? Mode.RUNNING
+          : dropsDamagedWrite ? Mode.WITHOUT_DAMAGED_WRITE : Mode.STOPPED);
       } finally {
         logDisk.close();
         snapshotDisk.ifPresent(Disk::close);
@@ -90,10 +98,10 @@ public record DataFolder(Path log, Path snapshots, String prefix) {
   }
 
   /** Copies the entries that only the journal has into the log. */
-  public void replayJournal() {
+  public void replayJournal(boolean dropsDamagedWrite) {
     journal().ifPresent(journal -> {
       try {
-        Journal.replay(FolderDisk.of(log), journal);
+        Journal.replay(FolderDisk.of(log), new JournalFolder(journal, dropsDamagedWrite));
       } finally {
         journal.close();
       }

@@ -2,6 +2,7 @@ package io.rafty.vertx.tool.folder;
 
 import static io.rafty.vertx.tool.migration.MigrationFileOperations.allowed;
 
+import io.rafty.vertx.log.verify.DamagedWrite;
 import io.rafty.vertx.tool.migration.MigrationFileOperations;
 import io.rafty.vertx.tool.terminal.ExitCode;
 import io.rafty.vertx.tool.terminal.ToolException;
@@ -26,7 +27,8 @@ public final class FileOwnershipTransfer {
 
   /** The files that the library writes. Any other file in the folder is left alone. */
   private static final Pattern WRITTEN = Pattern.compile(
-    "lock|rafty-applied|hard-state(-copy)?|[0-9-]{19,39}\\.(log|snapshot)(\\.part)?|" + Pattern.quote(AuditLog.NAME));
+    "lock|rafty-applied|hard-state(-copy)?|[0-9-]{19,39}\\.(log|snapshot)(\\.part)?|" + Pattern.quote(AuditLog.NAME)
+    + "|[0-9]{19}\\.log" + Pattern.quote(DamagedWrite.COPY_SUFFIX) + ".+");
 
   private final DataFolder folder;
   private final List<Path> newFolders;

@@ -4,6 +4,7 @@ import io.rafty.vertx.LogUnavailableException;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.log.Disk;
 import io.rafty.vertx.log.FileLog;
+import io.rafty.vertx.log.verify.DamagedWrite;
 import io.rafty.vertx.spi.Log;
 import io.rafty.vertx.spi.LogEntry;
 import io.rafty.vertx.spi.RecoveredLog;
@@ -11,6 +12,7 @@ import io.rafty.vertx.tool.folder.AuditLog;
 import io.rafty.vertx.tool.terminal.ToolContext;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.JsonArray;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
@@ -33,6 +35,20 @@ public final class ClusterRecovery {
     this.context = context;
     this.disk = disk;
     this.plan = plan;
+  }
+
+  /**
+   * Removes a damaged last write, and unlocks the folder. The hard state of the new cluster is written first, so that
+   * no crash leaves a member of the old cluster that has forgotten a write.
+   */
+  public Future<Void> dropDamagedWrite(String reason) {
+    return disk.<Void>submit(() -> {
+      disk.lock();
+      List<String> copies = DamagedWrite.keep(disk, plan.after().clusterId());
+      new AuditLog(disk).begin(context, reason, plan.toJson("").put("damagedFiles", new JsonArray(copies)));
+      DamagedWrite.drop(disk, plan.hardState());
+      return null;
+    }).eventually(disk::close);
   }
 
   /** Completes when the new cluster is durable, and the folder is unlocked. */

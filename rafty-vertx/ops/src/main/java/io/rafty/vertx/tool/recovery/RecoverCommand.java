@@ -4,6 +4,7 @@ import io.rafty.vertx.Configuration;
 import io.rafty.vertx.Member;
 import io.rafty.vertx.log.Disk;
 import io.rafty.vertx.log.FolderDisk;
+import io.rafty.vertx.log.files.Finding.Severity;
 import io.rafty.vertx.log.verify.FolderReport;
 import io.rafty.vertx.quorum.Quorum;
 import io.rafty.vertx.tool.folder.AuditLog;
@@ -60,6 +61,10 @@ public final class RecoverCommand implements Callable<Integer> {
     description = "required: why you recover the cluster, for the audit log")
   private String reason = "";
 
+  @Option(names = "--drop-damaged-write", description = "accept a folder in which only the last write of the log is"
+    + " damaged, and lose that write, which may have been acknowledged. A copy of the damaged file is kept")
+  private boolean dropDamagedWrite;
+
   @Option(names = "--dry-run", description = "change nothing, and print what would be done")
   private boolean dryRun;
 
@@ -95,13 +100,15 @@ public final class RecoverCommand implements Callable<Integer> {
     if (folder.inUse()) {
       throw new ToolException(ExitCode.IN_USE, "a running server uses " + place + ": stop it first");
     }
-    FolderReport report = folder.verify(context, !noProgress);
+    FolderReport found = folder.verify(context, !noProgress);
+    boolean drops = dropDamagedWrite && found.worst() == Severity.DAMAGE;
+    FolderReport report = drops ? folder.verify(context, !noProgress, true) : found;
     Survivor self = RecoveryPlan.name(report);
     Optional<JsonObject> before = earlier(report);
     boolean complete = report.configuration().clusterId().equals(report.hardState().clusterId());
     boolean interrupted = !complete && before.isPresent();
     if (!offline) {
-      askOthers(report.configuration(), self, interrupted);
+      askOthers(report.configuration(), self, interrupted, drops);
     }
     JsonObject result = new JsonObject().put("survivor", self.toString()).put("changed", false);
     if (named.isEmpty()) {
@@ -118,19 +125,23 @@ public final class RecoverCommand implements Callable<Integer> {
           + ". Nothing was changed."));
       return ExitCode.OK.number();
     }
-    RecoveryPlan plan = RecoveryPlan.of(report, named, interrupted,
+    RecoveryPlan plan = RecoveryPlan.of(report, named, interrupted, drops,
       context.newClusterId(report.configuration().clusterId()));
     if (!format.json()) {
-      print(plan);
+      print(plan, drops);
     }
     if (!dryRun) {
       change(folder, () -> {
-        folder.replayJournal();
+        if (drops) {
+          new ClusterRecovery(context, FolderDisk.of(place), plan).dropDamagedWrite(reason).await();
+        }
+        folder.replayJournal(drops);
         new ClusterRecovery(context, FolderDisk.of(place), plan).recover(reason).await();
         folder.relabelSnapshot(plan.after().clusterId());
       });
     }
-    result.put("changed", !dryRun).put("before", plan.before().toJson()).put("after", plan.after().toJson());
+    result.put("changed", !dryRun).put("dropsDamagedWrite", drops).put("before", plan.before().toJson())
+      .put("after", plan.after().toJson());
     format.print(context.out(), result, out -> out.println(dryRun ? "Nothing was changed: this was a dry run."
       : "Done. The audit log is " + place.resolve(AuditLog.NAME) + "."));
     return ExitCode.OK.number();
@@ -151,8 +162,9 @@ public final class RecoverCommand implements Callable<Integer> {
    *
    * @param interrupted true if a recovery of this server was interrupted: then it does nothing until that is complete,
    *                    and no longer helps the others to a majority
+   * @param damaged     true if this server cannot start, so that it does not help them either
    */
-  private void askOthers(Configuration configuration, Survivor self, boolean interrupted) {
+  private void askOthers(Configuration configuration, Survivor self, boolean interrupted, boolean damaged) {
     MemberProbe.Present present = new MemberProbe(configuration, credentials).others(self.id());
     List<String> ids = new ArrayList<>(present.running().stream().map(Member::id).toList());
     String running = names(present.running());
@@ -167,7 +179,7 @@ public final class RecoverCommand implements Callable<Integer> {
         + present.unknown().stream().map(each -> Reports.member(each.member()) + ": " + each.reason())
         .collect(Collectors.joining("; ")) + ". Fix that, and repeat this command");
     }
-    if (!interrupted) {
+    if (!interrupted && !damaged) {
       ids.add(self.id());
     }
     boolean runningSuffice = Quorum.of(configuration, ids::contains);
@@ -227,15 +239,20 @@ public final class RecoverCommand implements Callable<Integer> {
     return new JsonArray(named.stream().sorted(Survivor.BEST_FIRST).map(Survivor::toString).toList());
   }
 
-  private void print(RecoveryPlan plan) {
+  private void print(RecoveryPlan plan, boolean drops) {
     PrintWriter out = context.out();
     Survivor self = plan.self();
     List<String> ids = plan.survivors().stream().map(Survivor::id).toList();
     out.println("The cluster       " + plan.before().clusterId() + ": " + Reports.members(plan.before()));
     out.println("becomes           " + plan.after().clusterId() + ": " + Reports.members(plan.after()));
     out.println("kept              everything up to entry " + self.index() + ", the last one of term " + self.term());
-    out.println("lost              entries stored only on: " + plan.before().everybody().stream()
-      .filter(member -> !ids.contains(member.id())).map(Reports::member).collect(Collectors.joining(", ")));
+    List<Member> lost = plan.before().everybody().stream().filter(member -> !ids.contains(member.id())).toList();
+    if (drops) {
+      out.println("dropped           the damaged last write of this server. Its file is kept");
+    }
+    if (!lost.isEmpty()) {
+      out.println("lost              entries stored only on: " + names(lost));
+    }
     out.println("                  It is unknown whether any of it was acknowledged.");
     out.println("then              1. Start server '" + self.id() + "' at " + self.address() + ", without the others.");
     out.println("                  2. Once it is the leader, move the data folders of all other servers aside,");

@@ -37,7 +37,8 @@ public record RecoveryPlan(List<Survivor> survivors, Survivor self, Configuratio
     HardState hard = report.hardState();
     if (report.worst() == Severity.DAMAGE) {
       throw new ToolException(ExitCode.DAMAGED, "the folder is damaged, and cannot be recovered: 'rafty verify' says"
-        + " where. Recover another survivor, or restore a backup");
+        + " where. Recover another survivor, or restore a backup. If only the last write is damaged, and no other"
+        + " server has it, add --drop-damaged-write");
     }
     if (hard.fresh() || report.configuration().equals(Configuration.NONE)) {
       throw new ToolException(ExitCode.NO_INPUT, "the folder does not belong to a member of a cluster");
@@ -51,9 +52,11 @@ public record RecoveryPlan(List<Survivor> survivors, Survivor self, Configuratio
    * Creates the plan, or refuses.
    *
    * @param resumed   true if a recovery of this folder was interrupted: then it looks as if the server had just joined
+   * @param damaged   true if the report omits a damaged last write, with which the server does not start
    * @param clusterId the id of the new cluster, never used before
    */
-  public static RecoveryPlan of(FolderReport report, List<Survivor> survivors, boolean resumed, String clusterId) {
+  public static RecoveryPlan of(FolderReport report, List<Survivor> survivors, boolean resumed, boolean damaged,
+                                String clusterId) {
     Survivor found = name(report);
     List<Survivor> sorted = survivors.stream().sorted(Survivor.BEST_FIRST).toList();
     Survivor self = sorted.stream().filter(survivor -> survivor.id().equals(found.id())).findFirst()
@@ -66,7 +69,8 @@ public record RecoveryPlan(List<Survivor> survivors, Survivor self, Configuratio
       throw refused("the log of server '" + self.id() + "' ends with " + found.term() + ":" + found.index() + ", not "
         + self.term() + ":" + self.index() + ": run --dry-run on each survivor again");
     }
-    checkMajority(report.configuration(), sorted);
+    checkMajority(report.configuration(),
+      sorted.stream().filter(survivor -> survivor != self || !(resumed || damaged)).toList());
     ServerId server = report.hardState().server();
     if (!resumed && report.configuration().everybody().stream().noneMatch(member -> member.serverId().equals(server))) {
       throw refused("server '" + self.id() + "' has joined the cluster, but never caught up, or its folder is a"
@@ -101,7 +105,7 @@ public record RecoveryPlan(List<Survivor> survivors, Survivor self, Configuratio
     if (Quorum.of(configuration, ids::contains)) {
       throw refused("the survivors " + ids + " are a majority of the voters " + configuration.voters()
         + ": nothing needs to be recovered. Start them, and remove those that are lost. A server that says that it was"
-        + " replaced is not a survivor: leave it out");
+        + " replaced, or does not start because of damage, is not a survivor: leave it out");
     }
   }
 

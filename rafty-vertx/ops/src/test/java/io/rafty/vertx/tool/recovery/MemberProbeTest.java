@@ -184,7 +184,7 @@ class MemberProbeTest {
     StringWriter out = new StringWriter();
     ToolContext context = Program.surroundings(out, out, false, 1);
     FolderReport report = DataFolder.of(folder, Optional.empty()).verify(context, false);
-    RecoveryPlan plan = RecoveryPlan.of(report, List.of(RecoveryPlan.name(report)), false, "newcluster");
+    RecoveryPlan plan = RecoveryPlan.of(report, List.of(RecoveryPlan.name(report)), false, false, "newcluster");
     Disk disk = FolderDisk.of(folder);
     Log log = FileLog.create(disk, Folders.SEGMENT_BYTES);
     Folders.now(log.open());

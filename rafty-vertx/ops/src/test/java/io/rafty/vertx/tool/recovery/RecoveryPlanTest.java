@@ -24,7 +24,7 @@ class RecoveryPlanTest {
   private static List<Long> skipped(Optional<SnapshotMeta> snapshot) {
     FolderReport report = new FolderReport(new HardState(new ServerId("a", 1), "old", 1, ServerId.NONE), 0, 5, 1,
       SKIPPING, 5, snapshot, List.of(), List.of());
-    return RecoveryPlan.of(report, List.of(RecoveryPlan.name(report)), false, "new").after().skipped();
+    return RecoveryPlan.of(report, List.of(RecoveryPlan.name(report)), false, false, "new").after().skipped();
   }
 
   @Test
