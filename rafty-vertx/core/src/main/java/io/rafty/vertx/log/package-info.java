@@ -23,8 +23,9 @@
  *
  * <p>After the process was killed or lost power, some damage to the last write cannot be distinguished from a torn
  * write: more than one changed bit; a destroyed sector; a single bit if it was the last one set in its sector, since
- * there may have been zeros before; and a single bit in entries of more than 64 KiB, where one bit explains a torn
- * write by chance too often (one in 8,000 of that size, and fewer the smaller they are).
+ * there may have been zeros before; a single bit in the mark at the end of an entry, which is how a missing end shows;
+ * and a single bit in entries of more than 64 KiB. Conversely, a write that lacks only a middle sector is taken for
+ * damage if one bit explains it by chance (one in 8,000 of that size, and fewer the smaller they are).
  *
  * <p><b>Replacing a tail</b> takes several steps on the disk, and a crash may leave any part of the replaced records.
  * Therefore the cut is first made durable with the hard state: all records from that index on that belong to a write up
