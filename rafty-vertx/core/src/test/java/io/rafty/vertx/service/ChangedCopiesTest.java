@@ -114,6 +114,18 @@ class ChangedCopiesTest {
         state.json.get("a").put("sold", true);
         state.json.put("a", state.json.get("a").put("price", 5));
       }),
+      handler("Site.json although a copy of a second read is stored", state -> {
+        state.json.get("a").put("sold", true);
+        state.json.put("a", state.json.get("a").copy().put("price", 5));
+      }),
+      handler("Site.json before a merge", state -> {
+        state.json.get("a").put("sold", true);
+        state.json.merge("a", JsonObject.of("price", 5), (old, patch) -> old.copy().mergeIn(patch));
+      }),
+      handler("Site.list before its replacement", state -> {
+        state.list.get(0).put("seen", true);
+        state.list.set(0, state.list.get(0).copy().put("n", 3));
+      }),
       handler("Site.json before its move", state -> {
         state.json.get("a").put("sold", true);
         state.json.put("c", state.json.remove("a"));
@@ -199,6 +211,15 @@ class ChangedCopiesTest {
       handler("the same number", state -> state.list.get(0).put("n", 2L)),
       handler("removed", state -> state.json.remove("a").put("deleted", true)),
       handler("replaced", state -> state.json.put("b", new JsonObject()).put("replaced", true)),
+      handler("read again and removed", state -> {
+        state.json.get("a").put("deleted", true);
+        state.json.get("a").size();
+        state.json.remove("a");
+      }),
+      handler("read again and put back", state -> {
+        JsonObject next = state.json.get("a").put("sold", true);
+        state.json.put("a", next.put("before", state.json.get("a").getBoolean("sold")));
+      }),
       handler("replaced later", state -> state.json.put("a", state.json.get("a").put("a", 1).copy().put("b", 2))),
       handler("removed later", state -> state.json.values().removeIf(each -> each.put("a", 1).size() > 1)),
       handler("cleared later", state -> {

@@ -35,6 +35,8 @@ final class ChangedCopyDetector {
     private boolean isPutBack;
     /** True if the handler has changed this copy, and has then put back another copy, which lacks the change. */
     private boolean isPassedOver;
+    /** True if the handler has changed this copy, and has then read the element again, without the change. */
+    private boolean isReadAgain;
 
     private Copy(Transfer transfer, TypeSerializer serializer, Object value, long hash) {
       this.transfer = transfer;
@@ -88,6 +90,15 @@ final class ChangedCopyDetector {
     });
   }
 
+  /** Checks only the copies of the previous read, so that the time stays linear. */
+  @SuppressWarnings("ReferenceEquality") // two reads of one element are equal
+  void beforeRead(@Nullable Object stored) {
+    Copy latest = byElement.get(stored);
+    for (Copy copy = latest; latest != null && copy != null && copy.transfer == latest.transfer; copy = copy.sibling) {
+      copy.isReadAgain = !copy.isPutBack && copy.isChanged();
+    }
+  }
+
   /** True if the handler holds a copy of this element of the state. */
   boolean hasCopyOf(@Nullable Object stored) {
     return byElement.containsKey(stored);
@@ -128,15 +139,24 @@ final class ChangedCopyDetector {
     }
   }
 
-  /** Drops the copies of elements that the handler has removed or replaced, also with their collection. */
+  /**
+   * Drops the copies of elements that the handler has removed or replaced, also with their collection. A copy stays if
+   * the replacement may come from a later read, which lacked its change.
+   */
   private void forgetRemoved(List<Copy> changed, List<CollectionChange> writes) {
     Set<@Nullable Object> present = Collections.newSetFromMap(new IdentityHashMap<>());
     changed.forEach(copy -> present.add(copy.transfer.stored));
+    Set<@Nullable Object> replaced = Collections.newSetFromMap(new IdentityHashMap<>());
     writes.stream().filter(write -> write.target().serializer.copiesValues())
-      .forEach(write -> write.target().removedBy(write).forEachRemaining(present::remove));
+      .forEach(write -> write.target().removedBy(write).forEachRemaining(element -> {
+        if (present.remove(element) && write.value() != null) {
+          replaced.add(element);
+        }
+      }));
     CollectionMoveTracker moves = new CollectionMoveTracker(store, writes, false);
-    changed.removeIf(copy -> !copy.isPassedOver && (!present.contains(copy.transfer.stored)
-      || hasLeftItsSet(copy.transfer) || moves.livePlaces(copy.transfer.collection).isEmpty()));
+    changed.removeIf(copy -> !copy.isPassedOver && !(copy.isReadAgain && replaced.contains(copy.transfer.stored))
+      && (!present.contains(copy.transfer.stored) || hasLeftItsSet(copy.transfer)
+        || moves.livePlaces(copy.transfer.collection).isEmpty()));
   }
 
   @SuppressWarnings("ReferenceEquality") // the handler may have added an equal element

@@ -36,6 +36,13 @@ final class ElementTransfer {
 
   /** Returns an element of the state for application code. */
   @Nullable Object read(StoredCollection collection, @Nullable Object element) {
+    if (changedCopies != null && store.isCalledByHandler()) {
+      changedCopies.beforeRead(element);
+    }
+    return watchedCopy(collection, element);
+  }
+
+  private @Nullable Object watchedCopy(StoredCollection collection, @Nullable Object element) {
     Object copy = previous(collection.serializer, element);
     watch(collection, element, copy, false);
     return copy;
@@ -43,7 +50,7 @@ final class ElementTransfer {
 
   /** Like {@link #previous}. A handler that has read the element may go on to move it without its own changes. */
   @Nullable Object removed(StoredCollection collection, @Nullable Object element) {
-    return changedCopies != null && changedCopies.hasCopyOf(element) ? read(collection, element)
+    return changedCopies != null && changedCopies.hasCopyOf(element) ? watchedCopy(collection, element)
       : previous(collection.serializer, element);
   }
 
