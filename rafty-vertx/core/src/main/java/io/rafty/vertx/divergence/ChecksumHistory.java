@@ -3,6 +3,8 @@ package io.rafty.vertx.divergence;
 import java.nio.ByteBuffer;
 import java.nio.LongBuffer;
 import java.util.OptionalLong;
+import java.util.function.LongPredicate;
+import java.util.stream.IntStream;
 
 /**
  * The values of the {@link CommandOutcomeChecksum} at selected entries, in log order. The first value is the origin of
@@ -49,15 +51,24 @@ public final class ChecksumHistory {
     return pairs[pairs.length - 2];
   }
 
+  boolean has(long entry) {
+    return IntStream.range(0, pairs.length / 2).anyMatch(pair -> pairs[2 * pair] == entry);
+  }
+
   /** The first entry in both histories at which the sums have grown by different amounts. */
   OptionalLong differAt(ChecksumHistory other) {
+    return differAt(other, entry -> true);
+  }
+
+  /** Compares the histories only at the selected entries. */
+  OptionalLong differAt(ChecksumHistory other, LongPredicate selected) {
     OptionalLong offset = OptionalLong.empty();
     int theirs = 0;
     for (int at = 0; at < pairs.length; at += 2) {
       while (theirs < other.pairs.length && other.pairs[theirs] < pairs[at]) {
         theirs += 2;
       }
-      if (theirs < other.pairs.length && other.pairs[theirs] == pairs[at]) {
+      if (theirs < other.pairs.length && other.pairs[theirs] == pairs[at] && selected.test(pairs[at])) {
         long difference = pairs[at + 1] - other.pairs[theirs + 1];
         if (offset.isEmpty()) {
           offset = OptionalLong.of(difference);

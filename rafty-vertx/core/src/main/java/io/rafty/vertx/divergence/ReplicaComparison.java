@@ -3,20 +3,23 @@ package io.rafty.vertx.divergence;
 import io.rafty.vertx.Configuration;
 import io.rafty.vertx.quorum.Quorum;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /**
  * Finds the servers whose state has diverged. The leader is not the reference, since its own state may be wrong: a
- * server is reported if at least half of all replicas differ from it. If too few replicas have responded to decide
- * that, every server that differs from any other is reported.
+ * server is reported if at least half of the voters differ from it. If too few voters have responded to decide that,
+ * every server that differs from any other is reported. Witnesses have no state, so they do not count as voters here.
  */
 public final class ReplicaComparison {
 
   private final SortedMap<String, StateFingerprint> fingerprints;
-  private final int replicas;
+  private final Configuration configuration;
   /**
    * For each server, the servers whose state differs from its state, each with the first entry at which the difference
    * is known.
@@ -26,7 +29,7 @@ public final class ReplicaComparison {
   private ReplicaComparison(Map<String, StateFingerprint> fingerprints, Configuration configuration) {
     this.fingerprints = new TreeMap<>(fingerprints);
     this.fingerprints.keySet().removeIf(id -> configuration.member(id).isEmpty());
-    this.replicas = (int) configuration.everybody().stream().filter(member -> !member.role().witnesses()).count();
+    this.configuration = configuration;
     this.fingerprints.forEach((id, mine) -> this.fingerprints.headMap(id).forEach((other, theirs) ->
       mine.differsAt(theirs).ifPresent(index -> {
         differences.computeIfAbsent(id, first -> new TreeMap<>()).put(other, index);
@@ -41,10 +44,10 @@ public final class ReplicaComparison {
 
   /** The servers that differ, each with the first entry after which this is known. */
   public SortedMap<String, Long> diverged() {
-    boolean decided = differences.keySet().stream().anyMatch(this::outvoted);
+    boolean decided = differences.keySet().stream().anyMatch(this::lacksMajority);
     SortedMap<String, Long> named = new TreeMap<>();
     differences.forEach((id, others) -> {
-      if (!decided || outvoted(id)) {
+      if (!decided || lacksMajority(id)) {
         named.put(id, Collections.min(others.values()));
       }
     });
@@ -53,12 +56,56 @@ public final class ReplicaComparison {
 
   /** True if the servers that have not diverged are a majority, so that their state should be kept. */
   public boolean hasMajority() {
-    return differences.keySet().stream().anyMatch(this::outvoted)
-      && replicas - diverged().size() >= Quorum.majority(replicas);
+    return differences.keySet().stream().anyMatch(this::lacksMajority)
+      && isMajority(Predicate.not(diverged()::containsKey));
   }
 
-  private boolean outvoted(String id) {
-    return replicas - differences.getOrDefault(id, Map.of()).size() < Quorum.majority(replicas);
+  private boolean lacksMajority(String id) {
+    return !isMajority(voter -> !differ(id, voter));
+  }
+
+  private boolean differ(String one, String other) {
+    return differences.getOrDefault(one, Map.of()).containsKey(other);
+  }
+
+  private boolean isMajority(Predicate<String> holds) {
+    return isMajorityOf(configuration.voters(), holds)
+      && (!configuration.joint() || isMajorityOf(configuration.outgoingVoters(), holds));
+  }
+
+  private boolean isMajorityOf(List<String> voters, Predicate<String> holds) {
+    List<String> replicas =
+      voters.stream().filter(id -> !configuration.member(id).orElseThrow().role().witnesses()).toList();
+    return replicas.stream().filter(holds).count() >= Quorum.majority(replicas.size());
+  }
+
+  /**
+   * Returns an entry at which a majority of the voters has one state, and this server has another. That stops the
+   * server, so it takes proof: for {@link #hasMajority}, it is enough that no difference is known between the others.
+   * A server that only needs a newer version is on neither side.
+   *
+   * @param counts selects the servers that may be part of the majority
+   */
+  public OptionalLong outvotedAt(String id, Predicate<String> counts) {
+    List<String> opponents = fingerprints.keySet().stream().filter(other -> differ(id, other) && counts.test(other)
+      && configuration.isVoter(other) && needsNewerVersion(other).isEmpty()).toList();
+    for (String first : opponents) {
+      List<String> side = opponents.stream()
+        .filter(other -> !differ(first, other) && differsFromBothAt(id, first, other).isPresent()).toList();
+      boolean agrees = side.stream().noneMatch(one -> side.stream().anyMatch(other -> differ(one, other)));
+      if (agrees && isMajority(side::contains) && needsNewerVersion(id).isEmpty()) {
+        return differsFromBothAt(id, first, first);
+      }
+    }
+    return OptionalLong.empty();
+  }
+
+  private OptionalLong differsFromBothAt(String id, String one, String other) {
+    return fingerprint(id).differsFromBothAt(fingerprint(one), fingerprint(other));
+  }
+
+  private StateFingerprint fingerprint(String id) {
+    return Objects.requireNonNull(fingerprints.get(id));
   }
 
   /**
@@ -67,7 +114,7 @@ public final class ReplicaComparison {
    */
   public OptionalLong entryForNewLabel(String id) {
     StateFingerprint mine = fingerprints.get(id);
-    if (mine == null || !outvoted(id)) {
+    if (mine == null || !lacksMajority(id)) {
       return OptionalLong.empty();
     }
     Map<String, Long> others = differences.getOrDefault(id, Map.of());

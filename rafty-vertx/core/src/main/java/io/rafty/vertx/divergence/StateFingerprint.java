@@ -108,6 +108,17 @@ public record StateFingerprint(ChecksumHistory checksums, RefusedCommands refuse
     return cleared ? found : OptionalLong.of(labelled);
   }
 
+  /**
+   * The first entry at which this state differs from two others that could be compared with each other there. A label
+   * is no such proof, because correct replicas get one too if no majority agrees.
+   */
+  OptionalLong differsFromBothAt(StateFingerprint one, StateFingerprint other) {
+    LongStream outcomes = versions == one.versions && versions == other.versions
+      ? checksums.differAt(one.checksums, other.checksums::has).stream() : LongStream.empty();
+    return LongStream.concat(outcomes,
+      digestsDifferAt(one).filter(index -> digestsDifferAt(other).anyMatch(same -> same == index))).min();
+  }
+
   private LongStream digestsDifferAt(StateFingerprint other) {
     if (!schemas.equals(other.schemas) && !schemas.isEmpty() && !other.schemas.isEmpty()) {
       return LongStream.empty();

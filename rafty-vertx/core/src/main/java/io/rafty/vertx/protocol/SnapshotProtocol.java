@@ -187,10 +187,10 @@ public final class SnapshotProtocol {
       done);
   }
 
-  /** True while this leader still has to send the snapshot. */
+  /** True while this leader still has to send the snapshot. An outvoted state must not spread. */
   public boolean wanted(Ready.Install install) {
-    return core.leadership().filter(leader -> leader.installing(install).isPresent()
-      || leader.witnesses(0).contains(install)).isPresent();
+    return replica.applied().outvotedAt() == 0 && core.leadership()
+      .filter(leader -> leader.installing(install).isPresent() || leader.witnesses(0).contains(install)).isPresent();
   }
 
   /** The witnesses that have the entries of a snapshot. With a copy of it they could compact their logs. */

@@ -1,6 +1,7 @@
 package io.rafty.vertx.server;
 
 import io.rafty.vertx.Configuration;
+import io.rafty.vertx.ServerId;
 import io.rafty.vertx.log.Disk;
 import io.rafty.vertx.log.FileSnapshots;
 import io.rafty.vertx.log.files.StorageLocation;
@@ -27,7 +28,7 @@ import java.util.stream.Stream;
 /**
  * A data folder whose files can be quarantined. They move to a new subfolder {@code aside-<number>}, which is then a
  * data folder itself. Snapshots on another disk move to a subfolder of that name in their own folder. The stage of the
- * repair is stored as the name of an empty file.
+ * repair, and the mark of outvoted data, are each stored as the name of an empty file.
  */
 public final class RepairableFolder implements DataFolderRepairOperations {
 
@@ -66,6 +67,8 @@ public final class RepairableFolder implements DataFolderRepairOperations {
    */
   private static final Pattern HARD_STATE = Pattern.compile("rafty-applied|hard-state(-copy)?");
   private static final Pattern ENTRIES = Pattern.compile("\\d{19}\\.log");
+  /** A hash of the owner of the data, and the entry at which it was outvoted. */
+  private static final Pattern OUTVOTED = Pattern.compile("(outvoted-\\p{XDigit}+-)(\\d{1,18})");
   private static final Pattern SNAPSHOT = Pattern.compile("\\d{19}-\\d{19}\\.snapshot");
 
   private final Disks disks;
@@ -125,6 +128,28 @@ public final class RepairableFolder implements DataFolderRepairOperations {
       }
       disk.syncFolder();
       return next;
+    }).mapEmpty();
+  }
+
+  private static String outvotedPrefix(String clusterId, ServerId server) {
+    return "outvoted-" + Long.toHexString(31 * server.incarnation() + clusterId.hashCode()) + "-";
+  }
+
+  @Override
+  public Future<Long> outvotedAt(String clusterId, ServerId server) {
+    Disk disk = disks.at("");
+    return disks.run(disk, () -> !disks.exists("") ? 0L : disk.list().stream().map(OUTVOTED::matcher)
+      .filter(name -> name.matches() && name.group(1).equals(outvotedPrefix(clusterId, server)))
+      .mapToLong(name -> Long.parseLong(name.group(2))).min().orElse(0));
+  }
+
+  @Override
+  public Future<Void> markOutvoted(String clusterId, ServerId server, long index) {
+    Disk disk = disks.at("");
+    return disks.run(disk, () -> {
+      disk.open(outvotedPrefix(clusterId, server) + index).close();
+      disk.syncFolder();
+      return index;
     }).mapEmpty();
   }
 
@@ -272,6 +297,7 @@ public final class RepairableFolder implements DataFolderRepairOperations {
     @Override
     public Future<Void> move() {
       return move(log, HARD_STATE, name).compose(done -> move(log, ENTRIES, name))
+        .compose(done -> move(log, OUTVOTED, name))
         .compose(done -> move(snapshots, SNAPSHOT, snapshotsAside(name, snapshotsMoveUp)))
         .onSuccess(done -> {
           moved = true;

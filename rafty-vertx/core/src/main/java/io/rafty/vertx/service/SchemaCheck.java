@@ -97,8 +97,7 @@ final class SchemaCheck {
     if (metadata.schema().isEmpty()) {
       Optional<String> missed = missedMigration(metadata, dropped);
       return SchemaStatus.withoutSchema(id, missed.filter(any -> hasCaughtUp).map(this::incompatible),
-        new SchemaStatus.Facts(hasCaughtUp, !hasCaughtUp && missed.isPresent(), missed.isPresent(), Optional.empty(),
-          List.of()));
+        new SchemaStatus.Facts(hasCaughtUp, !hasCaughtUp && missed.isPresent(), missed.isPresent(), List.of()));
     }
     SchemaRecord recorded = new SchemaRecord(metadata.schema().get(), metadata.backfills(), metadata.facts(),
       metadata.pastMigrations());
@@ -107,12 +106,12 @@ final class SchemaCheck {
     Optional<String> missed = missedMigration(metadata, comparison.removedFields().keySet());
     Optional<String> change = recorded.facts().flatMap(any -> rejectedChange(comparison, metadata)).or(() -> missed);
     Optional<IncompatibleCodeException> conflict = comparison.conflict().map(types -> unreadable(types, null, metadata))
+      .or(() -> changedDefault().map(this::incompatible))
       .or(() -> change.filter(any -> hasCaughtUp).map(this::incompatible));
     List<String> warnings = !hasCaughtUp || conflict.isPresent() ? List.of()
       : Stream.concat(defaults.problems().stream(), migrations.warnings(metadata).stream()).toList();
     return new SchemaStatus(id, recorded.id(), conflict, comparison.unversioned(), comparison.snapshotChange(),
-      new SchemaStatus.Facts(hasCaughtUp, !hasCaughtUp && change.isPresent(), missed.isPresent(),
-        defaults.changedDefault(), warnings));
+      new SchemaStatus.Facts(hasCaughtUp, !hasCaughtUp && change.isPresent(), missed.isPresent(), warnings));
   }
 
   /** The metadata must have a schema. */
@@ -128,11 +127,14 @@ final class SchemaCheck {
   }
 
   private Optional<String> rejectedChange(SchemaComparison comparison, ServiceMetadata metadata) {
-    boolean raisesVersion = declared.schema().version() > metadata.version();
-    return comparison.changedMeaning().or(() -> migrations.wrongNumber(metadata))
-      .or(() -> defaults.changedDefault().filter(any -> raisesVersion).map(difference -> difference + ". Keep that"
-        + " default, and set the new value in the handlers. Or run 'rafty snapshot' while all servers have the previous"
-        + " code, which stores the field in every record, and then deploy again"));
+    return comparison.changedMeaning().or(() -> migrations.wrongNumber(metadata));
+  }
+
+  /** No later entry can make a changed default right, so it is rejected before this server has caught up. */
+  private Optional<String> changedDefault() {
+    return defaults.changedDefault().map(difference -> difference + ". Start this server with the recorded value as a"
+      + " constant default. Then set the new value in the handlers. Or run 'rafty snapshot' while all servers have that"
+      + " default, which stores the field in every record, and then deploy again");
   }
 
   /** Describes what this code removes. The counts are those of {@code RemovedCollectionIds.dropped}. */
@@ -150,6 +152,6 @@ final class SchemaCheck {
   /** Returns the status for a restore that has found a conflict. */
   SchemaStatus refused(IncompatibleCodeException conflict) {
     return SchemaStatus.withoutSchema(id, Optional.of(conflict),
-      new SchemaStatus.Facts(false, false, false, Optional.empty(), List.of()));
+      new SchemaStatus.Facts(false, false, false, List.of()));
   }
 }

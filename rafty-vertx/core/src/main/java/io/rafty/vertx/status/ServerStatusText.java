@@ -44,7 +44,8 @@ record ServerStatusText(Survey survey, String id) {
       case DISK_LOW -> " is running out of disk space";
       case DISK_STALLED -> survey.folderLost(id) ? " has lost its data folder" : " has a stalled disk";
       case SNAPSHOTS_FAILING -> " cannot store snapshots";
-      case DIVERGED -> " has a state that differs from others, at the latest since entry " + survey.diverged().get(id);
+      case DIVERGED -> " has a state that differs from others, at the latest since entry " + survey.diverged().get(id)
+        + (survey.outvotedAt(id).isPresent() ? ", and serves no requests" : "");
       case MACHINE_FAILED -> " has a state machine that failed at " + survey.report(id).orElseThrow().failed();
     });
   }
@@ -115,7 +116,8 @@ record ServerStatusText(Survey survey, String id) {
       case CHECK_DISK_OR_REPLACE -> "Check the disk of %s. If it is broken, replace the server.";
       case CHECK_DISK -> "Check the disk of %s. Keep its data.";
       case CHECK_SNAPSHOT_FOLDER -> "Check the note of %s, and the space and the permissions of its snapshot folder.";
-      case REPAIR_DIVERGED -> FIND_DIVERGENCE + "Then run rafty repair %s, so that it gets the state of the others.";
+      case REPAIR_DIVERGED -> FIND_DIVERGENCE + "If the fix changes the code, raise machineVersion. As soon as %s has"
+        + " the fix, run rafty repair %s, so that it gets the state of the others.";
       case CHOOSE_STATE -> FIND_DIVERGENCE + "No majority agrees: choose the state to keep, move the leadership there"
         + " with rafty lead, and run rafty repair for the other servers, one at a time.";
       case REPAIR_FAILED -> "Run rafty repair %s. A restart does not fix this.";

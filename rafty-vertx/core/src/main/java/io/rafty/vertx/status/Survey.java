@@ -59,6 +59,8 @@ final class Survey {
     reports.forEach((id, report) -> report.machine().fingerprint().ifPresent(found -> fingerprints.put(id, found)));
     this.comparison = ReplicaComparison.of(fingerprints, configuration);
     this.diverged = comparison.diverged();
+    // a restart or a new version may hide the difference, but the server still waits for its repair
+    reports.keySet().forEach(id -> outvotedAt(id).ifPresent(index -> diverged.putIfAbsent(id, index)));
     members().forEach(member -> findings.put(member.id(), find(member.id())));
   }
 
@@ -108,7 +110,14 @@ final class Survey {
   }
 
   boolean hasAgreeingMajority() {
-    return comparison.hasMajority();
+    return comparison.hasMajority() || comparison.diverged().isEmpty();
+  }
+
+  /** The entry at which a server has stopped serving, because a majority had another state. */
+  Optional<Long> outvotedAt(String id) {
+    return running(id).stream().flatMap(Report::conditions)
+      .filter(each -> each.is(HealthConditionKind.OUTVOTED) && each.subject().matches("\\d{1,18}"))
+      .map(each -> Long.valueOf(each.subject())).findFirst();
   }
 
   boolean anyForeign() {

@@ -232,7 +232,8 @@ final class Verdict {
   /** A majority is not enough: a voter with a working state machine must be left, too. */
   private int margin(Predicate<String> votes) {
     long machines = configuration.members().stream().filter(member -> member.role() == MemberRole.VOTER)
-      .map(Member::id).filter(id -> votes.test(id) && !survey.machineFailed(id) && !survey.appliesLate(id)).count();
+      .map(Member::id).filter(id -> votes.test(id) && !survey.machineFailed(id) && !survey.appliesLate(id)
+        && survey.outvotedAt(id).isEmpty()).count();
     return Math.min(Quorum.margin(configuration, votes), (int) machines - 1);
   }
 

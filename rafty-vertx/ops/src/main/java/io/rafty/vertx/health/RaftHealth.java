@@ -42,7 +42,8 @@ public final class RaftHealth {
   /**
    * Whether requests should be sent to this server. They should not while the node does not run, is not a member of its
    * cluster or only a learner, has known no leader for longer than {@code maxElectionTimeout}, has been behind with
-   * committed entries for that long, or cannot write to its disk; nor after its state machine has failed at a command.
+   * committed entries for that long, or cannot write to its disk; nor after its state machine has failed at a command,
+   * or its state was found to differ from that of a majority of the voters.
    */
   public static Handler<Promise<Status>> readiness(RaftNode node) {
     return procedure(node, vitals -> unready(node, vitals).isEmpty());
@@ -106,8 +107,9 @@ public final class RaftHealth {
       reasons.add("it is catching up: entry " + state.lastApplied() + " is applied, and "
         + Math.max(vitals.leaderCommit(), state.commitIndex()) + " known to be committed");
     }
-    node.conditions().stream().filter(HealthConditionKind.INDEX_BUILDING::is)
-      .forEach(building -> reasons.add(building.detail()));
+    node.conditions().stream()
+      .filter(each -> HealthConditionKind.OUTVOTED.is(each) || HealthConditionKind.INDEX_BUILDING.is(each))
+      .forEach(each -> reasons.add(each.detail()));
     if (vitals.diskStalled()) {
       reasons.add("its disk has not responded for " + vitals.maxElectionTimeout() + " ms");
     }

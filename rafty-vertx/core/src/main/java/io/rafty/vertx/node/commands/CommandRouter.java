@@ -111,12 +111,12 @@ public final class CommandRouter implements NodeLoopParticipant, RequestTable.Pe
     }
   }
 
-  /** Rejects a request if its state machine is missing or has failed. */
+  /** Rejects a request if its state machine is missing or stopped. */
   public void refuseWithoutMachine(String name) {
     if (!context.machines().has(name)) {
       throw unknownMachine(name);
     }
-    if (core.appliedState().failedAt() > 0) {
+    if (core.appliedState().isStopped()) {
       throw core.appliedState().refusal();
     }
     if (core.appliedState().awaitsState()) {

@@ -51,7 +51,7 @@ public final class ForwardedResultCache {
   /** Called when this server's state machine has applied an entry. */
   public void applied(EncodedEntryRange run, long index, Answer answer) {
     if (answer.length() > LARGE_RESULT_BYTES && answer.length() <= context.options().getMaxCommandBytes()
-      && commands.hasForwarded()) {
+      && commands.hasForwarded() && !core.appliedState().isStopped()) {
       Envelope.read(run.entry(index).data()).flatMap(command -> commands.appliedHere(command, answer))
         .ifPresent(result -> {
           held.add(new Held(index, answer.length(), result));
@@ -67,6 +67,12 @@ public final class ForwardedResultCache {
       heldBytes -= first.bytes;
       first.result.deliver();
     }
+  }
+
+  /** Drops the held results. Their requests keep waiting for the leader's responses. */
+  public void dropAll() {
+    held.forEach(each -> each.result.drop());
+    deliverConfirmed();
   }
 
   /** True if the state machine must wait for {@link #makeRoom}. */
@@ -87,8 +93,7 @@ public final class ForwardedResultCache {
       then.run();
     } else if (leader.isEmpty() || core.isLeader() || context.now() >= deadline) {
       nextPauseAt = context.now() + context.options().getRequestTimeout();
-      held.forEach(each -> each.result.drop());
-      deliverConfirmed();
+      dropAll();
       then.run();
     } else {
       context.back(inspection.of(leader.get(), core.clusterId()), (report, silent) -> {

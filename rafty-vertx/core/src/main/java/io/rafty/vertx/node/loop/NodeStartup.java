@@ -88,6 +88,7 @@ final class NodeStartup {
   private Future<InitialState> open() {
     return openLog().compose(recovered -> ContractCheckingLog.verify(context.log(), recovered).map(recovered))
       .compose(recovered -> repair.readStage().map(recovered))
+      .compose(recovered -> repair.readOutvoted(recovered.hardState()).map(recovered))
       .compose(recovered -> repair.intactSnapshot(recovered,
         () -> step("SnapshotStore.open()", context.store()::open)).compose(snapshot -> {
           checkTogether(recovered, snapshot);

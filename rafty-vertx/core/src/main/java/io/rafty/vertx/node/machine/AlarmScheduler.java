@@ -105,7 +105,7 @@ final class AlarmScheduler {
 
     private boolean isSet() {
       return alarm.isPresent() && !underway && core.isLeader() && term == core.term()
-        && core.appliedState().failedAt() == 0;
+        && !core.appliedState().isStopped();
     }
 
     /**

@@ -78,6 +78,11 @@ final class StateDigests {
     return new LinkedHashMap<>(recent);
   }
 
+  /** Called when the state is replaced, because the digests of the old state say nothing about the new state. */
+  void forget() {
+    recent.clear();
+  }
+
   /** Whether no more digests will be taken until the next command. */
   boolean isSettled(long lastApplied) {
     return names.isEmpty() || !possibleAt(lastApplied);

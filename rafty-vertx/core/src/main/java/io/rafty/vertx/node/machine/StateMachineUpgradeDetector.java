@@ -82,7 +82,7 @@ final class StateMachineUpgradeDetector {
 
   /** When {@link #tick} must be called next. */
   long deadline() {
-    if (!isAhead() || asking || !core.isLeader() || awaitsRecord() || core.appliedState().failedAt() > 0
+    if (!isAhead() || asking || !core.isLeader() || awaitsRecord() || core.appliedState().isStopped()
       || (!machines.transactional().isEmpty() && !context.machine().commandCheck().hasOpened(core.term()))) {
       // an entry that is not applied yet may show that this code does not fit the stored data
       return Long.MAX_VALUE;

@@ -1,6 +1,7 @@
 package io.rafty.vertx.node.repair;
 
 import io.rafty.vertx.Configuration;
+import io.rafty.vertx.ServerId;
 import io.rafty.vertx.spi.HardState;
 import io.rafty.vertx.spi.Log;
 import io.rafty.vertx.spi.SnapshotStore;
@@ -55,6 +56,12 @@ public interface DataFolderRepairOperations {
   Future<Stage> stage();
 
   Future<Void> stage(Stage next);
+
+  /** The entry that {@link #markOutvoted} has stored for this owner of the data; 0 if there is none. */
+  Future<Long> outvotedAt(String clusterId, ServerId server);
+
+  /** Durably marks the data as outvoted. A repair or a recovery gives it another owner, for which the mark is void. */
+  Future<Void> markOutvoted(String clusterId, ServerId server, long index);
 
   Future<SalvagedState> salvage();
 

@@ -60,9 +60,8 @@ final class QuarantineApprover {
     }
     String id = member.get().id();
     if (request.needsState() && !snapshots.isAble()) {
-      return QuarantineDecision.never(
-        "the leader does not support snapshots, so it cannot send its state. Restart server '"
-        + id + "' instead. If its state machine stores its state itself, " + StartupRepair.BY_HAND);
+      return QuarantineDecision.never("the leader does not support snapshots, so it cannot send its state. To repair"
+        + " server '" + id + "' by hand, " + StartupRepair.BY_HAND);
     }
     if (core.isLeader() && !permitted.name().equals(id) && isUnderRepair()) {
       return QuarantineDecision.busy("server '" + permitted.name() + "' is being repaired");

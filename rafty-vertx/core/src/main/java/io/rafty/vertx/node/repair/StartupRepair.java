@@ -43,6 +43,7 @@ public final class StartupRepair {
   private final Consumer<ApprovedRepair> restartForRepair;
   private final Optional<DataQuarantine> dataQuarantine;
   private Stage stage = Stage.NONE;
+  private long outvotedAt;
   private Optional<Rejoin> rejoin = Optional.empty();
 
   /**
@@ -71,6 +72,17 @@ public final class StartupRepair {
   public Future<Stage> readStage() {
     return folder.map(own -> context.step(own::stage)).orElse(Future.succeededFuture(stage))
       .map(found -> stage = found);
+  }
+
+  /** Reads whether an earlier run has marked the data as outvoted. */
+  public Future<Long> readOutvoted(HardState owner) {
+    return folder.filter(any -> !owner.fresh())
+      .map(own -> context.step(() -> own.outvotedAt(owner.clusterId(), owner.server())))
+      .orElse(Future.succeededFuture(0L)).map(found -> outvotedAt = found);
+  }
+
+  long outvotedAt() {
+    return outvotedAt;
   }
 
   Stage stage() {

@@ -16,6 +16,7 @@ import java.util.Optional;
 
 /**
  * What this server's state machine has applied, and whether it has failed. After a failure, nothing more is applied.
+ * An outvoted state serves no requests either, but it keeps applying entries, so that its log can be compacted.
  */
 public final class AppliedState {
 
@@ -37,6 +38,7 @@ public final class AppliedState {
   private long lastApplied;
   private long failedAt;
   private long failedUpTo;
+  private long outvotedAt;
   /** The term for which {@link #objection} holds. */
   private long examinedTerm;
   private Optional<String> objection = Optional.empty();
@@ -85,7 +87,22 @@ public final class AppliedState {
 
   /** True if this server could not answer commands as the leader, although its log may be up to date. */
   boolean unavailable() {
-    return failedAt > 0 || restoresSlowly();
+    return isStopped() || restoresSlowly();
+  }
+
+  /** True if the state machine serves no requests until an operator acts. */
+  public boolean isStopped() {
+    return failedAt > 0 || outvotedAt > 0;
+  }
+
+  /** Records that a majority of the voters had another state after that entry. Only a repair ends this. */
+  public void outvote(long index) {
+    outvotedAt = index;
+  }
+
+  /** The entry at which this server was outvoted; 0 if it was not. */
+  public long outvotedAt() {
+    return outvotedAt;
   }
 
   /** True from the arrival of a leader's snapshot until the state machine has been restored from that snapshot. */
@@ -336,6 +353,10 @@ public final class AppliedState {
       conditions.forget(HealthConditionKind.STATE_MACHINE_FAILED, other -> !other.equals(entries));
       conditions.set(HealthConditionKind.STATE_MACHINE_FAILED, entries, trouble);
     }
+    if (outvotedAt > 0) {
+      conditions.set(HealthConditionKind.OUTVOTED, Long.toString(outvotedAt), "this server serves no requests, because "
+        + difference() + ". Fix the cause, and then run rafty repair " + replica.selfId());
+    }
     boolean awaitsTransfer =
       awaitsState && !replica.leaderId().isEmpty() && !conditions.has(HealthConditionKind.RECEIVING_SNAPSHOT);
     conditions.set(HealthConditionKind.RESTORING_SNAPSHOT, restoresSlowly() && failedAt == 0
@@ -344,14 +365,22 @@ public final class AppliedState {
       : "");
   }
 
+  private String difference() {
+    return "its state differs from that of a majority of the voters, at the latest since entry " + outvotedAt;
+  }
+
   /** Adds the cause of the failure to each refusal. It must not contain the application's data. */
   public void explainRefusals(String detail) {
     refusalDetail = Optional.of(detail);
   }
 
-  /** Rejects commands and reads after a failure. Names the leader, unless that is this server. */
+  /** Rejects commands and reads while {@link #isStopped}. Names the leader, unless that is this server. */
   public RejectedException refusal() {
     boolean leads = replica.leaderId().equals(replica.selfId());
+    if (failedAt == 0) {
+      return new RejectedException(RejectedException.Reason.STOPPED, "server '" + replica.selfId() + "' serves no"
+        + " requests, because " + difference() + ": ask another server", leads ? Member.NO_ID : replica.leaderId());
+    }
     return new RejectedException(RejectedException.Reason.STOPPED, "the state machine of server '" + replica.selfId()
       + "' has failed at " + failed() + ": " + (leads
         ? cure == Cure.UPGRADE ? "it needs another version, as its note explains"

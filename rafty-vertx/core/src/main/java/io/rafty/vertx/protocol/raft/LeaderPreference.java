@@ -29,7 +29,7 @@ public final class LeaderPreference {
   private enum Reason {
     /** The leader is a witness, and so has no state at all. */
     WITNESS,
-    /** The leader's state machine has failed, or is being restored. */
+    /** The leader's state machine has failed, is outvoted, or is being restored. */
     UNAVAILABLE,
     /** No quorum can connect to the leader, so clients cannot use it, although its outgoing heartbeats arrive. */
     UNCALLABLE,

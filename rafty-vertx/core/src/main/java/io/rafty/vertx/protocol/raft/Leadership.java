@@ -74,7 +74,7 @@ public final class Leadership {
 
   /** Rejects a client's command, unless this leader may append it. */
   public void admit() {
-    if (replica.applied().failedAt() > 0) {
+    if (replica.applied().isStopped()) {
       throw replica.applied().refusal();
     }
     if (yielding()) {

@@ -23,11 +23,9 @@ public record SchemaStatus(String id, String recordedId, Optional<IncompatibleCo
    * @param areChecked false until this server has caught up, so that it may still reject its code
    * @param areInDoubt true if this server will reject its code, unless a later entry records that code
    * @param missesMigration true if the state may lack values that a migration of an earlier release has yet to copy
-   * @param changedDefault describes a default with which this code reads old data differently than before
    * @param warnings the problems that are not rejected, because the cluster may already run this code
    */
-  public record Facts(boolean areChecked, boolean areInDoubt, boolean missesMigration, Optional<String> changedDefault,
-                      List<String> warnings) {
+  public record Facts(boolean areChecked, boolean areInDoubt, boolean missesMigration, List<String> warnings) {
   }
 
   /** The status of a server that has no recorded schema. */

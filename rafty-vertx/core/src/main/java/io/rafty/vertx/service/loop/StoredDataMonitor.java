@@ -112,7 +112,6 @@ final class StoredDataMonitor {
       SchemaStatus status = own(names.get(i));
       if (reported.put(names.get(i), status) != status) {
         report(HealthConditionKind.SCHEMA_CHANGED, names.get(i), describe(status));
-        report(HealthConditionKind.DEFAULT_CHANGED, names.get(i), describeDefault(status));
         status.facts().warnings().stream().filter(warned::add).forEach(context.lines()::advise);
         search();
       }
@@ -127,13 +126,6 @@ final class StoredDataMonitor {
       + " this server back, and add a new field or constant with @Since. Or upgrade all other servers: that cannot be"
       + " rolled back"
       + (status.snapshotChange().isPresent() ? ". Until then, it takes no snapshots, and its log grows" : "");
-  }
-
-  private static String describeDefault(SchemaStatus status) {
-    return status.facts().changedDefault().filter(any -> status.isAccepted()).map(difference -> difference + ". Those"
-      + " records may now differ between servers. Restart this server with the earlier default as a constant, before"
-      + " its next snapshot stores the new value. If it has taken a snapshot since, or the other servers have the"
-      + " earlier value in their snapshots, run 'rafty repair' for this server").orElse("");
   }
 
   void caughtUp() {
