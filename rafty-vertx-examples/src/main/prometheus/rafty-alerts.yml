@@ -61,7 +61,7 @@ groups:
           summary: >-
             The state of server {{ $labels.node }} of {{ $labels.job }}/{{ $labels.group }} differs from that of others.
           description: >-
-            Its answers may be wrong. Run rafty status, and see "Replicas differ" in the manual.
+            It serves nothing, or may answer wrongly. Run rafty status, and see "Replicas differ" in the manual.
 
       # A single server never has a margin.
       - alert: RaftyNoMargin

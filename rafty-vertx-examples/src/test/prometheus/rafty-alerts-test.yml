@@ -108,7 +108,7 @@ tests:
             exp_annotations:
               summary: "The state of server a of rafty/default differs from that of others."
               description: >-
-                Its answers may be wrong. Run rafty status, and see "Replicas differ" in the manual.
+                It serves nothing, or may answer wrongly. Run rafty status, and see "Replicas differ" in the manual.
 
   - name: a used-up margin is reported, but not for a short restart or a single server
     interval: 1m

@@ -31,7 +31,7 @@ class RollScriptTest {
    * A stand-in for kubectl that records its requests. The StatefulSet has three replicas by default, and an unrelated
    * StatefulSet has an old pod.
    */
-  private static final String KUBECTL = """
+  static final String KUBECTL = """
     echo "$*" >> "$REQUESTS"
     case "$*" in
       *.metadata.namespace*) echo default ;;

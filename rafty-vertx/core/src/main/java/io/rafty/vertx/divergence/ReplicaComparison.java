@@ -87,25 +87,22 @@ public final class ReplicaComparison {
    * @param counts selects the servers that may be part of the majority
    */
   public OptionalLong outvotedAt(String id, Predicate<String> counts) {
+    if (needsNewerVersion(id).isPresent()) {
+      return OptionalLong.empty();
+    }
     List<String> opponents = fingerprints.keySet().stream().filter(other -> differ(id, other) && counts.test(other)
       && configuration.isVoter(other) && needsNewerVersion(other).isEmpty()).toList();
-    for (String first : opponents) {
-      List<String> side = opponents.stream()
-        .filter(other -> !differ(first, other) && differsFromBothAt(id, first, other).isPresent()).toList();
-      boolean agrees = side.stream().noneMatch(one -> side.stream().anyMatch(other -> differ(one, other)));
-      if (agrees && isMajority(side::contains) && needsNewerVersion(id).isEmpty()) {
-        return differsFromBothAt(id, first, first);
-      }
-    }
-    return OptionalLong.empty();
+    return opponents.stream()
+      .map(first -> opponents.stream()
+        .filter(other -> !differ(first, other) && differsFromAllAt(id, List.of(first, other)).isPresent()).toList())
+      .filter(side -> isMajority(side::contains))
+      .filter(side -> side.stream().noneMatch(one -> side.stream().anyMatch(other -> differ(one, other))))
+      .flatMapToLong(side -> differsFromAllAt(id, side).stream()).min();
   }
 
-  private OptionalLong differsFromBothAt(String id, String one, String other) {
-    return fingerprint(id).differsFromBothAt(fingerprint(one), fingerprint(other));
-  }
-
-  private StateFingerprint fingerprint(String id) {
-    return Objects.requireNonNull(fingerprints.get(id));
+  private OptionalLong differsFromAllAt(String id, List<String> others) {
+    return Objects.requireNonNull(fingerprints.get(id))
+      .differsFromAllAt(others.stream().map(other -> Objects.requireNonNull(fingerprints.get(other))).toList());
   }
 
   /**

@@ -109,14 +109,15 @@ public record StateFingerprint(ChecksumHistory checksums, RefusedCommands refuse
   }
 
   /**
-   * The first entry at which this state differs from two others that could be compared with each other there. A label
-   * is no such proof, because correct replicas get one too if no majority agrees.
+   * The first entry at which this state differs from others that can all be compared with each other there. A label is
+   * no such proof, because correct replicas get one too if no majority agrees.
    */
-  OptionalLong differsFromBothAt(StateFingerprint one, StateFingerprint other) {
-    LongStream outcomes = versions == one.versions && versions == other.versions
-      ? checksums.differAt(one.checksums, other.checksums::has).stream() : LongStream.empty();
-    return LongStream.concat(outcomes,
-      digestsDifferAt(one).filter(index -> digestsDifferAt(other).anyMatch(same -> same == index))).min();
+  OptionalLong differsFromAllAt(List<StateFingerprint> others) {
+    StateFingerprint first = others.get(0);
+    LongStream outcomes = checksums.differAt(first.checksums,
+      entry -> others.stream().allMatch(other -> other.versions == versions && other.checksums.has(entry))).stream();
+    return LongStream.concat(outcomes, digestsDifferAt(first)
+      .filter(entry -> others.stream().allMatch(other -> digestsDifferAt(other).anyMatch(at -> at == entry)))).min();
   }
 
   private LongStream digestsDifferAt(StateFingerprint other) {

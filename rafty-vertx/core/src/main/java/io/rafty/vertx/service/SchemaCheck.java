@@ -106,7 +106,6 @@ final class SchemaCheck {
     Optional<String> missed = missedMigration(metadata, comparison.removedFields().keySet());
     Optional<String> change = recorded.facts().flatMap(any -> rejectedChange(comparison, metadata)).or(() -> missed);
     Optional<IncompatibleCodeException> conflict = comparison.conflict().map(types -> unreadable(types, null, metadata))
-      .or(() -> changedDefault().map(this::incompatible))
       .or(() -> change.filter(any -> hasCaughtUp).map(this::incompatible));
     List<String> warnings = !hasCaughtUp || conflict.isPresent() ? List.of()
       : Stream.concat(defaults.problems().stream(), migrations.warnings(metadata).stream()).toList();
@@ -127,14 +126,10 @@ final class SchemaCheck {
   }
 
   private Optional<String> rejectedChange(SchemaComparison comparison, ServiceMetadata metadata) {
-    return comparison.changedMeaning().or(() -> migrations.wrongNumber(metadata));
-  }
-
-  /** No later entry can make a changed default right, so it is rejected before this server has caught up. */
-  private Optional<String> changedDefault() {
-    return defaults.changedDefault().map(difference -> difference + ". Start this server with the recorded value as a"
-      + " constant default. Then set the new value in the handlers. Or run 'rafty snapshot' while all servers have that"
-      + " default, which stores the field in every record, and then deploy again");
+    return comparison.changedMeaning().or(() -> migrations.wrongNumber(metadata))
+      .or(() -> defaults.changedDefault().map(difference -> difference + ". Make the recorded value the constant"
+        + " default, and set the new value in the handlers. Or run 'rafty snapshot' while all servers have the recorded"
+        + " default, which stores the field in every record, and then deploy again"));
   }
 
   /** Describes what this code removes. The counts are those of {@code RemovedCollectionIds.dropped}. */

@@ -74,6 +74,6 @@ class HealthConditionsTest {
       "copy-of-another-server", "founded-second-cluster", "gave-way", "refused-as-member", "joining",
       "implausible-message", "call-overdue", "snapshots-failing", "discovery-failing", "connection-failing",
       "diverged", "other-cluster", "keys-failing", "removed", "isolated", "follower-lost", "follower-behind",
-      "follower-set-back", "certificate-expired", "certificate-expiring")));
+      "follower-set-back", "certificate-expired", "certificate-expiring", "outvoted")));
   }
 }

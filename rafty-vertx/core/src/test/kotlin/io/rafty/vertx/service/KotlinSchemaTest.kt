@@ -154,8 +154,6 @@ class KotlinSchemaTest {
 
   private fun conflict(server: Replica<*>) = server.machine.incompatibility().map { it.message }.orElse("")!!
 
-  private fun changedDefault(server: Replica<*>) = server.machine.schemaStatus().facts().changedDefault().orElse("")
-
   private fun assertContains(text: String, vararg parts: String) = assertTrue(parts.all { it in text }, text)
 
   private fun assertRejected(service: Service<out Any, Void>, vararg parts: String) =
@@ -177,7 +175,7 @@ class KotlinSchemaTest {
     assertEquals(3, code<WarnedHotel>().warnings().size)
     assertEquals(listOf<String>(), code<CuredHotel>().warnings())
     assertChange(code<WarnedHotel>(), code<CuredHotel>())
-    assertEquals("", changedDefault(start(code<CuredHotel>())))
+    assertEquals("", conflict(start(code<CuredHotel>())))
   }
 
   @Test
@@ -209,7 +207,7 @@ class KotlinSchemaTest {
     book()
     assertEquals("", conflict(start(code<DerivedHotel>())))
     assertContains(deploy(code<ValidatedHotel>()).machine.schemaStatus().facts().warnings().single(), "be checked")
-    assertEquals("", changedDefault(start(code<DollarsHotel>(2))))
+    assertEquals("", conflict(start(code<DollarsHotel>(2))))
   }
 
   @Test
@@ -218,7 +216,7 @@ class KotlinSchemaTest {
     assertEquals(listOf<String>(), deploy(code<RandomHotel>(2)).machine.schemaStatus().facts().warnings())
     log.clear()
     run(deploy(code<EurosHotel> { it.all += Euros("ann") }))
-    assertEquals("", changedDefault(deploy(code<DollarsHotel>(2))))
+    assertEquals("", conflict(deploy(code<DollarsHotel>(2))))
   }
 
   @Test
@@ -232,21 +230,30 @@ class KotlinSchemaTest {
   }
 
   @Test
-  fun aDefaultThatChangesWithoutANewVersionIsReportedButAccepted() {
+  fun aDefaultThatChangesByItselfIsRejectedAtTheNextStartUntilASnapshotHasTheField() {
     book()
     val first = deploy(code<DatedHotel>())
-    assertEquals("", changedDefault(first))
+    val recorded = today.toString()
     today = today.plusDays(1)
+    first.machine.caughtUp()
+    assertEquals("", conflict(first), "a running server is not stopped")
+    assertRejected(code<DatedHotel>(), "Dated.seen", "was \"$recorded\"")
+    takeSnapshot(first)
     val restarted = start(code<DatedHotel>())
     assertEquals("", conflict(restarted))
-    assertContains(changedDefault(restarted), "Dated.seen")
     assertTrue(restarted.machine.schemaStatus().isRecorded, "the id does not depend on the value")
-    takeSnapshot(first)
-    assertEquals("", changedDefault(start(code<DatedHotel>())))
   }
 
   @Test
-  fun aServerThatReplaysTheWholeLogAfterAChangeOfADefaultReportsIt() {
+  fun aChangedDefaultIsRejectedWithoutANewVersionAndTheRecordedValueStartsAgain() {
+    book()
+    deploy(code<EurosHotel>())
+    assertRejected(code<DollarsHotel>(), "Dollars.currency", "was \"EUR\"", "constant default")
+    assertEquals(Euros("ann", "EUR"), deploy(code<EurosHotel>()).state().all[0])
+  }
+
+  @Test
+  fun aServerThatReplaysTheWholeLogAfterAChangeOfADefaultRejectsIt() {
     book()
     val euros = deploy(code<EurosHotel>())
     val wholeLog = log.toList()
@@ -254,9 +261,7 @@ class KotlinSchemaTest {
     deploy(code<DollarsHotel>(2))
     snapshot = null
     log.addAll(0, wholeLog)
-    val joined = start(code<DollarsHotel>(2))
-    assertEquals("", conflict(joined))
-    assertContains(changedDefault(joined), "EUR")
+    assertRejected(code<DollarsHotel>(2), "was \"EUR\"")
   }
 
   @Test
@@ -270,7 +275,7 @@ class KotlinSchemaTest {
   fun aWiderTypeDoesNotChangeADefault() {
     book()
     deploy(code<FewHotel>())
-    assertEquals("", changedDefault(deploy(code<WideHotel>(2))))
+    assertEquals("", conflict(deploy(code<WideHotel>(2))))
   }
 
   @Test
@@ -279,7 +284,7 @@ class KotlinSchemaTest {
     deploy(code<RandomHotel>(), withFacts = false)
     val upgraded = deploy(code<RandomHotel>())
     assertContains(upgraded.machine.schemaStatus().facts().warnings().single(), "Random.code")
-    assertEquals("", conflict(start(code<RandomHotel>())) + changedDefault(start(code<RandomHotel>())))
+    assertEquals("", conflict(start(code<RandomHotel>())))
   }
 
   @Test

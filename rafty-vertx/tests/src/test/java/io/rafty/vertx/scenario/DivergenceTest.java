@@ -55,7 +55,6 @@ class DivergenceTest {
     assertEquals("Replicas differ: c, at the latest since entry " + index, status.headline());
     assertEquals(ClusterStatus.Health.AT_RISK, status.health());
     assertTrue(status.next().contains("rafty repair c"), status::next);
-    assertEquals("102", tallies.read("c"), "nothing is stopped");
   }
 
   @Test
@@ -95,13 +94,18 @@ class DivergenceTest {
   }
 
   @Test
-  void aRestartThatReplaysTheLogCorrectlyEndsTheAlarm() {
+  void aRestartThatReplaysTheLogCorrectlyEndsTheAlarmIfNoMajorityHasAgreed() {
+    cluster.repairing();
     tallies.start();
+    cluster.isolate("b");
     diverge("c");
     cluster.run(3_000);
-    tallies.restart("c");
+    cluster.server("c").kill();
+    cluster.heal();
+    cluster.server("c").start();
+    cluster.run(10_000);
     assertEquals(WORKS, tallies.status().headline());
-    assertTrue(tallies.alarms.containsAll(List.of("a: c since 0", "b: c since 0")), tallies.alarms::toString);
+    assertTrue(tallies.alarms.containsAll(List.of("a: c since 0", "a: a since 0")), tallies.alarms::toString);
   }
 
   @Test

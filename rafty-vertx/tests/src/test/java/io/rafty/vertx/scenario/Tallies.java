@@ -1,6 +1,8 @@
 package io.rafty.vertx.scenario;
 
 import io.rafty.vertx.RaftEvent;
+import io.rafty.vertx.RaftNode;
+import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.sim.SimCluster;
 import io.rafty.vertx.sim.SimServer;
 import io.rafty.vertx.sim.invariant.Observer;
@@ -9,16 +11,24 @@ import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** Three servers with a {@link Tally}, of which "a" leads at first. */
 final class Tallies {
 
-  final SimCluster cluster = SimCluster.of(7).machines(() -> new Tally(2))
-    .limits(options -> options.setSessionTimeout(60_000).setSnapshots(options.getSnapshots().setLogBytes(0)));
+  final SimCluster cluster;
   /** The reported divergences, each in the form "reporter: member since index". */
   final List<String> alarms = new ArrayList<>();
 
   Tallies() {
+    this(7);
+  }
+
+  Tallies(long seed) {
+    cluster = SimCluster.of(seed).machines(() -> new Tally(2))
+      .limits(options -> options.setSessionTimeout(60_000).setSnapshots(options.getSnapshots().setLogBytes(0)));
     cluster.watch(new Observer() {
       @Override
       public void told(SimServer server, RaftEvent event) {
@@ -32,6 +42,42 @@ final class Tallies {
   void start() {
     cluster.start("a", "b", "c");
     lead("a");
+  }
+
+  /** Starts other servers than the usual three. An id with "w" is a witness, and one with "r" a read replica. */
+  void start(String... ids) {
+    List<String> founders = Stream.of(ids).filter(id -> !id.startsWith("r")).toList();
+    for (String id : ids) {
+      SimServer server = cluster.add(id, founders);
+      server.options(options -> options.setWitness(id.startsWith("w")).setReadReplica(id.startsWith("r")));
+      server.start();
+    }
+    cluster.run(5_000);
+    lead("a");
+  }
+
+  /** The running servers that report that they are outvoted. */
+  List<String> outvoted() {
+    return cluster.servers().stream().filter(server -> server.running()
+      && server.node().conditions().stream().anyMatch(each -> each.kind().equals("outvoted"))).map(SimServer::id)
+      .toList();
+  }
+
+  /** The kinds of requests that a server does not reject at once for being stopped. */
+  List<String> served(String id) {
+    RaftNode node = cluster.server(id).node();
+    Buffer zero = Buffer.buffer("0");
+    Map<String, Future<?>> answers = new TreeMap<>(Map.of("command", node.request(zero), "read", node.read(zero),
+      "stale read", node.readStale(zero, 60_000), "local read", node.readLocal(zero), "backup", node.backup()));
+    cluster.run(1);
+    answers.values().removeIf(answer -> answer.cause() instanceof RejectedException rejected
+      && rejected.reason() == RejectedException.Reason.STOPPED);
+    return List.copyOf(answers.keySet());
+  }
+
+  void repair(String id) {
+    cluster.await(leader().node().repair(id));
+    cluster.run(15_000);
   }
 
   void lead(String id) {

@@ -53,6 +53,10 @@ final class Tally implements StateMachine {
     sum += by;
   }
 
+  long sum() {
+    return sum;
+  }
+
   /** Makes the machine respond to garbage commands without decoding them. */
   void takeGarbage() {
     takesGarbage = true;

@@ -1,0 +1,289 @@
+package io.rafty.vertx.scenario;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.rafty.vertx.MembershipChange;
+import io.rafty.vertx.Simulated;
+import io.rafty.vertx.message.CommandRequest;
+import io.rafty.vertx.message.InstallSnapshot;
+import io.rafty.vertx.sim.Plant;
+import io.rafty.vertx.sim.SimCluster;
+import io.rafty.vertx.sim.SimServer;
+import io.rafty.vertx.sim.invariant.Observer;
+import io.rafty.vertx.status.ClusterStatus;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * A replica that differs from a majority of the voters serves nothing until it is repaired, and no other replica stops.
+ * The public tests also catch planted bugs.
+ */
+@Simulated
+public class OutvotedReplicaTest {
+
+  private static final List<String> NONE = List.of();
+
+  private final Tallies tallies = new Tallies();
+  private final SimCluster cluster = tallies.cluster;
+
+  /** Returns a test whose servers have that bug. */
+  public static OutvotedReplicaTest with(Plant plant) {
+    OutvotedReplicaTest test = new OutvotedReplicaTest();
+    test.cluster.plant(plant);
+    return test;
+  }
+
+  private static String[] words(String text) {
+    return text.isEmpty() ? new String[0] : text.split(" ");
+  }
+
+  /** Gives these servers the same wrong state, and lets the next result show it. */
+  private void diverge(String... ids) {
+    Stream.of(ids).forEach(id -> tallies.tally(id).err(100));
+    tallies.add(1);
+  }
+
+  private void awaitOutvoted(String... ids) {
+    cluster.runUntil("the stop of " + List.of(ids), 10_000, () -> tallies.outvoted().equals(List.of(ids)));
+  }
+
+  @ParameterizedTest
+  @CsvSource(delimiter = '|', textBlock = """
+    a b c         | c       | ''  | c
+    a b c         | a       | ''  | a
+    a b c r       | r       | ''  | r
+    a r           | r       | ''  | r
+    a b w r       | r       | ''  | r
+    a b c w1 w2   | a       | ''  | a
+    a b c r1 r2   | c r1 r2 | ''  | c r1 r2
+    a b c d e     | a e     | ''  | a e
+    a b c d e     | a       | e   | a e
+    a b           | b       | ''  | ''
+    a b w         | b       | ''  | ''
+    a b w r       | b       | ''  | ''
+    a b c         | b       | c   | ''
+    a b c d       | c d     | ''  | ''
+    a b c d w     | c d     | ''  | ''
+    a b c d e     | b c     | d e | ''
+    """)
+  void onlyAMajorityForOneStateStopsTheOthers(String servers, String wrong, String otherwiseWrong, String stopped) {
+    tallies.start(words(servers));
+    Stream.of(words(otherwiseWrong)).forEach(id -> tallies.tally(id).err(50));
+    diverge(words(wrong));
+    tallies.load(200);
+    cluster.run(10_000);
+
+    assertEquals(List.of(words(stopped)), tallies.outvoted());
+    for (String id : words(servers)) {
+      if (tallies.outvoted().contains(id)) {
+        assertEquals(NONE, tallies.served(id));
+      } else if (!id.startsWith("w")) {
+        assertEquals(Long.toString(tallies.tally(id).sum()), tallies.read(id));
+      }
+    }
+    assertFalse(tallies.outvoted().contains(tallies.leader().id()));
+  }
+
+  @Test
+  public void aStoppedServerRejectsEveryRequestButItsVoteCounts() {
+    tallies.start();
+    diverge("c");
+    awaitOutvoted("c");
+    assertEquals(NONE, tallies.served("c"));
+
+    cluster.server("a").kill();
+    cluster.run(10_000);
+
+    assertEquals("b", tallies.leader().id());
+    assertEquals("2", cluster.await(tallies.send(1)).toString());
+  }
+
+  @Test
+  public void aReadThatIsWaitingAtTheStopIsRejected() {
+    tallies.start();
+    diverge("c");
+    cluster.delayResponses(request ->
+      request instanceof CommandRequest asked && asked.kind() == CommandRequest.Kind.READ_INDEX ? 2_000_000 : 0);
+    Future<Buffer> read = cluster.server("c").node().read(Buffer.buffer());
+    awaitOutvoted("c");
+    cluster.runUntil("an answer", 20_000, read::isComplete);
+    assertTrue(read.failed() && read.cause().getMessage().contains("its state differs"), read::toString);
+  }
+
+  /** Only "a" and the witnesses have the last entries, so "a" must keep leading. */
+  @Test
+  public void aStoppedLeaderWithoutASuccessorGivesNoResultAndNoSnapshot() {
+    tallies.start("a", "b", "c", "w1", "w2", "r");
+    List<String> sentTo = new ArrayList<>();
+    cluster.server("r").wipe();
+    diverge("a");
+    awaitOutvoted("a");
+    cluster.server("b").kill();
+    cluster.server("c").kill();
+    cluster.watch(new Observer() {
+      @Override
+      public void request(SimServer from, SimServer to, Object message) {
+        if (message instanceof InstallSnapshot) {
+          sentTo.add(to.id());
+        }
+      }
+    });
+    cluster.runUntil("a leads", 30_000, () -> cluster.server("a").state().isLeader());
+    cluster.server("r").start();
+    cluster.run(10_000);
+
+    Future<Buffer> forwarded = cluster.request("w1", "1");
+    cluster.runUntil("an answer", 20_000, forwarded::isComplete);
+    assertTrue(forwarded.failed(), forwarded::toString);
+    assertEquals(NONE, sentTo);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false, 2", "false, 3", "true, 2", "true, 3"})
+  void theStopSurvivesACrashAndANewVersionUntilTheRepair(boolean databases, int version) {
+    if (databases) {
+      cluster.onDatabases();
+    }
+    cluster.repairing();
+    tallies.start();
+    diverge("c");
+    awaitOutvoted("c");
+    cluster.run(100);
+
+    cluster.server("c").crash();
+    cluster.isolate("c");
+    cluster.machines(() -> new Tally(version));
+    cluster.await(cluster.server("c").start());
+    assertEquals(NONE, tallies.served("c"));
+    cluster.heal();
+    cluster.run(10_000);
+    assertEquals(NONE, tallies.served("c"));
+    ClusterStatus status = tallies.status();
+    assertTrue(status.headline().startsWith("Replicas differ: c, "), status::headline);
+    assertTrue(status.next().contains("rafty repair c"), status::next);
+
+    tallies.repair("c");
+    tallies.restart("c");
+    assertEquals(NONE, tallies.outvoted());
+    assertEquals("1", tallies.read("c"));
+    assertEquals("Works; can lose 1 more", tallies.status().headline());
+  }
+
+  @Test
+  void aStoppedServerIsNoReserveInTheStatus() {
+    tallies.start("a", "b", "c", "w1", "w2");
+    diverge("c");
+    awaitOutvoted("c");
+    assertEquals(1, tallies.status().margin().orElseThrow());
+  }
+
+  @Test
+  void anOperatorCanKeepTheStateOfTheMinority() {
+    cluster.repairing();
+    tallies.start();
+    diverge("a", "b");
+    awaitOutvoted("c");
+    cluster.run(100);
+
+    cluster.server("c").options(options -> options.setCompareReplicas(false));
+    tallies.restart("c");
+    tallies.lead("c");
+    List.of("a", "b").forEach(tallies::repair);
+    cluster.server("c").options(options -> options.setCompareReplicas(true));
+    tallies.restart("c");
+    tallies.repair("c");
+
+    assertEquals(List.of("1", "1", "1"), Stream.of("a", "b", "c").map(tallies::read).toList());
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void repairsAfterTwoAgainstTwoNeverStopTheSideThatIsKept(boolean databases) {
+    if (databases) {
+      cluster.onDatabases();
+    }
+    cluster.repairing();
+    tallies.start("a", "b", "c", "d");
+    diverge("c", "d");
+    cluster.run(5_000);
+    tallies.add(1);
+    tallies.restart("b");
+    tallies.lead("a");
+
+    List.of("c", "d").forEach(tallies::repair);
+    tallies.load(3_000);
+
+    assertEquals(NONE, tallies.outvoted());
+  }
+
+  /** The leader still has the fingerprint of "b", whose wrong state is gone by the time that "c" shows the same. */
+  @Test
+  public void theLastReportOfASilentServerOutvotesNobody() {
+    tallies.start();
+    cluster.isolate("c");
+    tallies.tally("c").err(100);
+    diverge("b");
+    cluster.run(3_000);
+    cluster.server("b").kill();
+    cluster.heal();
+    cluster.run(10_000);
+    assertEquals(tallies.tally("a").sum() + 100, tallies.tally("c").sum());
+
+    assertEquals(NONE, tallies.outvoted());
+  }
+
+  @Test
+  public void stoppedServersOutvoteNobodyWhenTheOthersAreRemoved() {
+    tallies.start("a", "b", "c", "d", "e");
+    diverge("d", "e");
+    awaitOutvoted("d", "e");
+
+    cluster.await(tallies.leader().node().changeMembers(MembershipChange.NONE.removing("b").removing("c")));
+    tallies.load(3_000);
+
+    assertEquals(List.of("d", "e"), tallies.outvoted());
+  }
+
+  /** The digests of "c" are all that is left of its wrong state. */
+  @Test
+  public void aStateThatASnapshotHasReplacedIsNotOutvoted() {
+    cluster.machines(() -> new Tally(2).withDigestOnly());
+    tallies.start();
+    tallies.add(1);
+    cluster.run(5_000);
+    tallies.tally("c").err(100);
+    tallies.add(1);
+    cluster.run(20);
+    cluster.isolate("c");
+    for (int i = 0; i < 2; i++) {
+      tallies.load(500);
+      tallies.snapshot("a");
+    }
+    cluster.heal();
+    cluster.run(10_000);
+
+    assertEquals(tallies.tally("a").sum(), tallies.tally("c").sum());
+    assertEquals(NONE, tallies.outvoted());
+  }
+
+  @Test
+  void aChangeWithoutANewVersionStopsTheFirstServerOfADeployment() {
+    tallies.start();
+    tallies.add(1);
+    cluster.server("c").kill();
+    cluster.server("c").start();
+    tallies.tally("c").err(100);
+    awaitOutvoted("c");
+    assertNotEquals("c", tallies.leader().id());
+  }
+}
