@@ -53,6 +53,18 @@ public class OutvotedReplicaTest {
     tallies.add(1);
   }
 
+  private void compactTheLogOf(String id) {
+    for (int i = 0; i < 2; i++) {
+      tallies.load(500);
+      tallies.snapshot(id);
+    }
+  }
+
+  private void delay(CommandRequest.Kind kind, long millis) {
+    cluster.delayResponses(request ->
+      request instanceof CommandRequest asked && asked.kind() == kind ? 1000 * millis : 0);
+  }
+
   private void awaitOutvoted(String... ids) {
     cluster.runUntil("the stop of " + List.of(ids), 10_000, () -> tallies.outvoted().equals(List.of(ids)));
   }
@@ -112,8 +124,7 @@ public class OutvotedReplicaTest {
   public void aReadThatIsWaitingAtTheStopIsRejected() {
     tallies.start();
     diverge("c");
-    cluster.delayResponses(request ->
-      request instanceof CommandRequest asked && asked.kind() == CommandRequest.Kind.READ_INDEX ? 2_000_000 : 0);
+    delay(CommandRequest.Kind.READ_INDEX, 2_000);
     Future<Buffer> read = cluster.server("c").node().read(Buffer.buffer());
     awaitOutvoted("c");
     cluster.runUntil("an answer", 20_000, read::isComplete);
@@ -126,6 +137,7 @@ public class OutvotedReplicaTest {
     tallies.start("a", "b", "c", "w1", "w2", "r");
     List<String> sentTo = new ArrayList<>();
     cluster.server("r").wipe();
+    compactTheLogOf("a");
     diverge("a");
     awaitOutvoted("a");
     cluster.server("b").kill();
@@ -259,18 +271,15 @@ public class OutvotedReplicaTest {
   public void aStateThatASnapshotHasReplacedIsNotOutvoted() {
     cluster.machines(() -> new Tally(2).withDigestOnly());
     tallies.start();
-    tallies.add(1);
-    cluster.run(5_000);
+    delay(CommandRequest.Kind.INSPECT, 60_000);
     tallies.tally("c").err(100);
-    tallies.add(1);
-    cluster.run(20);
+    tallies.load(1_500);
     cluster.isolate("c");
-    for (int i = 0; i < 2; i++) {
-      tallies.load(500);
-      tallies.snapshot("a");
-    }
+    compactTheLogOf("a");
     cluster.heal();
-    cluster.run(10_000);
+    cluster.run(5_000);
+    delay(CommandRequest.Kind.INSPECT, 0);
+    cluster.run(20_000);
 
     assertEquals(tallies.tally("a").sum(), tallies.tally("c").sum());
     assertEquals(NONE, tallies.outvoted());
