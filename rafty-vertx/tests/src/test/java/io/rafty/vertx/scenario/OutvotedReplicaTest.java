@@ -131,6 +131,42 @@ public class OutvotedReplicaTest {
     assertTrue(read.failed() && read.cause().getMessage().contains("its state differs"), read::toString);
   }
 
+  /** A follower takes a large result from its own state machine if the leader no longer has it. */
+  @Test
+  public void aStoppedFollowerGivesNoResultOfItsOwn() {
+    cluster.machines(() -> new Tally(2).withPadding(500_000));
+    tallies.start();
+    tallies.tally("c").err(1_000);
+    tallies.add(1);
+    cluster.runUntil("the leader has noticed", 10_000, () -> !tallies.alarms.isEmpty());
+    delay(CommandRequest.Kind.COMMAND, 60_000);
+    List<Future<Buffer>> answers = Stream.generate(() -> cluster.request("c", "1")).limit(40).toList();
+    assertTrue(answers.stream().noneMatch(Future::isComplete));
+    cluster.run(10_000);
+
+    assertEquals(NONE, answers.stream().filter(Future::succeeded).map(answer -> answer.result().toString().strip())
+      .filter(sum -> Long.parseLong(sum) > 1_000).toList());
+  }
+
+  @Test
+  void theLeaderOfAServiceStopsUnderLoad() {
+    IndexBuildCluster service =
+      new IndexBuildCluster(1, List.of("a", "b", "c"), IndexBuildCluster.Code.INDEXED, options -> options);
+    SimServer a = service.sim.server("a");
+    service.start(a, IndexBuildCluster.Code.DIVERGED, 0);
+    service.sim.runUntil("a has started", 5_000, () -> a.state().leaderId().isPresent());
+    service.sim.await(a.node().transferLeadership("a"));
+    for (int i = 0; i < 2_000 && !IndexBuildCluster.has(a, "outvoted"); i++) {
+      service.write();
+      service.sim.run(5);
+    }
+    service.sim.run(3_000);
+
+    assertTrue(IndexBuildCluster.has(a, "outvoted"));
+    assertNotEquals(a, service.leader());
+    service.sim.await(service.write());
+  }
+
   /** Only "a" and the witnesses have the last entries, so "a" must keep leading. */
   @Test
   public void aStoppedLeaderWithoutASuccessorGivesNoResultAndNoSnapshot() {

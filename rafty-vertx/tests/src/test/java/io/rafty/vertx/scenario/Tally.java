@@ -20,6 +20,7 @@ final class Tally implements StateMachine {
   private boolean hidesSum;
   private boolean digests;
   private boolean takesGarbage;
+  private int padding;
   private long sum;
 
   Tally(int version) {
@@ -48,6 +49,12 @@ final class Tally implements StateMachine {
     return this;
   }
 
+  /** Appends spaces to the result of each command. */
+  Tally withPadding(int bytes) {
+    padding = bytes;
+    return this;
+  }
+
   /** Changes the state on this server alone. */
   void err(long by) {
     sum += by;
@@ -69,7 +76,7 @@ final class Tally implements StateMachine {
       throw new IllegalStateException("a bug");
     }
     sum += number;
-    return hidesSum ? Future.succeededFuture() : query(command);
+    return hidesSum ? Future.succeededFuture() : query(command).map(text -> text.appendString(" ".repeat(padding)));
   }
 
   @Override
