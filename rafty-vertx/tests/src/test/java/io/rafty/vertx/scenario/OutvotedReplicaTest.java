@@ -15,6 +15,7 @@ import io.rafty.vertx.sim.SimServer;
 import io.rafty.vertx.sim.invariant.Observer;
 import io.rafty.vertx.status.ClusterStatus;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -302,11 +303,13 @@ public class OutvotedReplicaTest {
     assertEquals(List.of("d", "e"), tallies.outvoted());
   }
 
-  /** The digests of "c" are all that is left of its wrong state. */
+  /** The servers are first compared during the restore. After it, only old digests tell of the wrong state. */
   @Test
   public void aStateThatASnapshotHasReplacedIsNotOutvoted() {
     cluster.machines(() -> new Tally(2).withDigestOnly());
     tallies.start();
+    Promise<Void> restore = Promise.promise();
+    tallies.tally("c").holdRestoreUntil(restore.future());
     delay(CommandRequest.Kind.INSPECT, 60_000);
     tallies.tally("c").err(100);
     tallies.load(1_500);
@@ -315,7 +318,9 @@ public class OutvotedReplicaTest {
     cluster.heal();
     cluster.run(5_000);
     delay(CommandRequest.Kind.INSPECT, 0);
-    cluster.run(20_000);
+    cluster.run(10_000);
+    restore.complete();
+    cluster.run(10_000);
 
     assertEquals(tallies.tally("a").sum(), tallies.tally("c").sum());
     assertEquals(NONE, tallies.outvoted());

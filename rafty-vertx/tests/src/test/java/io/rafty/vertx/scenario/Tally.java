@@ -21,6 +21,7 @@ final class Tally implements StateMachine {
   private boolean digests;
   private boolean takesGarbage;
   private int padding;
+  private Future<Void> restoresAfter = Future.succeededFuture();
   private long sum;
 
   Tally(int version) {
@@ -60,6 +61,10 @@ final class Tally implements StateMachine {
     sum += by;
   }
 
+  void holdRestoreUntil(Future<Void> released) {
+    restoresAfter = released;
+  }
+
   long sum() {
     return sum;
   }
@@ -92,7 +97,8 @@ final class Tally implements StateMachine {
   @Override
   public Future<Void> restore(long index, ChunkSource chunks) {
     Buffer all = Buffer.buffer();
-    return chunks.forEach(all::appendBuffer).onSuccess(done -> sum = Long.parseLong(all.toString()));
+    return restoresAfter.compose(released -> chunks.forEach(all::appendBuffer))
+      .onSuccess(done -> sum = Long.parseLong(all.toString()));
   }
 
   @Override

@@ -47,6 +47,8 @@ final class DivergenceMutations {
         OutvotedReplicaTest::stoppedServersOutvoteNobodyWhenTheOthersAreRemoved),
       bug("A replica is outvoted for the digests of a replaced state", APPLIER, "digests.forget();", "", ONLY_WRONG,
         OutvotedReplicaTest::aStateThatASnapshotHasReplacedIsNotOutvoted),
+      bug("A replica is outvoted while its state is being replaced", DETECTOR, " && !state.isRestoring()", "",
+        ONLY_WRONG, OutvotedReplicaTest::aStateThatASnapshotHasReplacedIsNotOutvoted),
       bug("An outvoted replica accepts requests", "node/commands/CommandRouter", "core.appliedState().isStopped()",
         "core.appliedState().failedAt() > 0", NO_SERVICE,
         OutvotedReplicaTest::aStoppedServerRejectsEveryRequestButItsVoteCounts),
