@@ -303,10 +303,15 @@ public class OutvotedReplicaTest {
     assertEquals(List.of("d", "e"), tallies.outvoted());
   }
 
-  /** The servers are first compared during the restore. After it, only old digests tell of the wrong state. */
   @Test
-  public void aStateThatASnapshotHasReplacedIsNotOutvoted() {
+  public void theDigestsOfAReplacedStateAreNotCompared() {
     cluster.machines(() -> new Tally(2).withDigestOnly());
+    aStateThatASnapshotReplacesIsNotOutvoted();
+  }
+
+  /** The servers are first compared during the restore. */
+  @Test
+  public void aStateThatASnapshotReplacesIsNotOutvoted() {
     tallies.start();
     Promise<Void> restore = Promise.promise();
     tallies.tally("c").holdRestoreUntil(restore.future());
