@@ -53,16 +53,35 @@ class SessionFormatTest {
       assertFalse(SessionMachine.canRestore(Buffer.buffer(), true));
       SessionTable.Limits limits = SessionTable.Limits.STANDARD;
       assertEquals(table, written(TableSnapshot.read(1, ChunkSource.of(table), limits).result().sessions()));
-      Future<TableSnapshot.Parts> newer = TableSnapshot.read(1, ChunkSource.of(table.copy().setByte(0, (byte) 3)),
+      Future<TableSnapshot.Parts> newer = TableSnapshot.read(1, ChunkSource.of(table.copy().setByte(0, (byte) 4)),
         limits);
-      assertTrue(newer.cause().getMessage().contains("format 3, but this version knows only 1 and 2"),
+      assertTrue(newer.cause().getMessage().contains("format 4, but this version knows only 1 to 3"),
         () -> newer.cause().getMessage());
     }
   }
 
+  @Test
+  void aTableThatNeedsFormat3KeepsItAcrossSnapshots() {
+    SessionTable table = new SessionTable(SessionTable.Limits.STANDARD);
+    table.requireFormat3();
+    for (boolean whole : new boolean[] {true, false}) {
+      Buffer bytes = written(table, whole);
+      TableSnapshot.Parts read = TableSnapshot.read(1, ChunkSource.of(bytes), table.limits()).result();
+      assertEquals(3, bytes.getByte(0));
+      assertEquals(whole, read.whole());
+      assertEquals(whole, SessionMachine.canRestore(bytes, true));
+      assertEquals(bytes, written(read.sessions(), whole));
+    }
+    assertFalse(SessionMachine.canRestore(written(table).setByte(1, (byte) 64), true), "an unknown flag");
+  }
+
   private static Buffer written(SessionTable table) {
+    return written(table, true);
+  }
+
+  private static Buffer written(SessionTable table, boolean whole) {
     Buffer all = Buffer.buffer();
-    TableSnapshot.of(table, new SnapshotAttributes(0), true).forEach(all::appendBuffer);
+    TableSnapshot.of(table, new SnapshotAttributes(0), whole).forEach(all::appendBuffer);
     return all;
   }
 }
