@@ -10,6 +10,8 @@ public final class OverloadCause {
   public static final String LOAD = "load";
   /** The state has reached its quota on a voter. Delete data, or give the servers a larger heap. */
   public static final String QUOTA = "quota";
+  /** The cluster cannot remember another idempotency key until older keys expire. Retries of known keys still work. */
+  public static final String KEYS = "keys";
   /** The request uses data that is being migrated. Retry when the migration has ended. */
   public static final String MIGRATION = "migration";
   /** The request needs a version that not all members run yet. Retry when the upgrade is finished. */

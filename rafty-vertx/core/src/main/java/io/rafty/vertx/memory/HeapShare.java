@@ -43,6 +43,11 @@ public enum HeapShare {
   IN_FLIGHT(16),
   /** The entries in the journal of groups. */
   JOURNAL(16),
+  /**
+   * The digests of the idempotency keys of all groups. The leader rejects new keys beyond this share, and lets retries
+   * use as much again.
+   */
+  KEY_DIGESTS(12),
   /** The items of shared data. This share is the default of {@code maxHeapShare}. */
   SHARED_DATA(4),
   /** Queued calls on the maps of the cluster manager. */

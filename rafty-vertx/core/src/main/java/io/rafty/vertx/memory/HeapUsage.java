@@ -34,6 +34,7 @@ public final class HeapUsage {
   private final long heap;
   private final HeapMeter meter;
   private final AtomicLong stateBytes = new AtomicLong();
+  private final AtomicLong digestBytes = new AtomicLong();
   private final EventMemory events;
   private final LowHeapDetector lowHeap;
   private final AtomicLong ordinaryAnswers = new AtomicLong();
@@ -74,6 +75,18 @@ public final class HeapUsage {
     }
   }
 
+  /** The digests of the idempotency keys of all nodes. */
+  public long digestBytes() {
+    return digestBytes.get();
+  }
+
+  /** Adds to {@link #digestBytes}. A negative value subtracts. */
+  public void addDigests(long bytes) {
+    if (bytes != 0) {
+      digestBytes.addAndGet(bytes);
+    }
+  }
+
   public EventMemory events() {
     return events;
   }
@@ -101,7 +114,7 @@ public final class HeapUsage {
 
   private long free() {
     // a state beyond its quota must not stop ordinary queries
-    return Math.max(3 * HeapShare.ANSWERS.of(heap), heap - stateBytes.get() - events.bytes());
+    return Math.max(3 * HeapShare.ANSWERS.of(heap), heap - stateBytes.get() - events.bytes() - digestBytes.get());
   }
 
   /** Begins to count the memory of one answer. */

@@ -39,7 +39,7 @@ public final class Answer {
   private static final Kind[] KINDS = Kind.values();
 
   /** Replaces an answer that is not known, or no longer known. */
-  static final Answer FORGOTTEN = of(Kind.FORGOTTEN);
+  public static final Answer FORGOTTEN = of(Kind.FORGOTTEN);
 
   /** The answer with an empty result. */
   public static final Answer EMPTY = of(Kind.RESULT);

@@ -109,17 +109,19 @@ public final class CommandVersionCheck {
     Optional<CommandFailedException> why = checked.isEmpty() || !machines.has(envelope.machine()) ? Optional.empty()
       : machines.get(envelope.machine()).check(envelope.command());
     return why.isEmpty() ? Optional.empty()
-      : Optional.of(earlierAnswer(envelope.toBuffer()).orElse(Answer.failed(why.get())));
+      : Optional.of(earlierAnswer(envelope).orElse(Answer.failed(why.get())));
   }
 
   /** Returns the stored response if a leader with a newer version has already applied the command. Read-only. */
-  private Optional<Answer> earlierAnswer(Buffer data) {
+  private Optional<Answer> earlierAnswer(Envelope envelope) {
+    Buffer data = envelope.toBuffer();
     if (head.of(data).kind() == Envelope.PLAIN || (head.kind() == Envelope.NUMBERED && head.since() >= openedIndex)) {
       return Optional.empty();
     }
     long digest = head.kind() == Envelope.KEYED ? head.digest(data) : 0;
     Optional<Session> known = sessions.get().peek(head.session());
-    boolean forgotten = head.since() < known.map(Session::floor).orElse(sessions.get().forgotten());
+    boolean forgotten = head.since() < known.map(Session::floor).orElse(sessions.get().forgotten())
+      || sessions.get().hasDigestOf(envelope);
     return known.filter(session -> session.digest() == digest).flatMap(session -> session.answer(head.number()))
       .or(() -> forgotten ? Optional.of(Answer.FORGOTTEN) : Optional.empty());
   }

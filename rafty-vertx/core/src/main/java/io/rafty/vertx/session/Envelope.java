@@ -189,7 +189,7 @@ public final class Envelope implements EntryPayload {
     return isPlain() ? Optional.empty() : Optional.of(new Identity(session, number, machine()));
   }
 
-  boolean isKeyed() {
+  public boolean isKeyed() {
     return kind == KEYED;
   }
 

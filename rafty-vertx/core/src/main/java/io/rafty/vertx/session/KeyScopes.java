@@ -74,11 +74,11 @@ public final class KeyScopes {
     }
     // The floor is the only bound on the age of a key that never changes. It is below the entry for all earlier keys,
     // and also for later ones until the table has forgotten a session that was used after the entry.
-    Optional<Session> earlier = sessions.get().peek(unscoped).filter(key -> key.floor() < from.getAsLong());
-    if (earlier.isEmpty() || sessions.get().peek(scoped).isPresent()) {
+    long floor = sessions.get().floorOf(unscoped).orElse(Long.MAX_VALUE);
+    if (floor >= from.getAsLong() || sessions.get().floorOf(scoped).isPresent()) {
       return writer.keyedFinally(scoped, since, timeout, command);
     }
     // with this index, the command is not applied if the key expires in the meantime
-    return writer.keyedFinally(unscoped, Math.min(since, earlier.get().floor()), timeout, command);
+    return writer.keyedFinally(unscoped, Math.min(since, floor), timeout, command);
   }
 }

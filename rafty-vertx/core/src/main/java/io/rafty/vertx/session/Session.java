@@ -66,6 +66,11 @@ final class Session {
     return digest;
   }
 
+  /** True for the session of an idempotency key. */
+  boolean isKey() {
+    return digest != 0;
+  }
+
   long floor() {
     return floor;
   }

@@ -97,7 +97,8 @@ public final class SessionMachine implements StateMachine {
     return new KindMismatchDetector(machines);
   }
 
-  SessionTable sessions() {
+  /** The current table. A restore replaces it. */
+  public SessionTable sessions() {
     return table;
   }
 
@@ -112,7 +113,7 @@ public final class SessionMachine implements StateMachine {
     return Math.max(table.time(), restoredTime);
   }
 
-  /** True if an entry with that time would remove stored results. */
+  /** True if an entry with that time would remove stored results, or digests of keys. */
   public boolean hasExpiredSessionsAt(long clusterMillis) {
     return table.hasExpiredAt(clusterMillis);
   }
@@ -237,6 +238,13 @@ public final class SessionMachine implements StateMachine {
         .orElseGet(() -> Future.succeededFuture(Answer.of(Answer.Kind.MALFORMED)));
     }
     table.advance(head.time());
+    if (head.kind() == Envelope.PLAIN && head.machine(data).equals(KeyDigests.MACHINE) && !skipped.contains(index)) {
+      // a witness decides nothing by keys, and its heap may be too small for their digests
+      if (!machines.isStateless()) {
+        table.keepDigests();
+      }
+      return Future.succeededFuture(Answer.EMPTY);
+    }
     if (head.isTransaction(data)) {
       return transaction(index, run.memory());
     }
@@ -307,6 +315,8 @@ public final class SessionMachine implements StateMachine {
       if (before.isPresent()) {
         return Future.succeededFuture(known.get().digest() == digest ? before.get() : reused(known.get(), index));
       }
+    } else if (head.kind() == Envelope.KEYED && table.digests().renew(head.session(), table.time())) {
+      return Future.succeededFuture(Answer.FORGOTTEN);
     }
     if (head.since() < (known.isPresent() ? known.get().floor() : table.forgotten())) {
       return Future.succeededFuture(Answer.expired(index));
@@ -525,7 +535,7 @@ public final class SessionMachine implements StateMachine {
   @Override
   public Future<Void> restore(long index, ChunkSource chunks) {
     settle();
-    return TableSnapshot.read(index, chunks, table.limits()).compose(found -> {
+    return TableSnapshot.read(index, chunks, table.limits(), !machines.isStateless()).compose(found -> {
       SessionTable restored = found.sessions();
       return machines.restore(found.notes(), found.state(), !running).map(done -> {
         unsettled = Optional.of(() -> table = restored);

@@ -36,7 +36,8 @@ public final class TransactionEntries {
    */
   public boolean isDuplicate(Envelope command) {
     Optional<Session> known = sessions.sessions().peek(command.session());
-    return (known.isPresent() && known.get().answer(command.number()).isPresent())
+    return (known.isPresent() ? known.get().answer(command.number()).isPresent()
+      : sessions.sessions().hasDigestOf(command))
       || command.since() < (known.isPresent() ? known.get().floor() : sessions.sessions().forgotten());
   }
 

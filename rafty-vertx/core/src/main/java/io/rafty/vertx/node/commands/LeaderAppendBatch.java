@@ -158,13 +158,14 @@ public final class LeaderAppendBatch {
     if (refusal.isPresent() && !machine.commandCheck().hasOpened(core.term())) {
       throw new RejectedException(Reason.NO_LEADER, "the leader is still applying its log: retry a little later");
     }
-    return refusal;
+    return refusal.isPresent() ? refusal : quota.keys().refusal(now, envelope, index - core.lastApplied());
   }
 
   /** Adds the next entry; {@code handler} gets its answer. */
   public void add(Envelope envelope, long deadline, Completable<Answer> handler) {
     admitted.add(envelope.stamp(time));
     proposals.add(++index, core.term(), deadline, handler);
+    quota.keys().appended(envelope, index);
     logBacklog.appended(now, core.term(), index, waiting == 0);
     waiting += LogEntry.OVERHEAD + envelope.length();
   }

@@ -17,9 +17,10 @@ import java.util.TreeMap;
 import java.util.function.Function;
 
 /**
- * Tracks on a leader how much of one limit each voter has used. The limit is either the quota, or the heap share for
- * backlogs. The data of the voters grows like the leader's own data, so the leader rarely has to ask them. It asks only
- * while it gets commands, or while a voter is full. If a voter does not respond, its last figures stay in use.
+ * Tracks on a leader how much of one limit each voter has used. The limit is the quota, or the heap share for backlogs
+ * or for digests of keys. The data of the voters grows like the leader's own data, so the leader rarely has to ask
+ * them. It asks only while it gets commands, or while a voter is full. If a voter does not respond, its last figures
+ * stay in use.
  */
 public final class VoterQuotas {
 

@@ -1,6 +1,5 @@
 package io.rafty.vertx.node.machine;
 
-import io.rafty.vertx.Member;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.RejectedException.Reason;
 import io.rafty.vertx.node.NodeContext;
@@ -11,8 +10,6 @@ import io.rafty.vertx.safecalls.ExceptionSafeCalls;
 import io.rafty.vertx.session.Answer;
 import io.rafty.vertx.session.Envelope;
 import io.rafty.vertx.session.KeyScopes;
-import io.vertx.core.Future;
-import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
@@ -25,10 +22,8 @@ final class KeyScopeSwitch {
 
   private final NodeContext context;
   private final RaftCore core;
-  private final Inspection inspection;
+  private final FormatSurvey survey;
   private final KeyScopes scopes;
-  private boolean asking;
-  private long next;
   /** The term and the index of the last announcement that this server has appended. */
   private long announcedTerm;
   private long announcedAt;
@@ -38,7 +33,7 @@ final class KeyScopeSwitch {
   KeyScopeSwitch(NodeContext context, RaftCore core, Inspection inspection) {
     this.context = context;
     this.core = core;
-    this.inspection = inspection;
+    this.survey = new FormatSurvey(context, core, inspection);
     this.scopes = context.machine().commandCheck().keyScopes();
   }
 
@@ -74,39 +69,32 @@ final class KeyScopeSwitch {
 
   /** Schedules a turn if the first survey is due. Called after entries were applied. */
   void look() {
-    if (deadline() != Long.MAX_VALUE && next <= context.now()) {
+    if (isDue()) {
       context.wake();
     }
   }
 
   /** When {@link #tick} must be called next. */
   long deadline() {
-    boolean isDue = (mustRepeat || from().isEmpty()) && core.isLeader() && !asking && hasOpenedTerm()
-      && core.appliedState().failedAt() == 0;
-    return isDue ? Math.max(next, context.now()) : Long.MAX_VALUE;
+    return mustRepeat || from().isEmpty() ? survey.nextAttempt() : Long.MAX_VALUE;
+  }
+
+  private boolean isDue() {
+    long deadline = deadline();
+    return deadline != Long.MAX_VALUE && deadline <= context.now();
   }
 
   void tick(long now) {
-    if (deadline() > context.now()) {
+    if (!isDue()) {
       return;
     }
-    next = now + context.options().getMaxElectionTimeout();
+    survey.beginAttempt(now);
     if (from().isPresent()) {
       announce();
       return;
     }
-    List<Member> members = core.state().configuration().everybody();
-    List<Future<MemberReport>> reports = members.stream()
-      .filter(member -> !member.id().equals(context.options().getNodeId()))
-      .map(member -> inspection.of(member, core.clusterId())).toList();
-    long term = core.term();
-    asking = true;
-    context.back(Future.join(reports), (all, silent) -> {
-      asking = false;
-      context.wake();
-      if (core.isLeader() && core.term() == term && members.equals(core.state().configuration().everybody())
-        && reports.stream().allMatch(report -> report.succeeded()
-          && report.result().versions().formatLevel() >= MemberReport.Versions.SCOPED_KEYS)) {
+    survey.ask(members -> {
+      if (members.allRead(MemberReport.Versions.SCOPED_KEYS)) {
         announce();
       }
     });

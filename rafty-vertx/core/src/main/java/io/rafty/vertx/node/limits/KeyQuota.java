@@ -1,0 +1,162 @@
+package io.rafty.vertx.node.limits;
+
+import io.rafty.vertx.OverloadCause;
+import io.rafty.vertx.RejectedException;
+import io.rafty.vertx.RejectedException.Reason;
+import io.rafty.vertx.memory.HeapShare;
+import io.rafty.vertx.memory.HeapUsage;
+import io.rafty.vertx.node.NodeContext;
+import io.rafty.vertx.node.events.Inspection;
+import io.rafty.vertx.protocol.RaftCore;
+import io.rafty.vertx.report.QuotaUsage;
+import io.rafty.vertx.session.Answer;
+import io.rafty.vertx.session.Envelope;
+import io.rafty.vertx.session.SessionId;
+import io.rafty.vertx.session.SessionTable;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Lets a leader accept only the idempotency keys that the cluster can remember for their whole timeout. If the {@link
+ * SessionTable} keeps digests, they must fit into the heap of each voter. Until then, no key may be evicted, unless
+ * that cannot be avoided because a member runs an earlier release.
+ */
+public final class KeyQuota {
+
+  /** Without digests, new keys leave this fraction of the table to the sessions of new clients and servers. */
+  private static final int SESSION_RESERVE_DIVISOR = 100;
+
+  private final NodeContext context;
+  private final RaftCore core;
+  private final HeapUsage heap;
+  private final VoterQuotas voters;
+  /** The keys in this leader's entries that may not be applied yet, with their last index, in the order of the log. */
+  private final Map<SessionId, Long> appended = new LinkedHashMap<>();
+  private long appendedTerm;
+  /** The term of the last survey of the members' releases, or 0 if it is outdated. The next fields have its result. */
+  private long surveyedTerm;
+  private final Set<String> oldMembers = new HashSet<>();
+  private List<String> silentMembers = List.of();
+  private long votersUpdatedAt = Long.MIN_VALUE;
+  private long own;
+
+  KeyQuota(NodeContext context, RaftCore core, Inspection inspection, HeapUsage heap) {
+    this.context = context;
+    this.core = core;
+    this.heap = heap;
+    this.voters = new VoterQuotas(context, core, inspection, report -> report.features().keyDigests());
+  }
+
+  /** Counts this node's digests toward the share of its process. Called after entries were applied. */
+  void count(boolean hasStopped) {
+    SessionTable table = context.machine().sessions();
+    long bytes = hasStopped ? 0 : table.digestBytes();
+    heap.addDigests(bytes - own);
+    own = bytes;
+    if (!table.isHalfFull()) {
+      surveyedTerm = 0;
+    }
+    forgetApplied();
+  }
+
+  private QuotaUsage usage() {
+    long limit = HeapShare.KEY_DIGESTS.of(heap.heap());
+    return new QuotaUsage(own, heap.digestBytes(), limit, limit, Set.of());
+  }
+
+  /** The usage for this node's report; empty for a witness, which keeps no digests. */
+  public Optional<QuotaUsage> reportPart() {
+    return context.options().isWitness() ? Optional.empty() : Optional.of(usage());
+  }
+
+  /** Takes the ids of the members that cannot keep digests, and of the silent ones, whose last response still holds. */
+  public void surveyed(List<String> old, List<String> silent) {
+    oldMembers.retainAll(surveyedTerm == core.term() ? silent : List.of());
+    oldMembers.addAll(old);
+    silentMembers = silent;
+    surveyedTerm = core.term();
+  }
+
+  /** Called for each entry that this leader makes of a command. */
+  public void appended(Envelope entry, long index) {
+    if (entry.isKeyed()) {
+      forgetApplied();
+      appended.remove(entry.session());
+      appended.put(entry.session(), index);
+    }
+  }
+
+  private void forgetApplied() {
+    if (!appended.isEmpty()) {
+      Iterator<Long> indexes = appended.values().iterator();
+      while (indexes.hasNext() && (indexes.next() <= core.lastApplied() || appendedTerm != core.term())) {
+        indexes.remove();
+      }
+    }
+    appendedTerm = core.term();
+  }
+
+  /**
+   * Checks a command just before it would enter the log.
+   *
+   * @param backlog the number of entries before it that are not applied yet, each of which may add a session
+   * @return the answer if the command needs no entry
+   * @throws RejectedException if there is no room for its key or session
+   */
+  public Optional<Answer> refusal(long now, Envelope command, long backlog) {
+    SessionTable table = context.machine().sessions();
+    int reserve = command.isKeyed() && !table.keepsDigests() ? table.capacity() / SESSION_RESERVE_DIVISOR : 0;
+    if (command.isPlain() || backlog + reserve < table.room() || table.has(command.session())) {
+      return Optional.empty();
+    }
+    forgetApplied();
+    if (!table.keepsDigests()) {
+      requireNoEviction(table, command);
+    } else if (command.isKeyed() && !hasHeapForDigests(now)) {
+      if (table.hasDigestOf(command)) {
+        // each renewal may copy the digest, so retries alone could fill the heap
+        return voters.headroom(1) > 0 ? Optional.empty() : Optional.of(Answer.FORGOTTEN);
+      } else if (!appended.containsKey(command.session())) {
+        throw rejection(hasOpenedTerm(), "their digests have filled their share of the heap on server '"
+          + voters.fullest() + "'. Retry later, give the servers a larger heap, or lower sessionTimeout");
+      }
+    }
+    return Optional.empty();
+  }
+
+  private void requireNoEviction(SessionTable table, Envelope command) {
+    boolean isSurveyed = surveyedTerm == core.term();
+    boolean endangersKey = command.isKeyed() ? !appended.containsKey(command.session())
+      : table.hasKeys() || !appended.isEmpty() || !hasOpenedTerm();
+    if (endangersKey && (!isSurveyed || oldMembers.isEmpty())) {
+      throw rejection(isSurveyed && !silentMembers.isEmpty(), "it needs a new format for more than " + table.capacity()
+        + " keys and sessions, and cannot ask the members " + silentMembers + " whether they read it. Start or remove"
+        + " these members");
+    }
+  }
+
+  private boolean hasHeapForDigests(long now) {
+    if (now != votersUpdatedAt) {
+      votersUpdatedAt = now;
+      voters.update(now, usage());
+    }
+    return voters.headroom(0) > 0;
+  }
+
+  /** Until then, the table may lack keys of earlier leaders. */
+  private boolean hasOpenedTerm() {
+    return context.machine().commandCheck().hasOpened(core.term());
+  }
+
+  private static RejectedException rejection(boolean isCertain, String why) {
+    return isCertain
+      ? RejectedException.overloaded(OverloadCause.KEYS, "the cluster cannot remember more idempotency keys: " + why)
+      : new RejectedException(Reason.NO_LEADER, "the leader is still making room for idempotency keys: retry a little"
+        + " later");
+  }
+}
