@@ -16,8 +16,8 @@ class HeapShareTest {
 
   private static long allBut(HeapShare first, HeapShare... others) {
     Set<HeapShare> shares = EnumSet.complementOf(EnumSet.of(first, others));
-    // these two shares belong to the part of the heap that holds the state
-    shares.removeAll(EnumSet.of(HeapShare.EVENTS, HeapShare.QUEUED_ANSWERS));
+    // these shares belong to the part of the heap that holds the state
+    shares.removeAll(EnumSet.of(HeapShare.EVENTS, HeapShare.QUEUED_ANSWERS, HeapShare.KEY_DIGESTS));
     return shares.stream().mapToLong(share -> share.of(HEAP)).sum();
   }
 
@@ -33,6 +33,7 @@ class HeapShareTest {
 
   @Test
   void theStateWithItsEventsAndQueuedAnswersLeavesAnEighthOfAnyHeap() {
+    assertTrue(HeapShare.KEY_DIGESTS.of(HEAP) < HEAP / 8, "the digests of keys must fit into that eighth");
     for (long heap = 64 << 20; heap <= 8L << 30; heap *= 2) {
       assertTrue(StateQuotaSizes.byDefault(heap) + 2 * HeapShare.EVENTS.of(heap) + HeapShare.QUEUED_ANSWERS.of(heap)
         <= heap / 8 * 7, "a heap of " + heap);

@@ -72,6 +72,30 @@ class KeyScopesTest {
   }
 
   @Test
+  void anEarlierKeyStaysUnscopedWhenOnlyItsDigestIsLeft() {
+    machine.limitedTo(new SessionTable.Limits(1, 10, 100));
+    apply(keyed(UNSCOPED), 10);
+    announce();
+    apply(KeyDigests.turnOn(), 10);
+    apply(keyed(SessionId.ofKey("other")), 10);
+
+    assertEquals(Answer.Kind.FORGOTTEN, apply(ofUser("pay"), 20));
+    assertEquals(Answer.Kind.EXPIRED, apply(ofUser("pay"), 2 * TIMEOUT));
+    assertEquals(2, journal.commands().size());
+  }
+
+  @Test
+  void theDigestOfAScopedKeyWinsOverAnAnonymousKey() {
+    machine.limitedTo(new SessionTable.Limits(1, 10, 100));
+    announce();
+    apply(KeyDigests.turnOn(), 10);
+    apply(ofUser("pay"), 10);
+    apply(keyed(UNSCOPED), 20);
+
+    assertEquals(SCOPED, ofUser("pay").session());
+  }
+
+  @Test
   void aServerThatHasJoinedDoesNotFoundTheClusterWhenItLeads() {
     scopes.onEntryWithoutCommand(index, KeyScopes.opening(Buffer.buffer(), 0).toJsonObject());
 

@@ -10,10 +10,12 @@ import io.rafty.vertx.StateMachine;
 import io.rafty.vertx.StateMachines;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
 
-/** The first format of sessions: in the log, in answers, and at the head of snapshots. */
+/** The formats of sessions: in the log, in answers, and at the head of snapshots. */
 class SessionFormatTest {
 
   private static final StateMachine ECHO = (index, command) -> Future.succeededFuture(command.copy());
@@ -57,6 +59,35 @@ class SessionFormatTest {
         limits);
       assertTrue(newer.cause().getMessage().contains("format 4, but this version knows only 1 to 3"),
         () -> newer.cause().getMessage());
+    }
+  }
+
+  @Test
+  void digestsOfKeysKeepTheirFormat() throws IOException {
+    SessionTable.Limits oneSession = new SessionTable.Limits(1, 10, 100);
+    SessionMachine machine = SessionMachine.of(StateMachines.of(ECHO)).limitedTo(oneSession);
+    try (Golden golden = Golden.open("sessions-3.txt")) {
+      machine.apply(1, golden.check("turn on", KeyDigests.turnOn().stamp(1000).toBuffer()));
+      golden.check("empty table", written(machine.sessions()));
+      for (int i = 0; i < 4; i++) {
+        machine.apply(2 + i, new Envelope.Writer().keyed(SessionId.ofKey("order-" + i), 1, i == 1 ? 5_000 : 600_000,
+          Buffer.buffer("command")).stamp(1001 + i).toBuffer());
+      }
+      golden.check("table without states on disk", written(machine.sessions(), false));
+      Buffer table = golden.check("table", written(machine.sessions()));
+
+      SessionTable read = TableSnapshot.read(5, new Pieces(table, 1), oneSession).result().sessions();
+      assertEquals(table, written(read));
+      assertTrue(read.digests().find(SessionId.ofKey("order-1")).isPresent());
+      assertTrue(SessionMachine.canRestore(table, true));
+      for (int length = 0; length < table.length(); length++) {
+        assertFalse(SessionMachine.canRestore(table.getBuffer(0, length), true), "cut off at " + length);
+      }
+      int sizeOfLastChunk = table.length() - Long.BYTES - Integer.BYTES;
+      assertFalse(SessionMachine.canRestore(table.copy().setInt(sizeOfLastChunk, Integer.MAX_VALUE), false));
+      Buffer withState = table.copy().appendInt(0).appendString("state");
+      assertEquals("state", new String(new SnapshotStateFinder(new ByteArrayInputStream(withState.getBytes()))
+        .find(StateMachines.UNNAMED).orElseThrow().readAllBytes(), StandardCharsets.UTF_8));
     }
   }
 

@@ -182,4 +182,19 @@ class TransactionEntriesTest {
   private Answer refusal(Envelope command) {
     return machine.commandCheck().refusal(command).orElseThrow();
   }
+
+  @Test
+  void theHandlerOfAnEvictedKeyDoesNotRunOrTakeEffectAgain() {
+    machine.limitedTo(new SessionTable.Limits(1, 10, 100));
+    apply(KeyDigests.turnOn());
+    commit(keyed("first", index, "pay"), "a");
+    commit(keyed("second", index, "pay"), "b");
+    Envelope retry = keyed("first", index, "pay");
+    long lastCommitted = entries().lastCommitted();
+
+    assertTrue(entries().isDuplicate(retry));
+    assertEquals(Answer.Kind.FORGOTTEN, apply(entries().withoutOutcome(retry)).kind());
+    assertEquals(Answer.Kind.FORGOTTEN, apply(outcomeOf(retry, lastCommitted, "c")).kind());
+    assertEquals(lastCommitted, entries().lastCommitted());
+  }
 }

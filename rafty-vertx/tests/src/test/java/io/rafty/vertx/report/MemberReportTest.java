@@ -37,6 +37,7 @@ class MemberReportTest {
   private static final String RARE_FIELDS = """
     {"groups": {"led": 1, "all": 2}, "certificateExpiry": 1900000000, "witness": true,
      "backlog": {"nodeBytes": 1, "processBytes": 2, "limitBytes": 3, "reserveBytes": 4, "neededCommands": ["Pay"]},
+     "keyDigests": {"nodeBytes": 1, "processBytes": 2, "limitBytes": 3, "reserveBytes": 3},
      "handlers": {"millis": 1, "busiest": [{"name": "Pay", "calls": 2}]},
      "successors": ["c", "b"], "justStarted": true, "formatLevel": 2,
      "cure": "UPGRADE", "incompatibleCode": true, "failedAt": 6, "failedUpTo": 7,
