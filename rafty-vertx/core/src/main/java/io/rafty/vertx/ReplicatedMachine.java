@@ -26,12 +26,13 @@ public interface ReplicatedMachine {
   /**
    * Replicates a command and applies it once, however many requests use the same key, on any server; each gets the
    * answer of the first. This is for a caller that may lose the answer, and sends the command again later. A key is
-   * forgotten when it was not used for {@link RaftOptions#getSessionTimeout()}, or when 100,000 other keys and sessions
-   * were used since.
+   * remembered for at least {@link RaftOptions#getSessionTimeout()} after its last use, and for about twice that at
+   * most. Its answer is dropped when 100,000 other keys and sessions were used since: the outcome is then unknown.
    *
    * @param key 1 to 255 printable ASCII characters without spaces; used for one command only
    * @return as {@link #request(Buffer)}. Fails with {@link RejectedException.Reason#KEY_REUSED} if the key was used for
-   *     another command, and with {@link IllegalArgumentException} if the key is not valid
+   *     another command, with {@link OverloadCause#KEYS} if the cluster could not remember it, and with {@link
+   *     IllegalArgumentException} if the key is not valid
    */
   Future<Buffer> request(String key, Buffer command);
 

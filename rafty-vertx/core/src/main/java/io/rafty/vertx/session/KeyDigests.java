@@ -26,6 +26,8 @@ public final class KeyDigests {
   private static final int STEPS_PER_TIMEOUT = 16;
   private static final int FIRST_BUCKETS = 1 << 14;
   private static final int DIGESTS_PER_BUCKET = 4;
+  /** A growing index is built anew up to this many chunks. With more, that would block the event loop for too long. */
+  private static final int MAX_REINDEXED_CHUNKS = 300;
 
   /**
    * What is known about one key, or about all keys of a chunk.
@@ -212,20 +214,38 @@ public final class KeyDigests {
 
     private void begin(Bounds bounds) {
       chunks.add(new Chunk(bounds));
+      if (chunks.size() * (CHUNK_DIGESTS / DIGESTS_PER_BUCKET) > newest.length) {
+        doubleBuckets();
+      }
+    }
+
+    private void doubleBuckets() {
       int buckets = newest.length;
-      if (chunks.size() * (CHUNK_DIGESTS / DIGESTS_PER_BUCKET) > buckets) {
-        // both halves of a bucket continue its chain, because to index all digests again would block the event loop
+      if (chunks.size() > MAX_REINDEXED_CHUNKS) {
+        // both halves of a bucket continue its chain, until that expires
         newest = Arrays.copyOf(newest, 2 * buckets);
         System.arraycopy(newest, 0, newest, buckets, buckets);
+        return;
+      }
+      newest = new int[2 * buckets];
+      for (int number = 0; number < chunks.size(); number++) {
+        for (int place = 0; place < chunks.get(number).size; place++) {
+          link(number, place);
+        }
       }
     }
 
     private void append(long digest) {
       Chunk chunk = last();
       chunk.digests[chunk.size] = digest;
-      chunk.previous[chunk.size] = newest[bucket(digest)];
-      newest[bucket(digest)] = start + (chunks.size() - 1) * CHUNK_DIGESTS + chunk.size;
-      chunk.size++;
+      link(chunks.size() - 1, chunk.size++);
+    }
+
+    private void link(int number, int place) {
+      Chunk chunk = chunks.get(number);
+      int bucket = bucket(chunk.digests[place]);
+      chunk.previous[place] = newest[bucket];
+      newest[bucket] = start + number * CHUNK_DIGESTS + place;
     }
 
     private Chunk removeFirst() {

@@ -215,6 +215,17 @@ class KeyDigestsTest {
   }
 
   @Test
+  void aGrowingIndexKeepsAllDigests() {
+    apply(KeyDigests.turnOn());
+    int keys = 17 * KeyDigests.CHUNK_DIGESTS;
+
+    IntStream.range(0, keys).forEach(key -> pay("key-" + key, TIMEOUT));
+    evictAll();
+
+    IntStream.range(0, keys).forEach(key -> assertEquals(Answer.Kind.FORGOTTEN, pay("key-" + key, TIMEOUT)));
+  }
+
+  @Test
   void positionsMayOverflow() throws ReflectiveOperationException {
     apply(KeyDigests.turnOn());
     evictAll();

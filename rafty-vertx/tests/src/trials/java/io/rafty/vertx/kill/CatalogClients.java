@@ -27,6 +27,8 @@ final class CatalogClients {
 
   private static final int CALLERS = 4;
   private static final long PAUSE_MILLIS = 10;
+  /** With 50,000 keys, the cluster would turn their digests on, and could not be downgraded. */
+  private static final int MAX_KEYS = 45_000;
   /** Stands for the id of a command that the handler has rejected. */
   private static final long NO_ID = 0;
 
@@ -89,7 +91,7 @@ final class CatalogClients {
       return;
     }
     long number = requests.incrementAndGet();
-    send(new Catalog.Change("r" + number, number % 9 == 0), number % 2 == 0)
+    send(new Catalog.Change("r" + number, number % 9 == 0), number % 2 == 0 && number / 2 < MAX_KEYS)
       .onComplete(id -> vertx.setTimer(PAUSE_MILLIS, later -> sendNext(end)), end::fail);
   }
 
